@@ -3,12 +3,15 @@ import { ordinaryStorm } from "#run"
 import { projection } from "#systems"
 import { add, ask, defineStory, every, part } from "./stories.ts"
 
+/** Commands need the processor that a report takes, and to look at all rows takes longer than anybody would wait. */
+const noticeable = { query: 1, report: 400, fill: 60 }
+
 export const projectionStorm = defineStory(
   {
     name: "projection/storm",
     summary: "every family of faults against the sound store of events, and all who follow its log",
     parts: part({
-      parameters: { clients: 4, views: 2, work: 4, sink: 1, catalogue: 1, migration: 1, hold: 20, report: 200 },
+      parameters: { clients: 4, views: 2, work: 4, sink: 1, catalogue: 1, migration: 1, hold: 20, ...noticeable },
       // Slow disks: something is always half written when the power goes.
       topology: { sync: [2000, 20_000] },
     }),
@@ -56,5 +59,5 @@ export const projectionStorm = defineStory(
     until: 25_000,
   },
   // Everybody takes part: what a storm is about is who was interrupted.
-  { ...ordinaryStorm, millis: 2000, operations: 40, parameters: [] },
+  { ...ordinaryStorm, millis: 3000, operations: 60, parameters: [] },
 )
