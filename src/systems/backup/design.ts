@@ -48,7 +48,12 @@ export const designs = {
     description: "Does anybody try whether the archive can be restored?",
     values: {
       restore: "every hour; if not, a new base backup is made",
-      none: { description: "no", breaks: ["latest-backup-is-restorable"] },
+      none: {
+        description: "no",
+        breaks: ["latest-backup-is-restorable"],
+        // What has rotted in the archive unnoticed is lost when the primary burns down too.
+        unspecified: ["losses-stay-within-the-rpo"],
+      },
     },
   },
 } as const
