@@ -44,6 +44,15 @@ describe("the matrix", () => {
     expect(judge(modest)).toMatchObject([{ agrees: true }])
   })
 
+  it("waits for no more tests of what has broken", () => {
+    const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
+    const [{ input } = { input: undefined }] = judge(boast)
+    const brokenAtOnce = { ...storm, story: (seed: number) => input ?? storm.story(seed) }
+    const played: number[] = []
+    judgeVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => played.push(run) })
+    expect(played).toEqual([0, 1])
+  })
+
   it("plays all runs of an unsound design where it is to keep going: it may break something else", () => {
     const played = (keepGoing: boolean) => {
       let runs = 0

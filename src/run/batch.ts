@@ -9,6 +9,8 @@ import { type EveryKind, everyFault, everyKinds } from "./aim/every.ts"
 import { keptInputOfRun } from "./draw.ts"
 import { Input } from "./input.ts"
 import { applyDesign } from "./resolve.ts"
+import type { RunResult } from "./result.ts"
+import { type RunOptions, run } from "./run.ts"
 import { nameOfFault } from "./say-fault.ts"
 import type { Scenario } from "./scenario.ts"
 import { normalise } from "./storm.ts"
@@ -84,6 +86,23 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
   const aimed = (nth - firstAimed) / 2
   const name = JSON.stringify(design)
   return aimedRun(scenario, under, name, seed, Math.floor(aimed / perRecording), aimed)
+}
+
+/** How runs of a batch are played: nobody reads their traces. */
+export const unrecorded = { keep: "nothing", digest: false, figures: false } as const satisfies RunOptions
+
+/**
+ * Plays a run of a batch. One that is under way goes on, which saves half of what it costs; but whatever goes wrong in it has to go wrong
+ * from its input alone, too.
+ */
+export const playOfBatch = (
+  scenario: Scenario,
+  { input, begun }: Pick<BatchRun, "input" | "begun">,
+  options: Pick<RunOptions, "stopAtViolation" | "only"> = {},
+): RunResult => {
+  const result = options.only === undefined ? begun?.play() : undefined
+  const isWell = result?.outcome === "done" && result.verdict !== "violated"
+  return isWell ? result : run(scenario, input, { ...unrecorded, ...options })
 }
 
 /** The input of a run of a batch. */

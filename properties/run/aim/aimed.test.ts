@@ -3,12 +3,22 @@
  * number alone, and what is found so is an input like any other.
  */
 import { describe, expect, it } from "vitest"
-import { inputOfBatch, type RunResult, run, runOfBatch, type Scenario, scenarioOf, shake, sweep } from "#run"
+import {
+  inputOfBatch,
+  playOfBatch,
+  type RunResult,
+  run,
+  runOfBatch,
+  type Scenario,
+  scenarioOf,
+  shake,
+  sweep,
+} from "#run"
 import { scenarios } from "#scenarios"
 import { bank } from "../../../demos/bank/simulation.ts"
 import { Dice } from "../../../src/run/aim/dice.ts"
 import { pursue } from "../../../src/run/aim/pursuit.ts"
-import { isThorough } from "../../thorough.ts"
+import { isLong, isThorough, runs } from "../../thorough.ts"
 
 const usual = scenarios.find(({ name }) => name === "replication/storm") as Scenario
 /** One that nobody has recorded yet. */
@@ -47,6 +57,21 @@ describe("aimed runs", () => {
     const pursued = pursue(scenario, calm, "safety-only", "everything", new Dice(5)).result()
     expect(pursued.input.faults.length).toBeGreaterThan(1)
     expect(told(run(scenario, pursued.input))).toEqual(told(pursued))
+  })
+
+  const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
+  it.each([...storms, scenarioOf(bank)])("of $name that are under way end as if they were played anew", (scenario) => {
+    const ending = ({ outcome, virtualMicros, invariants, faultsFired }: RunResult) => ({
+      outcome,
+      virtualMicros,
+      invariants,
+      faultsFired,
+    })
+    for (let seed = 1; seed <= runs(2); seed++) {
+      const pursued = runOfBatch(scenario, { seed }, 4)
+      expect(pursued.begun).toBeDefined()
+      expect(ending(playOfBatch(scenario, pursued))).toEqual(ending(run(scenario, pursued.input)))
+    }
   })
 
   it("outlast the patience of a client, which asks again", () => {

@@ -2,7 +2,7 @@
  * Prints which run of a shake is the first to break each invariant, seed by seed, as JSON: `find.ts SYSTEM DESIGN RUNS SEED…`. Where the design
  * declares nothing broken, whatever breaks first ends the search. It is a process of its own, for it may be a copy of the sources that plays.
  */
-import { inputOfBatch, run, variantsOf } from "#run"
+import { playOfBatch, runOfBatch, variantsOf } from "#run"
 import { scenarios } from "#scenarios"
 
 const [system = "", design = "{}", runs = "0", ...seeds] = process.argv.slice(2)
@@ -17,8 +17,7 @@ const firstBroken = (seed: number): Readonly<Record<string, number>> => {
   const first: Record<string, number> = {}
   const isFound = () => (broken.length > 0 ? broken.every((name) => name in first) : Object.keys(first).length > 0)
   for (let nth = 0; nth < Number(runs) && !isFound(); nth++) {
-    const input = inputOfBatch(storm, { seed, design: JSON.parse(design) }, nth)
-    const { invariants } = run(storm, input, { keep: "nothing", digest: false, figures: false })
+    const { invariants } = playOfBatch(storm, runOfBatch(storm, { seed, design: JSON.parse(design) }, nth))
     for (const { name, verdict } of invariants) if (verdict === "violated") first[name] ??= nth
   }
   return first

@@ -44,12 +44,17 @@ export interface BatchRun {
   /** In words, after "found". */
   readonly how: string
   readonly aim?: Aim
+  /** Where it had to be played up to its calm to find its faults: that run, which keeps nothing. */
+  readonly begun?: Run
 }
 
 /** How a workload becomes the input of a batch: under its design. */
 type Under = (drawn: Input) => Input
 
-/** The calls of a storm without its faults, in a world of the usual size, or as large as it gets in one respect. */
+/**
+ * The calls of a storm without its faults, in a world of the usual size, or as large as it gets in one respect. Where there is but one, the
+ * largest world would have every third run, at many times the cost of a storm: it is as large as that was drawn.
+ */
 const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = false): Input => {
   const drawn = inputOfRun(scenario, seed, nth)
   const dice = new Dice(seed, streams.size, nth)
@@ -59,7 +64,8 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
     Object.entries(scenario.parts).flatMap(([as, { system, parameters }]) =>
       Object.entries(system.parameters).map(([name, { default: usual, max }]) => {
         const whole = inPart(as, name)
-        return [whole, whole === extreme ? max : (parameters[name] ?? usual)] as const
+        const large = isExtreme || names.length > 1 ? max : drawn.size[whole]
+        return [whole, whole === extreme ? large : (parameters[name] ?? usual)] as const
       }),
     ),
   )
@@ -214,7 +220,7 @@ export const aimedRun = (
     const drawn = workloadOf(scenario, new Dice(seed, streams.pursuit).below(2 ** 32), nth + 1)
     const played = pursue(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)
     const how = `aimed at ${isLed(played) ? "whoever leads" : "whoever is asked"}`
-    return { input: played.input, how }
+    return { input: played.input, how, begun: played }
   }
   const recording = recordingOf(scenario, under, batch, seed, recorded)
   const { input, classes, supports } = recording
