@@ -2,7 +2,7 @@
  * What the articles claim, and what decides whether it is so. A claim is data: its verdict is computed from runs, or from the article's
  * own numbers. The one that is written down is the latest one known, so that a change is noticed which alters what a system teaches.
  */
-import type { Measure, Play } from "../lesson.ts"
+import type { Measure, Play, Reading } from "../lesson.ts"
 
 /** What must be measured for a sentence to be right. */
 export interface Expected {
@@ -25,10 +25,9 @@ export interface Experiment extends Play {
   /** Where it is not that of the claim. */
   readonly measure?: Measure
 }
-/** What follows from numbers alone. */
+/** What follows from numbers alone. It is worked out when it is judged: every command loads the claims. */
 export interface Sum {
-  readonly value: number
-  readonly says: string
+  readonly workOut: () => Reading
 }
 
 interface Sentence {

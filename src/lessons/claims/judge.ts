@@ -22,13 +22,16 @@ export const isMeasured = (claim: Claim | Unmeasured): claim is Claim => "expect
 
 export const judge = (played: Played, claim: Claim): JudgedClaim => {
   const find = (setting: Experiment | Sum, when?: string): Finding => {
-    const told = when === undefined ? {} : { when }
-    if ("value" in setting) return { ...setting, ...told, isSo: claim.expects.isMet(setting.value) }
+    const found = (reading: Reading): Finding => ({
+      ...reading,
+      ...(when !== undefined && { when }),
+      isSo: claim.expects.isMet(reading.value),
+    })
+    if ("workOut" in setting) return found(setting.workOut())
     const measure = setting.measure ?? claim.measure
     if (measure === undefined) throw new Mistake(`${claim.at}: nothing is measured`)
     const run = played.input({ title: claim.at, scenario: setting.scenario }, setting)
-    const reading = measure(played.play(run))
-    return { ...reading, ...told, run, isSo: claim.expects.isMet(reading.value) }
+    return { ...found(measure(played.play(run))), run }
   }
   const so = find(claim.so)
   const but = claim.but && find(claim.but, claim.but.when)
