@@ -3,7 +3,7 @@
  * all or else one after the other, so that a history is held neither as a text nor as a tree. An element that a piece cuts off
  * is read again when there is more. Nesting is bounded, and nothing is ever evaluated.
  */
-import { type Edn, EdnMap, EdnSet, formatEdn, Tagged } from "./edn.ts"
+import { type Edn, EdnMap, EdnSet, formatEdn, Tagged, Word } from "./edn.ts"
 import { formOf, unescapeText } from "./edn-tokens.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { textOf } from "./utf8.ts"
@@ -13,6 +13,15 @@ export class Row {
   readonly cells: (Edn | undefined)[]
   constructor(cells: (Edn | undefined)[]) {
     this.cells = cells
+  }
+}
+
+/** A keyword whose value has a cell in a row. */
+class Wanted extends Word {
+  readonly cell: number
+  constructor(text: string, cell: number) {
+    super(text)
+    this.cell = cell
   }
 }
 
@@ -30,8 +39,9 @@ const deepest = 500
 /** So long a text is held at most for the sake of one element, in bytes. */
 const longest = 128 * 1024 * 1024
 
-/** So many tokens are found without making a text of them; a power of two. */
+/** So many tokens are found without making a text of them, a power of two; each has at most so many bytes. */
 const remembered = 4096
+const longestRemembered = 64
 
 /** Thrown where a piece ends and more may follow. */
 const cutOff = Symbol("cut off")
@@ -58,7 +68,7 @@ const bracket = 91
 const brace = 123
 
 /** What closes what is opened by a bracket. */
-const closing: Readonly<Record<string, string>> = { "[": "]", "(": ")", "{": "}", "#{": "}" }
+const closing = (opened: string): string => (opened === "[" ? "]" : opened === "(" ? ")" : "}")
 
 /** Of each byte, whether it is one of these characters. */
 const among = (chars: string): Uint8Array =>
@@ -67,11 +77,12 @@ const among = (chars: string): Uint8Array =>
 const closes = among(")]}")
 /** Whether a token ends before it, as it does before blanks and controls. */
 const isEnd = among(',";()[]{}').fill(1, 0, space + 1)
+const maySayNothing = among(";#^\xc2\xef").fill(1, 0, space)
 
 const neverClosed = (opened: string, line: number): Malformed =>
   new Malformed(
     line,
-    `${quote(opened)} is never closed: the file is cut short, or ${quote(closing[opened] ?? "")} is missing`,
+    `${quote(opened)} is never closed: the file is cut short, or ${quote(closing(opened))} is missing`,
   )
 
 const twice = (key: string, line: number): Malformed => new Malformed(line, `this map has the key ${quote(key)} twice`)
@@ -100,19 +111,22 @@ export class EdnReader {
   /** How many forms are open, and the items of all of them, so that a list is made only when it is known how long it is. */
   #depth = 0
   readonly #items: Edn[] = []
+  #held = 0
   /** The one collection around all elements, if there is one. */
   #outer: { readonly opened: string; readonly line: number } | undefined
   /** Keywords recur in every map, and each is one form. */
   readonly #keywords = new Map<string, Edn>()
-  readonly #recent: (string | undefined)[] = []
-  readonly #forms: Edn[] = []
-  readonly #wanted: readonly Edn[] | undefined
+  readonly #recent: (Uint8Array | undefined)[]
+  readonly #forms: Edn[]
   readonly #latest: Row
 
   /** @param wanted the keys of the maps that are elements, of which only the values for these are kept. */
-  constructor(wanted?: readonly string[]) {
-    this.#wanted = wanted?.map((key) => this.#keyword(key))
-    this.#latest = new Row(new Array(wanted?.length ?? 0).fill(undefined))
+  constructor(wanted: readonly string[] = []) {
+    for (const [cell, key] of wanted.entries()) this.#keywords.set(key, new Wanted(key, cell))
+    // Without rows it is a single value, in which little recurs.
+    this.#recent = new Array(wanted.length === 0 ? 1 : remembered)
+    this.#forms = new Array(this.#recent.length)
+    this.#latest = new Row(wanted.map(() => undefined))
   }
 
   /** Adds a piece of the text. */
@@ -151,7 +165,7 @@ export class EdnReader {
         this.#at = at
         this.#line = line
         this.#depth = 0
-        this.#items.length = 0
+        this.#held = 0
         this.#needed = 2 * (this.#until - at)
         return undefined
       }
@@ -167,11 +181,11 @@ export class EdnReader {
     if (code === brace || isEnd[code] === 0) return false
     const char = String.fromCharCode(code)
     if (closes[code] === 1) {
-      if (this.#outer === undefined || closing[this.#outer.opened] !== char) {
+      if (this.#outer === undefined || closing(this.#outer.opened) !== char) {
         throw new Malformed(this.#line, `${quote(char)} closes nothing`)
       }
       this.#outer = undefined
-    } else if (closing[char] !== undefined && this.#outer === undefined) {
+    } else if ((code === bracket || code === parenthesis) && this.#outer === undefined) {
       this.#outer = { opened: char, line: this.#line }
     } else return false
     this.#at++
@@ -180,23 +194,23 @@ export class EdnReader {
 
   #element(): Element {
     const line = this.#line
-    if (this.#wanted === undefined) return { line, form: this.#form() }
+    if (this.#latest.cells.length === 0) return { line, form: this.#form() }
     // The tag of a record says nothing that its map does not.
     while (this.#skip() === hash && this.#peek(1) !== brace) this.#tag()
-    return this.#skip() === brace ? { line, form: null, row: this.#row(this.#wanted) } : { line, form: this.#form() }
+    return this.#skip() === brace ? { line, form: null, row: this.#row() } : { line, form: this.#form() }
   }
 
   /** Reads a map, and keeps what is wanted of it. */
-  #row(wanted: readonly Edn[]): Row {
+  #row(): Row {
     const line = this.#line
     const { cells } = this.#latest
-    cells.fill(undefined)
+    for (let cell = 0; cell < cells.length; cell++) cells[cell] = undefined
     this.#open(1)
     while (!this.#isClosed("{", line)) {
       const key = this.#bytes[this.#at] === colon ? this.#known() : this.#form()
       if (this.#isClosed("{", line)) throw new Malformed(line, "this map has a key without a value")
       const value = this.#form()
-      const cell = wanted.indexOf(key)
+      const cell = key instanceof Wanted ? key.cell : -1
       if (cell === -1) continue
       if (cells[cell] !== undefined) throw twice(formatEdn(key), line)
       cells[cell] = value
@@ -234,31 +248,34 @@ export class EdnReader {
   /** Passes the bracket that closes a collection, if it is here. */
   #isClosed(opened: string, line: number): boolean {
     const code = this.#skip()
+    if (code !== ending && closes[code] === 0) return false
+    this.#close(code, opened, line)
+    return true
+  }
+
+  #close(code: number, opened: string, line: number): void {
     if (code === ending) throw neverClosed(opened, line)
-    if (closes[code] === 0) return false
-    const char = String.fromCharCode(code)
-    const right = closing[opened] ?? ""
-    if (char !== right) {
+    const right = closing(opened)
+    if (code !== right.charCodeAt(0)) {
       throw new Malformed(
         this.#line,
-        `${quote(char)} does not close the ${quote(opened)} of line ${line}; ${quote(right)} would`,
+        `${quote(String.fromCharCode(code))} does not close the ${quote(opened)} of line ${line}; ${quote(right)} would`,
       )
     }
     this.#at++
     this.#depth--
-    return true
   }
 
   #collection(opened: string): readonly Edn[] {
     const line = this.#line
-    const start = this.#items.length
+    const start = this.#held
     this.#open(opened.length)
     while (!this.#isClosed(opened, line)) {
       const form = this.#form()
-      this.#items.push(form)
+      this.#items[this.#held++] = form
     }
-    const items = this.#items.slice(start)
-    this.#items.length = start
+    const items = this.#items.slice(start, this.#held)
+    this.#held = start
     return items
   }
 
@@ -311,37 +328,33 @@ export class EdnReader {
   /** A token that is no such number; what came before is not read again. */
   #known(): Edn {
     const bytes = this.#bytes
+    const until = this.#until
     const begin = this.#at
     let at = begin
     let sum = 0
-    let bits = 0
     do {
-      const code = bytes[at] as number
-      sum = (Math.imul(sum, 31) + code) | 0
-      bits |= code
-      at++
-    } while (at < this.#until && isEnd[bytes[at] as number] === 0)
-    const slot = sum & (remembered - 1)
+      sum = (Math.imul(sum, 31) + (bytes[at++] as number)) | 0
+    } while (at < until && isEnd[bytes[at] as number] === 0)
+    const slot = sum & (this.#recent.length - 1)
     const recent = this.#recent[slot]
-    if (at < this.#until && recent?.length === at - begin && this.#isHere(recent)) {
+    if (at < until && recent?.length === at - begin && this.#isHere(recent)) {
       this.#at = at
       return this.#forms[slot] as Edn
     }
     const token = this.#take(1)
     const form = token.startsWith(":") ? this.#keyword(token) : formOf(token, this.#line)
-    // Only of these is each byte a character.
-    if (bits < 128) {
-      this.#recent[slot] = token
+    if (at - begin <= longestRemembered) {
+      this.#recent[slot] = bytes.slice(begin, at)
       this.#forms[slot] = form
     }
     return form
   }
 
   /** Whether the text goes on so. */
-  #isHere(text: string): boolean {
-    for (let nth = 0; nth < text.length; nth++) {
-      if (this.#bytes[this.#at + nth] !== text.charCodeAt(nth)) return false
-    }
+  #isHere(token: Uint8Array): boolean {
+    const bytes = this.#bytes
+    const at = this.#at
+    for (let nth = 0; nth < token.length; nth++) if (bytes[at + nth] !== token[nth]) return false
     return true
   }
 
@@ -395,6 +408,19 @@ export class EdnReader {
 
   /** Passes all that says nothing: blanks, commas, comments, metadata, and forms that are left out. Says what comes then. */
   #skip(): number {
+    const bytes = this.#bytes
+    for (let at = this.#at; at < this.#until; at++) {
+      const code = bytes[at] as number
+      if (code === space || code === comma) continue
+      this.#at = at
+      if (maySayNothing[code] === 0) return code
+      break
+    }
+    return this.#skipAll()
+  }
+
+  /** The same for what is rare: apart, so that what is common is small enough to be inlined. */
+  #skipAll(): number {
     const bytes = this.#bytes
     while (this.#at < this.#until) {
       const code = bytes[this.#at] as number

@@ -36,6 +36,13 @@ export class EdnSet {
 /** A vector and a list are both an array: Clojure says that they are equal. */
 export type Edn = null | boolean | number | string | Word | readonly Edn[] | EdnMap | EdnSet | Tagged
 
+/** Whether two forms are equal; most are told so without being written. */
+export const isSameEdn = (one: Edn, other: Edn): boolean => {
+  if (one === other) return true
+  if (!Array.isArray(one) || !Array.isArray(other)) return formatEdn(one) === formatEdn(other)
+  return one.length === other.length && one.every((each, nth) => isSameEdn(each, other[nth]))
+}
+
 /** How a form is written, the same for equal forms whatever their order or spacing. */
 export const formatEdn = (form: Edn): string => {
   if (form === null) return "nil"

@@ -129,10 +129,10 @@ export const guess = (operations: Operations, dialect: Dialect): Guess => {
   if (transactional !== undefined) return { choice: { name: transactional }, others: [] }
   let fitting = modelNames
   const [start] = operations
-  let before: string | undefined
+  const seen = new Set<string>()
   for (const { f = "", line } of operations) {
-    if (f === before) continue
-    before = f
+    if (seen.has(f)) continue
+    seen.add(f)
     const still = fitting.filter((model) => has(model, f))
     if (still.length === 0) {
       throw new Malformed(

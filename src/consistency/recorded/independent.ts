@@ -2,7 +2,7 @@
  * Independent objects in one history, as jepsen.independent writes them: the value of every operation is `[key value]`.
  * Whether it is meant so is nowhere said. What is called without a value of its own tells: `[x nil]` has a key, `nil` has not.
  */
-import { type Edn, formatEdn } from "./edn.ts"
+import { type Edn, formatEdn, isSameEdn } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
 import type { Operation, Operations } from "./operations.ts"
 
@@ -27,7 +27,7 @@ const hasKey = ({ f, key, asked: value }: Operation): boolean | undefined => {
 /** Refuses an answer that has another key than what was asked, or none. */
 const demandKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: boolean): void => {
   if (isPair(value)) {
-    if (value[0] === key || formatEdn(value[0]) === formatEdn(key)) return
+    if (isSameEdn(value[0], key)) return
     throw new Malformed(
       line,
       `the key is ${quote(formatEdn(value[0]))}, but it was invoked with ${quote(formatEdn(key))}`,

@@ -3,7 +3,7 @@
  * Wing, 1990), so a completion belongs to its process's open call.
  */
 import type { Dialect } from "./dialect.ts"
-import { formatEdn } from "./edn.ts"
+import { formatEdn, isSameEdn } from "./edn.ts"
 import type { Event } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { isTransaction } from "./micros.ts"
@@ -22,7 +22,7 @@ const agree = (begun: Operation, ended: Event): void => {
       `process ${quote(process)} ends ${quote(ended.f)}, but on line ${begun.line} it invoked ${quote(begun.f)}`,
     )
   }
-  if (ended.key !== undefined && (begun.key === undefined || formatEdn(ended.key) !== formatEdn(begun.key))) {
+  if (ended.key !== undefined && (begun.key === undefined || !isSameEdn(ended.key, begun.key))) {
     throw new Malformed(
       line,
       `process ${quote(process)} ends something at the key ${quote(formatEdn(ended.key))}, but invoked it on line ${begun.line} at ${
@@ -103,13 +103,13 @@ export class Pairing {
     this.#number++
     if (line === this.#latestLine) this.#isByLine = false
     this.#latestLine = line
-    if (process !== undefined && isNemesis(process)) return
+    const call = process === undefined ? undefined : this.#open.get(process)
+    if (process !== undefined && call === undefined && isNemesis(process)) return
     // When nobody knows how something ended, it does not matter when.
     if (type !== "info") {
       this.#keeper.see(event)
       if (this.#dialect.order === "times" && !this.#dialect.areWhole) this.#calendar.see(event)
     }
-    const call = process === undefined ? undefined : this.#open.get(process)
     if (type === "invoke") this.#call(event, call)
     else if (process !== undefined && call !== undefined) {
       agree(this.#operations.at(call), event)

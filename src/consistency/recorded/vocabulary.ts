@@ -14,7 +14,7 @@ import {
 } from "../linearizable/index.ts"
 import type { BankInput, CounterInput, EchoInput, GenerateInput, SetInput } from "../tallies/index.ts"
 import type { Dialect } from "./dialect.ts"
-import { type Edn, EdnMap, EdnSet, formatEdn } from "./edn.ts"
+import { type Edn, EdnMap, EdnSet, formatEdn, isSameEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
 import type { Operation, Operations } from "./operations.ts"
@@ -41,7 +41,7 @@ const given = ({ line, type, value }: Event): Edn => {
 
 /** Refuses an answer that names another value than was asked for. */
 const repeats = ({ asked = null, line: begun }: Operation, { line, value }: Event): true => {
-  if (value == null || value === asked || formatEdn(value) === formatEdn(asked)) return true
+  if (value == null || isSameEdn(value, asked)) return true
   throw new Malformed(
     line,
     `this returned ok with ${quote(formatEdn(value))}, but on line ${begun} it was invoked with ${quote(formatEdn(asked))}`,
@@ -77,8 +77,10 @@ const casRegisterTerms: Vocabulary<CasRegisterInput> = {
           `'cas' has the value ${quote(formatEdn(form))}; it must be a pair: what is expected, and what is set`,
         )
       }
-      const [expected, value] = form.map((each: Edn) => scalarOf(each, dialect, invoked.line))
-      return { _tag: "cas", ...keyed(invoked), expected: expected ?? null, value: value ?? null }
+      const { key, line } = invoked
+      const expected = scalarOf(form[0], dialect, line)
+      const value = scalarOf(form[1], dialect, line)
+      return key === undefined ? { _tag: "cas", expected, value } : { _tag: "cas", key: keyOf(key), expected, value }
     },
     answer: (operation, completed) => {
       if (typeof completed.value === "boolean") return completed.value
@@ -272,8 +274,9 @@ const recordIn = <Input>(vocabulary: Vocabulary<Input>, dialect: Dialect) => {
     const term = vocabulary[f]
     if (term === undefined) throw new Malformed(invoked.line, `${quote(f)} does not belong here`)
     const same = invoked.value == null && !invoked.isFinal ? asked.get(f) : undefined
-    const input = same?.get(invoked.key) ?? term.input(invoked, dialect)
-    same?.set(invoked.key, input)
+    const known = same?.get(invoked.key)
+    const input = known ?? term.input(invoked, dialect)
+    if (known === undefined) same?.set(invoked.key, input)
     const outcome = outcomeOf(term, operation, dialect)
     const returnedAt = outcome._tag === "unknown" ? Number.POSITIVE_INFINITY : operation.returnedAt
     return { id, process, calledAt, returnedAt, input, outcome }

@@ -35,7 +35,8 @@ const patience = 4_000_000
 
 /** Node 2n is the begin of n, and 2n + 1 its commit; of a relay, one passes on what led to a begin, one what led to a commit. */
 export const eventsOf = ({ nodes, transactions, starts, targets, kinds, labels }: DependencyGraph): Graph => {
-  const edges = new Edges(nodes * 2)
+  const relays = kinds.filter((kind) => kind === Kind.relay).length
+  const edges = new Edges(nodes * 2, transactions + targets.length + relays)
   for (let node = 0; node < nodes; node++) {
     if (node < transactions) edges.edge(2 * node, 2 * node + 1, Kind.relay)
     for (let edge = starts[node] as number; edge < (starts[node + 1] as number); edge++) {

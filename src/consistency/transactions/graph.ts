@@ -18,10 +18,12 @@ const size = 4
 /** Collects edges; nodes may be added too. */
 export class Edges {
   nodes: number
-  #edges = new Int32Array(1024 * size)
+  #edges: Int32Array
   #end = 0
 
-  constructor(nodes: number) {
+  /** @param expected how many edges there will be, where that is known: to grow takes up to four times the memory. */
+  constructor(nodes: number, expected = 1024) {
+    this.#edges = new Int32Array(Math.max(1, expected) * size)
     this.nodes = nodes
   }
 

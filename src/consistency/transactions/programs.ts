@@ -171,6 +171,8 @@ function* lostUpdates(ledger: Ledger, key: Key, updates: readonly Update[]): Gen
 export function* anomaliesOfPrograms(ledger: Ledger): Generator<Observed> {
   const updates = ledger.keys.map((): Update[] => [])
   for (const program of programsOf(ledger)) {
+    // Each of them takes a read, and something else.
+    if (program.steps.length < 2 || program.steps.every(({ read }) => read === undefined)) continue
     for (const find of [internal, futureRead, fracturedRead]) {
       const anomaly = find(ledger, program)
       if (anomaly !== undefined) yield anomaly

@@ -42,8 +42,8 @@ const lengthAt = ({ committedAt }: List, instant: number): number => {
 export const plays = (history: TransactionHistory, events: readonly WitnessEvent[], keeps: Precedence): boolean => {
   const places = new Map(history.map(({ id }, place) => [id, place]))
   const lists = new Map<string, List>()
-  const begunAt = new Map<string, number>()
-  const done = new Set<string>()
+  const begunAt = new Array<number | undefined>(history.length)
+  const done = new Uint8Array(history.length)
   /** The latest call of those that have begun, and in each session the last of them. */
   let lastCall = Number.NEGATIVE_INFINITY
   const lastOf = new Map<string, number>()
@@ -63,8 +63,8 @@ export const plays = (history: TransactionHistory, events: readonly WitnessEvent
       const length = list === undefined ? 0 : lengthAt(list, began)
       const { seen } = step
       if (seen.length !== length + mine.length) return false
-      for (const [nth, element] of seen.entries()) {
-        if (element !== (nth < length ? list?.elements[nth] : mine[nth - length])) return false
+      for (let nth = 0; nth < seen.length; nth++) {
+        if (seen[nth] !== (nth < length ? list?.elements[nth] : mine[nth - length])) return false
       }
     }
     for (const [key, elements] of own) {
@@ -84,21 +84,21 @@ export const plays = (history: TransactionHistory, events: readonly WitnessEvent
     const operation = place === undefined ? undefined : history[place]
     if (place === undefined || operation === undefined || operation.outcome._tag === "refused") return false
     const { process, calledAt, returnedAt, outcome } = operation
-    const began = begunAt.get(id)
+    const began = begunAt[place]
     if (event === "begin") {
       if (began !== undefined) return false
-      begunAt.set(id, now)
+      begunAt[place] = now
       lastCall = Math.max(lastCall, calledAt)
       lastOf.set(process, Math.max(lastOf.get(process) ?? -1, place))
       continue
     }
-    if (began === undefined || done.has(id) || !commits(place, began, now)) return false
-    done.add(id)
+    if (began === undefined || done[place] === 1 || !commits(place, began, now)) return false
+    done[place] = 1
     if (outcome._tag !== "ok") continue
     // Somebody began whom this one precedes.
     if (keeps.realtime && Math.max(calledAt, returnedAt) < lastCall) return false
     const last = lastOf.get(process) as number
     if (keeps.sessions && last > place && returnedAt <= (history[last]?.calledAt ?? 0)) return false
   }
-  return history.every(({ id, outcome }) => outcome._tag !== "ok" || done.has(id))
+  return history.every(({ outcome }, place) => outcome._tag !== "ok" || done[place] === 1)
 }

@@ -20,7 +20,7 @@ export const serialOrder = (ledger: Ledger, graph: DependencyGraph, others: numb
 
 /** A graph with its edges turned round, and its nodes in another order. */
 const turned = (graph: Graph, place: (node: number) => number): Graph => {
-  const edges = new Edges(graph.nodes)
+  const edges = new Edges(graph.nodes, graph.targets.length)
   for (let node = 0; node < graph.nodes; node++) {
     for (let edge = graph.starts[node] as number; edge < (graph.starts[node + 1] as number); edge++) {
       edges.edge(place(graph.targets[edge] as number), place(node), graph.kinds[edge] as number)
