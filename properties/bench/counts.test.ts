@@ -12,13 +12,14 @@ describe("a storm", () => {
   })
 
   it.each(storms.filter(({ name }) => isThorough || !isLong(name)))(
-    "$name takes no more operations, fibers and contexts than it may, and not far fewer",
+    "$name takes no more operations, fibers, contexts and events than it may, and not far fewer",
     (storm) => {
-      const [operations = 0, fibers = 0, contexts = 0] = mostOf[storm.name.split("/")[0] ?? ""] ?? []
+      const [operations = 0, fibers = 0, contexts = 0, events = 0] = mostOf[storm.name.split("/")[0] ?? ""] ?? []
       const counts = countsOf(storm)
       expect(counts.operations).toBeLessThanOrEqual(operations)
       expect(counts.fibers).toBeLessThanOrEqual(fibers)
       expect(counts.contexts).toBeLessThanOrEqual(contexts)
+      expect(counts.events).toBeLessThanOrEqual(events)
       // A budget that nobody can miss is none.
       expect(counts.operations).toBeGreaterThan(operations / 2)
     },

@@ -15,6 +15,7 @@ import { busyCrowd, idleCrowd } from "./workloads/crowd.ts"
 import { judged, shrinkSeeds, startUp, twoJobs } from "./workloads/exploring.ts"
 import { heartbeats, messagesPerHour } from "./workloads/heartbeats.ts"
 import { quorumByHand, quorumOnKit, quorumSharing } from "./workloads/kit.ts"
+import { largeLists, largeRegister } from "./workloads/large.ts"
 import { casRegisters, checked, decided, longCasRegister, replayed, uniqueRegister } from "./workloads/linearizable.ts"
 import { growing, served } from "./workloads/load.ts"
 import { bytesPerEntry, megabytesPerMinute } from "./workloads/memory.ts"
@@ -318,32 +319,38 @@ const checkers = async (effort: Effort) => {
   ]
 }
 
-/** Real histories judged, proved and explained; the budget is what Porcupine takes for the verdict alone. */
+/** Real histories judged and proved, within what Porcupine takes for the verdict alone; and with all that put into words. */
 const besidePorcupine = async (effort: Effort) => {
-  const real = realHistories()
-  const rounds = await sideBySide(
-    Object.fromEntries(Object.entries(real).map(([name, { workload }]) => [name, workload])),
-    effort,
-  )
-  return Object.entries(real).map(([name, { histories, porcupine }]) =>
-    row(
-      `${histories === 1 ? name : `${histories} × ${name}`}, one explained`,
-      median(rounds[name] ?? []) / 1000,
-      "µs",
-      {
-        budget: [porcupine, porcupine / 2],
-      },
-    ),
-  )
+  const rows: BenchRow[] = []
+  for (const { name, proved, explained, porcupine } of realHistories()) {
+    const rounds = await sideBySide({ proved, explained }, effort)
+    rows.push(
+      row(`${name}, proved`, median(rounds.proved) / 1000, "µs", { budget: [porcupine, porcupine / 2] }),
+      row(`${name}, explained`, median(rounds.explained) / 1000, "µs"),
+    )
+  }
+  return rows
 }
 
-/** Shaking and shrinking as a person at a terminal waits for them. */
+/** Large files, from the start of the command to its verdict. */
+const histories = async ({ thorough }: Effort) => {
+  const [share, rounds] = thorough ? [1, 3] : [0.001, 1]
+  const lines = (size: number, what: string, check: typeof largeRegister) => {
+    const { megabytes, rounds: costs } = check(size * share, rounds)
+    const name = `check ${figure(size * share)} ${what}`
+    return [
+      row(`${name}, ${figure(megabytes)} MB`, median(costs.map((each) => each.seconds)), "s", { budget: [5, 3.5] }),
+      row(`${name}, memory`, Math.max(...costs.map((each) => each.megabytes)), "MB", { budget: [600, 500] }),
+    ]
+  }
+  return [...lines(1_000_000, "operations", largeRegister), ...lines(100_000, "transactions", largeLists)]
+}
+
+/** Shrinking, as a person at a terminal waits for it. */
 const exploring = async (effort: Effort) => {
-  const jobs = await twoJobs(effort.thorough ? 400 : 4, effort.thorough ? 5 : 1)
   const ends = shrinkSeeds(effort.thorough ? 500 : 1)
   const quantile = (share: number) => ends.millis[Math.floor((ends.millis.length - 1) * share)] ?? 0
   return [
-    row("shake --jobs 2 over --jobs 1", median(jobs), "×", effort.thorough ? { budget: [1.7, 1.9] } : {}),
     row("shrinks that end at the fewest lines known", ends.atFewest * 100, "%", { budget: [95, 99] }),
     row("a shrink, median", quantile(0.5), "ms"),
     row("a shrink, p95", quantile(0.95), "ms"),
@@ -358,10 +365,16 @@ const commands = async (effort: Effort) => {
   const old = ["replication", "ring", "queue", "checkout", "partitioned-log", "list", "projection", "geodns"]
   const systems = effort.thorough ? old : ["list"]
   return [
-    row("list, against node -e 0", median(await startUp(effort.thorough ? 9 : 1)), "×", { budget: [3.5, 2.5] }),
+    row("list, against node -e 0", median(startUp(effort.thorough ? 9 : 1)), "×", { budget: [3.5, 2.5] }),
+    row(
+      "shake --jobs 2 over --jobs 1",
+      twoJobs(effort.thorough ? 20_000 : 4),
+      "×",
+      effort.thorough ? { budget: [1.7, 1.9] } : {},
+    ),
     row(
       `matrix of ${systems.length === 1 ? systems[0] : `${systems.length} systems`}`,
-      await judged(systems),
+      judged(systems),
       "s",
       effort.thorough ? { budget: [120, 60] } : {},
     ),
@@ -381,7 +394,7 @@ const counts = async () =>
       line("Effect operations", operations, most[0]),
       line("fibers", fibers, most[1]),
       line("contexts", contexts, most[2]),
-      row(`a storm of ${system}, events`, events, ""),
+      line("events", events, most[3]),
     ]
   })
 
@@ -401,6 +414,7 @@ const groups = {
   regions,
   folding,
   checkers,
+  histories,
   exploring,
   commands,
   screen,

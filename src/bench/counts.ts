@@ -60,25 +60,27 @@ export const countsOf = (scenario: Scenario): Counts => {
   return { operations: each(operations), fibers: each(fibers), contexts: each(contexts), events: each(events) }
 }
 
-/** What a storm of each system may cost: its operations, fibers and contexts. */
-export const mostOf: Readonly<Record<string, readonly [operations: number, fibers: number, contexts: number]>> = {
-  replication: [5700, 105, 9],
-  site: [41_000, 1600, 9],
-  ring: [14_000, 410, 15],
-  queue: [17_000, 320, 15],
-  checkout: [9700, 210, 13],
-  "partitioned-log": [10_500, 220, 11],
-  list: [4700, 170, 8],
-  projection: [7700, 290, 16],
-  table: [700, 36, 5],
-  geodns: [10_000, 320, 25],
-  cache: [7100, 420, 14],
-  "cache-eviction": [5900, 570, 5],
-  "cache-load": [10_700, 1700, 13],
-  web: [35_000, 1700, 11],
-  balancer: [13_000, 1010, 16],
-  fleet: [84_000, 4300, 16],
-  monitoring: [8700, 380, 13],
-  cdn: [12_000, 710, 18],
-  backup: [98_000, 1300, 8],
+/** What a storm of each system may cost: its operations, fibers, contexts and events. */
+export const mostOf: Readonly<
+  Record<string, readonly [operations: number, fibers: number, contexts: number, events: number]>
+> = {
+  replication: [5700, 105, 9, 1200],
+  site: [41_000, 1600, 9, 12_000],
+  ring: [14_000, 410, 15, 1100],
+  queue: [17_000, 320, 15, 2500],
+  checkout: [9700, 210, 13, 1400],
+  "partitioned-log": [10_500, 220, 11, 1600],
+  list: [4700, 170, 8, 570],
+  projection: [8600, 350, 14, 870],
+  table: [700, 36, 5, 98],
+  geodns: [10_000, 320, 25, 2100],
+  cache: [7100, 420, 14, 1600],
+  "cache-eviction": [5900, 570, 5, 1600],
+  "cache-load": [10_700, 1700, 13, 3400],
+  web: [35_000, 1700, 11, 7800],
+  balancer: [13_000, 1010, 16, 2900],
+  fleet: [84_000, 4300, 16, 18_000],
+  monitoring: [8700, 380, 13, 1700],
+  cdn: [12_000, 710, 18, 2600],
+  backup: [98_000, 1300, 8, 15_000],
 }

@@ -1,49 +1,23 @@
 /** What an explorer waits for: a shake in one process and in two, and what shrinking ends with. By the wall clock. */
-import { spawn } from "node:child_process"
-import { fileURLToPath } from "node:url"
+import { bin, secondsOfNode } from "../command.ts"
 import { fewest, linesOf, shrunk, unsound } from "../shrinking/known.ts"
 
-const bin = fileURLToPath(new URL("../../bin/snowglobe", import.meta.url))
-
-/** The real seconds that Node takes for something. */
-const secondsOfNode = (args: readonly string[]): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const started = performance.now()
-    const child = spawn(process.execPath, args, { stdio: "ignore" })
-    child.on("error", reject)
-    child.on("close", () => resolve((performance.now() - started) / 1000))
-  })
-
 /** The real seconds that a command takes. */
-const secondsOf = (args: readonly string[]): Promise<number> => secondsOfNode([bin, ...args])
+const secondsOf = (args: readonly string[]): number => secondsOfNode([bin, ...args])
 
 /** How many times as long as Node by itself the shortest command takes. */
-export const startUp = async (rounds: number): Promise<readonly number[]> => {
-  const ratios: number[] = []
-  for (let round = 0; round < rounds; round++) {
-    const nothing = await secondsOfNode(["-e", "0"])
-    ratios.push((await secondsOf(["list"])) / nothing)
-  }
-  return ratios
-}
+export const startUp = (rounds: number): readonly number[] =>
+  Array.from({ length: rounds }, () => secondsOf(["list"]) / secondsOfNode(["-e", "0"]))
 
 /** How long it takes to judge all designs of some systems, in real seconds. */
-export const judged = async (systems: readonly string[]): Promise<number> => {
-  let seconds = 0
-  for (const system of systems) seconds += await secondsOf(["matrix", system, "--json"])
-  return seconds
-}
+export const judged = (systems: readonly string[]): number =>
+  systems.reduce((seconds, system) => seconds + secondsOf(["matrix", system, "--json"]), 0)
 
 /** How many times as fast two processes are as one, in so many runs. */
-export const twoJobs = async (runs: number, rounds: number): Promise<readonly number[]> => {
-  const ratios: number[] = []
+export const twoJobs = (runs: number): number => {
   const shake = (jobs: number) =>
     secondsOf(["shake", "replication/storm", "--runs", `${runs}`, "--jobs", `${jobs}`, "--json"])
-  for (let round = 0; round < rounds; round++) {
-    const one = await shake(1)
-    ratios.push(one / (await shake(2)))
-  }
-  return ratios
+  return shake(1) / shake(2)
 }
 
 export interface Ends {

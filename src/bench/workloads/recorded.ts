@@ -5,19 +5,29 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import { judgeRecording, parseRecording, type Recording } from "#consistency"
+import { casRegister, checkLinearizable, judgeRecording, keyValue, parseRecording, type Recording } from "#consistency"
 import { claim, type Workload } from "../measure.ts"
 
 const read = (path: string): Recording => Result.getOrThrow(parseRecording(readFileSync(path, "utf8"))).recording
 
-/** Each history judged with its proof. */
-const judged = (name: string, recordings: readonly Recording[]): Workload => {
+/** The verdict with its order or its evidence, checked again. */
+const prove = (recording: Recording) => {
+  if (recording.model === "key-value") return checkLinearizable(keyValue(), recording.history)
+  if (recording.model === "cas-register") return checkLinearizable(casRegister(), recording.history)
+  throw new Error(`Porcupine has no history of ${recording.model}`)
+}
+
+const judged = (
+  name: string,
+  recordings: readonly Recording[],
+  judge: (recording: Recording) => { readonly verdict: string },
+): Workload => {
   const verdicts = recordings.map((recording) => judgeRecording(recording).verdict)
   return {
     name,
     play: (size) => {
       for (let pass = 0; pass < size; pass++) {
-        const wrong = recordings.filter((recording, nth) => judgeRecording(recording).verdict !== verdicts[nth])
+        const wrong = recordings.filter((recording, nth) => judge(recording).verdict !== verdicts[nth])
         claim(`${name}: wrong verdicts`, wrong.length, 0)
       }
       return size * recordings.length
@@ -26,27 +36,29 @@ const judged = (name: string, recordings: readonly Recording[]): Workload => {
 }
 
 export interface RealHistories {
-  readonly workload: Workload
-  readonly histories: number
-  /** What Porcupine took for one at its best, in microseconds, warm, on the machine on which the budgets were set. */
+  readonly name: string
+  readonly proved: Workload
+  readonly explained: Workload
+  /** What Porcupine took for one, in microseconds: the median, warm, on the machine on which the budgets were set. */
   readonly porcupine: number
 }
 
-export const realHistories = (): Readonly<Record<string, RealHistories>> => {
+export const realHistories = (): readonly RealHistories[] => {
   const folder = join(process.env.SNOWGLOBE_HISTORIES ?? "", "porcupine")
-  if (process.env.SNOWGLOBE_HISTORIES === undefined || !existsSync(folder)) return {}
-  const logs = join(folder, "jepsen")
-  const etcd = readdirSync(logs).map((name) => read(join(logs, name)))
-  const one = (name: string, porcupine: number): RealHistories => ({
-    workload: judged(name, [read(join(folder, "kv", `${name}.txt`))]),
-    histories: 1,
-    porcupine,
-  })
-  return {
-    "etcd, recorded by Jepsen": { workload: judged("etcd", etcd), histories: etcd.length, porcupine: 3180 },
-    "c01-ok": one("c01-ok", 40),
-    "c01-bad": one("c01-bad", 12),
-    "c10-ok": one("c10-ok", 284),
-    "c10-bad": one("c10-bad", 130),
+  if (process.env.SNOWGLOBE_HISTORIES === undefined || !existsSync(folder)) return []
+  const some = (name: string, files: readonly string[], porcupine: number): RealHistories => {
+    const recordings = files.map((file) => read(join(folder, file)))
+    return {
+      name,
+      proved: judged(name, recordings, prove),
+      explained: judged(name, recordings, judgeRecording),
+      porcupine,
+    }
   }
+  const logs = readdirSync(join(folder, "jepsen")).map((name) => join("jepsen", name))
+  const maps = Object.entries({ "c01-ok": 47, "c01-bad": 27, "c10-ok": 376, "c10-bad": 175 })
+  return [
+    some(`one of ${logs.length} logs of etcd`, logs, 3310),
+    ...maps.map(([name, porcupine]) => some(name, [join("kv", `${name}.txt`)], porcupine)),
+  ]
 }

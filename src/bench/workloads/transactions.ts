@@ -13,8 +13,6 @@ import { below, draw, hashText } from "#sim"
 import { claim, type Workload } from "../measure.ts"
 
 const clients = 10
-const keys = 20
-const appendsOfKey = 64
 
 interface Run {
   readonly place: number
@@ -25,7 +23,7 @@ interface Run {
 }
 
 /** What so many transactions did; whoever appends to what has changed since it began is refused. */
-export const snapshotHistory = (transactions: number): TransactionHistory => {
+export const snapshotHistory = (transactions: number, { keys = 20, appendsOfKey = 64 } = {}): TransactionHistory => {
   const stream = hashText("transactions")
   let draws = 0
   const pick = (bound: number): number => below(draw(1, stream, draws++), bound)
