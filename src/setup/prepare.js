@@ -1,4 +1,4 @@
-/** After an install: compiles the command, and lets `npx snowglobe` find it in a clone. With a `bin` in package.json it would install the folder once more. */
+/** After an install: compiles the command, and lets `npx snowglobe` find it in a clone. .npmrc has npx look there. */
 import { rmSync, symlinkSync } from "node:fs"
 import { build } from "./build.js"
 
