@@ -89,10 +89,16 @@ export const web = defineSystem({
             "it tries again; after 20 failures in a row it sends nothing for a second, and then one request ahead",
           unspecified: ["retries-stay-within-budget"],
         },
-        immediate: { description: "it tries again, three times at once", breaks: ["retries-stay-within-budget"] },
+        immediate: {
+          description: "it tries again, three times at once",
+          breaks: ["retries-stay-within-budget"],
+          // Where the database has little to spare, retries alone keep it too busy (Bronson et al., 2021).
+          unspecified: ["recovers-after-faults"],
+        },
         backoff: {
           description: "it tries again three times, ever later and at random",
           breaks: ["retries-stay-within-budget"],
+          unspecified: ["recovers-after-faults"],
         },
       },
     },
