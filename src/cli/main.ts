@@ -5,6 +5,7 @@ import { check } from "./check.ts"
 import { claims } from "./claims.ts"
 import { diff } from "./diff.ts"
 import { doctor } from "./doctor.ts"
+import { spareMemory } from "./heap.ts"
 import { invocationOf } from "./invocation.ts"
 import { classroom } from "./lesson/class.ts"
 import { lesson } from "./lesson/command.ts"
@@ -44,5 +45,7 @@ export const invoke = invocationOf(
 export const main = async (args: readonly string[]): Promise<void> => {
   // Systems of our own are known to let go.
   if (args.some((each) => each.startsWith("--load"))) watchLoops()
+  // A token may be anybody's.
+  if (args.includes("replay")) spareMemory()
   process.exitCode = await Effect.runPromise(invoke(args))
 }

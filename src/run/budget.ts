@@ -87,10 +87,12 @@ const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number):
 
 /** The most nodes that are away at one instant. */
 const mostAbsent = (all: readonly Absence[]): number => {
+  const awayUntil = new Map<string, number>()
   let most = 0
-  for (const { from } of all) {
-    const away = new Set(all.filter((each) => each.from <= from && from <= each.until).flatMap(({ nodes }) => nodes))
-    most = Math.max(most, away.size)
+  for (const { nodes, from, until } of all.toSorted((one, other) => one.from - other.from)) {
+    for (const node of nodes) awayUntil.set(node, Math.max(until, awayUntil.get(node) ?? until))
+    for (const [node, back] of awayUntil) if (back < from) awayUntil.delete(node)
+    most = Math.max(most, awayUntil.size)
   }
   return most
 }
