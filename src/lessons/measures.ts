@@ -15,6 +15,14 @@ export const figure =
     return { value, says: says?.(value) ?? `${name}: ${`${value} ${unit}`.trimEnd()}` }
   }
 
+/** How many times as large one figure is as another. */
+export const ratio =
+  (over: string, under: string, says: (value: number) => string): Measure =>
+  (result) => {
+    const value = figure(over)(result).value / figure(under)(result).value
+    return { value, says: says(value) }
+  }
+
 /** 1 where an invariant is violated, 0 where it is not. */
 export const violations =
   (invariant: string): Measure =>

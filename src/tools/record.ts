@@ -5,7 +5,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs"
 import type { Design } from "#kit"
-import { lessons, noNotes, Played } from "#lessons"
+import { articles, claimsAt, isMeasured, judge, lessons, noNotes, Played, tellClaim } from "#lessons"
 import { scenarios } from "#scenarios"
 import { type Frame, pictureOf } from "#share"
 import { Controller, frameOf, Game, Guide, growingFrameOf, lessonFrameOf, Player, Session } from "#ui/headless"
@@ -57,6 +57,15 @@ const save = (name: string, shown: Canvas | readonly Frame[]): void => {
   writeFileSync(new URL(name, folder), svg)
   process.stdout.write(`demos/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
 }
+
+/** The first of what `claims 003` prints. */
+const measuring = new Played(scenarios)
+const claimed = claimsAt(articles, "003")
+  .flatMap(({ claims }) => claims.filter(isMeasured).slice(0, 6))
+  .flatMap((claim) => tellClaim(judge(measuring, claim)))
+const page = new Canvas(82, claimed.length)
+for (const [row, line] of claimed.entries()) page.text(0, row, line)
+save("claims.svg", page)
 
 /** The second lesson, where somebody has answered wrong. */
 const lesson = lessons[1]

@@ -1,5 +1,5 @@
 /** When the first architecture stops being enough. */
-import { figure, violations } from "../measures.ts"
+import { figure, ratio, violations } from "../measures.ts"
 import { type Article, about, atLeast, atMost, exactly } from "./claim.ts"
 import { sum } from "./sums.ts"
 
@@ -16,12 +16,58 @@ export const article: Article = {
       verdict: "imprecise",
     },
     {
+      at: "000:21",
+      claims: "contention makes the slowest answers slower, and leaves the median flat",
+      measure: ratio("act p99", "act p50", (times) => `the slowest take ${times.toFixed(1)} times the median`),
+      expects: atLeast(3),
+      so: { scenario: "projection/report-at-nine" },
+      but: { when: "everybody wants the same row", scenario: "projection/hot-counter" },
+      verdict: "imprecise",
+    },
+    {
+      at: "000:22",
+      claims: "where locks take over a tenth of the time, contention is the problem and not the query",
+      measure: figure("act p50", (millis) => `the same action on 64 rows instead of one takes ${millis} ms`),
+      expects: atMost(100),
+      so: { scenario: "projection/hot-counter", design: { count: "slots" }, parameters: { slots: 64 } },
+      verdict: "right",
+    },
+    {
+      at: "000:23",
+      claims: "to time out waiting for a connection is another fault than not to connect",
+      measure: figure("refused", (many) => `${many} orders get no connection to a database that is in reach`),
+      expects: atLeast(1),
+      so: { scenario: "web/leaked-connections", design: { pool: "bounded" }, faults: "slow-cpu:db=20x@1s+10s" },
+      verdict: "right",
+    },
+    {
       at: "000:26",
       claims: "connections, reads and writes can each fail independently",
       measure: violations("checkouts-meet-their-deadline"),
       expects: exactly(0),
       so: { scenario: "web/slow-query", faults: "none" },
       but: { when: "reads are slow: nobody gets a connection", scenario: "web/slow-query" },
+      verdict: "imprecise",
+    },
+    {
+      at: "000:37",
+      claims: "a single server loses all that came after its last backup",
+      measure: ratio(
+        "transactions after it",
+        "transactions before the last start",
+        (share) => `${Math.round(100 * share)} % of the transactions come back`,
+      ),
+      expects: atMost(0.9),
+      so: {
+        scenario: "backup/untested",
+        design: { method: "dump" },
+        faults: "wipe:standby@40s+500,wipe:primary@40s+500",
+      },
+      but: {
+        when: "it sends its log to an archive",
+        scenario: "backup/untested",
+        faults: "wipe:standby@40s+500,wipe:primary@40s+500",
+      },
       verdict: "imprecise",
     },
     {
@@ -67,6 +113,19 @@ export const article: Article = {
       verdict: "right",
     },
     {
+      at: "000:73",
+      claims: "a backup that takes longer than the time between two is no backup",
+      measure: figure("last base backup", (hours) => `what comes back is ${hours} hours old at least`),
+      expects: atLeast(48),
+      so: { scenario: "backup/overlapping-dumps" },
+      but: {
+        when: "the next one waits for its end",
+        scenario: "backup/overlapping-dumps",
+        design: { overlap: "skip" },
+      },
+      verdict: "imprecise",
+    },
+    {
       at: "000:79",
       claims: "one report makes customers wait for the workers that it uses",
       measure: violations("customers-never-wait-for-reports"),
@@ -105,11 +164,6 @@ export const article: Article = {
       expects: about(50),
       so: sum(4 / 0.008, "a second: four cores, and queries of 8 ms"),
       verdict: "wrong",
-    },
-    {
-      at: "000:37",
-      claims: "a single server cannot lose only seconds",
-      because: "it depends on what leaves the server",
     },
     { at: "000:101", claims: "pg_repack changes schemas", because: "it removes dead rows, and changes no column" },
   ],

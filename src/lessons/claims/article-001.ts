@@ -8,6 +8,15 @@ export const article: Article = {
   title: "Why architecture matters",
   claims: [
     {
+      at: "001:47",
+      claims: "indexes take more of a write than the row does",
+      measure: figure("pages written for an action", (pages) => `a row takes one page, and its indexes ${pages - 1}`),
+      expects: atLeast(3),
+      so: { scenario: "table/missing-index", design: { index: "every-column" } },
+      but: { when: "only what is searched has one", scenario: "table/missing-index", design: { index: "searched" } },
+      verdict: "imprecise",
+    },
+    {
       at: "001:51",
       claims: "whoever updates one row waits for the others: at 6 ms each, 167 a second",
       measure: figure("actions"),
@@ -84,7 +93,6 @@ export const article: Article = {
       so: sum((100_000 * 0.1) / (1000 / 6), "times what one row can take, and 0.06 times with a hundred"),
       verdict: "right",
     },
-    { at: "001:47", claims: "every update maintains every index", because: "only those whose columns change" },
     {
       at: "001:173",
       claims: "PostgreSQL is not for this, TimescaleDB is",

@@ -86,6 +86,15 @@ export const article: Article = {
       verdict: "imprecise",
     },
     {
+      at: "002:82",
+      claims: "a trigger, a job or events can keep the read model in step",
+      measure: violations("views-are-folds"),
+      expects: exactly(0),
+      so: { scenario: "projection/storm", design: { sync: "trigger" } },
+      but: { when: "events are taken as they come", scenario: "projection/storm", design: { order: "as-it-comes" } },
+      verdict: "imprecise",
+    },
+    {
       at: "002:85",
       claims: "a service that shares another team's database stops when that team migrates",
       measure: violations("other-services-work-on"),

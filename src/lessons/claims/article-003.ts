@@ -51,6 +51,14 @@ export const article: Article = {
       verdict: "wrong",
     },
     {
+      at: "003:29",
+      claims: "a copy of a column pays from ten reads for each write on",
+      expects: atLeast(1),
+      so: sum(10 / 1, "rows less to read for each more to write"),
+      but: { when: "the name is in a thousand posts", ...sum(10 / 1000, "rows less to read for each more to write") },
+      verdict: "imprecise",
+    },
+    {
       at: "003:38",
       claims: "a read model is behind by what its consumer needs",
       measure: figure("longest lag"),
@@ -62,6 +70,14 @@ export const article: Article = {
         faults: "pause:p1@1s+1s",
       },
       verdict: "imprecise",
+    },
+    {
+      at: "003:40",
+      claims: "a database thrashes from a few hundred connections on",
+      measure: figure("answered in time", (share) => `with 500 of them ${share} % are answered in time`),
+      expects: atMost(50),
+      so: { scenario: "web/too-many-connections" },
+      verdict: "right",
     },
     {
       at: "003:41",
@@ -250,6 +266,11 @@ export const article: Article = {
       at: "003:34",
       claims: "an index on user and time does not find a time alone",
       because: "there is no query planner here",
+    },
+    {
+      at: "003:40",
+      claims: "to open a connection takes 5 to 20 ms",
+      because: "it depends on the network and on how one logs in",
     },
     {
       at: "003:42",

@@ -4,17 +4,39 @@ import { type Article, about, atLeast, atMost, exactly } from "./claim.ts"
 import { hitRate, movedBy, sum } from "./sums.ts"
 
 const unread = figure("carts that lack an item")
+const restarted = { scenario: "balancer/dead-server", faults: "crash:server1@1s+2s" }
 
 export const article: Article = {
   number: "004",
   title: "From a single server to many data centres",
   claims: [
     {
+      at: "004:52",
+      claims: "servers can be added without any limit",
+      measure: violations("disks-keep-up-with-orders"),
+      expects: exactly(0),
+      so: { scenario: "site/storm", design: { shards: "no" }, parameters: { day: 12 } },
+      verdict: "wrong",
+    },
+    {
       at: "004:82",
       claims: "health checks find a crashed server, and nobody notices",
       measure: figure("unknown", (many) => `${many} pages are not answered`),
       expects: exactly(0),
       so: { scenario: "balancer/dead-server", design: { failover: "never" } },
+      verdict: "wrong",
+    },
+    {
+      at: "004:84",
+      claims: "a server that is back can be sent requests again, and nobody notices",
+      measure: figure("page p99"),
+      expects: atMost(50),
+      so: { ...restarted, design: { health: "passive" } },
+      but: {
+        when: "it gets its whole share while it is cold",
+        ...restarted,
+        design: { health: "passive", rejoin: "at-once" },
+      },
       verdict: "wrong",
     },
     {
@@ -73,6 +95,14 @@ export const article: Article = {
       expects: exactly(0),
       so: { scenario: "cache/stale-fill" },
       verdict: "wrong",
+    },
+    {
+      at: "004:205",
+      claims: "when the only cache dies, all requests hit the database at once",
+      measure: figure("hits until 12 s"),
+      expects: atMost(5),
+      so: { scenario: "cache/lost-node", parameters: { caches: 1 } },
+      verdict: "right",
     },
     {
       at: "004:209",
@@ -196,6 +226,28 @@ export const article: Article = {
       so: { scenario: "balancer/lost-session", design: { cart: "last-wins" } },
       but: { when: "two tabs of a browser change it at once", scenario: "balancer/lost-cart-update" },
       verdict: "imprecise",
+    },
+    {
+      at: "004:445",
+      claims: "GeoDNS sees where the user is",
+      measure: figure("traffic to us-east", (share) => `${share} % go to us-east, and 40 % live near it`),
+      expects: about(40, 1),
+      so: { scenario: "geodns/flapping", faults: "none" },
+      but: {
+        when: "resolvers do not pass that on",
+        scenario: "geodns/flapping",
+        faults: "none",
+        design: { locate: "resolver" },
+      },
+      verdict: "imprecise",
+    },
+    {
+      at: "004:466",
+      claims: "to survive the loss of the primary region, send its users elsewhere",
+      measure: figure("no orders taken for"),
+      expects: atMost(1),
+      so: { scenario: "geodns/region-lost" },
+      verdict: "wrong",
     },
     {
       at: "004:468",
@@ -421,8 +473,26 @@ export const article: Article = {
       so: sum(100 * 0.99 ** 64, "% of 64 answers are all as fast as 99 % of single ones"),
       verdict: "right",
     },
+    {
+      at: "004:1286",
+      claims: "there is no single point of failure anywhere",
+      measure: figure("unknown", (many) => `${many} pages are not answered`),
+      expects: exactly(0),
+      so: { scenario: "balancer/dead-server", faults: "crash:balancer1@1s+5s" },
+      but: {
+        when: "the load balancer that fails is the only one",
+        scenario: "balancer/dead-server",
+        faults: "crash:balancer2@0,crash:balancer1@1s+5s",
+      },
+      verdict: "imprecise",
+    },
     { at: "004:7", claims: "DNS answers 192.168.1.1", because: "that address is private: nobody would find it" },
     { at: "004:136", claims: "this is a read-through cache", because: "a name; what is described is cache-aside" },
+    {
+      at: "004:328",
+      claims: "a CDN takes load off the database",
+      because: "no picture here needs a query, so there is none to take",
+    },
     {
       at: "004:991",
       claims: "the largest database has 96 cores and 24 TB of memory",
