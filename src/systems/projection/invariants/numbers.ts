@@ -1,7 +1,8 @@
 /** What must hold of numbers that everybody increments: they are right, and nobody waits for ever, or for a report. */
-import { type At, always, answers, calls, eventually, returns, undisturbed } from "#kit"
+import { type At, always, answers, calls, eventually, requests, returns, undisturbed } from "#kit"
+import { timing } from "../design.ts"
 import { Counted, did, GaveUp, Got, opened, Reported, Waits } from "../facts.ts"
-import { Application } from "../protocol.ts"
+import { Application, EventStore } from "../protocol.ts"
 
 /** Milliseconds that somebody waits for something small, and does not mind. */
 const unnoticed = 100
@@ -114,10 +115,20 @@ export const numbers = {
       watch.on(returns(Application, "report"), ({ id }) => void reports.delete(id))
       watch.on(did(Reported), () => watch.check(true))
       watch.on(calls(Application, "add"), ({ id }, at) => void asked.set(id, at))
+      const appended = new Set<string>()
+      watch.on(requests(EventStore, "append"), ({ request: { request: id } }) => {
+        if (asked.has(id)) appended.add(id)
+      })
+      // Who begins anew without having waited in vain was told that somebody else was faster: no report is to blame for that.
+      watch.on(requests(EventStore, "load"), ({ request: { request: id } }, at) => {
+        const since = asked.get(id)
+        if (appended.delete(id) && since !== undefined && at.time - since.time < timing.attempt) asked.set(id, at)
+      })
       watch.on(returns(Application, "add"), ({ id }, at) => {
         const [running] = reports
         const since = asked.get(id)
         asked.delete(id)
+        appended.delete(id)
         if (running === undefined || since === undefined) return
         const [name, report] = running
         const waited = at.time - since.time
@@ -128,7 +139,7 @@ export const numbers = {
           seen: `${Math.round(waited)} ms for an item of a payment`,
           steps: [
             [report, `${report.node} asks for a report (${name})`],
-            [since, `${since.node} adds an item to a payment (${id})`],
+            [since, `${at.node} adds an item to a payment (${id})`],
             [at, `${at.node} is answered after ${Math.round(waited)} ms`],
           ],
         }))
