@@ -40,7 +40,7 @@ describe("a mechanism that is there because of one instant", () => {
 })
 
 describe("as many faults at once as a design tolerates, right after a step", () => {
-  const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && !isLong(name))
+  const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
   const sound = storms.flatMap((storm) =>
     Object.values(storm.parts)
       .flatMap(({ system }) => variantsOf(system))

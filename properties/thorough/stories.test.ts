@@ -1,8 +1,18 @@
 /** Every story as a page, every single fault in those that are sound, and storms that nobody has seen before. */
 import { describe, expect, it } from "vitest"
-import { firstViolated, formatReport, formatRun, holds, inPart, reportOf, run, type Scenario } from "#run"
+import {
+  firstViolated,
+  formatReport,
+  formatRun,
+  holds,
+  inPart,
+  reportOf,
+  run,
+  type Scenario,
+  sizeOfBatch,
+  sweep,
+} from "#run"
 import { scenarios } from "#scenarios"
-import { everyFault } from "../../src/run/aim/every.ts"
 import { effectiveWidth } from "../run/report/page.ts"
 import { isThorough, runs } from "../thorough.ts"
 
@@ -14,14 +24,12 @@ const isSound = ({ parts }: Scenario): boolean =>
 
 const sound = scenarios.filter((scenario) => scenario.expects === "holds" && isSound(scenario))
 
-/** Stories that can meet more single faults than this would take hours. */
+/** Stories that can meet more single faults than this would take hours: of them only the first are played, which differ most. */
 const mostFaults = 4000
+const firstFaults = 100
 
-/** Each sound story with each kind of fault that can strike it at every step. */
-const singleFaults = (isThorough ? sound : []).flatMap((scenario) =>
-  (["crash", "drop"] as const)
-    .filter((kind) => everyFault(scenario, { ...scenario.story(1), faults: [] }, kind).length <= mostFaults)
-    .map((kind) => [scenario.name, kind, scenario] as const),
+const singleFaults = sound.flatMap((scenario) =>
+  (["crash", "drop"] as const).map((kind) => [scenario.name, kind, scenario] as const),
 )
 
 describe.runIf(isThorough)("thoroughly", () => {
@@ -37,7 +45,9 @@ describe.runIf(isThorough)("thoroughly", () => {
   })
 
   it.each(singleFaults)("%s survives every single %s, at any instant", (_, every, scenario) => {
-    holds(scenario, { every, unknown: "allow" })
+    const batch = { seed: 1, every }
+    if ((sizeOfBatch(scenario, batch) ?? 0) <= mostFaults) holds(scenario, { ...batch, unknown: "allow" })
+    else expect(sweep(scenario, batch, 0, firstFaults).findings).toEqual([])
   })
 
   it.each(sound.map((scenario) => [scenario.name, scenario] as const))(
