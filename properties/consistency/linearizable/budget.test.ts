@@ -2,6 +2,7 @@
 
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { longCasRegister, uniqueRegister } from "../../../src/bench/workloads/linearizable.ts"
 import type { History } from "../../../src/consistency/history.ts"
 import {
   type CasRegisterInput,
@@ -57,6 +58,38 @@ describe("of ten thousand open operations", () => {
     const result = checkLinearizable(queue(), history, { steps: 1_000_000 })
     expect(result.verdict).toBe("unknown")
     expect(process.memoryUsage().rss - before).toBeLessThan(400e6)
+  })
+})
+
+describe("a long history", () => {
+  /** Three operations after all others, of which the last reads what the second has overwritten. */
+  const withStaleRead = (history: History<CasRegisterInput>): History<CasRegisterInput> => {
+    const end = history.reduce((latest, { returnedAt }) => Math.max(latest, returnedAt), 0)
+    const stale = told<RegisterInput>([
+      ["x", { _tag: "write", value: -1 }, end + 1, end + 2],
+      ["x", { _tag: "write", value: -2 }, end + 3, end + 4],
+      ["x", { _tag: "read" }, end + 5, end + 6, -1],
+    ])
+    return [...history, ...stale.map((each) => ({ ...each, id: `last ${each.id}` }))]
+  }
+  const few = { verdict: "violated", anomaly: "stale read", evidence: [{}, {}], written: [{}] }
+
+  it("of unique values is refuted by as few operations as a short one", () => {
+    const history = uniqueRegister(5000)
+    const reads = history.filter(({ input }) => input._tag === "read")
+    const spoilt = history.map((each) => (each === reads[2000] ? { ...each, outcome: reads[1000]?.outcome } : each))
+    expect(checkLinearizable(register(), spoilt as typeof history, { steps: 300_000 })).toMatchObject(few)
+  })
+
+  it("is refuted where the search gets stuck, without every order of what came before", () => {
+    const history = withStaleRead(longCasRegister(5000))
+    expect(checkLinearizable(casRegister(), history, { steps: 1_000_000 })).toMatchObject(few)
+  })
+
+  it("is not refuted just because the steps are used up", () => {
+    const history = longCasRegister(5000)
+    for (const steps of [3000, 10_000, 30_000])
+      expect(decideLinearizable(casRegister(), history, { steps })).toBe("unknown")
   })
 })
 

@@ -48,18 +48,16 @@ describe("what was visited", () => {
     )
   })
 
-  it("has an end", () => {
+  it.for([
+    ["gets ahead", 1, 16.8e6],
+    ["does not", 0, 67.1e6],
+  ] as const)("is forgotten when there is no room, where the search %s", ([, pace, bytes]) => {
     visited.reset(1, 1000)
-    const used = new Int32Array(1000)
+    const [left, used] = [Int32Array.of(0), new Int32Array(1000)]
+    const add = (nth: number) => visited.add(pace * nth, nth, left, left, used)
     let count = 0
-    for (; !visited.full; count++) {
-      used[count % 1000] = ~count
-      visited.add(count, 0, Int32Array.of(0), Int32Array.of(0), used)
-    }
-    expect(count * 4000).toBeGreaterThan(60e6)
-    expect(count * 4000).toBeLessThan(70e6)
-    visited.reset(1, 1)
-    expect(visited.full).toBe(false)
-    expect(visited.add(0, 0, Int32Array.of(0), Int32Array.of(0), Int32Array.of(0))).toBe(true)
+    while (add(count) && !add(0)) count++
+    expect((count * 4016) / bytes).toBeCloseTo(1, 1)
+    expect(add(count)).toBe(false)
   })
 })

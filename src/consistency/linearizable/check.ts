@@ -6,13 +6,16 @@ import type { History, Recorded } from "../history.ts"
 import type { Verdict } from "../invariant.ts"
 import { anomalyOf } from "./anomaly.ts"
 import { type Decision, decide } from "./decide.ts"
-import { evidenceOf } from "./evidence.ts"
+import { evidenceOf, impossibleNear } from "./evidence.ts"
 import type { Model } from "./model.ts"
 import { type Part, partsOf } from "./part.ts"
 import { isImpossible, type Order, replays } from "./verify.ts"
 
 export interface CheckOptions {
-  /** How much the search may do before it answers `unknown`: about so many transitions of the model. */
+  /**
+   * How much the search may do before it answers `unknown`: about so many transitions of the model. By default ten million, and a
+   * hundred for each operation.
+   */
   readonly steps?: number
 }
 
@@ -56,13 +59,14 @@ export type Linearizability<Input = unknown, Output = unknown> =
   | NotLinearizable<Input, Output>
   | Undecided
 
-const defaultSteps = 10_000_000
+/** However easy a history is, each of its operations takes some steps. */
+const defaultSteps = ({ length }: History): number => 10_000_000 + 100 * length
 
 /** The verdict with all that proves it. Throws an Error where the proof fails, which is our defect. */
 export const checkLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
-  { steps = defaultSteps }: CheckOptions = {},
+  { steps = defaultSteps(history) }: CheckOptions = {},
 ): Linearizability<Input, Output> => {
   const judged = judge(model as Model, history, steps)
   const told = { exercised: judged.exercised, steps: judged.steps }
@@ -100,7 +104,7 @@ export const checkLinearizable = <State, Input, Output>(
 export const decideLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
-  { steps = defaultSteps }: CheckOptions = {},
+  { steps = defaultSteps(history) }: CheckOptions = {},
 ): Verdict => judge(model as Model, history, steps).verdict
 
 type Judged = Told &
@@ -118,6 +122,9 @@ type Judged = Told &
 const firstShare = 10_000
 const growth = 8
 
+/** With more operations, a key that is not decided may be so for its length alone. */
+const long = 1000
+
 /** Goes round the keys, so that a hard one does not keep an easy one from being refuted. */
 const judge = (model: Model, history: History, steps: number): Judged => {
   const parts = partsOf(model, history)
@@ -133,9 +140,17 @@ const judge = (model: Model, history: History, steps: number): Judged => {
       spent += decision.steps
       if (decision.verdict === "violated") return { verdict: "violated", exercised, steps: spent, part, decision }
       decisions[i] = decision
-      if (decision.verdict === "unknown" && !decision.full) still.push(i)
+      if (decision.verdict === "unknown") still.push(i)
     }
     open = still
+  }
+  for (const i of open) {
+    const [whole, undecided] = [parts[i] as Part, decisions[i]]
+    if (undecided?.verdict !== "unknown" || whole.operations.length <= long) continue
+    const part = impossibleNear(model, whole, undecided.stuck, steps / open.length)
+    const decision = part && decide(model, part, steps)
+    if (part && decision?.verdict === "violated")
+      return { verdict: "violated", exercised, steps: spent, part, decision }
   }
   const unknown = parts.filter((_, i) => decisions[i]?.verdict !== "holds")
   return unknown.length === 0

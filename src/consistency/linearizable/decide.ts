@@ -17,8 +17,8 @@ export type Decision =
    */
   | { readonly verdict: "violated"; readonly steps: number; readonly clash: readonly number[] }
   | { readonly verdict: "violated"; readonly steps: number; readonly stuck: number }
-  /** With whether more steps would be of no use. */
-  | { readonly verdict: "unknown"; readonly steps: number; readonly full: boolean }
+  /** With the operation past whose return the search has not come. */
+  | { readonly verdict: "unknown"; readonly steps: number; readonly stuck: number }
 
 /** Judges operations of one key in so many steps of the search. */
 export const decide = (model: Model, part: Part, steps: number): Decision => {

@@ -34,10 +34,15 @@ const many = 12
  */
 export const evidenceOf = (model: Model, part: Part, decision: Refuted, steps: number): Evidence => {
   const work = new Work(model, steps)
-  const beginning = earliest(work, part.operations, decision)
+  // To look for the earliest of all clashes, a long history would have to be judged again and again.
+  if ("clash" in decision && decision.clash.length <= many && least * part.operations.length > steps / share) {
+    return fewest(work, part.operations, decision.clash)
+  }
+  // Beginnings are nearly as hard as the whole, and must leave something for the few operations that are to be chosen from.
+  const beginning = earliest(new Work(model, Math.max(steps, share * decision.steps)), part.operations, decision)
   const clash = clashOf(model, beginning.known)
   if (clash !== undefined && clash.length <= many) return fewest(work, beginning.whole, clash)
-  const few = reduced(work, beginning.whole, gathered(work, beginning))
+  const few = reduced(work, beginning.whole, gathered(work, beginning) ?? all(beginning.whole))
   const rest = anew(work, few)
   return { operations: rest === undefined ? few : reduced(work, rest, all(rest)), written: [] }
 }
@@ -97,8 +102,10 @@ const clashOf = (model: Model, operations: readonly Recorded[]): readonly number
 
 /** The shortest beginning of a history that is impossible. */
 const earliest = (work: Work, operations: readonly Recorded[], decision: Refuted): Beginning => {
-  const returns = operations.flatMap(({ outcome, returnedAt }) => (outcome._tag === "ok" ? [returnedAt] : []))
-  const instants = Float64Array.from(new Set(returns)).sort()
+  const answered = operations.filter(({ outcome }) => outcome._tag === "ok")
+  const instants = Float64Array.from(answered, deadline)
+    .sort()
+    .filter((instant, i, all) => instant !== all[i - 1])
   const stuck = "clash" in decision ? decision.clash : [decision.stuck]
   const guess = instants.indexOf(Math.max(...stuck.map((i) => deadline(operations[i] as Recorded))))
   let possible = -1
@@ -111,7 +118,7 @@ const earliest = (work: Work, operations: readonly Recorded[], decision: Refuted
   // Mostly that is it.
   probe(guess)
   probe(guess - 1)
-  while (possible < impossible - 1) probe((possible + impossible) >> 1)
+  while (possible < impossible - 1 && !work.isOver) probe((possible + impossible) >> 1)
   return until(work.model, operations, instants[impossible] ?? Number.POSITIVE_INFINITY)
 }
 
@@ -132,11 +139,11 @@ const until = (model: Model, operations: readonly Recorded[], instant: number): 
 
 const all = (operations: readonly Recorded[]): readonly number[] => [...operations.keys()]
 
-/** Of an impossible beginning, impossible operations among the last. */
-const gathered = (work: Work, { instant, whole }: Beginning): readonly number[] => {
+/** Of a beginning, impossible operations among the last, if some are found. */
+const gathered = (work: Work, { instant, whole }: Beginning): readonly number[] | undefined => {
   const debts = new Debts(work.model, whole)
   const isNeeded = (i: number): boolean => deadline(whole[i] as Recorded) === instant || !debts.canGo(i)
-  for (let size = 1; size < whole.length; size *= 2) {
+  for (let size = 1; size < whole.length && !work.isOver; size *= 2) {
     const some = new Set(all(whole).filter((i) => isNeeded(i) || i >= whole.length - size))
     for (const i of some) {
       const { creditors, overwrittenBy = i } = debts.of(i)
@@ -146,7 +153,17 @@ const gathered = (work: Work, { instant, whole }: Beginning): readonly number[] 
     const chosen = [...some].sort((a, b) => a - b)
     if (work.isImpossible(chosen.map((i) => whole[i] as Recorded))) return chosen
   }
-  return all(whole)
+  return undefined
+}
+
+/**
+ * Where a search has got stuck: some operations there that are impossible by themselves, if they are found in so many steps. That spares
+ * it to try every order of all that came before.
+ */
+export const impossibleNear = (model: Model, part: Part, stuck: number, steps: number): Part | undefined => {
+  const beginning = until(model, part.operations, part.deadline[stuck] as number)
+  const some = gathered(new Work(model, steps), beginning)?.map((i) => beginning.whole[i] as Recorded)
+  return some && partOf(some, part.key)
 }
 
 /**

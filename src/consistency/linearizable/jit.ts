@@ -25,8 +25,8 @@ export type Search =
   | { readonly verdict: "holds"; readonly steps: number; readonly order: Int32Array }
   /** With the operation at whose return, at the latest, no configuration was left. */
   | { readonly verdict: "violated"; readonly steps: number; readonly stuck: number }
-  /** With whether there was no room for more configurations. */
-  | { readonly verdict: "unknown"; readonly steps: number; readonly full: boolean }
+  /** With the operation past whose return no configuration has come. */
+  | { readonly verdict: "unknown"; readonly steps: number; readonly stuck: number }
 
 /** Searches for an order of the operations of one key, in so many steps: transitions tried and comparisons made. */
 export const search = (model: Model, part: Part, steps: number): Search => {
@@ -121,8 +121,8 @@ class JustInTime implements Configuration {
     for (;;) {
       const steps = this.#steps + this.#transitions.work + this.#visited.compared + this.#lookahead.steps
       if (this.stage === count) return { verdict: "holds", steps, order: this.#order() }
-      if (steps > budget || this.#visited.full) return { verdict: "unknown", steps, full: this.#visited.full }
       if (this.stage > furthest) furthest = this.stage
+      if (steps > budget) return { verdict: "unknown", steps, stuck: returns[furthest] as number }
       if (this.#lookahead.leads(this) && this.#isNew()) this.#enter()
       while (this.#depth > 0 && !this.#tryNext()) this.#depth--
       if (this.#depth === 0) return { verdict: "violated", steps, stuck: returns[furthest] as number }

@@ -46,8 +46,8 @@ export class Part {
 }
 
 /** Operations of one key that can matter, in the order of their calls, as a part. */
-export const partOf = (operations: readonly Recorded[]): Part => {
-  const part = new Part("")
+export const partOf = (operations: readonly Recorded[], key = ""): Part => {
+  const part = new Part(key)
   for (let i = 0; i < operations.length; i++) part.add(operations[i] as Recorded, i)
   return part
 }

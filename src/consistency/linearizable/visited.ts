@@ -1,7 +1,7 @@
 /**
  * The configurations from which a search has found no way out. A configuration is a stage, the open operations left to
  * do, a state, and the pending operations used. One that used more of these than another, and is otherwise the same,
- * can do no more.
+ * can do no more. When there is no room left, all are forgotten: that costs steps, and changes no verdict.
  *
  * An open-addressed table would move entries; here they lie one after the other in one buffer, and a table of heads
  * chains them.
@@ -9,8 +9,9 @@
 import { mix } from "#sim"
 
 const smallest = 256
-/** In words of four bytes. */
+/** In words of four bytes: the room for a search that has to go back, and for one that gets ahead and will hardly need what it has passed. */
 const most = 1 << 24
+const mostAhead = 1 << 22
 
 /** Words before the bit sets: the next entry of the chain, the stage, the state. */
 const header = 3
@@ -19,12 +20,11 @@ const header = 3
 export class Visited {
   /** Entries looked at so far. */
   compared = 0
-  /** Whether it has no room left. */
-  full = false
 
   #entries = new Int32Array(1 << 12)
   #end = 0
   #count = 0
+  #furthest = 0
   #heads = new Int32Array(smallest)
   #mask = smallest - 1
   #left = 0
@@ -35,13 +35,17 @@ export class Visited {
     if (this.#entries.length > 1 << 20) this.#entries = new Int32Array(1 << 12)
     if (this.#heads.length > 1 << 16) this.#heads = new Int32Array(smallest)
     this.#mask = smallest - 1
-    this.#heads.fill(0, 0, smallest)
-    this.#end = 1
-    this.#count = 0
     this.#left = left
     this.#used = used
     this.compared = 0
-    this.full = false
+    this.#furthest = 0
+    this.#forget()
+  }
+
+  #forget(): void {
+    this.#heads.fill(0, 0, this.#mask + 1)
+    this.#end = 1
+    this.#count = 0
   }
 
   /**
@@ -66,10 +70,8 @@ export class Visited {
       }
       return false
     }
-    if (this.#end + size > most) {
-      this.full = true
-      return false
-    }
+    if (this.#end + size > (stage > this.#furthest ? mostAhead : most)) this.#forget()
+    if (stage > this.#furthest) this.#furthest = stage
     this.#reserve(size)
     const at = this.#end
     const room = this.#entries

@@ -282,9 +282,11 @@ const said: Readonly<Record<Verdict, string>> = {
 }
 
 /** What the verdict would be where a recording was meant otherwise, a sentence for each way that is worth one. */
-export const otherwise = ({ others, unit }: Reading, { verdict }: Judgement): readonly string[] =>
+export const otherwise = ({ others, unit }: Reading, { verdict, evidence }: Judgement): readonly string[] =>
   others.flatMap(({ what, isExcuse, recording }) => {
     if (isExcuse && verdict !== "violated") return []
+    // What does not even excuse the evidence need not be tried on a million operations.
+    if (isExcuse && judgeRecording(recording(new Set(evidence))).verdict === "violated") return []
     const other = judgeRecording(recording(), { unit })
     return isExcuse && other.verdict !== "holds" ? [] : [`If ${what}, ${said[other.verdict]}.`]
   })

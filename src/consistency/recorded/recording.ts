@@ -3,7 +3,7 @@
  * is a history, is told by what it holds.
  */
 import * as Result from "effect/Result"
-import type { History } from "../history.ts"
+import type { History, Recorded } from "../history.ts"
 import type {
   CasRegisterInput,
   KeyValueInput,
@@ -54,7 +54,8 @@ export type Recording =
 interface OtherReading {
   /** What is taken for granted, to follow "if". */
   readonly what: string
-  readonly recording: () => Recording
+  /** Of all operations, or of some. */
+  readonly recording: (some?: ReadonlySet<Recorded>) => Recording
   /** Whether it is worth a word only where what was judged is violated and this is not. */
   readonly isExcuse: boolean
 }
@@ -197,15 +198,16 @@ const described: Partial<Readonly<Record<ModelChoice["name"], string>>> = {
 /** How else a recording may have been meant that does not say what it is of. */
 const othersOf = (recording: Recording, { others }: Guess): readonly OtherReading[] => {
   if (recording.model === "register" || recording.model === "cas-register") {
-    const registers: Registers = { ...recording, model: "cas-register" }
+    const all: Registers = { ...recording, model: "cas-register" }
+    const excuse = (what: string, reread: (registers: Registers) => Registers): OtherReading => ({
+      what,
+      isExcuse: true,
+      recording: (some) => reread(some ? { ...all, history: all.history.filter((each) => some.has(each)) } : all),
+    })
     return [
-      {
-        what: `the register holds 0 at first (--model ${recording.model}:0)`,
-        isExcuse: true,
-        recording: () => ({ ...recording, initial: 0 }),
-      },
-      { what: "a read of nil says nothing", isExcuse: true, recording: () => withoutNil(registers) },
-      { what: "there were values before the recording began", isExcuse: true, recording: () => withPast(registers) },
+      excuse(`the register holds 0 at first (--model ${recording.model}:0)`, (each) => ({ ...each, initial: 0 })),
+      excuse("a read of nil says nothing", withoutNil),
+      excuse("there were values before the recording began", withPast),
     ]
   }
   return others.map((choice) => ({
