@@ -61,6 +61,8 @@ const behind = 400
 /** How long somebody looks for something before it is slow, in milliseconds, and how many pages an action may write. */
 const quick = 50
 const few = 4
+/** So many milliseconds after a fault has ended, a database may still be reading its table, and hears nobody. */
+const starting = 100
 
 interface Design {
   readonly index: "searched" | "none" | "every-column" | "later"
@@ -172,7 +174,7 @@ export const table = defineSystem({
         watch.on(returns(People, "find"), ({ id }, at) => {
           const since = asked.get(id)
           const millis = at.time - (since?.time ?? at.time)
-          if (millis > calm()) return
+          if (millis + starting > calm()) return
           watch.check(millis <= quick, () => ({
             because: `${id} took ${Math.round(millis)} ms: the database has read ${pages} pages for it`,
             reason: "a lookup is slow",
