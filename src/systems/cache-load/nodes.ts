@@ -71,7 +71,11 @@ const dice = Effect.map(Random.nextInt, (seed) => {
   return () => chanceOf(join(seed, drawn++))
 })
 /** A power law: half of all requests are for a sixteenth of the keys. */
-const popular = (draw: () => number): number => Math.floor(keys * draw() ** 4)
+const popular = (draw: () => number): number => {
+  const chance = draw()
+  const square = chance * chance
+  return Math.floor(keys * (square * square))
+}
 
 const placed = (caches: readonly string[], { placement }: NodeSelf["design"]) => {
   const all = placement === "modulo" ? modulo(caches) : rendezvous(caches)
@@ -125,9 +129,10 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
       const owner = placed(nodes.cache, design)
       // When a run begins, the site has been there for a while.
       const booted = now()
+      const isOwn = Array.from({ length: bootstrap ? keys : 0 }, (_, key) => owner(key) === id)
       for (let ago = bootstrap ? 3 * ttl : 0; ago > 0; ago -= 1000 / parameters.requests) {
         const key = popular(draw)
-        if (!has(key, booted - ago) && owner(key) === id) add(key, booted - ago)
+        if (isOwn[key] && !has(key, booted - ago)) add(key, booted - ago)
       }
       const snapshots = Effect.gen(function* () {
         const saved = yield* Saved
