@@ -122,8 +122,8 @@ export const designs = {
       "in-place": {
         description: "the live one is emptied and filled again",
         breaks: ["positions-never-go-back"],
-        // There is never another to compare it with.
-        unspecified: ["rebuild-equals-live", "rebuilt-under-load"],
+        // There is never another to compare it with, and until it is full again it lacks events, however old they are.
+        unspecified: ["rebuild-equals-live", "rebuilt-under-load", "views-are-recent"],
       },
       "without-tail": {
         description: "beside the live one, from what there was when it began",
