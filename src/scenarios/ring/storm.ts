@@ -24,10 +24,11 @@ export const ringStorm = tell(
     lines: [
       every(40, 60, (at, nth) => put(at, 1, nth % 5), 400),
       every(50, 50, (at, nth) => get(at, 2, nth % 5), 420),
+      // All to one account, which takes only so much: the last ones have to be undone.
       every(
         230,
         9,
-        (at, nth) => ({ at, client: 3, call: { _tag: "transfer", from: nth, to: nth + 1, amount: 20 } }),
+        (at, nth) => ({ at, client: 3, call: { _tag: "transfer", from: 1 + (nth % 3), to: 0, amount: 30 } }),
         450,
       ),
       every(310, 8, (at) => ({ at, client: 2, call: { _tag: "scan" } }), 500),
