@@ -41,8 +41,8 @@ const silent = new Set<number>([Kind.write, Kind.log, Kind.duplicate])
 export const names = (value: unknown, id: string): boolean => {
   if (typeof value === "string") return value === id
   if (typeof value !== "object" || value === null) return false
-  for (const key in value) if (names((value as Readonly<Record<string, unknown>>)[key], id)) return true
-  return false
+  // No for-in: over so many shapes V8 compiles it again and again, for ever.
+  return Object.values(value).some((each) => names(each, id))
 }
 
 /** The call of a client's own that an entry goes back to, or -1. What a proxy calls, somebody asked it for. */
