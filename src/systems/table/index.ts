@@ -61,8 +61,6 @@ const behind = 400
 /** How long somebody looks for something before it is slow, in milliseconds, and how many pages an action may write. */
 const quick = 50
 const few = 4
-/** So many milliseconds after a fault has ended, a database may still be reading its table, and hears nobody. */
-const starting = 100
 
 interface Design {
   readonly index: "searched" | "none" | "every-column" | "later"
@@ -165,23 +163,31 @@ export const table = defineSystem({
       "While nothing is broken, whoever looks for what somebody has done finds it within 50 ms.",
       (watch) => {
         const calm = undisturbed(watch)
-        const asked = new Map<string, At>()
+        const asked = new Map<string, { readonly since: At; readonly answered: number }>()
         let pages = 0
         watch.on(read, (many) => {
           pages = many
         })
-        watch.on(calls(People, "find"), ({ id }, at) => void asked.set(id, at))
+        /** When that was asked which was answered last. After a fault the database may be starting, or still at a slow write, until it answers. */
+        let answered = 0
+        for (const call of ["act", "find"] as const) {
+          watch.on(calls(People, call), ({ id }, at) => void asked.set(id, { since: at, answered }))
+          watch.on(answers(People, call), ({ id }) => {
+            answered = Math.max(answered, asked.get(id)?.since.time ?? 0)
+          })
+        }
         watch.on(returns(People, "find"), ({ id }, at) => {
-          const since = asked.get(id)
-          const millis = at.time - (since?.time ?? at.time)
-          if (millis + starting > calm()) return
+          const lookup = asked.get(id)
+          if (lookup === undefined || at.time - lookup.answered > calm()) return
+          const { since } = lookup
+          const millis = at.time - since.time
           watch.check(millis <= quick, () => ({
             because: `${id} took ${Math.round(millis)} ms: the database has read ${pages} pages for it`,
             reason: "a lookup is slow",
             required: `an answer within ${quick} ms`,
             seen: `${Math.round(millis)} ms`,
             steps: [
-              [since, `${since?.node} looks for what somebody has done (${id})`],
+              [since, `${since.node} looks for what somebody has done (${id})`],
               [at, `db has read ${pages} pages, and ${at.node} is answered after ${Math.round(millis)} ms`],
             ],
           }))
