@@ -59,6 +59,8 @@ export const web = defineSystem({
         patient: {
           description: "one of 20, however long it takes",
           breaks: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
+          // Where the database has little to spare, it goes on working for clients who have left while they waited for it.
+          unspecified: ["recovers-after-faults"],
         },
         "per-request": {
           description: "one of its own, up to 500",
@@ -121,7 +123,6 @@ export const web = defineSystem({
   pairs: [
     { values: { retry: "immediate", overload: "queue" }, breaks: ["recovers-after-faults"] },
     { values: { retry: "backoff", overload: "queue" }, breaks: ["recovers-after-faults"] },
-    { values: { pool: "patient", overload: "queue" }, unspecified: ["recovers-after-faults"] },
   ],
   nodes: {
     server: ({ design, parameters }) => server(design, parameters.analytics / 100),
