@@ -97,6 +97,15 @@ it.each([{}, { total: 10 }, { mayOwe: true }])(
   },
 )
 
+it("the sum of a bank is not what reads say that lack a balance", () => {
+  const reads = [{ a: 4, b: 6 }, ...times(2, () => ({ a: null, b: 6 }))].map((balances) => ({
+    input: { _tag: "read" as const },
+    outcome: ok(balances),
+  }))
+  const { breaches } = checkTally(banks(), inTurn(reads, []))
+  expect(breaches.map(({ name }) => name)).toEqual(["missing balance", "missing balance"])
+})
+
 it("ids are unique where as many were given as there are", () => {
   const draw = (random: Random) =>
     inTurn(

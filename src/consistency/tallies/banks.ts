@@ -28,7 +28,9 @@ const judge = (
   { total, mayOwe = false }: BankOptions,
 ): ReturnType<Tally<BankInput>["judge"]> => {
   const reads = history.filter((operation) => operation.input._tag === "read" && isOk(operation))
-  const sums = Map.groupBy(reads, (read) => sumOf(balancesOf(read)))
+  // Who has read nil for an account does not know the sum.
+  const whole = reads.filter((read) => !Object.values(balancesOf(read)).includes(null))
+  const sums = Map.groupBy(whole, (read) => sumOf(balancesOf(read)))
   const [usual] = [...sums.values()].sort((a, b) => b.length - a.length)
   const sample = usual?.[0]
   const expected = total ?? (sample === undefined ? 0 : sumOf(balancesOf(sample)))
