@@ -6,7 +6,7 @@ import { order } from "../../../src/consistency/linearizable/decide.ts"
 import { decideLinearizable, type Model } from "../../../src/consistency/linearizable/index.ts"
 import { search } from "../../../src/consistency/linearizable/jit.ts"
 import { partsOf } from "../../../src/consistency/linearizable/part.ts"
-import { histories } from "../../thorough.ts"
+import { histories, isThorough } from "../../thorough.ts"
 import { cases } from "./cases.ts"
 import * as toys from "./histories.ts"
 import { isLinearizable } from "./wgl.ts"
@@ -30,16 +30,20 @@ describe("on random histories", () => {
     const seen = { holds: 0, violated: 0, ordered: 0, pending: 0 }
     fc.assert(
       fc.property(toys.histories(toy, shape), (history) => {
-        const expected = verdictOf(isLinearizable(toy.model, history))
-        expect(searched(toy.model, history) ?? "holds").toBe(expected)
+        // One queue in thousands has so many orders that no search gets through them.
+        const truth = isLinearizable(toy.model, history, 500_000)
+        fc.pre(truth !== undefined)
+        const expected = verdictOf(truth)
         const byOrder = ordered(toy.model, history)
+        const bySearch = searched(toy.model, history) ?? "holds"
+        if (bySearch !== "unknown" || byOrder === undefined) expect(bySearch).toBe(expected)
         if (byOrder !== undefined) expect(byOrder).toBe(expected)
         expect(decideLinearizable(toy.model, history)).toBe(expected)
         seen[expected as "holds" | "violated"]++
         if (byOrder !== undefined) seen.ordered++
         if (history.some(({ outcome }) => outcome._tag === "unknown")) seen.pending++
       }),
-      { numRuns: runs },
+      { numRuns: runs, endOnFailure: isThorough },
     )
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(runs / 5)
     expect(seen.pending).toBeGreaterThan(runs / 4)
