@@ -52,11 +52,14 @@ export const seedsInTests: Readonly<Record<string, number>> = {
   "backlog=unbounded": 1,
 }
 
-/** The unsound values, by their first broken invariant. */
+/** Those values, by their first broken invariant. Flaws that take several elections are not among them: small storms never find these. */
 export const unsound = Object.entries(systems[0]?.designs ?? {}).flatMap(([choice, { values }]) =>
-  Object.entries(values).flatMap(([value, { breaks }]) =>
-    breaks[0] === undefined ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value }, invariant: breaks[0] }],
-  ),
+  Object.entries(values).flatMap(([value, { breaks }]) => {
+    const name = `${choice}=${value}`
+    return breaks[0] !== undefined && name in fewest
+      ? [{ name, design: { [choice]: value }, invariant: breaks[0] }]
+      : []
+  }),
 )
 
 export type Unsound = (typeof unsound)[number]
