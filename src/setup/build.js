@@ -2,7 +2,6 @@
  * Compiles what the command runs, unless that has been done since the sources changed last. Whoever interrupts it finds what was there before:
  * a build takes its place when it is whole.
  */
-import { createHash } from "node:crypto"
 import {
   existsSync,
   mkdirSync,
@@ -18,7 +17,6 @@ import { isAbsolute, join } from "node:path"
 import { fileURLToPath } from "node:url"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
-const source = join(root, "src")
 const built = join(root, "dist")
 const scratch = join(root, "node_modules/.snowglobe")
 /** How long after its last change a build that is not whole is taken for abandoned, in milliseconds. */
@@ -26,16 +24,20 @@ const leftAfter = 600_000
 /** In a build: which sources it was made of. */
 const stamp = "sources"
 
+/** The files in a folder, however deep. Every command waits for this, and Node's own recursion is slower. */
+const filesIn = (folder) =>
+  readdirSync(root + folder, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
+  )
+
 /** Changes whenever a source does, or what it is built with. */
-const sources = () => {
-  const hash = createHash("sha1")
-  const files = readdirSync(source, { recursive: true }).map((name) => join("src", name))
-  for (const name of [...files, "package-lock.json"].sort()) {
-    const { mtimeMs, size } = statSync(join(root, name))
-    hash.update(`${name} ${size} ${mtimeMs}\n`)
-  }
-  return hash.digest("hex")
-}
+const sources = () =>
+  [...filesIn("src"), "package-lock.json"]
+    .map((name) => {
+      const { mtimeMs, size } = statSync(root + name)
+      return `${name} ${size} ${mtimeMs}\n`
+    })
+    .join("")
 
 const isBuiltOf = (wanted) => {
   const file = join(built, stamp)
