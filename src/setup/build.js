@@ -1,28 +1,13 @@
-/**
- * Compiles what the command runs, unless that has been done since the sources changed last. Whoever interrupts it finds what was there before:
- * a build takes its place when it is whole.
- */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs"
-import { isAbsolute, join } from "node:path"
+/** Has what the command runs compiled, unless that has been done since the sources changed last. */
+import { spawnSync } from "node:child_process"
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 
-const root = fileURLToPath(new URL("../..", import.meta.url))
-const built = join(root, "dist")
-const scratch = join(root, "node_modules/.snowglobe")
-/** How long after its last change a build that is not whole is taken for abandoned, in milliseconds. */
-const leftAfter = 600_000
+export const root = fileURLToPath(new URL("../..", import.meta.url))
+export const built = join(root, "dist")
 /** In a build: which sources it was made of. */
-const stamp = "sources"
+export const stamp = "sources"
 
 /** The files in a folder, however deep. Every command waits for this, and Node's own recursion is slower. */
 const filesIn = (folder) =>
@@ -31,7 +16,7 @@ const filesIn = (folder) =>
   )
 
 /** Changes whenever a source does, or what it is built with. */
-const sources = () =>
+export const sources = () =>
   [...filesIn("src"), "package-lock.json"]
     .map((name) => {
       const { mtimeMs, size } = statSync(root + name)
@@ -39,63 +24,16 @@ const sources = () =>
     })
     .join("")
 
-const isBuiltOf = (wanted) => {
+export const isBuiltOf = (wanted) => {
   const file = join(built, stamp)
   return existsSync(file) && readFileSync(file, "utf8") === wanted
 }
 
-/** A package as one finds it: each module by itself, beside the libraries of whoever uses it. */
-const modules = {
-  input: {
-    index: "src/index.ts",
-    "cli/bin": "src/cli/bin.ts",
-    "cli/worker": "src/cli/worker.ts",
-    "cli/watcher": "src/cli/watcher.ts",
-    // What the scripts of pages are put together from.
-    "share/page/index": "src/share/page/index.ts",
-    "share/page/node": "src/share/page/node.ts",
-  },
-  external: (id) => !/^[.#]/.test(id) && !isAbsolute(id),
-  treeshake: false,
-  output: { preserveModules: true, preserveModulesRoot: "src" },
-}
-
-/** The command with all its libraries in a few files, which are loaded in a third of the time. */
-const bundle = {
-  input: { bin: "src/cli/bin.ts", worker: "src/cli/worker.ts" },
-  external: ["react-devtools-core", "rolldown"],
-  output: { minify: { mangle: { keepNames: true } }, chunkFileNames: "[name].js" },
-}
-
-export const build = async () => {
-  const wanted = sources()
-  if (isBuiltOf(wanted)) return
+/** Ends this process where they cannot be compiled; the compiler has said why. */
+export const build = () => {
+  if (isBuiltOf(sources())) return
   console.error("snowglobe: compiling what has changed …")
-  const { build: compile } = await import("rolldown")
-  mkdirSync(scratch, { recursive: true })
-  const fresh = mkdtempSync(join(scratch, "build-"))
-  for (const [folder, { output, ...options }] of [
-    ["", modules],
-    ["bundle", bundle],
-  ])
-    await compile({
-      ...options,
-      cwd: root,
-      platform: "node",
-      logLevel: "warn",
-      resolve: { conditionNames: ["snowglobe-source", "import", "node"] },
-      output: { ...output, dir: join(fresh, folder) },
-    })
-  writeFileSync(join(fresh, stamp), wanted)
-  // Somebody else may have been faster.
-  if (!isBuiltOf(wanted)) {
-    if (existsSync(built)) renameSync(built, join(fresh, "before"))
-    renameSync(fresh, built)
-  }
-  rmSync(join(built, "before"), { recursive: true, force: true })
-  // What interrupted builds have left, and nobody is at any more.
-  for (const name of readdirSync(scratch)) {
-    const left = join(scratch, name)
-    if (Date.now() - statSync(left).mtimeMs > leftAfter) rmSync(left, { recursive: true, force: true })
-  }
+  // In a process of its own: the compiler keeps 600 MB, and a screen may stay open all day.
+  const { status } = spawnSync(process.execPath, [join(root, "src/setup/compile.js")], { stdio: ["ignore", 2, 2] })
+  if (status !== 0) process.exit(status ?? 130)
 }

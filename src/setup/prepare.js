@@ -5,4 +5,4 @@ import { build } from "./build.js"
 const link = new URL("../../node_modules/.bin/snowglobe", import.meta.url)
 rmSync(link, { force: true })
 symlinkSync("../../src/bin/snowglobe", link)
-await build()
+build()
