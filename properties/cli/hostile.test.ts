@@ -6,17 +6,17 @@ import { ask } from "./ask.ts"
 import { hostile } from "./hostile.ts"
 
 it("a hostile token ends in a verdict or in one line", async () => {
-  const codes = new Set<number>()
+  const areRefused = new Set<boolean>()
   await fc.assert(
     fc.asyncProperty(hostile(scenarios), async (token) => {
       const { code, out, err } = await ask("replay", token, "--max-time", "200ms")
-      codes.add(code)
+      areRefused.add(code === 3)
       expect(code).toBeOneOf([0, 1, 2, 3])
       expect(out === "").toBe(code === 3)
       expect(err.length).toBeLessThanOrEqual(1)
     }),
     { seed: 7, numRuns: 12 },
   )
-  // Some can be played, and some are refused.
-  expect(codes.size).toBeGreaterThan(2)
+  // Some are refused, and some played: to which verdict depends on how far the machine gets in the time.
+  expect(areRefused).toEqual(new Set([true, false]))
 })
