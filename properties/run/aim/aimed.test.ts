@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from "vitest"
 import {
+  firstViolated,
   inputOfBatch,
   playOfBatch,
   type RunResult,
@@ -81,6 +82,20 @@ describe("aimed runs", () => {
     expect(new Set(pursued.map(({ how }) => how))).toEqual(new Set(["aimed at whoever is asked"]))
     const verdicts = pursued.map(({ input }) => run(scenario, input, { keep: "nothing" }).verdict)
     expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThan(2)
+  })
+
+  it.each([
+    ["queue/storm", { handoff: "direct" }, "publishing-needs-no-worker", "crash"],
+    ["replication/storm", { read: "wall-clock-lease" }, "read-your-writes", "partition,jump"],
+  ])("of %s find by one long outage what is wrong with %o", (name, design, invariant, kinds) => {
+    const scenario = scenarios.find((each) => each.name === name) as Scenario
+    const outages = Array.from({ length: 12 }, (_, nth) => runOfBatch(scenario, { seed: 1, design }, 40 * (nth + 1)))
+    for (const { how, input } of outages) {
+      expect(how).toBe("in the story with one long outage")
+      expect(input.faults[0]).toSatisfy(({ at, for: lasts }) => at + lasts === input.calmAt)
+    }
+    const found = outages.find((each) => firstViolated(playOfBatch(scenario, each))?.name === invariant)
+    expect(found?.input.faults.map(({ kind }) => kind).join()).toBe(kinds)
   })
 
   /** Storms find none of them in 600 runs. */

@@ -27,16 +27,16 @@ const isAsked = (system: string) => values.only?.includes(system) ?? true
 /** The first run that breaks each invariant, by seed. */
 type Found = readonly Readonly<Record<string, number>>[]
 
-const findIn = (tree: string, system: string, design: unknown): Found => {
+const findIn = (tree: string, scenario: string, design: unknown): Found => {
   const script = join(tree, "src/bench/flaws/find.ts")
-  const args = ["--conditions=snowglobe-source", script, system, JSON.stringify(design), values.runs, ...seeds]
+  const args = ["--conditions=snowglobe-source", script, scenario, JSON.stringify(design), values.runs, ...seeds]
   const { stdout, stderr, status } = spawnSync(process.execPath, args, { encoding: "utf8" })
   if (status !== 0) throw new Error(stderr)
   return JSON.parse(stdout) as Found
 }
 
 /** Plays in a copy in which a flaw is planted. */
-const findPlanted = ({ name, system, file, sound, flawed }: Planted): Found => {
+const findPlanted = ({ name, system, story = "storm", file, sound, flawed }: Planted): Found => {
   const copy = mkdtempSync(join(tmpdir(), "snowglobe-"))
   try {
     for (const each of ["src", "package.json"]) cpSync(join(root, each), join(copy, each), { recursive: true })
@@ -45,7 +45,7 @@ const findPlanted = ({ name, system, file, sound, flawed }: Planted): Found => {
     const pieces = readFileSync(path, "utf8").split(sound)
     if (pieces.length !== 2) throw new Error(`${file} has changed: "${name}" is to be planted anew`)
     writeFileSync(path, pieces.join(flawed))
-    return findIn(copy, system, {})
+    return findIn(copy, `${system}/${story}`, {})
   } finally {
     rmSync(copy, { recursive: true })
   }
@@ -62,7 +62,7 @@ for (const system of systems.filter(({ name }) => isAsked(name))) {
   for (const { design, declared } of variantsOf(system)) {
     const broken = Object.keys(declared).filter((name) => declared[name] === "violated")
     if (broken.length === 0) continue
-    const found = findIn(root, system.name, design)
+    const found = findIn(root, `${system.name}/storm`, design)
     const spelled = Object.entries(design).map((choice) => choice.join("="))
     for (const name of broken)
       tell(

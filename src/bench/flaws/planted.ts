@@ -6,6 +6,8 @@ export interface Planted {
   /** What is wrong, as somebody would say who has found it. */
   readonly name: string
   readonly system: string
+  /** Which of its scenarios is shaken, where its storm lacks what the flaw is in. */
+  readonly story?: string
   /** In `src`. */
   readonly file: string
   /** What stands there once, and what stands there instead. */
@@ -59,6 +61,8 @@ export const planted: readonly Planted[] = [
   {
     name: "a shard that was replaced goes on answering reads",
     system: "ring",
+    // In the storm a shard is one node, and nobody replaces it.
+    story: "lost-disk",
     file: "systems/ring/shard.ts",
     sound: "yield* confirmed\n                yield* admit(state.standing(key",
     flawed: "yield* admit(state.standing(key",

@@ -15,6 +15,7 @@ import { normalise } from "../storm.ts"
 import { byClass } from "./classes.ts"
 import { Dice } from "./dice.ts"
 import { type Cast, castOf, leaveBehind, longAbsence, strikeTogether } from "./failure.ts"
+import { longOutage } from "./outage.ts"
 import { isLed, pursue } from "./pursuit.ts"
 import { type Step, stepsOf } from "./steps.ts"
 import { type Support, supportsOf } from "./support.ts"
@@ -171,6 +172,11 @@ const ways = ["step", "pursuit", "answer", "pursuit", "answer"] as const
 
 /** Of so many, the first has no faults at all: some invariants speak only of the time in which nothing is broken. */
 const perCalm = 10
+/**
+ * Of so many, the last is the story with one long outage: its calls go on throughout, and read what they have written. Where nobody leads,
+ * pursuits outlast every patience already.
+ */
+const perOutage = 20
 
 const kept = new WeakMap<Scenario, Map<string, Recording>>()
 /** So many recordings are kept for each scenario. */
@@ -213,13 +219,18 @@ export const aimedRun = (
     return { input, how: "without any fault" }
   }
   const dice = new Dice(seed, streams.aimed, nth)
+  if ((nth + 1) % perOutage === 0 && isLed(scenario)) {
+    const story = { ...under(scenario.story(dice.below(2 ** 32))), faults: [] }
+    const played = pursue(scenario, story, "safety-only", "nothing", dice, longOutage)
+    return { input: played.input, how: "in the story with one long outage", begun: played }
+  }
   const way = ways[nth % ways.length]
   // Of several nodes that fail together, hardly any system survives as many as are struck.
   const mode: StormMode = dice.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "safety-only"
   if (way === "pursuit") {
     const drawn = workloadOf(scenario, new Dice(seed, streams.pursuit).below(2 ** 32), nth + 1)
     const played = pursue(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)
-    const how = `aimed at ${isLed(played) ? "whoever leads" : "whoever is asked"}`
+    const how = `aimed at ${isLed(scenario) ? "whoever leads" : "whoever is asked"}`
     return { input: played.input, how, begun: played }
   }
   const recording = recordingOf(scenario, under, batch, seed, recorded)

@@ -44,7 +44,7 @@ const leadingIn = ({ scenario, input, cast, parts }: Run): ((entry: Entry) => bo
 const forOthers = new Set<number>([Kind.deliver, Kind.sync, Kind.send])
 
 /** A way to pursue. */
-interface Chase {
+export interface Chase {
   /** Whether it strikes after an entry. */
   readonly awaits: (entry: Entry) => boolean
   /** What happens next, under this name. */
@@ -166,15 +166,24 @@ const outlastPatience = (run: Run, dice: Dice): Chase => {
   }
 }
 
-/** Whether anything ever changes hands in a run, as its systems see it. */
-export const isLed = ({ parts }: Pick<Run, "parts">): boolean =>
-  parts.some(({ system }) => system.isTurningPoint !== undefined)
+/** Whether anything ever changes hands in a scenario, as its systems see it. */
+export const isLed = ({ parts }: Scenario): boolean =>
+  Object.values(parts).some(({ system }) => system.isTurningPoint !== undefined)
+
+const anyChase = (run: Run, dice: Dice): Chase =>
+  dice.pick(isLed(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastPatience])(run, dice)
 
 /** Plays an input up to its calm, and strikes as it goes; the faults are part of the input of the run that it returns. */
-export const pursue = (scenario: Scenario, input: Input, mode: StormMode, keep: Keep, dice: Dice): Run => {
+export const pursue = (
+  scenario: Scenario,
+  input: Input,
+  mode: StormMode,
+  keep: Keep,
+  dice: Dice,
+  chase = anyChase,
+): Run => {
   const run = new Run(scenario, input, { keep, digest: false, figures: false })
-  const ways = isLed(run) ? [replaceLeaders, forkHistories, restartOthers] : [outlastPatience]
-  const { awaits, strike } = dice.pick(ways)(run, dice)
+  const { awaits, strike } = chase(run, dice)
   let isDue = false
   run.awaits = (entry) => {
     if (entry.at >= input.calmAt || !awaits(entry)) return false
