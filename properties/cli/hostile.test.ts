@@ -6,17 +6,17 @@ import { ask } from "./ask.ts"
 import { hostile } from "./hostile.ts"
 
 it("a hostile token ends in a verdict or in one line", async () => {
-  const areRefused = new Set<boolean>()
+  const codes = new Set<number>()
   await fc.assert(
     fc.asyncProperty(hostile(scenarios), async (token) => {
-      const { code, out, err } = await ask("replay", token, "--max-time", "200ms")
-      areRefused.add(code === 3)
+      const { code, out, err } = await ask("replay", token, "--max-events", "20000")
+      codes.add(code)
       expect(code).toBeOneOf([0, 1, 2, 3])
       expect(out === "").toBe(code === 3)
       expect(err.length).toBeLessThanOrEqual(1)
     }),
     { seed: 7, numRuns: 12 },
   )
-  // Some are refused, and some played: to which verdict depends on how far the machine gets in the time.
-  expect(areRefused).toEqual(new Set([true, false]))
+  // Runs are cut short by their events, not by the machine's speed: each time the same ones break, stay open or are refused.
+  expect([...codes]).toEqual(expect.arrayContaining([1, 2, 3]))
 })
