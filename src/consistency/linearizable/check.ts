@@ -14,7 +14,8 @@ import { isImpossible, type Order, replays } from "./verify.ts"
 export interface CheckOptions {
   /**
    * How much the search may do before it answers `unknown`: about so many transitions of the model. By default ten million, and a
-   * hundred for each operation.
+   * hundred for each operation. Where that leaves a long history open, about as many more go into looking for a short part of it that
+   * is impossible by itself.
    */
   readonly steps?: number
 }
@@ -147,10 +148,12 @@ const judge = (model: Model, history: History, steps: number): Judged => {
   for (const i of open) {
     const [whole, undecided] = [parts[i] as Part, decisions[i]]
     if (undecided?.verdict !== "unknown" || whole.operations.length <= long) continue
-    const part = impossibleNear(model, whole, undecided.stuck, steps / open.length)
-    const decision = part && decide(model, part, steps)
-    if (part && decision?.verdict === "violated")
-      return { verdict: "violated", exercised, steps: spent, part, decision }
+    const { part, steps: looked } = impossibleNear(model, whole, undecided.stuck, steps / open.length)
+    spent += looked
+    if (part === undefined) continue
+    const decision = decide(model, part, steps)
+    spent += decision.steps
+    if (decision.verdict === "violated") return { verdict: "violated", exercised, steps: spent, part, decision }
   }
   const unknown = parts.filter((_, i) => decisions[i]?.verdict !== "holds")
   return unknown.length === 0

@@ -86,6 +86,10 @@ class Work {
     return this.#left < 0
   }
 
+  get spent(): number {
+    return this.#steps - this.#left
+  }
+
   isImpossible(operations: readonly Recorded[]): boolean {
     if (this.isOver) return false
     const { verdict, steps } = decide(this.model, partOf(operations), this.#steps / share)
@@ -158,12 +162,13 @@ const gathered = (work: Work, { instant, whole }: Beginning): readonly number[] 
 
 /**
  * Where a search has got stuck: some operations there that are impossible by themselves, if they are found in so many steps. That spares
- * it to try every order of all that came before.
+ * it to try every order of all that came before. Found or not, it says how many steps that took.
  */
-export const impossibleNear = (model: Model, part: Part, stuck: number, steps: number): Part | undefined => {
+export const impossibleNear = (model: Model, part: Part, stuck: number, steps: number) => {
+  const work = new Work(model, steps)
   const beginning = until(model, part.operations, part.deadline[stuck] as number)
-  const some = gathered(new Work(model, steps), beginning)?.map((i) => beginning.whole[i] as Recorded)
-  return some && partOf(some, part.key)
+  const some = gathered(work, beginning)?.map((i) => beginning.whole[i] as Recorded)
+  return { part: some && partOf(some, part.key), steps: work.spent }
 }
 
 /**
