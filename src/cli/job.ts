@@ -61,6 +61,9 @@ export interface Listener {
 const source = import.meta.url.endsWith(".ts")
 const worker = fileURLToPath(new URL(source ? "./worker.ts" : "./worker.js", import.meta.url))
 
+/** A job is watched every second at least. After a gap of more milliseconds than this, the whole command has been suspended. */
+const longestGap = 5000
+
 export class Job {
   readonly #child: ChildProcess
   readonly #listener: Listener
@@ -69,6 +72,7 @@ export class Job {
   /** The run it is at; undefined while it starts. */
   at: number | undefined = undefined
   #heardAt = performance.now()
+  #watchedAt = this.#heardAt
 
   constructor(setting: Setting, listener: Listener) {
     this.#listener = listener
@@ -97,8 +101,11 @@ export class Job {
 
   /** Ends it if it has been at one run for longer than so many real milliseconds. */
   watch(patienceMillis: number): void {
+    const now = performance.now()
+    if (now - this.#watchedAt > longestGap) this.#heardAt = now
+    this.#watchedAt = now
     if (this.task === undefined || this.at === undefined) return
-    if (performance.now() - this.#heardAt < patienceMillis) return
+    if (now - this.#heardAt < patienceMillis) return
     this.#lose(`it had not ended after ${Math.round(patienceMillis / 100) / 10} s`)
   }
 
