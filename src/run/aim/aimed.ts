@@ -174,7 +174,7 @@ const ways = ["step", "pursuit", "answer", "pursuit", "answer"] as const
 const perCalm = 10
 /**
  * Of so many, the last is the story with one long outage: its calls go on throughout, and read what they have written. Where nobody leads,
- * pursuits outlast every patience already.
+ * pursuits take any node away for long already.
  */
 const perOutage = 20
 
