@@ -27,6 +27,10 @@ const found = {
     "disks-keep-up-with-orders",
     "sg1.i1YKrggJMkx3LNLVtVDSUSrOLEmFB4mJpbGBgYKRsbGBgZKOEhhFx-oowTJTeWpxiXZyaXFJfm5qUbGDoWmxtnmxko4SKOcogCQVchMzcxTgKkDxm5IICggjUPIz0FFKMzRLNs1SigUADHR_",
   ],
+  "a page that waits while its server is frozen is not too slow": [
+    "static-pages-stay-fast",
+    "sg1.rZPLCsIwFER_5XK3ppDctLG6ElEXVhRRdCEuUhtf2KpN6-PvJRYFdetmYGZ2h5kFHse9fjJZz6KwiwyvJn4TIT_gHKQT75ZmJ1BCQV0q8ASnM4FUAfgiBBIhPVnt01FZDHbbvSbtzaNOkdu2mJrNJBpeHEf5JChfHOUXxLisdvoHe9Ib8-uXDKtfWpNfTN4ialBAqrQ1QZyzjy7whVR1V1lkWIWQxFBak1u31MPRfU1xhjrTh3uxW1lsNpQ7lss4xByXDwtah7",
+  ],
 } as const
 
 test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {

@@ -17,6 +17,7 @@ import {
   defineSystem,
   ends,
   eventually,
+  everything,
   facts,
   latest,
   loadFigures,
@@ -24,6 +25,7 @@ import {
   retriesStayWithinBudget,
   users,
 } from "#kit"
+import { Kind } from "#world"
 import { capacity, checkoutTimeout, clientTimeout, database, poolSize, server, workers } from "./nodes.ts"
 import { Begun, Came, CheckedOut, Connected, Returned, Server, Site, Waited } from "./protocol.ts"
 
@@ -145,7 +147,7 @@ export const web = defineSystem({
   },
   invariants: {
     "static-pages-stay-fast": always(
-      "A page that needs no database waits at most 200 ms, unless requests come faster than workers can take them.",
+      "A page that needs no database waits at most 200 ms, unless requests come faster than workers can take them, or the server freezes.",
       ({ on, check }) => {
         // A worker is back after little more than a checkout timeout, whatever the database does.
         const taken = (millis: number) => (workers * millis) / (1.2 * checkoutTimeout)
@@ -154,9 +156,13 @@ export const web = defineSystem({
           ahead = Math.max(0, ahead - taken(time - before)) + requests
           before = time
         })
+        let resumedAt = Number.NEGATIVE_INFINITY
+        on(everything(Kind.resume), (_, { node, time }) => {
+          if (node.endsWith("server")) resumedAt = time
+        })
         const course = new Course<number>((millis) => `a page waits for ${Math.round(millis)} ms`)
         on(facts(Waited), ({ for: what, millis }, at) => {
-          if (what !== "page" || ahead > taken(50)) return
+          if (what !== "page" || ahead > taken(50) || at.time - millis < resumedAt) return
           course.add(millis, at)
           check(millis <= fast, () => ({
             because: `a page that needs no database waits for ${Math.round(millis)} ms`,
