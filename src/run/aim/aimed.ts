@@ -1,7 +1,7 @@
 /**
  * Aimed runs. A short workload is played and recorded; the runs that follow strike several nodes at once where the recording shows that it
  * matters: at a step that somebody relies on, or behind an answer. Others pursue whoever leads, and so do some recordings: what comes after a
- * first failure is aimed at too.
+ * first failure is aimed at too. A few have no fault at all, or one long outage in the story.
  */
 import { hashText } from "#sim"
 import type { Fault } from "#world"
@@ -14,7 +14,7 @@ import type { Scenario } from "../scenario.ts"
 import { normalise } from "../storm.ts"
 import { byClass } from "./classes.ts"
 import { Dice } from "./dice.ts"
-import { type Cast, castOf, leaveBehind, longAbsence, strikeTogether } from "./failure.ts"
+import { type Cast, castOf, leaveBehind, longAbsence, rolesOf, strikeTogether } from "./failure.ts"
 import { longOutage } from "./outage.ts"
 import { isLed, pursue } from "./pursuit.ts"
 import { type Step, stepsOf } from "./steps.ts"
@@ -85,11 +85,7 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
  */
 const withSlowDisks = (scenario: Scenario, input: Input, dice: Dice): Input => {
   if (dice.below(3) === 0) return input
-  const nodes = resolve(scenario, input).flatMap((part) =>
-    part.nodes.map(({ id, role }) => ({ id, as: part.as, role })),
-  )
-  const roles = Object.values(Object.groupBy(nodes, ({ as, role }) => inPart(as, role)))
-  const slow = roles.flatMap((all = []) => {
+  const slow = rolesOf(resolve(scenario, input)).flatMap((all) => {
     const fast = dice.pick(all)
     return all.length === 1 && dice.below(2) === 0 ? all : all.filter((each) => each !== fast)
   })
@@ -173,8 +169,8 @@ const ways = ["step", "pursuit", "answer", "pursuit", "answer"] as const
 /** Of so many, the first has no faults at all: some invariants speak only of the time in which nothing is broken. */
 const perCalm = 10
 /**
- * Of so many, the last is the story with one long outage: its calls go on throughout, and read what they have written. Where nobody leads,
- * pursuits take any node away for long already.
+ * Of so many, the last is the story with one long outage: a story's calls go on throughout, as those of a short workload do not. Where
+ * nobody leads, pursuits take any node away for long already.
  */
 const perOutage = 20
 

@@ -4,7 +4,9 @@
  */
 import type { Fault } from "#world"
 import type { Input } from "../input.ts"
+import type { ResolvedPart } from "../resolve.ts"
 import type { NodeInfo } from "../result.ts"
+import { byClass } from "./classes.ts"
 import type { Dice } from "./dice.ts"
 
 /** Who can be struck, and who can be cut off with them. */
@@ -22,6 +24,10 @@ export const castOf = (all: readonly NodeInfo[], { calmAt }: Pick<Input, "calmAt
   clients: all.filter(({ client }) => client).map(({ id }) => id),
   pace: Math.max(1, Math.floor(calmAt / usualStorm)),
 })
+
+/** The nodes of each role of each part. */
+export const rolesOf = (parts: readonly ResolvedPart[]) =>
+  parts.flatMap((part) => [...byClass(part.nodes.map(({ id, role }) => [role, { id, part }])).values()])
 
 /** How long something lasts, in milliseconds: from less than any patience to longer than an election. */
 const lengths = [30, 100, 400, 1000, 2000]

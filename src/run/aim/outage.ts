@@ -4,9 +4,9 @@
  */
 import { Kind } from "#sim"
 import type { Fault } from "#world"
-import { inPart } from "../resolve.ts"
 import type { Run } from "../run.ts"
 import type { Dice } from "./dice.ts"
+import { castOf, rolesOf } from "./failure.ts"
 import type { Chase } from "./pursuit.ts"
 
 /** It begins within this share of the time before the calm, and lasts until then. */
@@ -19,8 +19,7 @@ const early = 1 / 4
  */
 export const longOutage = (run: Run, dice: Dice): Chase => {
   const { calmAt } = run.input
-  const nodes = run.parts.flatMap((part) => part.nodes.map(({ id, role }) => ({ id, role, part })))
-  const peers = dice.pick(Object.values(Object.groupBy(nodes, ({ part, role }) => inPart(part.as, role)))) ?? []
+  const peers = dice.pick(rolesOf(run.parts))
   let from = dice.below(Math.ceil(calmAt * early))
   let asked: (typeof peers)[number] | undefined
   return {
@@ -37,7 +36,7 @@ export const longOutage = (run: Run, dice: Dice): Chase => {
         return [{ ...base, kind: "crash", target: dice.pick(peers).id }]
       }
       const { id: target, part } = asked
-      const others = nodes.map((each) => each.id).filter((each) => each !== target)
+      const others = castOf(run.cast, run.input).nodes.filter((each) => each !== target)
       const cut: Fault = { ...base, kind: "partition", target: `${target}|${others.join("+")}` }
       const { jump } = part.system.tolerates(part.parameters, part.design)
       return jump === 0 ? [cut] : [cut, { id: `${id}j`, kind: "jump", target, at, value: -jump }]
