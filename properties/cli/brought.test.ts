@@ -39,13 +39,7 @@ describe("a system that somebody brings along", () => {
   })
 
   it("is played again by the line that a test prints", async () => {
-    const message = (() => {
-      try {
-        holds(oneNode, { design: { write: "in-memory" }, seed: 1 })
-      } catch (error) {
-        return String(error)
-      }
-    })()
+    const message = await holds(oneNode, { design: { write: "in-memory" }, seed: 1 }).catch(String)
     const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(message ?? "") ?? []
     expect(line).toMatch(/--load \S*register\.ts$/)
     const again = await ask(...line.split(" "), "--trace")

@@ -89,9 +89,9 @@ describe.skipIf(lacks !== undefined)("a queue", () => {
     const [asked, one] = [start(...judge), start(...judge, "--jobs", "1")]
     expect(await asked.ended).toEqual(await one.ended)
     expect(asked.said.out).toBe(one.said.out)
-    holds(oneNode, { queue: server.url, numRuns: 200 })
-    const lost = () => holds(oneNode, { queue: server.url, numRuns: 200, design: { write: "in-memory" } })
-    expect(lost).toThrow(/RULE[\s\S]*replay/)
+    await holds(oneNode, { queue: server.url, numRuns: 200 })
+    const lost = holds(oneNode, { queue: server.url, numRuns: 200, design: { write: "in-memory" } })
+    await expect(lost).rejects.toThrow(/RULE[\s\S]*replay/)
     worker.end()
     const stranger = start("work", "--jobs", "1")
     const asking = start("shake", "register/storm", ...load)

@@ -224,12 +224,12 @@ describe("an invariant that throws", () => {
     expect(() => play(watched(wrong), { calls: [[10, { _tag: "ask", n: 1 }]] })).toThrow(line)
   })
 
-  it("fails a test, and ends a shake", () => {
+  it("fails a test, and ends a shake", async () => {
     const rarely = always("It holds.", ({ on, check }) =>
       on(answers(Ask), ({ answer }) => check(answer < 100 || answer > 1e6 || gone())),
     )
     const system = watched(rarely)
-    expect(() => holds(system, { seed: 1 })).toThrow(/invariant "wrong" throws at \S+failures\.test\.ts:\d+/)
+    await expect(holds(system, { seed: 1 })).rejects.toThrow(/invariant "wrong" throws at \S+failures\.test\.ts:\d+/)
     const { defect } = shake(scenarioOf(system), { seed: 1, runs: 100 })
     expect(defect?.line).toMatch(line)
   })

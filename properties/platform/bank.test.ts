@@ -11,10 +11,10 @@ import { holds } from "#run"
 import { bank, bankWithKeys } from "../../demos/bank/simulation.ts"
 import { runs } from "../thorough.ts"
 
-it("charges a customer twice where a client tries again, and tells it in one page", () => {
+it("charges a customer twice where a client tries again, and tells it in one page", async () => {
   let message = ""
   try {
-    holds(bank, { seed: 1 })
+    await holds(bank, { seed: 1 })
   } catch (error) {
     message = (error as Error).message
   }
@@ -25,8 +25,8 @@ it("charges a customer twice where a client tries again, and tells it in one pag
   expect(lines.length).toBeLessThanOrEqual(43)
 })
 
-it("charges nobody twice where transfers have keys", () => {
-  holds(bankWithKeys, { seed: 1, numRuns: runs(30) })
+it("charges nobody twice where transfers have keys", async () => {
+  await holds(bankWithKeys, { seed: 1, numRuns: runs(30) })
 })
 
 const freePort = async (): Promise<number> => {

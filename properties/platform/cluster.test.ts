@@ -34,7 +34,7 @@ it.runIf(isThorough)("comes to the same in another process", () => {
   expect(execFileSync("node", ["--conditions=snowglobe-source", ...command], { encoding: "utf8" })).toContain(digest)
 })
 
-it.runIf(isThorough)("is found out by storms, and holds with fencing tokens", () => {
-  expect(() => holds(storm, { seed: 2, numRuns: 1000 })).toThrow("A counter lives on one runner at a time.")
-  holds(fencedStorm, { seed: 2, numRuns: 300 })
+it.runIf(isThorough)("is found out by storms, and holds with fencing tokens", async () => {
+  await expect(holds(storm, { seed: 2, numRuns: 1000 })).rejects.toThrow("A counter lives on one runner at a time.")
+  await holds(fencedStorm, { seed: 2, numRuns: 300 })
 })

@@ -89,7 +89,7 @@ const seats = defineSystem({
   },
 })
 
-it("a crash forgets what a store of files has confirmed, and nothing of one in a database", () => {
-  breaks(seats, { seed: 1, design: { store: "files" }, invariant: "sold" })
-  holds(seats, { seed: 1, numRuns: runs(30) })
+it("a crash forgets what a store of files has confirmed, and nothing of one in a database", async () => {
+  await breaks(seats, { seed: 1, design: { store: "files" }, invariant: "sold" })
+  await holds(seats, { seed: 1, numRuns: runs(30) })
 })

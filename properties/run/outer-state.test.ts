@@ -52,8 +52,8 @@ describe("state outside of the nodes", () => {
     const told = /`badges` \(badge\.ts:10\) is outside of the nodes: it survives their crashes/
     const { code, out } = await ask("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)
     expect({ code, out: out.replace(/\s+/g, " ") }).toEqual({ code: 2, out: expect.stringMatching(told) })
-    expect(() => holds(badge, { numRuns: 20 })).toThrow(told)
-    holds(badge, { numRuns: 20, unknown: "allow" })
+    await expect(holds(badge, { numRuns: 20 })).rejects.toThrow(told)
+    await holds(badge, { numRuns: 20, unknown: "allow" })
     expect(scenarioOf(badge).file).toMatch(/badge\.ts$/)
   })
 

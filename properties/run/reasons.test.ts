@@ -64,8 +64,8 @@ describe("two mistakes behind one invariant", () => {
     expect(untold).toBe(0)
   })
 
-  it("are both in the report of a test", () => {
-    expect(() => holds(desk, { seed: 2 })).toThrow(
+  it("are both in the report of a test", async () => {
+    await expect(holds(desk, { seed: 2 })).rejects.toThrow(
       /was told "too many since \d".* ALSO {5}it breaks for another reason: \w+ was told "nought"\n +npx snowglobe replay sg1\./s,
     )
   })

@@ -44,16 +44,16 @@ describe.runIf(isThorough)("thoroughly", () => {
     expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
   })
 
-  it.each(singleFaults)("%s survives every single %s, at any instant", (_, every, scenario) => {
+  it.each(singleFaults)("%s survives every single %s, at any instant", async (_, every, scenario) => {
     const batch = { seed: 1, every }
-    if ((sizeOfBatch(scenario, batch) ?? 0) <= mostFaults) holds(scenario, { ...batch, unknown: "allow" })
+    if ((sizeOfBatch(scenario, batch) ?? 0) <= mostFaults) await holds(scenario, { ...batch, unknown: "allow" })
     else expect(sweep(scenario, batch, 0, firstFaults).findings).toEqual([])
   })
 
   it.each(sound.map((scenario) => [scenario.name, scenario] as const))(
     "%s holds in storms that are new each time",
-    (_, scenario) => {
-      holds(scenario, { numRuns: runs(100), unknown: "allow" })
+    async (_, scenario) => {
+      await holds(scenario, { numRuns: runs(100), unknown: "allow" })
     },
   )
 })

@@ -1,4 +1,4 @@
-/** `holds` on other machines. An assertion cannot wait for them, so the command does. */
+/** `holds` on other machines: it runs `snowglobe shake`, which sends the runs to the workers of a queue. */
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import type { Design } from "#kit"

@@ -4,7 +4,7 @@ import type { Design } from "#kit"
 import { inputOfBatch } from "./batch.ts"
 import type { AnySystem, DesignOf } from "./define.ts"
 import { scenarioOf } from "./define.ts"
-import { type Asserted, assertedBy, expectDesign } from "./holds.ts"
+import { assertedBy, expectDesign, simulate } from "./holds.ts"
 import type { Input } from "./input.ts"
 import { judgeVariant, usualMatrixRuns, variantsOf } from "./matrix.ts"
 import { loadOf } from "./outer-state.ts"
@@ -31,27 +31,37 @@ export interface BreaksOptions<Chosen = Design> {
   readonly numRuns?: number
 }
 
-/** Shakes a system or a scenario under an unsound design, and throws unless the invariant breaks: a property that never fails proves nothing. */
+/**
+ * Asserts that a flawed design violates an invariant, which shows that the invariant can fail.
+ *
+ * @returns A promise that the test must await or return. It rejects if the invariant holds in all `numRuns` runs.
+ * @example
+ * test("a crash loses the value", () => breaks(register, { design: { write: "in-memory" }, invariant: "linearizable" }))
+ */
 export const breaks = <Subject extends Scenario | AnySystem>(
   subject: Subject,
   options: BreaksOptions<DesignOf<Subject>>,
-): Asserted =>
-  assertedBy(breaks, () => {
-    const scenario = scenarioOf(subject)
-    const { design, invariant, seed = usualSeed, numRuns = usualRuns } = options as BreaksOptions
-    expectDesign(scenario, design)
-    const batch = { seed, design, invariant }
-    const { tally, findings } = sweep(scenario, batch, 0, numRuns)
-    const [found] = findings
-    if (found?._tag === "defect") {
-      throw new Error(`${scenario.name}: ${found.line}${replayed(scenario, inputOfBatch(scenario, batch, found.run))}`)
-    }
-    if (found !== undefined) return
-    const { runs, exercised } = tally ?? emptyTally
-    throw new Error(
-      `${scenario.name}: ${invariant} holds in ${runs} runs, ${exercised[invariant] ?? 0} of which checked it`,
-    )
-  })
+): Promise<void> =>
+  assertedBy(breaks, () =>
+    simulate(() => {
+      const scenario = scenarioOf(subject)
+      const { design, invariant, seed = usualSeed, numRuns = usualRuns } = options as BreaksOptions
+      expectDesign(scenario, design)
+      const batch = { seed, design, invariant }
+      const { tally, findings } = sweep(scenario, batch, 0, numRuns)
+      const [found] = findings
+      if (found?._tag === "defect") {
+        throw new Error(
+          `${scenario.name}: ${found.line}${replayed(scenario, inputOfBatch(scenario, batch, found.run))}`,
+        )
+      }
+      if (found !== undefined) return
+      const { runs, exercised } = tally ?? emptyTally
+      throw new Error(
+        `${scenario.name}: ${invariant} holds in ${runs} runs, ${exercised[invariant] ?? 0} of which checked it`,
+      )
+    }),
+  )
 
 export interface MatrixOptions {
   readonly seed?: number
@@ -59,27 +69,36 @@ export interface MatrixOptions {
   readonly numRuns?: number
 }
 
-/** Judges every design of a system against every invariant, and throws where one is not as the design declares. */
+/**
+ * Checks every design of a system against every invariant.
+ *
+ * @returns A promise that the test must await or return. It rejects with one line for each result that differs from what the
+ * design declares in `breaks`.
+ * @example
+ * test("every design behaves as declared", () => matrix(register))
+ */
 export const matrix = (
   system: AnySystem,
   { seed = usualSeed, numRuns = usualMatrixRuns }: MatrixOptions = {},
-): Asserted =>
-  assertedBy(matrix, () => {
-    const scenario = scenarioOf(system)
-    const wrong = variantsOf(system).flatMap((variant) => {
-      const name =
-        Object.entries(variant.design)
-          .map(([choice, value]) => `${choice}=${value}`)
-          .join(" ") || "the default"
-      const { cells, defect } = judgeVariant(scenario, variant, { seed, runs: numRuns })
-      if (defect !== undefined) return [`${name}: ${defect.line}${replayed(scenario, defect.input)}`]
-      return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
-        agrees
-          ? []
-          : [
-              `${name}: ${invariant} is declared ${declared}, and is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
-            ],
-      )
-    })
-    if (wrong.length > 0) throw new Error([`${system.name}: not as declared`, ...wrong].join("\n"))
-  })
+): Promise<void> =>
+  assertedBy(matrix, () =>
+    simulate(() => {
+      const scenario = scenarioOf(system)
+      const wrong = variantsOf(system).flatMap((variant) => {
+        const name =
+          Object.entries(variant.design)
+            .map(([choice, value]) => `${choice}=${value}`)
+            .join(" ") || "the default"
+        const { cells, defect } = judgeVariant(scenario, variant, { seed, runs: numRuns })
+        if (defect !== undefined) return [`${name}: ${defect.line}${replayed(scenario, defect.input)}`]
+        return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
+          agrees
+            ? []
+            : [
+                `${name}: ${invariant} is declared ${declared}, and is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
+              ],
+        )
+      })
+      if (wrong.length > 0) throw new Error([`${system.name}: not as declared`, ...wrong].join("\n"))
+    }),
+  )

@@ -87,10 +87,12 @@ describe("the picture of a report", () => {
   })
 })
 
-it("a design that is not as it declares comes with a line that plays it", () => {
+it("a design that is not as it declares comes with a line that plays it", async () => {
   const replay = /one-leader is declared holds, and is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
-  expect(() => matrix(election, { numRuns: 5 })).toThrow(replay)
-  expect(() => breaks(election, { design: { hope: "vain" }, invariant: "asked", numRuns: 5 })).toThrow(/asked holds in/)
+  await expect(matrix(election, { numRuns: 5 })).rejects.toThrow(replay)
+  await expect(breaks(election, { design: { hope: "vain" }, invariant: "asked", numRuns: 5 })).rejects.toThrow(
+    /asked holds in/,
+  )
 })
 
 it("a text too long for a diff is told where it differs from the other", () => {

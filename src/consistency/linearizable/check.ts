@@ -56,9 +56,7 @@ export interface Undecided extends Told {
 }
 
 export type Linearizability<Input = unknown, Output = unknown> =
-  | Linearizable
-  | NotLinearizable<Input, Output>
-  | Undecided
+  Linearizable | NotLinearizable<Input, Output> | Undecided
 
 /** However easy a history is, each of its operations takes some steps. */
 const defaultSteps = ({ length }: History): number => 10_000_000 + 100 * length

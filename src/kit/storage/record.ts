@@ -26,8 +26,7 @@ export type LogEntry = typeof LogEntry.Type
 
 /** A piece of a file, read as a frame. */
 export type Framed =
-  | { readonly kind: "whole"; readonly body: Uint8Array; readonly end: number }
-  | { readonly kind: "torn" | "damaged" }
+  { readonly kind: "whole"; readonly body: Uint8Array; readonly end: number } | { readonly kind: "torn" | "damaged" }
 
 /** A piece of a file, read as a record; `synced` is the last LSN that was durable when it was written. */
 export type Read =

@@ -16,17 +16,7 @@ import { type Broken, proofOf, trailOf } from "./trail.ts"
 
 /** How a row is drawn. */
 export type Drawn =
-  | "arrives"
-  | "leaves"
-  | "dies"
-  | "waits"
-  | "called"
-  | "returned"
-  | "did"
-  | "down"
-  | "up"
-  | "fault"
-  | "broken"
+  "arrives" | "leaves" | "dies" | "waits" | "called" | "returned" | "did" | "down" | "up" | "fault" | "broken"
 
 export interface ReportRow {
   /** The entry of the trace. */

@@ -28,11 +28,7 @@ import { GaveUp, Heard, loadBalancer, PutBack, patience, Sent, TakenOut, TimedOu
 import { Cart, database, Orders, ownCarts, Site, sessionStore, storedCarts, webServer } from "./server.ts"
 
 type BalancerFact =
-  | typeof Sent.Type
-  | typeof Heard.Type
-  | typeof TimedOut.Type
-  | typeof TakenOut.Type
-  | typeof PutBack.Type
+  typeof Sent.Type | typeof Heard.Type | typeof TimedOut.Type | typeof TakenOut.Type | typeof PutBack.Type
 
 /** What a balancer has seen of a server since it started. */
 interface Seen {
