@@ -1,5 +1,5 @@
 /** Programs that fail, and invariants that wait: what ends a run, what does not, and what is told of it. */
-import { Deferred, Effect, Fiber, Schema, type Scope, Stream } from "effect"
+import { Deferred, Effect, Fiber, FiberSet, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import {
@@ -121,6 +121,7 @@ describe("a fiber beside the handlers", () => {
     ["scoped", forkScoped(dies)],
     ["detached", forkDetach(dies)],
     ["at once", forkScoped(Effect.die(new Error("a bug")), { startImmediately: true })],
+    ["at once", forkDetach(Effect.die(new Error("a bug")), { startImmediately: true })],
     ["a child", Effect.andThen(forkChild(dies), Effect.never)],
     ["thrown", forkScoped(Effect.sync(() => void JSON.parse("{")))],
   ])("that dies unheard is a mistake: %s", (how, program) => {
@@ -140,6 +141,15 @@ describe("a fiber beside the handlers", () => {
     ["in a stream", Effect.exit(Stream.runDrain(Stream.buffer(Stream.fromEffect(dies), { capacity: 2 })))],
     ["in a race", Effect.exit(Effect.raceFirst(dies, Effect.never))],
     ["among others", Effect.exit(Effect.all([dies, Effect.never], { concurrency: 2 }))],
+    ["at once, among others", Effect.exit(Effect.all([Effect.die("a bug"), Effect.never], { concurrency: 2 }))],
+    ["at once, in a race", Effect.exit(Effect.raceFirst(Effect.die("a bug"), Effect.never))],
+    ["at once, with a timeout", Effect.exit(Effect.timeout(Effect.die("a bug"), 100))],
+    [
+      "in a fiber set",
+      Effect.flatMap(FiberSet.make(), (set) =>
+        Effect.andThen(FiberSet.run(set, dies), Effect.exit(FiberSet.join(set))),
+      ),
+    ],
     ["handled", forkScoped(Effect.exit(dies))],
     ["interrupted", Effect.flatMap(forkScoped(Effect.never), Fiber.interrupt)],
   ])("is none where somebody hears of it: %s", (_, program) => {

@@ -1,5 +1,4 @@
 /** The kernel as those see it whom it runs, and they as the kernel sees them. */
-import type * as Fiber from "effect/Fiber"
 import type { Cause } from "./cause.ts"
 import type { HardwareClock } from "./hardware-clock.ts"
 import type { Timeline } from "./timeline.ts"
@@ -15,8 +14,6 @@ export interface Owner {
   readonly paused: boolean
   /** Its tasks that are ready and have not run; the kernel counts them. */
   waiting: number
-  /** The one of its fibers that took a step last. */
-  readonly fiber: Fiber.Fiber<unknown, unknown> | undefined
   /** So many requests have its RpcClients of Effect numbered. */
   requests: number
   /** Keeps a task for when it resumes. */

@@ -17,6 +17,7 @@ import * as Metric from "effect/Metric"
 import * as Random from "effect/Random"
 import * as References from "effect/References"
 import * as Scheduler from "effect/Scheduler"
+import * as Supervisor from "effect/Supervisor"
 import {
   type Callback,
   Cause,
@@ -50,6 +51,7 @@ interface Pending {
 }
 
 const runTask: Callback = { run: (task) => (task as () => void)() }
+const ignore = (): void => {}
 
 /** What an incarnation asks of its world. */
 export interface Surroundings {
@@ -78,7 +80,7 @@ export interface Surroundings {
   watch(fiber: Fiber.Fiber<unknown, unknown>, node: Node, what: "handler" | "program"): void
   /** Hears how a handler failed, and how any fiber did. */
   failed(node: Node, cause: EffectCause.Cause<unknown>): void
-  ended(incarnation: Incarnation, exit: Exit.Failure<unknown, unknown>): void
+  ended(incarnation: Incarnation, fiber: Fiber.Fiber<unknown, unknown>, cause: EffectCause.Cause<unknown>): void
 }
 
 export class Incarnation {
@@ -107,7 +109,7 @@ export class Incarnation {
       [Random.Random.key, new NodeRandom(simulation, node.name)],
       [Logger.CurrentLoggers.key, new Set([this.#logger()])],
       [Metric.MetricRegistry.key, new Map()],
-      [Metric.FiberRuntimeMetrics.key, this.#witness()],
+      [Supervisor.Supervisor.key, this.#supervisor()],
       [ConfigProvider.ConfigProvider.key, ConfigProvider.fromUnknown({})],
       [Network.key, this.#network()],
       [FileSystem.FileSystem.key, this.#disk()],
@@ -315,13 +317,15 @@ export class Incarnation {
     }
   }
 
-  /** Hears how every fiber ends: one that was forked may fail, and nobody else asks. */
-  #witness(): Metric.FiberRuntimeMetricsService {
+  /** Reports every fiber that fails, because Effect drops the failure of a forked fiber that is never joined. */
+  #supervisor(): Supervisor.Supervisor {
     return {
-      recordFiberStart: () => {},
-      recordFiberEnd: (_, exit) => {
+      onStart: ignore,
+      onBlock: ignore,
+      onUnblock: ignore,
+      onEnd: (fiber, exit) => {
         if (exit._tag === "Success" || (this.#isStarting && !EffectCause.hasDies(exit.cause))) return
-        this.#world.ended(this, exit)
+        this.#world.ended(this, fiber, exit.cause)
       },
     }
   }
