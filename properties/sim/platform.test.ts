@@ -5,15 +5,16 @@ import { appendFileSync, existsSync, mkdtempSync, ReadStream, readFileSync, writ
 import { readFile } from "node:fs/promises"
 import { createServer } from "node:http"
 import { connect, Socket } from "node:net"
-import { hostname, tmpdir } from "node:os"
+import { hostname, networkInterfaces, release, tmpdir } from "node:os"
 import { join } from "node:path"
 import { cwd, env, hrtime } from "node:process"
 import { DatabaseSync } from "node:sqlite"
 import { setTimeout as later, setImmediate as soon } from "node:timers"
+import { getHeapStatistics } from "node:v8"
 import { Worker } from "node:worker_threads"
 import { gzip } from "node:zlib"
 import { describe, expect, it } from "vitest"
-import { Kind, Simulation, traced } from "#sim"
+import { Kind, Simulation, traced, wrapPlatform } from "#sim"
 import { enough } from "./kernel.ts"
 
 const file = join(mkdtempSync(join(tmpdir(), "snowglobe-platform-")), "file")
@@ -46,6 +47,10 @@ describe("what a program asks the platform", () => {
     ["another date", () => clock.format(0), "1/1/70"],
     ["its surroundings", () => [env.PATH, { ...process.env }, cwd(), process.pid], [undefined, {}, "/", 1]],
     ["its machine", () => [hostname(), tmpdir()], ["node-1", "/tmp"]],
+    ["its kernel and network", () => [release(), Object.keys(networkInterfaces())], ["6.0.0", ["lo"]]],
+    ["its command line", () => [process.argv, process.ppid], [["/usr/bin/node"], 0]],
+    ["its memory", () => [process.memoryUsage().heapUsed, process.memoryUsage.rss()], [0, 2 ** 30]],
+    ["its heap", () => [getHeapStatistics().used_heap_size, process.resourceUsage().maxRSS], [0, 0]],
     ["a hash", () => createHash("sha1").update("a").digest("hex").slice(0, 4), "86f7"],
   ])("is answered by the simulation: %s", (_, ask, answer) => {
     expect(inside(ask)).toMatchObject({ answer, outcome: "quiescent" })
@@ -78,6 +83,23 @@ describe("what a program asks the platform", () => {
       ["later", 21],
       ["abort", 31],
     ])
+  })
+
+  it("is simulated also through a variable that a module set after Snowglobe was imported", () => {
+    wrapPlatform()
+    const [copiedTimeout, copiedMicrotask] = [setTimeout, queueMicrotask]
+    const times: number[] = []
+    inside(() => {
+      copiedTimeout(() => times.push(performance.now()), 20)
+      copiedMicrotask(() => times.push(performance.now()))
+    })
+    expect(times).toEqual([1, 21])
+  })
+
+  it("never leaves a listener on the real process", () => {
+    const listeners = process.listenerCount("exit")
+    inside(() => process.addListener("exit", () => {}).prependListener("exit", () => {}))
+    expect(process.listenerCount("exit")).toBe(listeners)
   })
 
   /** Of a stack in which lines are alike, Node writes some only. */
@@ -114,6 +136,8 @@ describe("what a program asks the platform", () => {
     ["CompressionStream", () => new CompressionStream("gzip")],
     ["WebSocket", () => new WebSocket("ws://localhost")],
     ["MessageChannel", () => new MessageChannel()],
+    ["process.stdin", () => process.stdin.on("data", () => {})],
+    ["process.chdir", () => process.chdir("/")],
     ["process.exit", () => process.exit(0)],
     ["process.kill", () => process.kill(process.pid)],
   ])("is refused where it would reach the real machine: %s", (global, reach) => {

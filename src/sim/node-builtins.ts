@@ -14,6 +14,8 @@ export interface Glass {
   readonly env: Record<string, string | undefined>
   /** What numbers the requests of whoever runs. */
   readonly numbering: () => (() => number) | undefined
+  /** Whether a program of this simulation uses Effect's RpcClient over the simulated network. */
+  numbersRequests: boolean
 }
 
 export type AnyFunction = (...args: readonly never[]) => unknown
@@ -42,6 +44,7 @@ export const closed: Readonly<Record<string, string>> = {
   https: network,
   http2: network,
   child_process: computer,
+  cluster: computer,
   worker_threads: computer,
   sqlite: "use sqlite({ filename }) of snowglobe, which keeps its file on the node's own disk",
 }
@@ -91,10 +94,6 @@ export const closedGlobals: Readonly<Record<string, string>> = {
   CompressionStream: pack,
   DecompressionStream: pack,
 }
-
-export const globals: Virtuals = Object.fromEntries(
-  Object.entries(closedGlobals).map(([name, instead]) => [name, refusing(name, instead)]),
-)
 
 // What is simulated
 
@@ -164,6 +163,45 @@ const writingTo: Virtual = (real, args) => {
   return answering(args, () => Buffer.byteLength(written as string), written)
 }
 
+const timerNames = ["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"]
+const timers: Virtuals = Object.fromEntries(timerNames.map((name) => [name, byGlobal(name)]))
+
+/** The target of each `WeakRef` of a simulated program. It is never collected, because the collector's timing depends on the host. */
+const pinned = new WeakMap<object, unknown>()
+
+export const globals: Virtuals = {
+  ...Object.fromEntries(Object.entries(closedGlobals).map(([name, instead]) => [name, refusing(name, instead)])),
+  // The sandbox replaces these globals. The wrappers are for modules that have copied them into variables.
+  ...timers,
+  queueMicrotask: byGlobal("queueMicrotask"),
+  WeakRef: (real, [target]) => {
+    const ref: object = Reflect.construct(real, [target])
+    pinned.set(ref, target)
+    return ref
+  },
+}
+
+/** Functions that always return the same value, as a copy. */
+const constants = (values: Readonly<Record<string, unknown>>): Virtuals =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, () => structuredClone(value)]))
+
+/** Returns the fields that the real function returns, with the given values, and 0 for the other fields. */
+const statistics =
+  (fixed: Readonly<Record<string, number>> = {}): Virtual =>
+  (real) =>
+    Object.fromEntries(Object.keys(real() as object).map((field) => [field, fixed[field] ?? 0]))
+
+export const memoryUsage: Virtuals = constants({ rss: gigabyte })
+
+const loopback = {
+  address: "127.0.0.1",
+  netmask: "255.0.0.0",
+  family: "IPv4",
+  mac: "00:00:00:00:00:00",
+  internal: true,
+  cidr: "127.0.0.1/8",
+}
+
 export const modules: Readonly<Record<string, Virtuals>> = {
   fs: { write: writingTo, writeSync: writingTo },
   crypto: {
@@ -177,12 +215,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
       "give the node one that is written down: no seed names what it draws",
     ),
   },
-  timers: Object.fromEntries(
-    ["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"].map((name) => [
-      name,
-      byGlobal(name),
-    ]),
-  ),
+  timers,
   "timers/promises": {
     setTimeout: by((millis: number, value: unknown) => new Promise((keep) => setTimeout(keep, millis, value))),
     setImmediate: by((value: unknown) => new Promise((keep) => setImmediate(keep, value))),
@@ -194,28 +227,74 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     nextTick: byGlobal("setImmediate"),
     hrtime: by(hrtime),
     uptime,
-    cwd: by(() => "/"),
-    memoryUsage: by(() => ({ rss: gigabyte, heapTotal: gigabyte, heapUsed: 0, external: 0, arrayBuffers: 0 })),
-    cpuUsage: by(() => ({ user: 0, system: 0 })),
+    ...each(["chdir", "loadEnvFile"], disk, "process."),
+    ...constants({ cwd: "/", availableMemory: gigabyte, constrainedMemory: gigabyte, getActiveResourcesInfo: [] }),
+    ...constants({ getuid: 0, geteuid: 0, getgid: 0, getegid: 0, getgroups: [0], umask: 0o22 }),
+    memoryUsage: statistics({ rss: gigabyte, heapTotal: gigabyte }),
+    cpuUsage: statistics(),
+    threadCpuUsage: statistics(),
+    resourceUsage: statistics(),
+    // Node prints most warnings once in a process, so only one of many runs would have them in its trace.
+    emitWarning: () => {},
     // No signal reaches a node: its program is interrupted.
-    on: () => process,
-    once: () => process,
+    ...Object.fromEntries(
+      ["on", "once", "addListener", "prependListener", "prependOnceListener"].map((name) => [name, () => process]),
+    ),
   },
   os: {
     hostname: (_real, _args, { hostname }) => hostname(),
     uptime,
-    availableParallelism: by(() => 1),
-    cpus: by(() => [{ model: "", speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }]),
-    freemem: by(() => gigabyte),
-    totalmem: by(() => gigabyte),
-    loadavg: by(() => [0, 0, 0]),
-    homedir: by(() => "/"),
-    tmpdir: by(() => "/tmp"),
+    ...constants({
+      availableParallelism: 1,
+      cpus: [{ model: "", speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+      freemem: gigabyte,
+      totalmem: gigabyte,
+      loadavg: [0, 0, 0],
+      homedir: "/",
+      tmpdir: "/tmp",
+      userInfo: { uid: 0, gid: 0, username: "root", homedir: "/", shell: null },
+      networkInterfaces: { lo: [loopback] },
+      platform: "linux",
+      type: "Linux",
+      arch: "x64",
+      machine: "x86_64",
+      release: "6.0.0",
+      version: "simulated",
+      getPriority: 0,
+    }),
+  },
+  v8: {
+    getHeapStatistics: statistics({
+      total_heap_size: gigabyte,
+      total_available_size: gigabyte,
+      heap_size_limit: gigabyte,
+    }),
+    getHeapCodeStatistics: statistics(),
+    ...constants({ getHeapSpaceStatistics: [] }),
+    ...each(["getHeapSnapshot", "writeHeapSnapshot"], "all nodes share one real heap", "v8."),
   },
 }
 
+/** Properties of `process` that describe the host, with the values that a simulated node sees. */
+export const processProperties = (): Readonly<Record<string, unknown>> => ({
+  pid: 1,
+  ppid: 0,
+  argv: ["/usr/bin/node"],
+  execArgv: [],
+  execPath: "/usr/bin/node",
+})
+
+/** The same for `navigator`. */
+export const navigatorProperties = (): Readonly<Record<string, unknown>> => ({
+  hardwareConcurrency: 1,
+  language: "en-US",
+  languages: ["en-US"],
+  platform: "Linux x86_64",
+})
+
 /** Marks and measures may say when they begin and end: by default just now. */
 export const timing: Virtuals = {
+  eventLoopUtilization: statistics(),
   mark: (real, [name, more]) => real(name as never, { startTime: performance.now(), ...(more as object) } as never),
   measure: (real, [name, start = 0, end = performance.now()]) =>
     real(name as never, (typeof start === "object" ? { end, ...start } : { start, end }) as never),

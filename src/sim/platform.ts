@@ -2,9 +2,10 @@
  * The platform, by whichever door a program asks for it: a global, `import { randomUUID } from "node:crypto"`, or a function that
  * somebody put into a variable before.
  *
- * Its functions are wrapped once, when a simulation first runs, and do what they always did but under the glass.
+ * The functions are wrapped once, by `wrapPlatform`. Outside a simulation the wrappers call the real functions.
  */
 import { createRequire, syncBuiltinESMExports } from "node:module"
+import { wrapLocale } from "./locale.ts"
 import {
   type AnyFunction,
   abortAfter,
@@ -14,8 +15,11 @@ import {
   doers,
   type Glass,
   globals,
+  memoryUsage,
   modules,
   nanos,
+  navigatorProperties,
+  processProperties,
   reaching,
   streamOfBlob,
   subtle,
@@ -66,16 +70,19 @@ const virtualEnv = (real: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   return new Proxy(real, Object.fromEntries(traps.map((name) => [name, trap(name)])))
 }
 
-/** Has a value be another one under the glass. */
+/** Gives a property another value inside a simulation. */
 const virtualise = (owner: Owner, name: string, virtual: (glass: Glass) => unknown): void => {
-  let real = owner[name]
+  const { get, enumerable = true } = Object.getOwnPropertyDescriptor(owner, name) ?? {}
+  // An own getter may be lazy, like the one that opens `process.stdin`.
+  const value = get === undefined ? owner[name] : undefined
+  let real = () => (get === undefined ? value : get.call(owner))
   Object.defineProperty(owner, name, {
-    get: () => (glass === undefined ? real : virtual(glass)),
-    set: (value) => {
-      real = value
+    get: () => (glass === undefined ? real() : virtual(glass)),
+    set: (next) => {
+      if (glass === undefined) real = () => next
     },
     configurable: true,
-    enumerable: true,
+    enumerable,
   })
 }
 
@@ -128,7 +135,15 @@ const wrapGlobals = (): void => {
   const methods = Object.keys(ciphers).filter((name) => name !== "constructor")
   for (const [name, virtual] of Object.entries(subtle(methods))) wrap(owner(ciphers), name, virtual)
   virtualise(owner(performance), "timeOrigin", () => Date.now() - performance.now())
-  virtualise(owner(process), "pid", () => 1)
+  for (const name of Object.keys(processProperties())) virtualise(owner(process), name, () => processProperties()[name])
+  virtualise(owner(process), "stdin", ({ refuse }) => refuse("process.stdin", "send the node a request"))
+  for (const name of Object.keys(navigatorProperties()))
+    virtualise(owner(globalThis.navigator ?? {}), name, () => navigatorProperties()[name])
+  for (const [name, virtual] of Object.entries(memoryUsage)) wrap(owner(process.memoryUsage ?? {}), name, virtual)
+  // The host would call these callbacks after the run, outside the sandbox.
+  wrap(owner(FinalizationRegistry.prototype), "register", () => {})
+  wrap(owner(PerformanceObserver.prototype), "observe", () => {})
+  wrapLocale(() => glass !== undefined)
   process.env = virtualEnv(process.env)
 
   const { stream } = Blob.prototype
@@ -153,44 +168,65 @@ const wrapGlobals = (): void => {
   })
 }
 
+const requestIds = "generateRequestId"
+
+/** Defines the inherited option, or removes it. */
+const inheritRequestIds = (isInherited: boolean): void => {
+  if (!isInherited) Reflect.deleteProperty(Object.prototype, requestIds)
+  else
+    Object.defineProperty(Object.prototype, requestIds, {
+      get: () => glass?.numbering(),
+      set(this: object, value: unknown) {
+        Object.defineProperty(this, requestIds, { value, configurable: true, enumerable: true, writable: true })
+      },
+      configurable: true,
+      enumerable: false,
+    })
+}
+
 /**
- * Effect's RpcClient numbers requests through all of a JavaScript process, which plays many runs, unless its options say how else: so they
- * do, by what all objects inherit. Each process of a run begins at 0 then, as in production. Only what such a client sends by needs it.
+ * Makes each simulated process number its RPC requests from 0, as a real process does.
+ *
+ * Effect's RpcClient uses one counter for the whole JavaScript process unless its options have `generateRequestId`. The user's code
+ * writes those options, so they inherit the function from `Object.prototype`, and only while this simulation takes a step.
  */
 export const numberRequests = (): void => {
-  const name = "generateRequestId"
-  if (name in Object.prototype) return
-  Object.defineProperty(Object.prototype, name, {
-    get: () => glass?.numbering(),
-    set(this: object, value: unknown) {
-      Object.defineProperty(this, name, { value, configurable: true, enumerable: true, writable: true })
-    },
-    configurable: true,
-    enumerable: false,
-  })
+  if (glass === undefined || glass.numbersRequests) return
+  glass.numbersRequests = true
+  inheritRequestIds(true)
+}
+
+/** Calls the real platform from inside a simulation, for adapters that are built on it. */
+export const outsideGlass = <A>(call: () => A): A => {
+  const inside = glass
+  glass = undefined
+  try {
+    return call()
+  } finally {
+    glass = inside
+  }
 }
 
 let isWrapped = false
 
-/** Asks the platform itself, for what is simulated with its help. */
-export const outsideGlass = <A>(ask: () => A): A => {
-  const open = putUnder(undefined)
-  try {
-    return ask()
-  } finally {
-    putUnder(open)
-  }
+/**
+ * Wraps the platform's functions. Call it before user code is loaded: a module that has already copied a function into a variable
+ * keeps the real one.
+ */
+export const wrapPlatform = (): void => {
+  if (isWrapped) return
+  isWrapped = true
+  wrapModules()
+  wrapGlobals()
+  syncBuiltinESMExports()
 }
 
-/** Puts the platform under a glass, or out of it, and returns the one before: one simulation may run in another. */
+/** Makes the platform respond from a simulation, or from none. Returns the previous one, because simulations can be nested. */
 export const putUnder = (next: Glass | undefined): Glass | undefined => {
-  if (!isWrapped) {
-    isWrapped = true
-    wrapModules()
-    wrapGlobals()
-    syncBuiltinESMExports()
-  }
-  const before = glass
+  wrapPlatform()
+  const previous = glass
   glass = next
-  return before
+  const numbersRequests = next?.numbersRequests === true
+  if (numbersRequests !== (previous?.numbersRequests === true)) inheritRequestIds(numbersRequests)
+  return previous
 }

@@ -1,8 +1,14 @@
 /**
- * Promises under the glass. V8 tells of each that is made or waited for. Whoever waits goes on when Node turns to its own queue. It does that
- * once a callback has returned, and is told to after every event: so a promise is kept at the instant at which it was, and its node goes on.
+ * Promises in simulated programs.
  *
- * From within a promise Node does not listen, and there nobody may wait for one: the line is known that is to blame, also where a library waits.
+ * V8's promise hooks report every promise that a program creates or awaits. After each event the kernel drains Node's microtask
+ * queue, so a continuation runs at the simulated time at which its promise settled.
+ *
+ * Node cannot drain that queue from inside a microtask, such as the body of an async test. A run that awaits a promise there is
+ * refused, with the line of the `await`.
+ *
+ * A queued continuation cannot be cancelled. Node runs it later, even if its run was refused or has ended. The hooks put such a
+ * stray continuation back into the sandbox of its run, where its timers never fire and its I/O is refused.
  */
 import { EventEmitter } from "node:events"
 import { promiseHooks } from "node:v8"
@@ -10,55 +16,52 @@ import type { Cause } from "./cause.ts"
 import type { Kernel } from "./kernel.ts"
 import { placeIn, traced } from "./place.ts"
 
-const { _tickCallback: turnToQueue } = process as unknown as { readonly _tickCallback?: () => void }
+const { _tickCallback: runMicrotasks } = process as unknown as { readonly _tickCallback?: () => void }
 
-/** Whether anybody has waited for a promise in this process. Before that, Node's queue is nobody's business here. */
+/** Whether a simulated program has awaited a promise in this process. Until then, the host's queue is left alone. */
 let areWanted = false
 let wereRefused = false
 
-/** Empties Node's queue, and says whether it could be: what others have left there must not run under the glass. */
+/** Runs the host's pending microtasks, which must not run in the sandbox. Returns false if Node cannot drain the queue here. */
 const emptyQueue = (): boolean => {
   let isEmpty = false
   void Promise.resolve().then(() => {
     isEmpty = true
   })
-  turnToQueue?.()
+  runMicrotasks?.()
   return isEmpty
 }
 
-/** Whether programs that are played from here may wait for promises, if any has wanted to. */
+/** Whether a run that starts here can await promises. */
 export const mayWait = (): boolean => areWanted && watched === undefined && emptyQueue()
 
-/** Whether somebody was refused to wait for a promise in a run that was played since this was asked last. */
-export const wasRefusedToWait = (): boolean => {
-  const before = wereRefused
+/** Whether the last run was refused because it awaited a promise, and a second attempt from here would be allowed to. */
+export const mayWaitAgain = (): boolean => {
+  const wasRefused = wereRefused
   wereRefused = false
-  return before
+  return wasRefused && mayWait()
 }
 
-/** Whether that run would go on if it were played again from here. */
-export const mayWaitAgain = (): boolean => wereRefused && mayWait() && wasRefusedToWait()
-
 const realImmediate = setImmediate
-/** Those of the process itself, which programs find replaced. */
+/** The sandbox replaces these methods on `process`. */
 const { listeners, on, removeAllListeners } = EventEmitter.prototype
 const rejection = "unhandledRejection"
 
-/** Plays something outside of every promise, where programs may wait for theirs. */
-export const outsidePromises = <A>(play: () => A): Promise<A> =>
+/** Calls `work` from a callback of the event loop, where simulated programs can await promises. */
+export const outsidePromises = <A>(work: () => A): Promise<A> =>
   new Promise((resolve, reject) => {
     realImmediate(() => {
       try {
-        resolve(play())
+        resolve(work())
       } catch (error) {
         reject(error)
       }
     })
   })
 
-/** Effect's own scheduler, in the stack of what was made by another runtime than the node's. */
+/** Effect's default scheduler. It is on the stack when a promise comes from a runtime other than the node's. */
 const othersScheduler = /\bSchedulerDispatcher\b|effect\/(?:dist|src)\/Scheduler\./
-/** So far up the stack it stands. */
+/** The number of stack frames in which to look for it. */
 const nearby = 8
 
 const stackHere = (): string => {
@@ -75,38 +78,48 @@ const isByOthersScheduler = (): boolean => {
   return othersScheduler.test(stack)
 }
 
-/** Refuses something: what it is, what to do instead, and at which line. */
-type Refuse = (what: string, instead: string, site: string) => void
+const ignoreRejections = (promises: Iterable<Promise<unknown>>): void => {
+  for (const promise of promises) promise.catch(() => {})
+}
+
+/** What `Promises` needs from its sandbox. */
+export interface Enclosure {
+  /** Ends the run: what the program used, what to use instead, and the line that used it. */
+  readonly refuse: (what: string, instead: string, site: string) => void
+  /** Installs the sandbox, and returns a function that removes it. */
+  readonly install: () => () => void
+}
 
 /** The promises of one simulation. */
 export class Promises {
   readonly #simulation: Kernel
-  readonly #refuse: Refuse
-  /** Each that was made while nobody waited, with its line. */
+  readonly #sandbox: Enclosure
+  /** The line that created each promise, for as long as the run has not been allowed to await one. */
   readonly #made = new Map<Promise<unknown>, string>()
-  /** On whose account somebody waits, by the promise that comes of it. */
+  /** The cause on whose account each continuation runs, by the promise that the continuation settles. */
   readonly #accounts = new Map<Promise<unknown>, Cause>()
   #account: Cause | undefined = undefined
-  /** Whether Node listens just now. */
+  /** Whether Node can drain its queue during the current step. */
   #mayWait = false
-  /** Who hears elsewhere of a promise that is rejected, and that nobody waits for. */
-  #hearers: readonly unknown[] | undefined = undefined
+  /** The host's listeners for unhandled rejections, while the simulation replaces them. */
+  #hostListeners: readonly unknown[] | undefined = undefined
 
-  constructor(simulation: Kernel, refuse: Refuse) {
+  constructor(simulation: Kernel, sandbox: Enclosure) {
     this.#simulation = simulation
-    this.#refuse = refuse
+    this.#sandbox = sandbox
   }
 
+  /** Handles a new promise. `awaited` is the promise that it continues, if it comes from `await` or `then`. */
   see(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
     const simulation = this.#simulation
     if (this.#mayWait && awaited !== undefined && !isByOthersScheduler()) {
       simulation.awaitsPromises = true
-      this.#hear()
+      this.#catchRejections()
       this.#accounts.set(promise, simulation.runningCause())
     } else if (!simulation.awaitsPromises || awaited !== undefined) this.#examine(promise, awaited)
   }
 
-  /** Finds out who is to blame for a promise, and refuses that anybody waits for it. */
+  /** Records which line created a promise, and refuses the run if the promise continues another one. */
   #examine(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
     const stack = traced(stackHere)
     const site = placeIn(stack)
@@ -114,7 +127,11 @@ export class Promises {
     if (awaited === undefined) return
     const at = site || (this.#made.get(awaited) ?? "")
     if (othersScheduler.test(stack)) {
-      this.#refuse("a queue of another runtime", "make it where the node starts, not at the top of a module", at)
+      this.#sandbox.refuse(
+        "a queue of another runtime",
+        "make it where the node starts, not at the top of a module",
+        at,
+      )
       return
     }
     this.#refuseToWait(at)
@@ -123,10 +140,10 @@ export class Promises {
   #refuseToWait(site: string): void {
     areWanted = true
     wereRefused = true
-    this.#refuse("a promise", "write it as an Effect, or play it by holds, run or shake: nobody keeps it here", site)
+    this.#sandbox.refuse("a promise", "write it as an Effect, or start the run with holds or the command line", site)
   }
 
-  /** Somebody goes on who has waited, on the account on which he did. */
+  /** A continuation starts. It runs on the account of the code that awaited. */
   resume(promise: Promise<unknown>): void {
     this.#account = this.#simulation.account
     this.#simulation.account = this.#accounts.get(promise) ?? this.#account
@@ -138,53 +155,96 @@ export class Promises {
     this.#account = undefined
   }
 
-  /** What a program rejects, and nobody waits for, ends the process in production: it is a mistake of its node. */
-  #hear(): void {
-    if (this.#hearers !== undefined) return
-    this.#hearers = listeners.call(process, rejection)
+  /** Installs the sandbox for a stray continuation. If the run is only paused, it ends, because it would now depend on real time. */
+  confine(): () => void {
+    this.#sandbox.refuse("a promise that settled outside the simulation", "create it in the node's program", "")
+    return this.#sandbox.install()
+  }
+
+  /** An unhandled rejection ends a real process, so it is a defect of the node. */
+  #catchRejections(): void {
+    if (this.#hostListeners !== undefined) return
+    this.#hostListeners = listeners.call(process, rejection)
     removeAllListeners.call(process, rejection)
     on.call(process, rejection, (error: unknown) => this.#simulation.uncaught(error))
   }
 
-  /** Node listens from now on, or it does not: then nobody may have waited before. */
+  /** A step starts. A run that has awaited promises before is refused if Node cannot drain its queue now. */
   enter(mayWait: boolean): void {
     this.#mayWait = mayWait
     if (!this.#simulation.awaitsPromises) return
-    if (mayWait) this.#hear()
+    if (mayWait) this.#catchRejections()
     else this.#refuseToWait("")
   }
 
-  /** Gives back what it has taken from the process. */
+  /** A step ends. Runs the continuations that are ready, and restores the host's listeners. */
   leave(): void {
-    if (this.#hearers === undefined) return
+    if (this.#hostListeners === undefined) return
+    keepPromises()
     removeAllListeners.call(process, rejection)
-    for (const hearer of this.#hearers) on.call(process, rejection, hearer as () => void)
-    this.#hearers = undefined
+    for (const listener of this.#hostListeners) on.call(process, rejection, listener as () => void)
+    this.#hostListeners = undefined
   }
 
-  /** Has nobody ask what becomes of them: the run is over. */
+  /** The run was refused, so the host must not see its rejections. */
   disown(): void {
-    for (const promise of this.#made.keys()) promise.catch(() => {})
+    ignoreRejections(this.#made.keys())
     this.#made.clear()
   }
 }
 
+/** The promises of the simulation whose sandbox is installed. */
 let watched: Promises | undefined
-let unhook = () => {}
+/** The simulation that created each promise. */
+const owners = new WeakMap<Promise<unknown>, Promises>()
+/** Once a simulation has created a promise, a stray continuation can run at any time, so the hooks stay installed. */
+let mayStray = false
+/** The stray continuation that is running: how to remove its sandbox, and the promises that it has settled. */
+let stray: { readonly remove: () => void; readonly settled: Promise<unknown>[] } | undefined
+let unhook: (() => void) | undefined
 
-const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void => watched?.see(promise, awaited)
-const before = (promise: Promise<unknown>): void => watched?.resume(promise)
-const after = (): void => watched?.suspend()
-
-/** Has those of a simulation told from now on, and returns whose were before: one may run in another. */
-export const watchPromises = (next: Promises | undefined): Promises | undefined => {
-  const others = watched
-  watched = next
-  if (others === undefined && next !== undefined)
-    unhook = promiseHooks.createHook({ init, before, after } as never) as () => void
-  if (next === undefined) unhook()
-  return others
+const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void => {
+  if (watched === undefined) return
+  mayStray = true
+  owners.set(promise, watched)
+  if (stray === undefined) watched.see(promise, awaited)
 }
 
-/** Has whoever waits for a promise go on that is kept by now. */
-export const keepPromises = (): void => turnToQueue?.()
+const before = (promise: Promise<unknown>): void => {
+  const owner = owners.get(promise)
+  if (owner === undefined || owner === watched) watched?.resume(promise)
+  else stray = { remove: owner.confine(), settled: [] }
+}
+
+const settled = (promise: Promise<unknown>): void => {
+  stray?.settled.push(promise)
+}
+
+const after = (): void => {
+  if (stray === undefined) {
+    watched?.suspend()
+    return
+  }
+  const { remove, settled } = stray
+  remove()
+  // The handlers belong to the host. Otherwise each of them would be a stray continuation too.
+  const outer = watchPromises(undefined)
+  stray = undefined
+  ignoreRejections(settled)
+  watchPromises(outer)
+}
+
+/** Reports promises to `next` from now on, and returns the previous receiver, because simulations can be nested. */
+export const watchPromises = (next: Promises | undefined): Promises | undefined => {
+  const previous = watched
+  watched = next
+  if (next !== undefined) unhook ??= promiseHooks.createHook({ init, before, after, settled } as never) as () => void
+  else if (!mayStray) {
+    unhook?.()
+    unhook = undefined
+  }
+  return previous
+}
+
+/** Runs every continuation whose promise has settled. */
+export const keepPromises = (): void => runMicrotasks?.()

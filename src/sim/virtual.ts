@@ -7,6 +7,7 @@ import { inspect } from "node:util"
 import { draw, Stream } from "./dice.ts"
 import { epochMillis } from "./hardware-clock.ts"
 import type { Kernel } from "./kernel.ts"
+import { dateValue, parseDate } from "./locale.ts"
 import { toldWithPlace } from "./place.ts"
 import type { Callback, Timer } from "./timeline.ts"
 import { Kind } from "./trace.ts"
@@ -39,9 +40,9 @@ const nowMillis = () => epochMillis + Math.floor((steadyMicros() + (clock()?.off
 
 export const VirtualDate = new Proxy(Date, {
   construct: (target, args: unknown[], newTarget) =>
-    Reflect.construct(target, args.length === 0 ? [nowMillis()] : args, newTarget) as Date,
+    Reflect.construct(target, [args.length === 0 ? nowMillis() : dateValue(args)], newTarget) as Date,
   apply: (target) => new target(nowMillis()).toString(),
-  get: (target, key) => (key === "now" ? nowMillis : Reflect.get(target, key)),
+  get: (target, key) => (key === "now" ? nowMillis : key === "parse" ? parseDate : Reflect.get(target, key)),
 })
 
 export const performanceNow = () => steadyMicros() / 1000
@@ -106,7 +107,11 @@ const kept = (task: Task, args: readonly unknown[]) => {
 
 const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
   const at = last.now + micros(Math.max(0, millis))
-  timeout.timer = last.timeline.set(at, last.runningProcess(), runTask, task)
+  // A timer that comes due during a pause leaves the timeline, so cancelling it there is not enough.
+  const unlessCleared = () => {
+    if (!timeout.isOver) task()
+  }
+  timeout.timer = last.timeline.set(at, last.runningProcess(), runTask, unlessCleared)
   timeout.seq = timeout.timer.seq
   return timeout
 }
