@@ -3,6 +3,7 @@
 export interface Order {
   readonly size: number
   readonly has: (key: number) => boolean
+  /** Adds a key that is not in the cache. */
   readonly add: (key: number) => void
   /** Somebody has asked for one that is there. */
   readonly touch: (key: number) => void
@@ -11,52 +12,105 @@ export interface Order {
   readonly next: () => number | undefined
 }
 
-/**
- * Entries have ranks: the lowest rank goes first, and of one rank whoever came first. `touched` is the rank of one that was asked for;
- * without a number it stays where it is.
- */
-class Ranked implements Order {
-  readonly #ranks = new Map<number, Set<number>>()
-  readonly #rankOf = new Map<number, number>()
-  readonly #touched: (rank: number) => number | undefined
-  #lowest = 0
+/** Marks a key that is not in the list. */
+const absent = -1
 
-  constructor(touched: (rank: number) => number | undefined) {
-    this.#touched = touched
+/**
+ * A circular doubly linked list of keys (integers from 0), oldest first. A Set keeps the same order, but V8 scans past its deleted
+ * entries to find the first one, which is slow in a full cache.
+ */
+class LinkedList implements Order {
+  /** The links of a key are at index key + 1. Index 0 is the sentinel that joins both ends. */
+  readonly #next: number[] = [0]
+  readonly #previous: number[] = [0]
+  readonly #movesOnHit: boolean
+  #size = 0
+
+  /** With `movesOnHit`, a cache hit moves the key to the end (LRU). Without it, keys stay in insertion order (FIFO). */
+  constructor({ movesOnHit }: { readonly movesOnHit: boolean }) {
+    this.#movesOnHit = movesOnHit
   }
 
   get size(): number {
-    return this.#rankOf.size
+    return this.#size
   }
 
   has(key: number): boolean {
-    return this.#rankOf.has(key)
+    return key + 1 < this.#next.length && this.#next[key + 1] !== absent
   }
 
-  add(key: number, rank = 0): void {
-    this.#rankOf.set(key, rank)
-    const those = this.#ranks.get(rank)
-    if (those === undefined) this.#ranks.set(rank, new Set([key]))
-    else those.add(key)
-    this.#lowest = Math.min(this.#lowest, rank)
+  add(key: number): void {
+    const index = key + 1
+    while (this.#next.length <= index) {
+      this.#next.push(absent)
+      this.#previous.push(absent)
+    }
+    this.#link(this.#previous[0] as number, index)
+    this.#link(index, 0)
+    this.#size++
   }
 
   touch(key: number): void {
-    const rank = this.#touched(this.#rankOf.get(key) ?? 0)
-    if (rank === undefined) return
+    if (!this.#movesOnHit) return
     this.delete(key)
-    this.add(key, rank)
+    this.add(key)
   }
 
   delete(key: number): void {
-    this.#ranks.get(this.#rankOf.get(key) ?? 0)?.delete(key)
-    this.#rankOf.delete(key)
+    if (!this.has(key)) return
+    const index = key + 1
+    this.#link(this.#previous[index] as number, this.#next[index] as number)
+    this.#next[index] = absent
+    this.#size--
   }
 
   next(): number | undefined {
-    if (this.#rankOf.size === 0) return undefined
-    while (!this.#ranks.get(this.#lowest)?.size) this.#lowest++
-    return this.#ranks.get(this.#lowest)?.values().next().value
+    return this.#size === 0 ? undefined : (this.#next[0] as number) - 1
+  }
+
+  #link(first: number, second: number): void {
+    this.#next[first] = second
+    this.#previous[second] = first
+  }
+}
+
+/** LFU: the key with the fewest hits is evicted first. Among keys with equal hits, the least recently used one is. */
+class ByHits implements Order {
+  readonly #keysWith = new Map<number, Set<number>>()
+  readonly #hitsOf = new Map<number, number>()
+  #fewest = 0
+
+  get size(): number {
+    return this.#hitsOf.size
+  }
+
+  has(key: number): boolean {
+    return this.#hitsOf.has(key)
+  }
+
+  add(key: number, hits = 0): void {
+    this.#hitsOf.set(key, hits)
+    const keys = this.#keysWith.get(hits)
+    if (keys === undefined) this.#keysWith.set(hits, new Set([key]))
+    else keys.add(key)
+    this.#fewest = Math.min(this.#fewest, hits)
+  }
+
+  touch(key: number): void {
+    const hits = (this.#hitsOf.get(key) ?? 0) + 1
+    this.delete(key)
+    this.add(key, hits)
+  }
+
+  delete(key: number): void {
+    this.#keysWith.get(this.#hitsOf.get(key) ?? 0)?.delete(key)
+    this.#hitsOf.delete(key)
+  }
+
+  next(): number | undefined {
+    if (this.#hitsOf.size === 0) return undefined
+    while (!this.#keysWith.get(this.#fewest)?.size) this.#fewest++
+    return this.#keysWith.get(this.#fewest)?.values().next().value
   }
 }
 
@@ -103,8 +157,8 @@ class Drawn implements Order {
 
 /** `draw` is from 0 to 1. */
 export const orders = {
-  lru: () => new Ranked((rank) => rank),
-  lfu: () => new Ranked((rank) => rank + 1),
-  fifo: () => new Ranked(() => undefined),
+  lru: () => new LinkedList({ movesOnHit: true }),
+  lfu: () => new ByHits(),
+  fifo: () => new LinkedList({ movesOnHit: false }),
   random: (draw) => new Drawn(draw),
 } satisfies Readonly<Record<string, (draw: () => number) => Order>>

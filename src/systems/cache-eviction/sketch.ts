@@ -31,7 +31,9 @@ export class Sketch {
   add(key: number): void {
     for (let row = 0; row < rows; row++) (this.#counts[this.#place(key, row)] as number)++
     if (++this.#requests < memory * this.#room) return
-    for (const [place, many] of this.#counts.entries()) this.#counts[place] = many >> 1
+    // An indexed loop, because `entries()` allocates a pair for each counter.
+    const counts = this.#counts
+    for (let place = 0; place < counts.length; place++) counts[place] = (counts[place] as number) >> 1
     this.#requests >>= 1
   }
 
