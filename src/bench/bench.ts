@@ -81,12 +81,16 @@ const time = async (effort: Effort) => {
 const messages = async (effort: Effort) => {
   const here = ringHere("W2 ring", { nodes: 10, peers: 1, record: "all" })
   const off = ringHere("W2 ring, no trace", { nodes: 10, peers: 1, record: "nothing" })
+  const plain = ringHere("W2 ring, plain handlers", { nodes: 10, peers: 1, record: "all", isPlain: true })
   const rounds = await sideBySide(
-    { raw: rawHeap, here, off, testClock: ringOnTestClock, fakeTimers: ringOnFakeTimers },
+    { raw: rawHeap, here, off, plain, testClock: ringOnTestClock, fakeTimers: ringOnFakeTimers },
     effort,
   )
   return [
     ...against("W2 mailbox ring, a delivery", rounds, [0.12, 0.15]),
+    row("W2 with plain functions as handlers", median(rounds.plain), "ns", {
+      ofRaw: 1 / times(rounds.plain, rounds.raw),
+    }),
     row("W2 with trace and digest against without", times(rounds.here, rounds.off), "×", { budget: recording }),
   ]
 }

@@ -4,6 +4,7 @@
  */
 import { createClock } from "@sinonjs/fake-timers"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Queue from "effect/Queue"
 import * as TestClock from "effect/testing/TestClock"
 import { Network, type World } from "#world"
@@ -17,6 +18,8 @@ export interface Ring {
   /** To how many neighbours in turn a node sends. */
   readonly peers: number
   readonly record: Record
+  /** Whether handlers are plain functions that return an `Exit`. The kernel starts no fiber for those. */
+  readonly isPlain?: boolean
 }
 
 interface Token {
@@ -24,7 +27,7 @@ interface Token {
 }
 
 /** A world in which the messages go round, as long as the countdown lets them. */
-export const ringWorld = ({ nodes, peers, record }: Ring, countdown: Countdown): World => {
+export const ringWorld = ({ nodes, peers, record, isPlain }: Ring, countdown: Countdown): World => {
   const ids = idsOf(nodes)
   const program = Effect.fnUntraced(function* (nth: number) {
     const network = yield* Network
@@ -34,7 +37,13 @@ export const ringWorld = ({ nodes, peers, record }: Ring, countdown: Countdown):
       countdown.count(world)
       yield* network.send(next[hops % peers] as string, { hops: hops + 1 } satisfies Token)
     })
-    yield* network.serve(handle)
+    const plainHandler = (message: unknown) => {
+      const { hops } = message as Token
+      countdown.count(world)
+      network.sendUnsafe(next[hops % peers] as string, { hops: hops + 1 } satisfies Token)
+      return Exit.void
+    }
+    yield* network.serve(isPlain === true ? plainHandler : handle)
     for (let token = 0; token < inFlight; token++) {
       const start = Math.floor((token * nodes) / inFlight)
       if (start === nth) yield* network.send(next[0] as string, { hops: 0 } satisfies Token)
