@@ -65,7 +65,7 @@ export const mostOf: Readonly<
   Record<string, readonly [operations: number, fibers: number, contexts: number, events: number]>
 > = {
   replication: [5700, 105, 9, 1200],
-  site: [41_000, 1600, 9, 12_000],
+  site: [23_500, 870, 9, 7000],
   ring: [14_000, 410, 15, 1100],
   queue: [17_000, 320, 15, 2500],
   checkout: [9700, 210, 13, 1400],
@@ -77,10 +77,10 @@ export const mostOf: Readonly<
   cache: [7100, 420, 14, 1600],
   "cache-eviction": [5900, 570, 5, 1600],
   "cache-load": [10_700, 1700, 13, 3400],
-  web: [35_000, 1700, 11, 7800],
+  web: [11_000, 610, 11, 2400],
   balancer: [13_000, 1010, 16, 2900],
   fleet: [84_000, 4300, 16, 18_000],
   monitoring: [8700, 380, 13, 1700],
-  cdn: [12_000, 710, 18, 2600],
-  backup: [98_000, 1300, 8, 15_000],
+  cdn: [7800, 580, 18, 1900],
+  backup: [37_500, 520, 8, 5300],
 }

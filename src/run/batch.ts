@@ -101,8 +101,8 @@ export const playOfBatch = (
   options: Pick<RunOptions, "stopAtViolation" | "only"> = {},
 ): RunResult => {
   const result = options.only === undefined ? begun?.play() : undefined
-  const isWell = result?.outcome === "done" && result.verdict !== "violated"
-  return isWell ? result : run(scenario, input, { ...unrecorded, ...options })
+  const passed = (result?.outcome === "done" || result?.outcome === "horizon") && result.verdict !== "violated"
+  return passed ? result : run(scenario, input, { ...unrecorded, ...options })
 }
 
 /** The input of a run of a batch. */

@@ -312,6 +312,7 @@ export class Incarnation {
       serve: (handler: Handler<unknown>, conclude?: Conclude) =>
         Effect.sync(() => {
           this.handler = handler
+          node.hasServed = true
           this.#conclude = conclude
         }),
     }

@@ -26,6 +26,7 @@ export class Machines {
     const entry = this.#note(Kind.boot, node, node.incarnations, -1)
     const incarnation = new Incarnation(this.#world, node)
     node.incarnation = incarnation
+    node.bootedAt = simulation.now
     const bootstrap = node.incarnations === 0
     const cause = new Account(join(join(node.name, hashText("boot")), node.incarnations), entry)
     node.incarnations++

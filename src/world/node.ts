@@ -46,6 +46,10 @@ export class Node<Running extends End = End> {
   /** The fiber of its program, while it lives. */
   main: Fiber.Fiber<void, unknown> | undefined = undefined
   incarnations = 0
+  /** The time of its latest boot, in microseconds. */
+  bootedAt = 0
+  /** Whether any of its incarnations has installed a request handler. A send-only node never does. */
+  hasServed = false
   /** How many faults keep it down, and how many freeze it. */
   downs = 0
   pauses = 0

@@ -37,8 +37,8 @@ describe("a nightly backup", () => {
   it("of more than a day meets the next one, and each takes longer than the last", () => {
     expect(violated(play("overlapping-dumps"))).toEqual(["one-backup-at-a-time"])
     expect(atOnce(23)).toEqual([1, 23])
-    expect(atOnce(25)).toEqual([4, 82])
-    expect(atOnce(26)).toEqual([6, 134])
+    expect(atOnce(25)).toEqual([4, 80])
+    expect(atOnce(26)).toEqual([6, 129])
   })
 })
 

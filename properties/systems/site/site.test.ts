@@ -26,6 +26,14 @@ describe("a site on which all is built", () => {
   })
 })
 
+describe("the scripted run of site/storm", () => {
+  it("lasts a whole day, so that it includes the evening peak", () => {
+    const result = play("storm", { size: { day: 10 }, design: { shards: "no" } })
+    expect(result).toMatchObject({ outcome: "done", virtualMicros: day })
+    expect(violated(result)).toContain("disks-keep-up-with-orders")
+  })
+})
+
 describe("a site that lacks one thing", () => {
   it.each([
     [3, "index", "searches-are-fast"],

@@ -1,11 +1,20 @@
 /** One of the twelve days, under every family of faults, and everything is built: what the matrix is judged on. */
-import { defineScenario } from "#run"
+import { defineScenario, every } from "#run"
 import { site } from "#systems"
+
+/** One day of the shop, in milliseconds. */
+const day = 24_000
 
 export const siteStorm = defineScenario({
   system: site,
   summary: "one of twelve days of a growing shop, with every family of faults",
   // The last days have hundreds of times the requests of the first, and take as much longer to play.
   parameters: { day: 6 },
-  storm: { millis: 24_000 },
+  // The load peaks in the evening, so the scripted run must last the whole day, as the random runs do.
+  story: {
+    lines: [every(day / 12, 12, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "buy" } }))],
+    calmAt: day,
+    until: day + 4000,
+  },
+  storm: { millis: day },
 })
