@@ -1,7 +1,8 @@
 /**
  * What is measured, in groups of workloads that belong side by side, and what is wanted of each.
  *
- * A budget is a figure to look at, never a test that fails: machines differ, ratios to the raw heap hardly do.
+ * Budgets and regression limits are printed, and never fail a test: times depend on the machine and on its load. Ratios within one
+ * run vary less, by about 15 % on a busy machine.
  */
 import { casRegister, register } from "#consistency"
 import { run } from "#run"
@@ -9,6 +10,7 @@ import { scenarios } from "#scenarios"
 import { countsOf, mostOf } from "./counts.ts"
 import { type Effort, median, type Rounds, sideBySide, times } from "./measure.ts"
 import { type BenchRow, figure, row } from "./table.ts"
+import { callsOnBareEffect, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/bare-effect.ts"
 import { bareRaft } from "./workloads/bare-raft.ts"
 import { callsHere, callsOnFakeTimers, callsOnTestClock } from "./workloads/calls.ts"
 import { busyCrowd, idleCrowd } from "./workloads/crowd.ts"
@@ -45,36 +47,54 @@ const recording: Budget = [1.25, 1.1]
 
 const nano = 1e-9
 
-/** A workload of ours beside the raw heap and what else there is for JavaScript. */
+/**
+ * Regression limits of the kernel, each 20 % below the measured figure. Each is a speed relative to the raw heap, to Effect's TestClock
+ * or to a run without trace and digest. To renew them, run `npm run bench -- --only time --only messages --only calls` on a quiet machine.
+ */
+const kernelLimits = {
+  W1: { ofRaw: 0.063, overTestClock: 5.9 },
+  W2: { ofRaw: 0.027, overTestClock: 11.2, plainOfRaw: 0.076, ofUntraced: 0.58 },
+  W3: { ofRaw: 0.013, overTestClock: 11.8 },
+} as const
+
+/** The cost of an operation, and its speed relative to the raw heap. */
+const costRow = (name: string, rounds: Rounds, raw: Rounds, limit?: number): BenchRow =>
+  row(name, median(rounds), "ns", { ofRaw: 1 / times(rounds, raw), ...(limit !== undefined && { limit }) })
+
+/** A workload on the kernel, followed by the same workload on bare Effect and on other virtual clocks. */
 const against = (
-  name: string,
-  rounds: Readonly<Record<"raw" | "here" | "testClock" | "fakeTimers", Rounds>>,
-  budget: Budget,
+  id: keyof typeof kernelLimits,
+  description: string,
+  rounds: Readonly<Record<"raw" | "here" | "bare" | "testClock" | "fakeTimers", Rounds>>,
 ): readonly BenchRow[] => {
-  const { raw, here, testClock, fakeTimers } = rounds
-  const line = (what: string, its: Rounds, wanted?: Budget) =>
-    row(what, median(its), "ns", { ofRaw: 1 / times(its, raw), ...(wanted && { budget: wanted }) })
-  const short = name.slice(0, 2)
+  const { raw, here, bare, testClock, fakeTimers } = rounds
+  const limits = kernelLimits[id]
   return [
-    line(name, here, budget),
-    line(`${short} on Effect's TestClock`, testClock),
-    line(`${short} on fake-timers`, fakeTimers),
-    row(`${short} against TestClock`, times(testClock, here), "×", { budget: [5, 15] }),
-    row(`${short} against fake-timers`, times(fakeTimers, here), "×"),
+    costRow(`${id} ${description}`, here, raw, limits.ofRaw),
+    costRow(`${id} on bare Effect`, bare, raw),
+    costRow(`${id} on Effect's TestClock`, testClock, raw),
+    costRow(`${id} on fake-timers`, fakeTimers, raw),
+    row(`${id} against TestClock`, times(testClock, here), "×", { limit: limits.overTestClock }),
+    row(`${id} against fake-timers`, times(fakeTimers, here), "×"),
   ]
 }
 
 const time = async (effort: Effort) => {
   const rounds = await sideBySide(
-    { raw: rawHeap, timeline, here: sleepersHere, testClock: sleepersOnTestClock, fakeTimers: sleepersOnFakeTimers },
+    {
+      raw: rawHeap,
+      timeline,
+      here: sleepersHere,
+      bare: sleepersOnBareEffect,
+      testClock: sleepersOnTestClock,
+      fakeTimers: sleepersOnFakeTimers,
+    },
     effort,
   )
   return [
-    row("raw heap, an event", median(rounds.raw), "ns", { ofRaw: 1 }),
-    row("timeline of the kernel, an event", median(rounds.timeline), "ns", {
-      ofRaw: 1 / times(rounds.timeline, rounds.raw),
-    }),
-    ...against("W1 sleepers, a wake-up", rounds, [0.16, 0.18]),
+    costRow("raw heap, an event", rounds.raw, rounds.raw),
+    costRow("timeline of the kernel, an event", rounds.timeline, rounds.raw),
+    ...against("W1", "sleepers, a wake-up", rounds),
   ]
 }
 
@@ -83,24 +103,38 @@ const messages = async (effort: Effort) => {
   const off = ringHere("W2 ring, no trace", { nodes: 10, peers: 1, record: "nothing" })
   const plain = ringHere("W2 ring, plain handlers", { nodes: 10, peers: 1, record: "all", isPlain: true })
   const rounds = await sideBySide(
-    { raw: rawHeap, here, off, plain, testClock: ringOnTestClock, fakeTimers: ringOnFakeTimers },
+    {
+      raw: rawHeap,
+      here,
+      off,
+      plain,
+      bare: ringOnBareEffect,
+      testClock: ringOnTestClock,
+      fakeTimers: ringOnFakeTimers,
+    },
     effort,
   )
   return [
-    ...against("W2 mailbox ring, a delivery", rounds, [0.12, 0.15]),
-    row("W2 with plain functions as handlers", median(rounds.plain), "ns", {
-      ofRaw: 1 / times(rounds.plain, rounds.raw),
+    ...against("W2", "mailbox ring, a delivery", rounds),
+    costRow("W2 with plain functions as handlers", rounds.plain, rounds.raw, kernelLimits.W2.plainOfRaw),
+    row("W2 speed with trace and digest against without", times(rounds.off, rounds.here), "×", {
+      limit: kernelLimits.W2.ofUntraced,
     }),
-    row("W2 with trace and digest against without", times(rounds.here, rounds.off), "×", { budget: recording }),
   ]
 }
 
 const calls = async (effort: Effort) => {
   const rounds = await sideBySide(
-    { raw: rawHeap, here: callsHere, testClock: callsOnTestClock, fakeTimers: callsOnFakeTimers },
+    {
+      raw: rawHeap,
+      here: callsHere,
+      bare: callsOnBareEffect,
+      testClock: callsOnTestClock,
+      fakeTimers: callsOnFakeTimers,
+    },
     effort,
   )
-  return against("W3 call with a deadline, a call", rounds, [0.035, 0.08])
+  return against("W3", "call with a deadline, a call", rounds)
 }
 
 const long = async (effort: Effort) => {

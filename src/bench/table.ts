@@ -1,7 +1,7 @@
 /** The table: what was measured, beside what is wanted. Plain text, aligned, or one JSON object. */
 
-/** How far a figure came; null where nothing is wanted. */
-export type Reached = "goal" | "first" | "no" | null
+/** The best target that a figure meets. It is "no" if the figure meets none, and null if the row has no target. */
+export type Reached = "goal" | "first" | "limit" | "no" | null
 
 export interface BenchRow {
   readonly name: string
@@ -12,6 +12,8 @@ export interface BenchRow {
   /** What is wanted first and in the end: of `ofRaw` where a row has it, else of the value. */
   readonly first?: number
   readonly goal?: number
+  /** A regression limit, which a row has instead of `first` and `goal`: the figure must not fall below it. */
+  readonly limit?: number
   readonly reached: Reached
 }
 
@@ -32,10 +34,15 @@ export const row = (
   name: string,
   value: number,
   unit: string,
-  more: { readonly ofRaw?: number; readonly budget?: readonly [first: number, goal: number] } = {},
+  more: {
+    readonly ofRaw?: number
+    readonly budget?: readonly [first: number, goal: number]
+    readonly limit?: number
+  } = {},
 ): BenchRow => {
-  const { ofRaw, budget } = more
+  const { ofRaw, budget, limit } = more
   const base = { name, value, unit, ...(ofRaw !== undefined && { ofRaw }) }
+  if (limit !== undefined) return { ...base, limit, reached: (ofRaw ?? value) >= limit ? "limit" : "no" }
   if (budget === undefined) return { ...base, reached: null }
   const [first, goal] = budget
   return { ...base, first, goal, reached: reachedOf(ofRaw ?? value, first, goal) }
@@ -53,7 +60,7 @@ export const figure = (value: number): string => {
 const columns = ["", "measured", "", "of raw", "first", "goal", "reached"] as const
 const rightward = [false, true, false, true, true, true, false]
 
-const cells = ({ name, value, unit, ofRaw, first, goal, reached }: BenchRow): readonly string[] => {
+const cells = ({ name, value, unit, ofRaw, limit, first, goal, reached }: BenchRow): readonly string[] => {
   const budget = first === undefined || goal === undefined ? undefined : { first, goal }
   const sign = budget === undefined ? "" : isFloor(budget.first, budget.goal) ? "≥ " : "≤ "
   return [
@@ -61,7 +68,7 @@ const cells = ({ name, value, unit, ofRaw, first, goal, reached }: BenchRow): re
     figure(value),
     unit,
     ofRaw === undefined ? "" : figure(ofRaw),
-    budget === undefined ? "" : `${sign}${budget.first}`,
+    limit !== undefined ? `≥ ${limit}` : budget === undefined ? "" : `${sign}${budget.first}`,
     budget === undefined ? "" : `${sign}${budget.goal}`,
     reached ?? "",
   ]
@@ -80,5 +87,8 @@ export const table = ({ machine, rows }: Report): string => {
       .trimEnd(),
   )
   const head = `Node ${machine.node} on ${machine.cpus} × ${machine.model}; medians of main-thread CPU time`
-  return [head, "", ...text, ""].join("\n")
+  const legend = rows.some(({ limit }) => limit !== undefined)
+    ? ["", 'In a row without a goal, "first" is a regression limit, 20 % below an earlier measurement.']
+    : []
+  return [head, "", ...text, ...legend, ""].join("\n")
 }

@@ -7,7 +7,7 @@
 import { Timeline } from "#sim"
 import { claim, type Workload } from "../measure.ts"
 
-const inFlight = 10
+export const inFlight = 10
 
 /** A delay in [1, 7), other than the last: Marsaglia's xorshift, for a table would be learnt by the branch predictor. */
 export class Delays {

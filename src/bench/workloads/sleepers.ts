@@ -10,7 +10,7 @@ import { Countdown, worldOf } from "./uniform-world.ts"
 const sleepers = Array.from({ length: 10 }, (_, nth) => nth)
 const least = 1
 const most = 7
-const restOf = (round: number): number => least + (round % most)
+export const restOf = (round: number): number => least + (round % most)
 
 export const sleepersHere: Workload = {
   name: "W1 sleepers",
