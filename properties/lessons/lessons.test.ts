@@ -1,9 +1,6 @@
-/**
- * What lessons teach is so: a run says it. `npm test` plays the question and the par of those whose runs are short, `npm run thorough` all
- * that every lesson claims.
- */
+/** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.slow.test.ts proves every lesson. */
 import { describe, expect, it } from "vitest"
-import { type Lesson, lessons, Played, proveAnswers, proveLeast, provePar, proveTrials, rightOf } from "#lessons"
+import { type Lesson, lessons, Played, proveAnswers, proveLeast, provePar, proveTrials } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isThorough } from "../thorough.ts"
 
@@ -19,20 +16,10 @@ const wrong = (all: Iterable<{ readonly holds: boolean; readonly says: string }>
 describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, lesson) => {
   const played = new Played(scenarios)
   const isShort = played.input(lesson, {}).input.until <= shortest
-  const isPlayed = isThorough || isShort
 
-  it.runIf(isPlayed)("asks what its run answers, and refutes every other answer", () => {
-    for (const question of lesson.questions) {
-      const right = rightOf(question, question.measured(played.run(lesson, {})))
-      expect(question.answers.map(({ rightIf }) => rightIf === undefined)).toEqual(
-        question.answers.map((_, nth) => nth === right),
-      )
-      expect(new Set(question.answers.map(({ figure }) => figure)).size).toBe(question.answers.length)
-    }
-  })
-
-  it.runIf(isPlayed)("has a par that reaches its goal, which nobody reaches without a fault", () => {
-    expect(wrong(provePar(played, lesson))).toEqual([])
+  it("has a different figure for each answer to a question", () => {
+    for (const { answers } of lesson.questions)
+      expect(new Set(answers.map(({ figure }) => figure)).size).toBe(answers.length)
   })
 
   it("has repairs that are sound, and others", () => {
@@ -40,11 +27,9 @@ describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, less
     expect(new Set(isSound)).toEqual(new Set([true, false]))
   })
 
-  it.runIf(isThorough)("is right in all that it claims", () => {
-    expect(wrong(proveAnswers(played, lesson))).toEqual([])
-    expect(wrong(proveTrials(played, lesson))).toEqual([])
-    // It takes hundreds of runs. For the others, `npm run lessons -- --par 60` looks for a better one.
-    if (isShort) expect(wrong(proveLeast(played, lesson, starts))).toEqual([])
+  // This takes hundreds of runs. For lessons with long runs, `npm run lessons -- --par 60` searches for a better par.
+  it.runIf(isThorough && isShort)("has a par that no shorter fault beats", () => {
+    expect(wrong(proveLeast(played, lesson, starts))).toEqual([])
   })
 })
 

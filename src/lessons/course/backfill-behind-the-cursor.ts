@@ -70,7 +70,7 @@ export const backfillBehindTheCursor: Lesson = {
     { says: "one script for all of it", design: { migrate: "script" } },
     { says: "write both columns before the first batch", design: { migrate: "dual-write-first" } },
   ],
-  storms: [7, 62, 109],
+  storms: [27, 58, 120],
   takeAway: "Change what is written before you change what was.",
   notes: [
     "Two hundred million rows. How long is that?",

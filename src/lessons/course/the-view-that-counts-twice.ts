@@ -66,7 +66,7 @@ export const theViewThatCountsTwice: Lesson = {
     },
     { says: "take only the next, and note its position with the count", design: { order: "next-only" } },
   ],
-  storms: [20, 43, 73],
+  storms: [1, 14, 92],
   takeAway: "Events come at least once. Keep their position together with what you made of them.",
   notes: [
     "At least once: who has read that line in a manual?",
