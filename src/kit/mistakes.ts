@@ -2,7 +2,9 @@
  * Mistakes in an outline are errors where it is defined, or where a call is drawn that cannot be kept: before anything runs. Those in
  * functions that it is given show only when they are called, and are defects of the node that calls them.
  */
+
 import * as Effect from "effect/Effect"
+import { refuseCycle } from "#world"
 
 /** What somebody got wrong who wrote a system: one line that says where, and what would be right. */
 export class Mistake extends Error {}
@@ -45,6 +47,7 @@ export const expectEffect = <Returned>(returned: Returned, tag: string): Returne
 /** An error that a request does not know is a mistake, at the line where that error was made. */
 export const undeclared = (tag: string, error: unknown): Error => {
   const { _tag: name, stack = "" } = Object(error) as { readonly _tag?: string; readonly stack?: string }
+  if (name === undefined) refuseCycle(`the error of "${tag}"`, error)
   const what = name ?? JSON.stringify(error) ?? "nothing"
   const remedy = name === undefined ? "give it an `error`" : `add \`error: ${name}\``
   const mistake = new Error(`"${tag}" fails with ${what}, which its Rpc does not declare: ${remedy}`)

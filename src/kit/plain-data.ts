@@ -1,11 +1,13 @@
 /** Plain data: what JSON can say. Only that leaves a node, and nobody shares it: who sent it may go on changing his own. */
+
 import type * as Schema from "effect/Schema"
+import { cycleIn, refuseCycle, suspiciousDepth } from "#world"
 
 /** Whether a copy has met something that JSON cannot say. */
 let isForeign = false
 
 /** Numbers, texts and the like as they are, lists and records deep down. */
-const copyOf = (value: unknown): unknown => {
+const copyOf = (value: unknown, depth = 0): unknown => {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -15,11 +17,12 @@ const copyOf = (value: unknown): unknown => {
       return value
     case "object": {
       if (value === null) return null
-      if (Array.isArray(value)) return value.map(copyOf)
+      if (depth === suspiciousDepth) refuseCycle("a value", value)
+      if (Array.isArray(value)) return value.map((each) => copyOf(each, depth + 1))
       const copy: Record<string, unknown> = {}
       let isEmpty = true
       for (const key in value) {
-        copy[key] = copyOf((value as Record<string, unknown>)[key])
+        copy[key] = copyOf((value as Record<string, unknown>)[key], depth + 1)
         isEmpty = false
       }
       // A Map, a Date or an Error keeps to itself what it holds.
@@ -46,7 +49,8 @@ export const copiedOr = (value: unknown, otherwise: (value: unknown) => unknown)
   return isForeign ? otherwise(value) : copy
 }
 
-export const isPlainData = (value: unknown): boolean => copiedOr(value, () => undefined) !== undefined
+export const isPlainData = (value: unknown): boolean =>
+  cycleIn(value) === undefined && copiedOr(value, () => undefined) !== undefined
 
 /** Deeper than this nothing is worth seeing, and what holds itself has no end. */
 const deepest = 4

@@ -2,11 +2,13 @@
  * How requests and answers of an `RpcGroup` go over the network, and values to the disk: plain data as it is, all else (dates,
  * classes, maps) as the JSON that its Schema makes of it. What is sent is a copy: whoever sent it may go on changing his own.
  */
+
 import * as Option from "effect/Option"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
+import { refuseCycle } from "#world"
 import { copied, copiedOr, isPlainData, misfit } from "./plain-data.ts"
 import { fitsOf } from "./validate.ts"
 
@@ -83,6 +85,7 @@ export const wireOf = (schema: Schema.Top, what: string): Wire => {
     try {
       return copiedOr(codec().encode(value), refuse)
     } catch (error) {
+      refuseCycle(what, value)
       if (Schema.isSchemaError(error)) return refuse(value, error)
       throw error
     }
@@ -92,11 +95,20 @@ export const wireOf = (schema: Schema.Top, what: string): Wire => {
     return { isPlain: false, out: encode, in: (value) => read(copied(value)), read, keep: encode }
   }
   const fits = fitsOf(schema.ast)
+  const copyOf = (value: unknown): unknown => {
+    try {
+      return copiedOr(value, encode)
+    } catch (error) {
+      // The copy knows neither the name of the value nor the path from its root.
+      refuseCycle(what, value)
+      throw error
+    }
+  }
   return {
     isPlain: true,
     // What is no plain data by mistake is the Schema's to refuse, and what it does not name is left out.
     out: (value) => {
-      const copy = copiedOr(value, encode)
+      const copy = copyOf(value)
       if (!fits(copy)) encode(value)
       return copy
     },
@@ -104,6 +116,7 @@ export const wireOf = (schema: Schema.Top, what: string): Wire => {
     read: (value) => value,
     keep: (value) => {
       encode(value)
+      refuseCycle(what, value)
       return copied(value)
     },
   }

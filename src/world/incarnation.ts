@@ -4,6 +4,7 @@
  * The context is built once and every fiber of this incarnation enters through it, so that clock, chance, order, network and
  * disk are the node's own. Another incarnation has another context on the same disk and the same hardware clock.
  */
+
 import * as EffectCause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as ConfigProvider from "effect/ConfigProvider"
@@ -35,6 +36,7 @@ import {
   toldWithPlace,
 } from "#sim"
 import { Connection } from "./connection.ts"
+import { mayBeCyclic, refuseCycle, tagged } from "./cycles.ts"
 import { Facts } from "./facts.ts"
 import { CallTimeout, type Conclude, type Handler, type Hardware, Network } from "./network-service.ts"
 import type { Node } from "./node.ts"
@@ -359,6 +361,7 @@ export class Incarnation {
       cause: () => simulation.runningCause(),
       record: (fact) => {
         if (!this.process.alive) return
+        if (mayBeCyclic(fact)) refuseCycle(tagged("fact", fact), fact)
         const cause = simulation.runningCause().parent
         simulation.trace.append(simulation.now, Kind.fact, 0, this.node.index, -1, 0, cause, fact)
       },

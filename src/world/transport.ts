@@ -2,6 +2,7 @@
  * The transport: carries immutable plain messages from node to node. Each is sent here, its delivery is asked of the network's faults, and it
  * arrives here. Nothing else moves anything between nodes.
  */
+
 import {
   between,
   type Callback,
@@ -15,6 +16,7 @@ import {
   Stream,
 } from "#sim"
 import { type Connection, pauseAfter, type Way } from "./connection.ts"
+import { mayBeCyclic, refuseCycle, tagged } from "./cycles.ts"
 import type { Directory, Node } from "./directory.ts"
 import { kilometresBetween } from "./earth.ts"
 import { type Fault, messageAim } from "./fault.ts"
@@ -139,6 +141,8 @@ export class Transport {
     request: number,
     connection?: Connection<Envelope>,
   ): number {
+    if (mayBeCyclic(message))
+      refuseCycle(`${tagged(kind === "answer" ? "response" : "message", message)} to ${to}`, message)
     const simulation = this.#simulation
     const target = this.#directory.reached(from, to)
     const number = ++this.#messages
