@@ -2,6 +2,7 @@
  * `snowglobe check FILE…`: the verdict on recorded histories, its proof, and what else holds. A file is a stranger's: it is
  * checked event by event, and what is wrong with it is said in one line.
  */
+
 import { writeFileSync } from "node:fs"
 import { basename } from "node:path"
 import * as Console from "effect/Console"
@@ -26,6 +27,7 @@ import {
   type Reading,
 } from "#consistency"
 import { asciiOnly, instead, quote, trouble } from "#run"
+import { printable } from "#text"
 import { exitCodes } from "./as-json.ts"
 import * as flags from "./flags.ts"
 import { terminalLine } from "./progress.ts"
@@ -38,9 +40,6 @@ const levelOf = (typed: string): Result.Result<IsolationLevel, string> => {
   const level = isolationLevels.find((each) => each === typed)
   return level === undefined ? Result.fail(instead(typed, isolationLevels, "level")) : Result.succeed(level)
 }
-
-/** Whatever a stranger put into a value, it moves no cursor. */
-const harmless = (line: string): string => line.replace(/\p{C}/gu, "\uFFFD")
 
 const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
 
@@ -91,7 +90,7 @@ const checkFile = Effect.fnUntraced(function* (file: string, asked: Asked, isJso
   const { ascii } = yield* root
   const terminal = terminalLine()
   const print = (lines: readonly string[]) => {
-    const shown = lines.map(harmless)
+    const shown = lines.map(printable)
     return Console.log((ascii ? asciiOnly(shown) : shown).join("\n"))
   }
   const startedAt = performance.now()

@@ -22,7 +22,7 @@ import {
 import { asciiOnly, replayCommand } from "#run"
 import { scenarios } from "#scenarios"
 import * as flags from "./flags.ts"
-import { wantsColour } from "./report.ts"
+import { printPainted } from "./output.ts"
 import { root } from "./root.ts"
 import { screenOnly } from "./screen.ts"
 import { exitWith } from "./status.ts"
@@ -63,7 +63,7 @@ export const claims = Command.make(
     const played = new Played(scenarios)
     const say = (lines: readonly string[]) => {
       const drawn = ascii ? asciiOnly(lines) : lines
-      return json ? Effect.void : Console.log((wantsColour() ? drawn.map(painted) : drawn).join("\n"))
+      return json ? Effect.void : printPainted(drawn, painted)
     }
     const isOne = asked?.includes(":") === true
     if (tui && !isOne) return yield* refuse("--tui needs a line, like 003:60")

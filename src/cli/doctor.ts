@@ -1,4 +1,5 @@
 /** `snowglobe doctor FILE`: what of a service would leave a simulation, with its line and with what to use instead. It ends in 1 if anything does. */
+import { existsSync } from "node:fs"
 import { relative, resolve } from "node:path"
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
@@ -24,7 +25,8 @@ export const doctor = Command.make(
   },
   Effect.fnUntraced(function* ({ file, json }) {
     const path = fileMeant(resolve(file))
-    if (path === undefined) return yield* refuse(`there is no file ${file}`)
+    if (path === undefined)
+      return yield* refuse(existsSync(file) ? `${file} cannot be read: it is a directory` : `there is no file ${file}`)
     const { files, found } = escapesFrom(path)
     const read = plural(files, "file")
     const said =

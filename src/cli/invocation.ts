@@ -1,6 +1,7 @@
 /** How a command line is carried out: what becomes of it is an exit code, and one line where the invocation was wrong. */
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Cause from "effect/Cause"
+import * as Console from "effect/Console"
 import * as CliConfig from "effect/cli/CliConfig"
 import * as CliOutput from "effect/cli/CliOutput"
 import * as Command from "effect/cli/Command"
@@ -9,6 +10,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Mistake } from "#kit"
 import { defectCode } from "./as-json.ts"
+import { escaping } from "./output.ts"
 import { Status } from "./status.ts"
 import { complain, joinNegatives, note, sayCliError, type UsageError } from "./usage.ts"
 import { version } from "./version.ts"
@@ -16,18 +18,21 @@ import { version } from "./version.ts"
 /** The exit code of what the user got wrong. */
 const usageCode = 3
 
-const presenter: CliOutput.Presenter = {
+/** Help is our own text and has colours, so it goes to the console that escapes nothing. */
+const presenter = (terminal: Console.Console): CliOutput.Presenter => ({
   present: (event) =>
     event._tag === "InvalidInvocation"
       ? complain(`${event.errors[0] === undefined ? "that is no command" : sayCliError(event.errors[0])} (try --help)`)
-      : CliOutput.defaultPresenter.present(event),
-}
+      : Effect.provideService(CliOutput.defaultPresenter.present(event), Console.Console, terminal),
+})
 
-const settings = Layer.mergeAll(
-  NodeServices.layer,
-  CliOutput.layerPresenter(presenter),
-  CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
-)
+const settings = (terminal: Console.Console) =>
+  Layer.mergeAll(
+    Layer.succeed(Console.Console, escaping(terminal)),
+    NodeServices.layer,
+    CliOutput.layerPresenter(presenter(terminal)),
+    CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
+  )
 
 /** Runs command lines of a command; each succeeds with its exit code. */
 export const invocationOf = <Name extends string, Input, Shared>(
@@ -35,22 +40,24 @@ export const invocationOf = <Name extends string, Input, Shared>(
 ) => {
   const carryOut = Command.runWith(command, { version })
   return (args: readonly string[]) =>
-    Effect.gen(function* () {
-      const status = { code: 0 }
-      const ended = yield* carryOut(joinNegatives(args)).pipe(
-        Effect.as(undefined),
-        Effect.provideService(Status, status),
-        Effect.catchTags({
-          ShowHelp: (error) => Effect.succeed(error.errors.length > 0 ? usageCode : 0),
-          UsageError: (error) => Effect.as(complain(error.line), usageCode),
-        }),
-        Effect.catchCause((cause) => {
-          const error = Cause.squash(cause)
-          return error instanceof Mistake
-            ? Effect.as(complain(error.message), usageCode)
-            : Effect.as(note(`this is our defect: ${Cause.pretty(cause)}`), defectCode)
-        }),
-      )
-      return ended ?? status.code
-    }).pipe(Effect.provide(settings))
+    Console.consoleWith((terminal) =>
+      Effect.gen(function* () {
+        const status = { code: 0 }
+        const ended = yield* carryOut(joinNegatives(args)).pipe(
+          Effect.as(undefined),
+          Effect.provideService(Status, status),
+          Effect.catchTags({
+            ShowHelp: (error) => Effect.succeed(error.errors.length > 0 ? usageCode : 0),
+            UsageError: (error) => Effect.as(complain(error.line), usageCode),
+          }),
+          Effect.catchCause((cause) => {
+            const error = Cause.squash(cause)
+            return error instanceof Mistake
+              ? Effect.as(complain(error.message), usageCode)
+              : Effect.as(note(`this is our defect: ${Cause.pretty(cause)}`), defectCode)
+          }),
+        )
+        return ended ?? status.code
+      }).pipe(Effect.provide(settings(terminal))),
+    )
 }

@@ -2,6 +2,7 @@
 
 import type { Design } from "#kit"
 import type { Cell } from "#run"
+import { padEnd, printable, widthOf } from "#text"
 
 /** A cell, and the token of an input that breaks it. */
 interface ToldCell {
@@ -45,7 +46,7 @@ export const tellMatrix = (
 ): readonly string[] => {
   const invariants = [...new Set(cells.map(({ cell }) => cell.invariant))]
   const designs = [...new Set(cells.map(({ cell }) => spellDesign(cell.design)))]
-  const widest = Math.max(0, ...designs.map((each) => each.length))
+  const widest = Math.max(0, ...designs.map(widthOf))
   const find = (design: string, invariant: string) =>
     cells.find(({ cell }) => spellDesign(cell.design) === design && cell.invariant === invariant)?.cell
   const grid = designs.map((design) => {
@@ -53,7 +54,7 @@ export const tellMatrix = (
       const cell = find(design, invariant)
       return cell === undefined ? "   " : markOf(cell)
     })
-    return `  ${design.padEnd(widest)}  ${row.join("")}`.trimEnd()
+    return `  ${padEnd(design, widest)}  ${row.join("")}`.trimEnd()
   })
   const violated = cells.filter(({ cell }) => cell.agrees && cell.declared === "violated")
   const odd = cells.filter(({ cell }) => !cell.agrees)
@@ -70,5 +71,5 @@ export const tellMatrix = (
     "",
     `${asDeclared} of ${count(cells.length, "cell")} as declared`,
     "",
-  ]
+  ].map(printable)
 }

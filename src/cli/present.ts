@@ -1,5 +1,6 @@
 /** `snowglobe present [FILE]`: a talk on the screen; `--rehearse` times it, and `--notes` shows the speaker's lines in a second terminal. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
+
+import { existsSync, mkdirSync, writeFileSync } from "node:fs"
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
@@ -8,11 +9,13 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import { Played } from "#lessons"
+import { escapeControls, padEnd } from "#text"
 import { knownLessons, knownScenarios } from "./catalogue.ts"
 import { parseTalk, tenMinutes } from "./lesson/talk.ts"
+import { Styled } from "./output.ts"
 import { root } from "./root.ts"
 import { explain, hasScreen } from "./screen.ts"
-import { accept, refuse } from "./usage.ts"
+import { accept, readText, refuse } from "./usage.ts"
 
 /** Where the talk says how far it is. */
 const folder = ".snowglobe"
@@ -44,9 +47,9 @@ const tell = ({ nth, of, line, note, next, since }: Now): string => {
 const followNotes = Effect.gen(function* () {
   if (!existsSync(file)) return yield* refuse("there is no talk here: begin one with snowglobe present, in this folder")
   for (;;) {
-    const now: Now = JSON.parse(readFileSync(file, "utf8"))
+    const now: Now = JSON.parse(yield* readText(file))
     if (process.stdout.isTTY !== true) return yield* Console.log(tell(now))
-    yield* Console.log(`\u001b[2J\u001b[H${tell(now)}`)
+    yield* Console.log(new Styled(`\u001b[2J\u001b[H${escapeControls(tell(now))}`))
     yield* Effect.sleep("500 millis")
   }
 })
@@ -69,8 +72,7 @@ export const present = Command.make(
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
     const path = Option.getOrUndefined(talk)
-    if (path !== undefined && !existsSync(path)) return yield* refuse(`${path} cannot be read: there is no such file`)
-    const text = path === undefined ? tenMinutes : readFileSync(path, "utf8")
+    const text = path === undefined ? tenMinutes : yield* readText(path)
     const beats = yield* accept(
       Result.mapError(parseTalk(text, yield* knownLessons(load), scenarios), (why) =>
         path === undefined ? why : `${path}, ${why}`,
@@ -81,7 +83,7 @@ export const present = Command.make(
     if (rehearse) {
       let moves = 0
       const row = (line: string, millis: number) =>
-        `${line.padEnd(44)}${String(Math.round(millis / 1000)).padStart(3)} s`
+        `${padEnd(line, 44)}${String(Math.round(millis / 1000)).padStart(3)} s`
       for (const { beat, millis, broken } of rehearseTalk({ ...options, begins: () => {} })) {
         moves += millis
         yield* Console.log(`${row(beat.line, millis)}  ${broken.join(", ")}`.trimEnd())

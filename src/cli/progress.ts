@@ -1,4 +1,5 @@
 /** How something goes on that takes a while, in one line of a terminal that is written over and over. */
+import { cut, printable } from "#text"
 import type { Progress } from "./jobs.ts"
 
 /** So often the line is written, in real milliseconds. */
@@ -75,7 +76,7 @@ export const terminalLine = (terminal: NodeJS.WriteStream = process.stderr) => {
       const now = performance.now()
       if (now - wroteAt < every) return
       wroteAt = now
-      const shown = lines.map((line) => `${line.slice(0, Math.max(1, (terminal.columns ?? 80) - 1))}\u001b[K`)
+      const shown = lines.map((line) => `${cut(printable(line), Math.max(1, (terminal.columns ?? 80) - 1))}\u001b[K`)
       terminal.write(`${toStart()}${shown.join("\n")}\u001b[J`)
       height = lines.length
       clearProgress = wipe

@@ -2,16 +2,17 @@
  * `snowglobe replay TOKEN|FILE`: that very run again. Where the digest is another one the code has changed since, and
  * the run is judged anew; where two runs in a row differ, it says where they part.
  */
-import * as Console from "effect/Console"
+
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { encodeToken, formatRun, formatTime, ifTimeAllows, nodeRelease, partingOf } from "#run"
+import { encodeToken, formatRun, formatTime, ifTimeAllows, nodeRelease, partingOf, withoutVerdict } from "#run"
 import { runJson } from "./as-json.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
 import { underDesign } from "./input.ts"
+import { printLines } from "./output.ts"
 import { play, recordedTime } from "./play.ts"
 import { recordedIn } from "./recorded.ts"
 import { patiently, printed, reportOn } from "./report.ts"
@@ -66,6 +67,7 @@ export const replay = Command.make(
           : `programs that had waited for promises went on in the order of Node ${node} then, of Node ${nodeRelease} now`
       yield* note(`${why} (digest ${recorded.digest} then, ${digest} now); judged anew`)
     }
+    const judged = parting === undefined ? result : withoutVerdict(result, "two runs of this input differ")
     const told = {
       ascii,
       load,
@@ -73,17 +75,19 @@ export const replay = Command.make(
       ...(instant === undefined ? {} : { at: instant }),
       ...(report === undefined ? {} : { reported: report.invariant }),
     }
-    yield* Console.log(
+    yield* printLines(
       json
-        ? JSON.stringify({
-            ...runJson(result, encodeToken(result.input, result.digest, scenario)),
-            ...(sameDesign ? { recorded: recorded.digest, changed } : {}),
-            ...(instant === undefined
-              ? {}
-              : { atMillis: instant / 1000, eventsUntilThen: result.trace.since(instant + 1) }),
-            ...(report === undefined ? {} : { report }),
-          })
-        : [...formatRun(result, told), ...(report === undefined ? [] : ["", ...printed(report, ascii)])].join("\n"),
+        ? [
+            JSON.stringify({
+              ...runJson(judged, encodeToken(result.input, result.digest, scenario)),
+              ...(sameDesign ? { recorded: recorded.digest, changed } : {}),
+              ...(instant === undefined
+                ? {}
+                : { atMillis: instant / 1000, eventsUntilThen: result.trace.since(instant + 1) }),
+              ...(report === undefined ? {} : { report }),
+            }),
+          ]
+        : [...formatRun(judged, told), ...(report === undefined ? [] : ["", ...printed(report, ascii)])],
     )
     if (parting !== undefined) return yield* mistaken(parting)
     yield* exitAfter(result)

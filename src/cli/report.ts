@@ -1,6 +1,8 @@
 /** The report of a run that violates an invariant, as the commands print it: in colour where there is a terminal that wants it. */
+
 import { firstViolated, formatReport, inPart, loading, type Report, type RunResult, reportOf, withinTime } from "#run"
 import { heapUsed } from "./heap.ts"
+import { Styled, wantsColour } from "./output.ts"
 import { version } from "./version.ts"
 
 /** How long a run and its report take together, and the report at least, in milliseconds. */
@@ -29,9 +31,5 @@ export const reportOn = (result: RunResult, load: readonly string[], told = atLe
   )
 }
 
-/** Whether there is a terminal that wants colours. */
-export const wantsColour = (): boolean =>
-  process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb"
-
-export const printed = (report: Report, ascii: boolean): readonly string[] =>
-  formatReport(report, { ascii, version, colour: wantsColour() })
+export const printed = (report: Report, ascii: boolean): readonly Styled[] =>
+  formatReport(report, { ascii, version, colour: wantsColour() }).map((line) => new Styled(line))

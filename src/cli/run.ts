@@ -1,5 +1,5 @@
 /** `snowglobe run SCENARIO`: one run of its story, told as text. */
-import * as Console from "effect/Console"
+
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
@@ -9,6 +9,7 @@ import { runJson } from "./as-json.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
 import { seedOf, underDesign, withFaults, withUntil } from "./input.ts"
+import { printLines } from "./output.ts"
 import { play } from "./play.ts"
 import { printed, reportOn } from "./report.ts"
 import { root } from "./root.ts"
@@ -58,16 +59,18 @@ export const run = Command.make(
     const report = reportOn(result, load)
     yield* save(typed.save, { result, report, load })
     const reported = report === undefined ? {} : { reported: report.invariant }
-    yield* Console.log(
+    yield* printLines(
       typed.json
-        ? JSON.stringify({
-            ...runJson(result, encodeToken(result.input, result.digest, scenario)),
-            ...(report === undefined ? {} : { report }),
-          })
+        ? [
+            JSON.stringify({
+              ...runJson(result, encodeToken(result.input, result.digest, scenario)),
+              ...(report === undefined ? {} : { report }),
+            }),
+          ]
         : [
             ...formatRun(result, { ascii, load, trace: typed.trace, ...reported }),
             ...(report === undefined ? [] : ["", ...printed(report, ascii)]),
-          ].join("\n"),
+          ],
     )
     yield* exitAfter(result)
   }),

@@ -5,7 +5,7 @@
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { asciiOnly, encodeToken, type Scenario } from "#run"
+import { asciiOnly, encodeToken, isMistaken, type Scenario } from "#run"
 import type { Ended, Ending, ShowOptions } from "#ui"
 import { sayResult, tellEnding } from "./ending.ts"
 import { recentSessions, rememberSession } from "./recent.ts"
@@ -65,7 +65,7 @@ export const screen = Effect.fnUntraced(function* (scenario: Scenario, options: 
     show({ stdin, stdout, process, scenario, recent: recentSessions(process.env), ...rest }),
   )
   const { outcome, defect } = ending.result
-  if (outcome === "escape") yield* mistaken(defect ?? outcome)
+  if (isMistaken(ending.result)) yield* mistaken(defect ?? outcome)
   yield* explain(ended)
   remember(ending)
   const told = [...(frame === undefined ? [] : [frame, ""]), ...tellEnding(ending, load)]

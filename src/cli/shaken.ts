@@ -1,5 +1,5 @@
 /** What a batch came to, told as a report or as JSON, whoever has played it. */
-import * as Console from "effect/Console"
+
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import {
@@ -24,6 +24,7 @@ import { inCallback } from "./callback.ts"
 import { breaksAfresh } from "./fresh-process.ts"
 import type { Batch } from "./job.ts"
 import type { Shaken } from "./jobs.ts"
+import { printLines } from "./output.ts"
 import { printed } from "./report.ts"
 import { save } from "./save.ts"
 import { exitWith, mistaken, ourDefect } from "./status.ts"
@@ -98,12 +99,14 @@ export const tellShaken = Effect.fnUntraced(function* (telling: Telling, { resul
   const verdict = (cut || !isRepeatable) && result.verdict === "holds" ? "unknown" : result.verdict
   const told = { ...result, verdict }
   const reports = played.flatMap((each) => (each.report === undefined || lasting.includes(each) ? [] : [each.report]))
-  yield* Console.log(
+  yield* printLines(
     json
-      ? JSON.stringify({
-          ...shakeJson(scenario, seed, told, played),
-          ...(reports[0] && { report: reports[0], reports }),
-        })
+      ? [
+          JSON.stringify({
+            ...shakeJson(scenario, seed, told, played),
+            ...(reports[0] && { report: reports[0], reports }),
+          }),
+        ]
       : [
           ...(reports.length === 0
             ? lasting.length > 0
@@ -113,7 +116,7 @@ export const tellShaken = Effect.fnUntraced(function* (telling: Telling, { resul
                 : tellTally(scenario, seed, told, design, ascii)
             : reports.flatMap((report, nth) => [...(nth === 0 ? [] : ["", ""]), ...printed(report, ascii)])),
           ...(cut ? ["", "cut short"] : []),
-        ].join("\n"),
+        ],
   )
   if (result.defect !== undefined) {
     const { input, line: what, hung } = result.defect

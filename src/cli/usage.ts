@@ -2,12 +2,13 @@
  * What people get wrong, answered in one line: it names the value and says what would be right. Every such answer is a
  * `UsageError` and ends in exit code 3.
  */
+import { readFileSync } from "node:fs"
 import * as Console from "effect/Console"
 import type * as CliError from "effect/cli/CliError"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { formatTime, instead, latest, named, nearest, parseTime, quote } from "#run"
+import { formatTime, instead, latest, named, nearest, parseTime, quote, trouble } from "#run"
 import { clearProgress } from "./progress.ts"
 
 export class UsageError extends Data.TaggedError("UsageError")<{ readonly line: string }> {}
@@ -17,6 +18,13 @@ export const refuse = (line: string) => Effect.fail(new UsageError({ line }))
 /** Goes on with what was read, or refuses with the line that says why it could not be. */
 export const accept = <A>(result: Result.Result<A, string>): Effect.Effect<A, UsageError> =>
   Result.match(result, { onFailure: refuse, onSuccess: Effect.succeed })
+
+/** Reads a text file, or refuses with the reason, such as "it is a directory". */
+export const readText = (path: string): Effect.Effect<string, UsageError> =>
+  Effect.try({
+    try: () => readFileSync(path, "utf8"),
+    catch: (error) => new UsageError({ line: `${path} cannot be read: ${trouble(error)}` }),
+  })
 
 export const complain = (line: string) => Console.error(`snowglobe: ${line.replace(/\s+/g, " ")}`)
 

@@ -1,5 +1,5 @@
 /** What questions and challenges are measured by. */
-import { formatInstant, inPart, type RunResult } from "#run"
+import { endedInError, formatInstant, inPart, type RunResult } from "#run"
 import type { Measure } from "./lesson.ts"
 
 /**
@@ -28,8 +28,9 @@ export const violations =
   (invariant: string): Measure =>
   (result) => {
     const { violation, exercised } = invariantOf(result, invariant)
+    const state = exercised === 0 ? "was never checked" : endedInError(result) ? "has no verdict" : "holds"
     return violation === undefined
-      ? { value: 0, says: exercised === 0 ? `${invariant} was never checked` : `${invariant} holds` }
+      ? { value: 0, says: `${invariant} ${state}` }
       : { value: 1, says: `${invariant} is broken at ${formatInstant(violation.at)} ms` }
   }
 

@@ -1,6 +1,8 @@
 /** A lesson as lines of eighty columns, for pipes and for those who have the screen read to them. Nothing here decides anything. */
+
 import * as Result from "effect/Result"
 import { beside, type RunResult, replayCommand, wrap } from "#run"
+import { padEnd } from "#text"
 import { type Reply, replyTo } from "./answers.ts"
 import { type Attempt, attempt, isPuzzle, parOf, sayTrouble } from "./challenge.ts"
 import { letterOf, type Notes, nameOf, noNotes, type Step } from "./given.ts"
@@ -28,7 +30,7 @@ export const tellMenu = (
   lessons.map((lesson, nth) => {
     const notes = notesOf(lesson)
     const so = [sayNotes(played, lesson, notes), saySpent(notes)].filter((words) => words !== "")
-    return `${String(nth + 1).padStart(4)}  ${lesson.title.padEnd(36)}${so.join(", ")}`.trimEnd()
+    return `${String(nth + 1).padStart(4)}  ${padEnd(lesson.title, 36)}${so.join(", ")}`.trimEnd()
   })
 
 export const tellStep = (step: Step): Lines => ["", nameOf(step)]

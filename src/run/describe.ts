@@ -1,7 +1,9 @@
 /** The words for what happened: entries of a trace as a person would say them, in their system's own terms. */
+
 import { type Called, type Outcome, operationName, type Returned } from "#consistency"
 import type { Forward, Forwarded } from "#kit"
 import { type Entry, epochMillis, Kind, type Reason, reasons } from "#sim"
+import { cellsOf, printable } from "#text"
 import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
 import type { Input } from "./input.ts"
 import { few, plural } from "./page.ts"
@@ -26,16 +28,6 @@ interface DiskAction {
 /** A time of day in milliseconds has so many digits; what is part of a word or of a fraction is none. */
 const timeOfDay = /(?<![\w.])\d{13}(?!\w|\.\d)/g
 
-/** What would do something to a terminal, or tear a line: control characters, and those that change the direction of a text. */
-const unseen = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu
-
-/** A character that is not to be seen, as one that is: a line break is `⏎`. */
-const seen = (char: string): string => {
-  if (char === "\n") return "⏎"
-  const code = char.charCodeAt(0)
-  return code < 0x20 ? String.fromCharCode(0x2400 + code) : code === 0x7f ? "␡" : "�"
-}
-
 /**
  * What a system says, as it is shown: on one line, without orders to a terminal, and with times of day told since the start, as
  * all others are, where they are no further from it than the run's end.
@@ -43,7 +35,7 @@ const seen = (char: string): string => {
 export const legible =
   ({ until }: Pick<Input, "until">) =>
   (text: string): string =>
-    text.replace(unseen, seen).replace(timeOfDay, (digits) => {
+    printable(text).replace(timeOfDay, (digits) => {
       const millis = Number(digits) - epochMillis
       return Math.abs(millis) * 1000 <= until ? `${millis} ms` : digits
     })
@@ -170,6 +162,12 @@ const toAscii: Readonly<Record<string, string>> = {
   ...Object.fromEntries([..."⑩⑪⑫⑬⑭⑮⑯⑰⑱⑲⑳"].map((circled, nth) => [circled, String.fromCharCode(0x61 + nth)])),
 }
 
-/** Lines without a character that an old terminal could not show. */
+/** Lines without a character that an old terminal could not show. Every character keeps its width. */
 export const asciiOnly = (lines: readonly string[]): readonly string[] =>
-  lines.map((line) => [...line].map((char) => toAscii[char] ?? (char.charCodeAt(0) < 128 ? char : "?")).join(""))
+  lines.map((line) =>
+    line.replace(/[ -~]?\P{ASCII}+/gu, (text) =>
+      cellsOf(text)
+        .map((cell) => toAscii[cell] ?? (/^[ -~]/.test(cell) ? cell[0] : "?"))
+        .join(""),
+    ),
+  )

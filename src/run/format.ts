@@ -1,6 +1,7 @@
 /** A run told as text: what befell the world, what came of it, which invariants held, and what was measured. */
 
 import { type Entry, Kind, reasons } from "#sim"
+import { padEnd, printable, widthOf } from "#text"
 import { asciiOnly, entryDescriber, legible } from "./describe.ts"
 import { isNotable } from "./notable.ts"
 import { formatInstant } from "./notation.ts"
@@ -81,9 +82,9 @@ export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): r
   )
   const tally = new Tally()
   const lines: string[] = []
-  const width = Math.max(6, ...result.world.nodes.map(({ id }) => id.length + 1))
+  const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
   const line = (time: string, who: string, what: string) =>
-    lines.push(`${time.padStart(10)}  ${who.padEnd(width)}${what}`.trimEnd())
+    lines.push(`${time.padStart(10)}  ${padEnd(who, width)}${what}`.trimEnd())
   const summary = () => {
     const between = tally.take()
     if (between !== undefined) line("", "", `· ${between}`)
@@ -108,13 +109,13 @@ export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): r
 const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
   const say = entryDescriber(result)
   const nameOf = (node: number) => result.world.nodes[node]?.id ?? ""
-  const width = Math.max(6, ...result.world.nodes.map(({ id }) => id.length + 1))
+  const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
   const lines: string[] = []
   for (const entry of result.trace) {
     const { at, kind, node, peer } = entry
     if (at > until) break
     const other = kind === Kind.send ? ` → ${nameOf(peer)}` : kind === Kind.deliver ? ` ← ${nameOf(peer)}` : ""
-    lines.push(`${`${formatInstant(at)} ms`.padStart(10)}  ${nameOf(node).padEnd(width)}${say(entry)}${other}`)
+    lines.push(`${`${formatInstant(at)} ms`.padStart(10)}  ${padEnd(nameOf(node), width)}${say(entry)}${other}`)
   }
   return lines
 }
@@ -126,7 +127,7 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
   const untested = late === 0 ? "" : `: ${plural(late, "answer")} came too late; give client() a longer timeout`
   return invariants.flatMap(({ verdict, name, part, description, violation, exercised, waits, closest }) => {
     const times = exercised === 0 ? "" : `${exercised}×`
-    const head = `  ${signs[verdict]} ${inPart(part, name).padEnd(28)} ${times.padStart(6)}  ${description}`
+    const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
     if (inPart(part, name) === reported) return [head]
     if (violation !== undefined)
       return [head, `      broken at ${formatInstant(violation.at)} ms: ${violation.because}`]
@@ -154,7 +155,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     "",
     ...invariantLines(result, options.reported).map(legible(input)),
     "",
-    ...result.figures.map(({ name, value, unit }) => `  ${name.padEnd(32)} ${value} ${unit}`.trimEnd()),
+    ...result.figures.map(({ name, value, unit }) => `  ${padEnd(name, 32)} ${value} ${unit}`.trimEnd()),
     "",
     ...(fired.length === 0
       ? []
@@ -162,6 +163,6 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     ...(result.defect === undefined ? [] : [`no verdict, but an error: ${result.defect}`]),
     `${signs[result.verdict]} ${result.verdict} after ${formatInstant(result.virtualMicros)} ms, digest ${result.digest}`,
     ...(options.reported === undefined ? [replayLine(result, options.load ?? [])] : []),
-  ]
+  ].map(printable)
   return options.ascii === true ? asciiOnly(lines) : lines
 }

@@ -3,7 +3,7 @@
  */
 import * as Schema from "effect/Schema"
 import { strategies } from "#sim"
-import { Fault, Micros } from "#world"
+import { Fault, Id, Micros } from "#world"
 
 /** The format this version reads and writes. */
 export const inputFormat = 1
@@ -16,7 +16,7 @@ export const nodeRelease = Number.parseInt(process.versions.node, 10)
 
 export const Operation = Schema.Struct({
   /** Names its dice, and survives shrinking. */
-  id: Schema.String,
+  id: Id,
   /** The client's id. */
   client: Schema.String,
   /** The earliest instant, in microseconds: a client is sequential and may still be waiting. */

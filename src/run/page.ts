@@ -1,15 +1,14 @@
-/** Text for a page of so many columns: cut, wrapped, counted. Every character that is printed takes one column. */
+/** Text for a page of so many columns: wrapped and counted. */
+import { cut, padEnd, widthOf } from "#text"
 
-/** Words in so many columns, with a mark where something is cut off. */
-export const cut = (words: string, room: number): string =>
-  words.length > room ? `${words.slice(0, Math.max(0, room - 1))}…` : words
+export { cut }
 
 /** Words in lines of a given width, broken between words; a word that is too long for a line stays whole. */
 export const wrap = (words: string, width: number): readonly string[] => {
   const lines: string[] = []
   for (const word of words.split(" ")) {
     const line = lines.at(-1)
-    if (line !== undefined && line.length + 1 + word.length <= width) lines[lines.length - 1] = `${line} ${word}`
+    if (line !== undefined && widthOf(line) + 1 + widthOf(word) <= width) lines[lines.length - 1] = `${line} ${word}`
     else lines.push(word)
   }
   return lines
@@ -20,7 +19,7 @@ export const beside = (heading: string, words: string, width: number, left: numb
   const all = wrap(words, width - left).map((line) => cut(line, width - left))
   const shown =
     most === undefined || all.length <= most ? all : [...all.slice(0, most - 1), cutLast(all, most, width - left)]
-  return shown.map((line, nth) => `${(nth === 0 ? heading : "").padEnd(left)}${line}`.trimEnd())
+  return shown.map((line, nth) => `${padEnd(nth === 0 ? heading : "", left)}${line}`.trimEnd())
 }
 
 const cutLast = (lines: readonly string[], most: number, room: number): string =>

@@ -24,7 +24,22 @@ export interface InvariantResult {
 
 /** Whether a run ended by something that cannot be simulated, or that never ends, rather than by a verdict. */
 export const isMistaken = ({ outcome, verdict }: Pick<RunResult, "outcome" | "verdict">): boolean =>
-  outcome === "escape" || outcome === "budget" || (outcome === "quiescent" && verdict !== "violated")
+  outcome === "escape" ||
+  outcome === "budget" ||
+  ((outcome === "quiescent" || outcome === "defect") && verdict !== "violated")
+
+/** Whether an error ended a run. Unlike `isMistaken`, this includes a defect that is reported as a violation. */
+export const endedInError = (result: Pick<RunResult, "outcome" | "verdict">): boolean =>
+  result.outcome === "defect" || isMistaken(result)
+
+/** A result that cannot be trusted: what held becomes unknown, and `why` is the reason. Violations stay. */
+export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
+  ...result,
+  verdict: result.verdict === "holds" ? "unknown" : result.verdict,
+  invariants: result.invariants.map((each) =>
+    each.verdict === "holds" ? { ...each, verdict: "unknown", waits: `not judged: ${why}` } : each,
+  ),
+})
 
 /** The invariant that broke first. */
 export const firstViolated = ({ invariants }: RunResult): InvariantResult | undefined =>

@@ -1,6 +1,7 @@
 /** Stories: a told workload with its faults, in a few lines, and how it becomes a scenario. */
+
 import * as Result from "effect/Result"
-import { ordinaryTopology, type Topology } from "#world"
+import { ordinaryTopology, type Topology, toId } from "#world"
 import { type Input, inputFormat, type Operation } from "./input.ts"
 import { parseFaults } from "./notation.ts"
 import { inPart, resolve } from "./resolve.ts"
@@ -132,7 +133,7 @@ export const defineStory = <Call extends { readonly _tag: string }>(
         operations: [...told(tale), ...after].flatMap(({ at, client, call }, nth) =>
           listeners.map(
             (as): Operation => ({
-              id: `${as === "" ? "" : `${as}-`}${call._tag[0]}${nth + 1}`,
+              id: toId(`${as === "" ? "" : `${as}-`}${call._tag[0]}${nth + 1}`),
               client: inPart(as, `c${client}`),
               at: at * thousand,
               call: keep(call),

@@ -112,9 +112,17 @@ export const strikesOneMessage = (kind: FaultKind): boolean => faultShape(kind).
 /** Whole microseconds since the start, or a length of time in them. */
 export const Micros = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
+/** The id of a fault or an operation. Reports print it, and it may come from a stranger's token. */
+export const Id = Schema.String.check(
+  Schema.isPattern(/^[\p{L}\p{M}\p{N}_.:/-]+$/u, { expected: "an id of letters, digits and _ . : / -" }),
+)
+
+/** Makes an `Id` of a non-empty text: every other character becomes `_`. */
+export const toId = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}_.:/-]/gu, "_")
+
 export const Fault = Schema.Struct({
   /** Names its dice, and survives shrinking. */
-  id: Schema.String,
+  id: Id,
   kind: Schema.Literals(Object.keys(faultKinds) as FaultKind[]),
   /** As `Aim` says. */
   target: Schema.String,

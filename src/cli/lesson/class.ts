@@ -2,7 +2,6 @@
  * `snowglobe class FILE`: what a class gave in its lessons. Each line is the command with which a lesson ends, with a name behind `#` if
  * somebody likes; it is judged anew, so nobody can invent a score.
  */
-import { existsSync, readFileSync } from "node:fs"
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
@@ -23,7 +22,7 @@ import {
 import { asciiOnly, plural } from "#run"
 import { knownLessons, knownScenarios } from "../catalogue.ts"
 import { root } from "../root.ts"
-import { note, refuse } from "../usage.ts"
+import { note, readText, refuse } from "../usage.ts"
 import { findLesson, wrongWith } from "./judged.ts"
 
 interface Entry extends Given {
@@ -104,11 +103,11 @@ export const classroom = Command.make(
   { file: Argument.String("file").pipe(Argument.withDescription("The lines that learners shared")) },
   Effect.fnUntraced(function* ({ file }) {
     const { ascii, load } = yield* root
-    if (!existsSync(file)) return yield* refuse(`${file} cannot be read: there is no such file`)
+    const text = yield* readText(file)
     const lessons = yield* knownLessons(load)
     const played = new Played(yield* knownScenarios(load))
     const entries: Entry[] = []
-    for (const [nth, line] of readFileSync(file, "utf8").split("\n").entries()) {
+    for (const [nth, line] of text.split("\n").entries()) {
       const entry = entryOf(lessons, line)
       if (entry === undefined) continue
       if (Result.isSuccess(entry)) entries.push(entry.success)

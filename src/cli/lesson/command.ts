@@ -1,5 +1,4 @@
 /** `snowglobe lesson [NUMBER]`: lessons to pick from, and to take; and what somebody gave in one, judged anew. */
-import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
@@ -19,7 +18,7 @@ import {
 import { asciiOnly, withLoaded } from "#run"
 import { knownLessons, knownScenarios } from "../catalogue.ts"
 import * as flags from "../flags.ts"
-import { wantsColour } from "../report.ts"
+import { printPainted } from "../output.ts"
 import { root } from "../root.ts"
 import { explain, hasScreen } from "../screen.ts"
 import { exitWith } from "../status.ts"
@@ -67,7 +66,7 @@ export const lesson = Command.make(
     const played = new Played(scenarios)
     const say: Say = (lines) => {
       const drawn = ascii ? asciiOnly(lines) : lines
-      return Console.log((wantsColour() ? drawn.map(painted) : drawn).join("\n"))
+      return printPainted(drawn, painted)
     }
     const lessons = yield* knownLessons(load)
     // Whoever brings a lesson along wants that one.

@@ -1,9 +1,9 @@
 /** What learners have done, in a small file where they learn: a lesson goes on where it was left, and a score stays. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, writeFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { type Lesson, type Notes, noNotes, steps } from "#lessons"
-import { refuse } from "../usage.ts"
+import { readText, refuse } from "../usage.ts"
 
 const Entry = Schema.Struct({
   next: Schema.optionalKey(Schema.Literals(steps)),
@@ -27,7 +27,7 @@ export interface Notebook {
 
 /** Opens the file. Where nothing can be written, lessons are given all the same, and forgotten. */
 export const notebook: Effect.Effect<Notebook, import("../usage.ts").UsageError> = Effect.gen(function* () {
-  let all = existsSync(file) ? yield* Schema.decodeEffect(File)(readFileSync(file, "utf8")) : {}
+  let all = existsSync(file) ? yield* Schema.decodeEffect(File)(yield* readText(file)) : {}
   return {
     notesOf: ({ title }) => all[title] ?? noNotes,
     keep: ({ title }, notes) => {

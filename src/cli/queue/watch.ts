@@ -1,5 +1,7 @@
 /** How it goes on with what others play: a small screen on a terminal, else a line now and then. */
+
 import type { Discovery } from "#run"
+import { printable } from "#text"
 import { terminalLine } from "../progress.ts"
 import type { Crew } from "./tables.ts"
 
@@ -12,7 +14,7 @@ export const watching = () => {
   const tell = (...lines: readonly string[]): void => {
     if (performance.now() - toldAt < every) return
     toldAt = performance.now()
-    console.error(`snowglobe: ${lines.join(" · ")}`)
+    console.error(`snowglobe: ${printable(lines.join(" · "))}`)
   }
   return terminalLine() ?? { write: tell, wipe: () => {} }
 }

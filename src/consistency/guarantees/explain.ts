@@ -1,4 +1,5 @@
 /** The ladder in a few lines, for people. */
+import { widthOf } from "#text"
 import type { Ladder, Rung } from "./ladder.ts"
 
 const width = 80
@@ -12,8 +13,8 @@ const wrap = (words: readonly string[], joint: string, room: number): readonly s
   let line = first
   for (const word of others) {
     const longer = `${line}${joint}${word}`
-    if (longer.length > room) lines.push(line)
-    line = longer.length > room ? word : longer
+    if (widthOf(longer) > room) lines.push(line)
+    line = widthOf(longer) > room ? word : longer
   }
   return [...lines, line]
 }

@@ -2,11 +2,12 @@
  * A verdict on linearizability, for people: what is wrong, which few operations show it, drawn, and why it can't be,
  * step by step. At most 30 lines of at most 80 columns, without colour, and the same for the same history.
  */
+import { cut, padEnd, widthOf } from "#text"
 import type { History, Recorded } from "../history.ts"
 import { contradiction, sources } from "./anomaly.ts"
 import type { Linearizability, NotLinearizable, Undecided } from "./check.ts"
 import { illegal, type Model } from "./model.ts"
-import { clip, sayValue } from "./models/words.ts"
+import { sayValue } from "./models/words.ts"
 import { type Moments, momentsOf } from "./moments.ts"
 import { deadline } from "./prune.ts"
 import { drawTimeline, instantsOf } from "./timeline.ts"
@@ -64,12 +65,12 @@ const wrap = (start: string, text: string): readonly string[] => {
   let line = start
   for (const word of text.split(" ")) {
     const longer = line.length > start.length ? `${line} ${word}` : `${line}${word}`
-    if (longer.length > width && line.length > start.length) {
+    if (widthOf(longer) > width && line.length > start.length) {
       lines.push(line)
       line = `${" ".repeat(start.length)}${word}`
     } else line = longer
   }
-  return [...lines, line].map((each) => clip(each, width))
+  return [...lines, line].map((each) => cut(each, width))
 }
 
 /** Tells one violation. */
@@ -98,10 +99,10 @@ class Story {
 
   tell(): readonly string[] {
     const { key, anomaly } = this.#result
-    const head = ["NOT LINEARIZABLE", ...(key === "" ? [] : [`key ${clip(sayKey(key), 20)}`]), anomaly].join("   ")
+    const head = ["NOT LINEARIZABLE", ...(key === "" ? [] : [`key ${cut(sayKey(key), 20)}`]), anomaly].join("   ")
     const enough = `${count(this.#all.length)} of ${operations(this.#history.length)} ${this.#all.length === 1 ? "is" : "are"} enough`
-    const fits = head.length + enough.length + 3 <= width
-    const title = fits ? [head.padEnd(width - enough.length) + enough] : [head, enough]
+    const fits = widthOf(head) + enough.length + 3 <= width
+    const title = fits ? [padEnd(head, width - enough.length) + enough] : [head, enough]
     const above = [...title, "", ...this.#draw(), ""]
     return [...above, ...this.#why(height - above.length)]
   }
@@ -109,7 +110,7 @@ class Story {
   #draw(): readonly string[] {
     const some = this.#all.slice(-lanes)
     const drawn = some.map((operation) => ({
-      label: `${clip(operation.process, 8)}  ${this.#words(operation)}`,
+      label: `${cut(operation.process, 8)}  ${this.#words(operation)}`,
       operation,
       ...(operation === this.#last && { mark: "✗" }),
     }))
@@ -207,7 +208,7 @@ class Story {
 
   #subject(): string {
     const { key } = this.#result
-    return key === "" ? "it" : clip(sayKey(key), 16)
+    return key === "" ? "it" : cut(sayKey(key), 16)
   }
 
   #words({ input, outcome }: Recorded): string {
@@ -215,12 +216,12 @@ class Story {
   }
 
   #whose(operation: Recorded): string {
-    const process = clip(operation.process, 16)
-    return `${/^\d+$/.test(process) ? `process ${process}` : process}'s ${clip(this.#words(operation), 48)}`
+    const process = cut(operation.process, 16)
+    return `${/^\d+$/.test(process) ? `process ${process}` : process}'s ${cut(this.#words(operation), 48)}`
   }
 
   #sayState(state: unknown): string {
-    return clip(this.#model.sayState?.(state) ?? JSON.stringify(state), 40)
+    return cut(this.#model.sayState?.(state) ?? JSON.stringify(state), 40)
   }
 
   /** States, if they are few. */

@@ -2,8 +2,8 @@
  * A few operations, drawn: one lane each, from call to return, and under them what the object must be. Time runs from
  * left to right, but only the order of instants counts, so that what is far apart need not be.
  */
+import { cellsOf, cut, padEnd, widthOf, writeCells } from "#text"
 import type { Recorded } from "../history.ts"
-import { clip } from "./models/words.ts"
 import type { Moments } from "./moments.ts"
 import { deadline } from "./prune.ts"
 
@@ -36,27 +36,23 @@ export const drawTimeline = (
   sayTime: (instant: number) => string,
 ): readonly string[] => {
   const instants = row?.moments.instants ?? instantsOf(lanes.map(({ operation }) => operation))
-  const room = Math.min(32, Math.max(...lanes.map(({ label }) => label.length), row?.label.length ?? 0))
+  const room = Math.min(32, Math.max(...lanes.map(({ label }) => widthOf(label)), widthOf(row?.label ?? "")))
   const left = indent + room + 2
   const step = Math.min(8, Math.floor((width - left - 5) / Math.max(1, instants.length - 1)))
   const column = (instant: number): number => left + step * instants.indexOf(instant)
   const end = left + step * (instants.length - 1)
 
-  const line = (label: string): string[] => [..." ".repeat(indent), ...clip(label, room).padEnd(left - indent)]
-  const put = (chars: string[], at: number, text: string): void => {
-    for (let i = chars.length; i < at; i++) chars[i] = " "
-    for (let i = 0; i < text.length; i++) chars[at + i] = text[i] as string
-  }
+  const line = (label: string): string[] => cellsOf(padEnd(" ".repeat(indent) + cut(label, room), left))
 
   const drawLane = ({ label, operation, mark = "" }: Lane): string => {
     const chars = line(label)
     const from = column(operation.calledAt)
     const isPending = deadline(operation) === Number.POSITIVE_INFINITY
     const to = isPending ? end + 2 : column(operation.returnedAt)
-    put(chars, from, "│")
-    for (let at = from + 1; at < to; at++) put(chars, at, "─")
-    put(chars, to, isPending ? "▶ ?" : "│")
-    if (mark !== "") put(chars, Math.max(from, to) + 2, mark)
+    writeCells(chars, from, "│")
+    for (let at = from + 1; at < to; at++) writeCells(chars, at, "─")
+    writeCells(chars, to, isPending ? "▶ ?" : "│")
+    if (mark !== "") writeCells(chars, Math.max(from, to) + 2, mark)
     return chars.join("").trimEnd()
   }
 
@@ -67,7 +63,7 @@ export const drawTimeline = (
       const text = sayTime(instant)
       const at = column(instant)
       if (at < free || at + text.length > width) continue
-      put(chars, at, text)
+      writeCells(chars, at, text)
       free = at + text.length + 1
     }
     return chars.join("").trimEnd()
@@ -82,9 +78,10 @@ export const drawTimeline = (
       const from = left + Math.ceil((first * step) / 2)
       const to = left + Math.ceil((next * step) / 2)
       const length = Math.max(0, to - from - 1)
-      const word = (words[first] as string).length <= length ? (words[first] as string) : ""
-      put(chars, from, "│")
-      put(chars, from + 1, word.padStart(Math.floor((length + word.length) / 2), "·").padEnd(length, "·"))
+      const word = widthOf(words[first] as string) <= length ? (words[first] as string) : ""
+      writeCells(chars, from, "│")
+      writeCells(chars, from + 1, "·".repeat(length))
+      writeCells(chars, from + 1 + Math.floor((length - widthOf(word)) / 2), word)
       first = next
     }
     return chars.join("").trimEnd()

@@ -2,8 +2,8 @@
  * A verdict as a picture that a bug report can hold: each process a lane, each operation a bar from its call to its return, the
  * evidence lit. What happened at the same time is there too, but pale.
  */
+import { cut } from "#text"
 import type { History, Recorded } from "../history.ts"
-import { clip } from "../linearizable/models/words.ts"
 
 /** More operations than these make no picture. */
 const mostBars = 120
@@ -70,7 +70,7 @@ export const drawPicture = ({ history, evidence, say, sayTime, title, text }: Pi
     const y = top + lane * lanes.indexOf(operation.process)
     const words = say(operation)
     const room = Math.floor((to - from - 8) / letter)
-    const label = isLit ? clip(words, Math.max(room, 24)) : room < 4 ? "" : clip(words, room)
+    const label = isLit ? cut(words, Math.max(room, 24)) : room < 4 ? "" : cut(words, room)
     const open = isSeen(operation) ? "" : ' stroke-dasharray="4 3"'
     return [
       `<g class="${isLit ? "lit" : "pale"}"><title>${xml(`${operation.process}, ${operation.id}: ${words}`)}</title>`,
@@ -82,7 +82,7 @@ export const drawPicture = ({ history, evidence, say, sayTime, title, text }: Pi
   const rows = lanes.map((process, nth) => {
     const y = top + lane * nth
     const line = `<line x1="${left}" x2="${right}" y1="${y + lane - 2}" y2="${y + lane - 2}"/>`
-    return `<text class="process" x="12" y="${y + 21}">${xml(clip(process, 10))}</text>${line}`
+    return `<text class="process" x="12" y="${y + 21}">${xml(cut(process, 10))}</text>${line}`
   })
   const scale: string[] = []
   let free = 0

@@ -1,6 +1,6 @@
 /** A verdict on a promise, for people: what was broken, who shows it, drawn, and why. */
+import { cut, padEnd } from "#text"
 import type { History, Recorded } from "../history.ts"
-import { clip } from "../linearizable/models/words.ts"
 import { drawTimeline } from "../linearizable/timeline.ts"
 import { count, wrap } from "../transactions/explain.ts"
 import type { Tallied, Tally } from "./tally.ts"
@@ -35,12 +35,12 @@ export const explainTally = <Input>(
   const counts = new Map<string, number>()
   for (const { name } of others) counts.set(name, (counts.get(name) ?? 0) + 1)
   return [
-    head.padEnd(80 - enough.length) + enough,
+    padEnd(head, 80 - enough.length) + enough,
     ...wrap("  ", `promised: ${promise}`),
     "",
     ...drawTimeline(
       drawn.map((operation) => ({
-        label: `${clip(operation.process, 8)}  ${say(operation as Recorded<Input>)}`,
+        label: `${cut(operation.process, 8)}  ${say(operation as Recorded<Input>)}`,
         operation,
         ...(operation === last && { mark: "✗" }),
       })),

@@ -2,6 +2,7 @@
  * A verdict on transactions, for people: what is wrong, which few transactions show it, why it cannot be, and what is left.
  * At most 30 lines of at most 80 columns, and the same for the same history.
  */
+import { cut, widthOf } from "#text"
 import type { Verdict } from "../invariant.ts"
 import type { Anomaly } from "./anomaly.ts"
 import type { TransactionsResult } from "./check.ts"
@@ -23,7 +24,7 @@ export const wrap = (start: string, text: string): readonly string[] => {
   let line = start
   for (const word of text.split(" ")) {
     const longer = line.length > start.length ? `${line} ${word}` : `${line}${word}`
-    if (longer.length > width && line.length > start.length) {
+    if (widthOf(longer) > width && line.length > start.length) {
       lines.push(line)
       line = `${" ".repeat(start.length)}${word}`
     } else line = longer
@@ -32,8 +33,7 @@ export const wrap = (start: string, text: string): readonly string[] => {
 }
 
 /** A line cut where it is too long, but never within a character. */
-export const cut = (line: string): string =>
-  line.length > width ? `${line.slice(0, width - 1).replace(/[\ud800-\udbff]$/, "")}…` : line
+export const cutLine = (line: string): string => cut(line, width)
 
 /** What a transaction did with the keys that matter. */
 const doing = ({ input, outcome }: RecordedTransaction, keys: ReadonlySet<string>): string => {
@@ -80,7 +80,7 @@ const told = (anomaly: Anomaly, cast: Cast, { steps, contradiction }: Argument):
     ...mentioned.map((id) => {
       const operation = cast.operation(id)
       const who = `${shown(id)} of ${shown(operation.process)}${endings[operation.outcome._tag]}`
-      return cut(`   ${cast.name(id)} = ${who}: ${doing(operation, keys)}`)
+      return cutLine(`   ${cast.name(id)} = ${who}: ${doing(operation, keys)}`)
     }),
     "",
     ...steps.flatMap((step, nth) => wrap(`   ${nth === 0 ? "why" : "   "} ${String(nth + 1).padStart(2)}  `, step)),

@@ -1,5 +1,6 @@
 /** Two runs side by side, as text: what they share, where they part, and what only one of them has after that. */
 
+import { cellsOf, padEnd, printable } from "#text"
 import { asciiOnly } from "../describe.ts"
 import { formatInstant } from "../notation.ts"
 import { beside, cut, plural } from "../page.ts"
@@ -30,7 +31,7 @@ const room = cell - 9
 const opening = 12
 const lead = 4
 
-const commonPrefix = (one: string, other: string): number => {
+const commonPrefix = (one: readonly string[], other: readonly string[]): number => {
   let length = 0
   while (length < one.length && one[length] === other[length]) length++
   return length
@@ -38,8 +39,10 @@ const commonPrefix = (one: string, other: string): number => {
 
 /** A text that is told only in part: if another one begins like it, the part in which they differ. */
 export const partOf = (words: string, others: readonly string[]): string => {
-  const from = Math.max(0, ...others.map((other) => (other === words ? 0 : commonPrefix(words, other)))) - lead
-  return words.length <= room || from < room - 2 * lead ? words : `${words.slice(0, opening)}…${words.slice(from)}`
+  const cells = cellsOf(words)
+  const from = Math.max(0, ...others.map((other) => (other === words ? 0 : commonPrefix(cells, cellsOf(other))))) - lead
+  if (cells.length <= room || from < room - 2 * lead) return words
+  return `${cut(words, opening + 1)}${cells.slice(from).join("")}`
 }
 
 const half = (told: SharedEntry | undefined, others: readonly (SharedEntry | undefined)[]): string => {
@@ -48,7 +51,7 @@ const half = (told: SharedEntry | undefined, others: readonly (SharedEntry | und
     sayTold(told),
     others.flatMap((each) => (each === undefined ? [] : sayTold(each))),
   )
-  return cut(`${formatInstant(told.at).padStart(8)} ${words}`, cell).padEnd(cell)
+  return padEnd(cut(`${formatInstant(told.at).padStart(8)} ${words}`, cell), cell)
 }
 
 /** A row, and those beside which it is told: what is only in one run may have its like in another row. */
@@ -123,6 +126,6 @@ export const formatDiff = (difference: Difference, options: { readonly ascii?: b
           "= both  ~ both, at another instant or in another order  < only A  > only B",
           "≠ something else becomes of a message or a call",
         ]),
-  ]
+  ].map(printable)
   return options.ascii === true ? asciiOnly(lines) : lines
 }

@@ -1,6 +1,7 @@
 /** A report as text: at most sixty lines of eighty columns, but for the lines that are there to be pasted. Colour only adds. */
 
 import { operationName, type Verdict } from "#consistency"
+import { printable, widthOf } from "#text"
 import { asciiOnly } from "../describe.ts"
 import { formatInstant } from "../notation.ts"
 import { beside, cut, listed, plural } from "../page.ts"
@@ -74,7 +75,7 @@ export class Teller {
     const { choices, lines } = this.#detail
     const where = `${scenario}, seed ${seed}`
     const title = `✗ ${invariant}`
-    const gap = this.#width - title.length - where.length
+    const gap = this.#width - widthOf(title) - widthOf(where)
     return [
       gap >= 2 ? `${title}${" ".repeat(gap)}${where}` : title,
       ...beside("", description, this.#width, 2, lines),
@@ -330,6 +331,7 @@ export const formatReport = (report: Report, options: ReportOptions = {}): reado
   }
   const wanted = Math.min(fewestRows, report.diagram.rows.length)
   const { lines } = detailLevels.map(page).find(({ room }) => room >= wanted) ?? page(leastDetail)
-  const drawn = options.ascii === true ? asciiOnly(lines()) : lines()
+  const plain = lines().map(printable)
+  const drawn = options.ascii === true ? asciiOnly(plain) : plain
   return options.colour === true ? drawn.map(painted) : drawn
 }

@@ -5,6 +5,7 @@
  * long is drawn where it left as well. What happened at a node starts at its lane, or ends there where the page does. A node
  * that is down has a broken lane.
  */
+import { padEnd, widthOf, writeCells } from "#text"
 import { formatInstant } from "../notation.ts"
 import { cut } from "../page.ts"
 import type { ReportRow } from "./rows.ts"
@@ -62,7 +63,7 @@ class Page {
   }
 
   get head(): string {
-    return `${"t (ms)".padStart(left - 3)}   ${this.#lanes.map((id) => cut(id, this.#width - 1).padEnd(this.#width)).join("")}`.trimEnd()
+    return `${"t (ms)".padStart(left - 3)}   ${this.#lanes.map((id) => padEnd(cut(id, this.#width - 1), this.#width)).join("")}`.trimEnd()
   }
 
   mark(row: ReportRow): void {
@@ -85,11 +86,11 @@ class Page {
     const sign = `${glyphs[row.drawn] ?? "■"}${row.fault === undefined ? "" : circled(row.fault)}`
     const words = `${row.words}${more(row)}`
     const [after, before] = [chars.length - at, at - left + 1]
-    if (row.node === "" || sign.length + 1 + words.length <= after || after >= before) {
+    if (row.node === "" || widthOf(sign) + 1 + widthOf(words) <= after || after >= before) {
       write(chars, at, cut(`${sign} ${words}`, after))
     } else {
       const said = cut(words, before - 2)
-      write(chars, at - said.length - 1, `${said} ${sign}`)
+      write(chars, at - widthOf(said) - 1, `${said} ${sign}`)
     }
   }
 
@@ -105,7 +106,7 @@ class Page {
     chars[tip] = waits ? "╌" : head
     const room = high - low
     const on = this.#label(row, room)
-    const start = (b > a ? low : low + 1) + Math.max(0, Math.floor((room - on.length) / 2))
+    const start = (b > a ? low : low + 1) + Math.max(0, Math.floor((room - widthOf(on)) / 2))
     write(chars, start, on)
     if (isDead && row.fault !== undefined) chars[b] = circled(row.fault)
     const rest = `${on.trim().endsWith(row.words) ? "" : ` ${row.words}`}${more(row)}`
@@ -114,7 +115,7 @@ class Page {
 
   /** What fits on an arrow: all that there is to say, or the reason alone, or nothing; the words stand beside it then. */
   #label({ words, reason }: ReportRow, room: number): string {
-    const fits = (said: string) => (said.length + 4 <= room ? ` ${said} ` : said.length <= room ? said : undefined)
+    const fits = (said: string) => (widthOf(said) + 4 <= room ? ` ${said} ` : widthOf(said) <= room ? said : undefined)
     if (reason === undefined) return fits(words) ?? ""
     return fits(`${reason}: ${words}`) ?? fits(reason) ?? cut(reason, room)
   }
@@ -122,8 +123,9 @@ class Page {
 
 const more = ({ more: count }: ReportRow): string => (count === undefined ? "" : ` ×${count + 1}`)
 
+/** Writes as much of a text as fits on the page. */
 const write = (chars: string[], from: number, text: string): void => {
-  for (const [i, char] of [...text].entries()) if (from + i < chars.length) chars[from + i] = char
+  if (from < chars.length) writeCells(chars, from, cut(text, chars.length - from))
 }
 
 /** The head of the diagram and a line for each row. */

@@ -4,6 +4,7 @@
  */
 
 import type { Margin, Verdict } from "#consistency"
+import { printable } from "#text"
 import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
 import { claimOf, coveredBy, type EveryKind } from "../aim/every.ts"
 import { asciiOnly } from "../describe.ts"
@@ -138,6 +139,6 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     ...Object.entries(closest)
       .filter(([name]) => told.includes(name))
       .flatMap(([name, margin], nth) => section(nth === 0 ? "CLOSEST" : "", formatMargin(name, margin))),
-  ]
+  ].map(printable)
   return ascii === true ? asciiOnly(lines) : lines
 }

@@ -2,6 +2,7 @@
  * A report cut to what a slide can hold: the picture, the reasons, and what would have saved it. What had to hold, which design
  * broke it and how it is repaired is said by whoever shows the slide.
  */
+import { printable } from "#text"
 import { asciiOnly } from "../describe.ts"
 import { leastDetail, painted, type ReportOptions, Teller } from "./format.ts"
 import { ordinaryWidth } from "./lanes.ts"
@@ -24,7 +25,7 @@ export const formatSlide = (report: Report, options: Omit<ReportOptions, "versio
     const room = height - around - below.length
     return { room, lines: () => [...teller.diagram(room), ...below] }
   })
-  const lines = (slides.find(({ room }) => room >= diagram.rows.length) ?? slides.at(-1))?.lines() ?? []
+  const lines = (slides.find(({ room }) => room >= diagram.rows.length) ?? slides.at(-1))?.lines().map(printable) ?? []
   const drawn = ascii === true ? asciiOnly(lines) : lines
   return colour === true ? drawn.map(painted) : drawn
 }

@@ -8,7 +8,7 @@ import { element, elementOf } from "./elements.ts"
 import { pictured, sizeOf, viewBox } from "./picture.ts"
 import { Player, type Where } from "./player.ts"
 import { inScript, type Sent, shortened } from "./story.ts"
-import { designOf, sayInstant, stepsOf, verdictOf } from "./words.ts"
+import { designOf, lookOf, sayInstant, stepsOf, verdictMarks, verdictOf } from "./words.ts"
 
 /** The pixels that a column takes at least, and the columns of a picture. */
 const leastColumn = 8.2
@@ -203,14 +203,12 @@ export class Reader {
     const now = [isSecret, ...verdicts, own.result?.digest, films.length, this.#isChanged].join("\n")
     if (now === this.#told) return
     this.#told = now
-    const looks = films.map(({ broken, result }) =>
-      isSecret || (broken === undefined && result === undefined) ? "dim" : broken === undefined ? "ok" : "bad",
-    )
+    const looks = films.map((film) => (isSecret ? "dim" : lookOf(film)))
     for (const [nth, film] of films.entries()) {
       const figure = element("stages").children[nth]
       const caption = figure?.querySelector("figcaption")
       if (caption) {
-        const mark = { bad: "✗", ok: "✔", dim: "…" }[looks[nth] ?? "dim"]
+        const mark = verdictMarks[looks[nth] ?? "dim"]
         caption.textContent = `${mark} ${this.#designOf(film)}`
         caption.className = looks[nth] ?? ""
       }

@@ -4,14 +4,15 @@ import { escaped } from "../picture/marks.ts"
 import type { Told } from "../told.ts"
 import { details, drawing, written } from "./document.ts"
 import { shortened } from "./story.ts"
-import { designOf, stepsOf, verdictOf } from "./words.ts"
+import { designOf, lookOf, stepsOf, verdictMarks, verdictOf } from "./words.ts"
 
 const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1)}.`
 
 export const pageOf = ({ film, result, load, home, broken: shared }: Told, script: string): string => {
   const { broken } = film
   const { scenario, input } = result
-  const [look, mark] = broken === undefined ? ["ok", "✔"] : ["bad", "✗"]
+  const look = lookOf(film)
+  const mark = verdictMarks[look]
   const verdict = escaped(verdictOf(film) ?? "")
   const command = replayCommand(result)
   return written({

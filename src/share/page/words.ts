@@ -16,6 +16,12 @@ export const verdictOf = ({ broken, result }: Pick<Film, "broken" | "result">): 
     : `Nothing is broken: ${held} of ${invariants.length} invariants were put to the test, and hold.`
 }
 
+/** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
+export const lookOf = ({ broken, result }: Pick<Film, "broken" | "result">): keyof typeof verdictMarks =>
+  broken !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
+
+export const verdictMarks = { bad: "✗", ok: "✔", dim: "…" } as const
+
 /** The design that a run is played under, as far as it is not the default. */
 export const designOf = (scenario: Scenario, input: Pick<Input, "design">): string => {
   const chosen = Object.entries(scenario.parts).flatMap(([as, { design, system }]) =>

@@ -36,7 +36,8 @@ const historyOf = ({
 const conditionOf = ({ results }: DesignRun, invariant: string): string => {
   const result = results.find(({ part, name }) => inPart(part, name) === invariant)
   if (result?.violation !== undefined) return `${glyphs.violated} broken at ${inSeconds(result.violation.at)} s`
-  return result?.tested === undefined ? `${glyphs.unknown} never checked` : `${glyphs.holds} holds`
+  if (result?.tested !== undefined) return `${glyphs.holds} holds`
+  return `${glyphs.unknown} ${result === undefined || result.exercised === 0 ? "never checked" : "no verdict"}`
 }
 
 /** Arrowheads that every terminal draws in one column. */

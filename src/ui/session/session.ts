@@ -10,6 +10,7 @@
 import type { Design } from "#kit"
 import {
   type Describable,
+  endedInError,
   type Finding,
   type Input,
   type InvariantResult,
@@ -642,7 +643,12 @@ export class Session {
     while (!this.#run.ended) this.#run.advance(this.#run.input.until)
     const result = { ...this.#run.result(), input }
     const broke = designRuns.findLast(({ verdict }) => verdict === "violated")
-    const labels = labelRuns(designRuns, this.scenario)
+    // The current design was labelled before its run was played to the end, where it may have met an error.
+    const labels = labelRuns(designRuns, this.scenario).map((label) =>
+      endedInError(result) && label.current && label.verdict === "holds"
+        ? { ...label, verdict: "unknown" as const }
+        : label,
+    )
     if (result.verdict === "violated" || broke === undefined) return { result, designRuns: labels, otherwise: {} }
     const { design } = this
     return {

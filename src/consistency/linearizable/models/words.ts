@@ -1,10 +1,6 @@
 /** How inputs, answers and values are told to people. */
 import type { Outcome } from "../../history.ts"
 
-/** Text of at most so many characters. */
-export const clip = (text: string, room: number): string =>
-  text.length > room ? `${text.slice(0, Math.max(0, room - 1)).replace(/[\ud800-\udbff]$/, "")}…` : text
-
 /**
  * A value as people write it: text in quotes where it would be taken for something else, and with nothing in it that
  * moves the cursor or takes more than one column.

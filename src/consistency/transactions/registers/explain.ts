@@ -2,7 +2,7 @@
 import type { Value } from "../../linearizable/index.ts"
 import type { CycleStep } from "../cycles.ts"
 import { Kind } from "../dependencies.ts"
-import { boundary, count, cut, endings, tally, transactions, wrap } from "../explain.ts"
+import { boundary, count, cutLine, endings, tally, transactions, wrap } from "../explain.ts"
 import { describe, shown } from "../reasons.ts"
 import type { RegisterAnomaly, RegisterTransactionsResult } from "./check.ts"
 import type { ReadAnomaly } from "./facts.ts"
@@ -144,7 +144,7 @@ const evidence = (history: RegisterTransactionHistory, anomaly: RegisterAnomaly)
   return [
     ...cast.map((operation, nth) => {
       const who = `${shown(operation.id)} of ${shown(operation.process)}${endings[operation.outcome._tag]}`
-      return cut(`   T${nth + 1} = ${who}: ${doing(operation, keys)}`)
+      return cutLine(`   T${nth + 1} = ${who}: ${doing(operation, keys)}`)
     }),
     "",
     ...few.flatMap((step, nth) => wrap(`   ${nth === 0 ? "why" : "   "} ${String(nth + 1).padStart(2)}  `, step)),

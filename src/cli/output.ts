@@ -1,0 +1,32 @@
+/** Everything that a command prints passes through here, so control characters from outside never reach the terminal. */
+import * as Console from "effect/Console"
+import { escapeControls } from "#text"
+
+/** Text with our own escape sequences, such as colours. Whatever it quotes must already be free of control characters. */
+export class Styled {
+  readonly text: string
+
+  constructor(text: string) {
+    this.text = text
+  }
+}
+
+const textOf = (said: unknown): string => (said instanceof Styled ? said.text : escapeControls(String(said)))
+
+/** A console that escapes control characters in everything except `Styled` text. */
+export const escaping = (console: Console.Console): Console.Console => ({
+  ...console,
+  log: (...said) => console.log(...said.map(textOf)),
+  error: (...said) => console.error(...said.map(textOf)),
+})
+
+/** Prints lines of which some are styled. */
+export const printLines = (lines: readonly (string | Styled)[]) => Console.log(new Styled(lines.map(textOf).join("\n")))
+
+/** Whether there is a terminal that wants colours. */
+export const wantsColour = (): boolean =>
+  process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb"
+
+/** Prints lines, coloured by `paint` if the terminal wants colours. */
+export const printPainted = (lines: readonly string[], paint: (line: string) => string) =>
+  printLines(wantsColour() ? lines.map((line) => new Styled(paint(escapeControls(line)))) : lines)

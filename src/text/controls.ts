@@ -1,0 +1,26 @@
+/** Keeps text from tokens, files and loaded systems from giving commands to a terminal. */
+
+/** C0, DEL, C1, lone surrogates, the Unicode line separators, and the characters that change the direction of text. */
+const controls = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu
+
+const symbolOf = (char: string): string => {
+  if (char === "\n") return "⏎"
+  const code = char.charCodeAt(0)
+  return code < 0x20 ? String.fromCharCode(0x2400 + code) : code === 0x7f ? "␡" : "�"
+}
+
+/**
+ * Prepares one line for layout: each control character becomes a symbol that is one column wide.
+ *
+ * @example printable("a\n\u001b[2J") // "a⏎␛[2J"
+ */
+export const printable = (line: string): string => line.replace(controls, symbolOf)
+
+/**
+ * Prepares finished output: each control character except the line feed becomes its JSON escape. Output of `JSON.stringify`
+ * therefore still parses to the same value.
+ *
+ * @example escapeControls("a\n\u009b") // "a\n\\u009b"
+ */
+export const escapeControls = (text: string): string =>
+  text.replace(controls, (char) => (char === "\n" ? char : `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`))

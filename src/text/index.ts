@@ -1,0 +1,3 @@
+/** Text for a terminal: free of control characters, and measured in columns. */
+export { escapeControls, printable } from "./controls.ts"
+export { cellsOf, cut, padEnd, widthOf, writeCells } from "./width.ts"

@@ -1,0 +1,48 @@
+/**
+ * Layout in terminal columns. CJK characters and emoji take 2 columns, and combining marks take none. A control character counts as
+ * the 1 column that `printable` gives it.
+ */
+import stringWidth from "string-width"
+import { printable } from "./controls.ts"
+
+const graphemes = new Intl.Segmenter("en")
+
+/** Most text is ASCII, which needs no segmentation. */
+const ascii = /^[ -~]*$/
+
+/** The number of columns that a line takes. */
+export const widthOf = (line: string): number => (ascii.test(line) ? line.length : stringWidth(printable(line)))
+
+/**
+ * A line as one string for each column. A wide character is followed by an empty string.
+ *
+ * @example cellsOf("a東") // ["a", "東", ""]
+ */
+export const cellsOf = (line: string): string[] => {
+  if (ascii.test(line)) return line.split("")
+  return [...graphemes.segment(printable(line))].flatMap(({ segment }) =>
+    Array.from({ length: widthOf(segment) }, (_, column) => (column === 0 ? segment : "")),
+  )
+}
+
+/** Appends spaces until the line takes `columns` columns. */
+export const padEnd = (line: string, columns: number): string => line + " ".repeat(Math.max(0, columns - widthOf(line)))
+
+/** Shortens a line to at most `columns` columns, and marks the cut with `…`. It never splits a character. */
+export const cut = (line: string, columns: number): string => {
+  if (widthOf(line) <= columns) return line
+  const cells = cellsOf(line)
+  let end = Math.max(0, columns - 1)
+  while (cells[end] === "") end--
+  return `${cells.slice(0, end).join("")}…`
+}
+
+/** Overwrites a row of cells from column `from` on, and extends the row if needed. A half-covered wide character becomes spaces. */
+export const writeCells = (row: string[], from: number, text: string): void => {
+  const cells = cellsOf(text)
+  if (cells.length === 0) return
+  while (row.length < from) row.push(" ")
+  for (let at = from; row[at] === ""; at--) row.fill(" ", at - 1, at + 1)
+  for (let at = from + cells.length; row[at] === ""; at++) row[at] = " "
+  row.splice(from, cells.length, ...cells)
+}
