@@ -83,12 +83,20 @@ describe("the linters", () => {
     expect(status).not.toBe(0)
   })
 
+  it("Biome rejects a fast-check assertion that is not awaited", () => {
+    writeFileSync(join(folder, ".biome.json"), JSON.stringify({ ...(read(".biome.json") as object), vcs: {} }))
+    plant("floating.ts", 'import * as fc from "fast-check"\n\nfc.assert(fc.property(fc.nat(), () => false))\n')
+    const { status, text } = said("biome", "lint", "src/systems/planted/floating.ts")
+    expect(text).toContain("noFloatingPromises")
+    expect(status).not.toBe(0)
+  })
+
   it("the Effect diagnostics see a node that reads the real clock, and nothing where there is nothing", () => {
     const { compilerOptions } = read("tsconfig.json") as { readonly compilerOptions: object }
     const config = { compilerOptions: { ...compilerOptions, types: [] }, include: ["src"] }
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config))
     plant("roles.ts", "export const now = (): number => Date.now()\n")
-    const { status, text } = said("effect-tsgo", "diagnostics", "--project", "tsconfig.json", "--format", "text")
+    const { status, text } = said("effect-tsgo", "tsrs", "-p", ".")
     expect(text).toContain("globalDate")
     expect(text).not.toContain("harmless")
     expect(status).not.toBe(0)
