@@ -11,7 +11,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { stripVTControlCharacters } from "node:util"
+import * as Result from "effect/Result"
 import { afterAll, describe, expect, it } from "vitest"
+import { decodeToken, encodeToken } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { exitCodeOf } from "../../src/cli/as-json.ts"
@@ -184,6 +186,26 @@ describe("replay", () => {
     expect(again.err).toHaveLength(1)
     expect(again.err[0]).toContain("the code has changed since this was recorded (digest 00000000 then, ")
     expect(again).toMatchObject({ code: codes[json.verdict], json: { digest: json.digest, changed: true } })
+  })
+
+  it("says in one line when other versions recorded the run", async () => {
+    const saved = join(folder, "versions.json")
+    await ask("run", storm, "--save", saved)
+    const recorded = JSON.parse(readFileSync(saved, "utf8"))
+    const versions = { ...recorded.versions, effect: "4.1.2" }
+    const line = `snowglobe: recorded with Effect 4.1.2, replayed with Effect ${recorded.versions.effect}`
+    writeFileSync(saved, JSON.stringify({ ...recorded, versions }))
+    expect((await ask("replay", saved)).err).toEqual([line])
+    writeFileSync(saved, JSON.stringify({ ...recorded, versions, digest: "00000000" }))
+    expect((await ask("replay", saved)).err).toEqual([expect.stringContaining(`${line} (digest 00000000 then, `)])
+  })
+
+  it("says when the recorded invariant is no longer violated", async () => {
+    const { input, digest } = Result.getOrThrow(decodeToken((await askJson("run", storm)).json.token, scenarios))
+    const scenario = scenarios.find(({ name }) => name === storm)
+    expect((await ask("replay", encodeToken(input, digest, scenario, "linearizable") ?? "")).err).toEqual([
+      "snowglobe: the recorded run violated 'linearizable'; this run does not",
+    ])
   })
 
   it("an input of strangers is checked like one that was typed", async () => {

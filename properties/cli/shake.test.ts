@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
-import { scenarioOf, shake } from "#run"
+import { decodeToken, scenarioOf, shake } from "#run"
 import { oneNode } from "../../demos/register.ts"
 import { tellProgress } from "../../src/cli/progress.ts"
 import { emptyTally } from "../../src/run/sweep.ts"
@@ -157,7 +157,8 @@ describe("shake", () => {
     for (const { replay } of [broken.json.report, broken.json.report.nearest])
       expect(replay).toContain(`--load ${load}`)
     const again = await askJson("replay", broken.json.violation.token, "--load", load)
-    expect(again).toMatchObject({ code: 1, json: { changed: false } })
+    expect(again).toMatchObject({ code: 1, err: [], json: { changed: false } })
+    expect(decodeToken(broken.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
     const kept = await askJson("replay", broken.json.violation.token, "--load", load, "--design", "write=durable")
     expect(kept.code).not.toBe(1)
     expect((await askJson("shake", "register/storm", "--load", load, "--runs", "60", ...alone)).code).toBe(0)

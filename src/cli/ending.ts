@@ -1,5 +1,5 @@
 /** What a session at the screen came to, in plain text: verdict, token, and the line that plays it again. */
-import { encodeToken, firstViolated, inPart, legible, type RunResult, sayFaultAt, withLoaded } from "#run"
+import { firstViolated, inPart, legible, type RunResult, sayFaultAt, tokenOfRun, withLoaded } from "#run"
 import type { Ending } from "#ui"
 
 const seconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
@@ -25,7 +25,7 @@ export const sayResult = (result: RunResult): string => {
 export const tellEnding = ({ result, designRuns, otherwise }: Ending, load: readonly string[]): readonly string[] => {
   const { scenario, input, verdict } = result
   const broken = firstViolated(result)
-  const token = encodeToken(input, result.digest, scenario)
+  const token = tokenOfRun(result)
   const others = Object.entries(otherwise).map(([choice, value]) => ` --design ${choice}=${value}`)
   return [
     `${scenario.name}, seed ${input.seed}, ${seconds(input.calmAt)}: ${verdict}`,

@@ -1,5 +1,9 @@
 /** How a command line is carried out: what becomes of it is an exit code, and one line where the invocation was wrong. */
-import * as NodeServices from "@effect/platform-node/NodeServices"
+import * as NodeChildProcessSpawner from "@effect/platform-node-shared/NodeChildProcessSpawner"
+import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
+import * as NodePath from "@effect/platform-node-shared/NodePath"
+import * as NodeStdio from "@effect/platform-node-shared/NodeStdio"
+import * as NodeTerminal from "@effect/platform-node-shared/NodeTerminal"
 import * as Cause from "effect/Cause"
 import * as Console from "effect/Console"
 import * as CliConfig from "effect/cli/CliConfig"
@@ -9,11 +13,11 @@ import * as GlobalFlag from "effect/cli/GlobalFlag"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Mistake } from "#kit"
+import { versions } from "#run"
 import { defectCode } from "./as-json.ts"
 import { escaping } from "./output.ts"
 import { Status } from "./status.ts"
 import { complain, joinNegatives, note, sayCliError, type UsageError } from "./usage.ts"
-import { version } from "./version.ts"
 
 /** The exit code of what the user got wrong. */
 const usageCode = 3
@@ -26,19 +30,25 @@ const presenter = (terminal: Console.Console): CliOutput.Presenter => ({
       : Effect.provideService(CliOutput.defaultPresenter.present(event), Console.Console, terminal),
 })
 
+/** `NodeServices` of @effect/platform-node is the same layer, but that package would install undici and redis in the user's project. */
+const nodeServices = Layer.provideMerge(
+  NodeChildProcessSpawner.layer,
+  Layer.mergeAll(NodeFileSystem.layer, NodePath.layer, NodeStdio.layer, NodeTerminal.layer),
+)
+
 const settings = (terminal: Console.Console) =>
   Layer.mergeAll(
     Layer.succeed(Console.Console, escaping(terminal)),
-    NodeServices.layer,
+    nodeServices,
     CliOutput.layerPresenter(presenter(terminal)),
     CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
   )
 
 /** Runs command lines of a command; each succeeds with its exit code. */
 export const invocationOf = <Name extends string, Input, Shared>(
-  command: Command.Command<Name, Input, Shared, UsageError, Status | NodeServices.NodeServices>,
+  command: Command.Command<Name, Input, Shared, UsageError, Status | Command.Environment>,
 ) => {
-  const carryOut = Command.runWith(command, { version })
+  const carryOut = Command.runWith(command, { version: versions.snowglobe })
   return (args: readonly string[]) =>
     Console.consoleWith((terminal) =>
       Effect.gen(function* () {

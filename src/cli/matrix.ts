@@ -12,10 +12,10 @@ import * as Option from "effect/Option"
 import {
   asciiOnly,
   type Cell,
-  encodeToken,
   formatOutside,
   run as runInput,
   type Scenario,
+  tokenOfRun,
   usualMatrixRuns,
   variantsOf,
 } from "#run"
@@ -127,10 +127,10 @@ export const matrix = Command.make(
 
     yield* inCallback
     const scenarioOf = new Map(chosen.map(({ name, storm }) => [name, storm]))
-    const tokenOf = ({ system, input }: Cell): string | undefined => {
+    const tokenOf = ({ system, input, invariant }: Cell): string | undefined => {
       const scenario = scenarioOf.get(system)
       if (input === undefined || scenario === undefined) return undefined
-      return encodeToken(input, runInput(scenario, input, { keep: "nothing" }).digest, scenario)
+      return tokenOfRun(runInput(scenario, input, { keep: "nothing" }), invariant)
     }
     const cells = tasks.flatMap((task) => {
       const row = rows.get(task)

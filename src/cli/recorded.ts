@@ -6,8 +6,7 @@ import { accept, find, refuse } from "./usage.ts"
 export const recordedIn = Effect.fnUntraced(function* (what: string, scenarios: readonly Scenario[]) {
   const recorded = yield* accept(/^\s*sg\d+\./.test(what) ? decodeToken(what, scenarios) : readSaved(what))
   const scenario = yield* accept(find("scenario", recorded.input.scenario, scenarios))
-  const { digest } = recorded
   const input = { ...recorded.input, scenario: scenario.name }
   const wrong = wrongInput(scenario, input)
-  return wrong === undefined ? { scenario, input, digest } : yield* refuse(wrong)
+  return wrong === undefined ? { ...recorded, scenario, input } : yield* refuse(wrong)
 })

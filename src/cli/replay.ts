@@ -7,7 +7,18 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { encodeToken, formatRun, formatTime, ifTimeAllows, nodeRelease, partingOf, withoutVerdict } from "#run"
+import {
+  describeVersionChange,
+  formatRun,
+  formatTime,
+  ifTimeAllows,
+  inPart,
+  nodeRelease,
+  partingOf,
+  quote,
+  tokenOfRun,
+  withoutVerdict,
+} from "#run"
 import { runJson } from "./as-json.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
@@ -59,13 +70,23 @@ export const replay = Command.make(
     // A report has played it twice already.
     const again = () => (report === undefined ? partingOf(result) : report.build.parting)
     const parting = changed ? patiently(result, () => ifTimeAllows(again)) : undefined
+    const otherVersions = describeVersionChange(recorded.versions)
     if (changed && parting === undefined) {
       const { node = nodeRelease } = input
       const why =
-        node === nodeRelease
+        otherVersions ??
+        (node === nodeRelease
           ? "the code has changed since this was recorded"
-          : `programs that had waited for promises went on in the order of Node ${node} then, of Node ${nodeRelease} now`
+          : `programs that had waited for promises went on in the order of Node ${node} then, of Node ${nodeRelease} now`)
       yield* note(`${why} (digest ${recorded.digest} then, ${digest} now); judged anew`)
+    } else if (otherVersions !== undefined) yield* note(otherVersions)
+    // A run that ended in an error, or under another design, says nothing about the recorded violation.
+    const isComparable = sameDesign && !["stopped", "escape", "defect"].includes(result.outcome)
+    const isStillViolated = result.invariants.some(
+      ({ part, name, verdict }) => verdict === "violated" && inPart(part, name) === recorded.invariant,
+    )
+    if (recorded.invariant !== undefined && isComparable && !isStillViolated) {
+      yield* note(`the recorded run violated ${quote(recorded.invariant)}; this run does not`)
     }
     const judged = parting === undefined ? result : withoutVerdict(result, "two runs of this input differ")
     const told = {
@@ -79,7 +100,7 @@ export const replay = Command.make(
       json
         ? [
             JSON.stringify({
-              ...runJson(judged, encodeToken(result.input, result.digest, scenario)),
+              ...runJson(judged, tokenOfRun(result)),
               ...(sameDesign ? { recorded: recorded.digest, changed } : {}),
               ...(instant === undefined
                 ? {}

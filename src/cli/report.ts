@@ -1,9 +1,17 @@
 /** The report of a run that violates an invariant, as the commands print it: in colour where there is a terminal that wants it. */
-
-import { firstViolated, formatReport, inPart, loading, type Report, type RunResult, reportOf, withinTime } from "#run"
+import {
+  firstViolated,
+  formatReport,
+  inPart,
+  loading,
+  type Report,
+  type RunResult,
+  reportOf,
+  versions,
+  withinTime,
+} from "#run"
 import { heapUsed } from "./heap.ts"
 import { Styled, wantsColour } from "./output.ts"
-import { version } from "./version.ts"
 
 /** How long a run and its report take together, and the report at least, in milliseconds. */
 const together = 6000
@@ -32,4 +40,4 @@ export const reportOn = (result: RunResult, load: readonly string[], told = atLe
 }
 
 export const printed = (report: Report, ascii: boolean): readonly Styled[] =>
-  formatReport(report, { ascii, version, colour: wantsColour() }).map((line) => new Styled(line))
+  formatReport(report, { ascii, version: versions.snowglobe, colour: wantsColour() }).map((line) => new Styled(line))

@@ -4,7 +4,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { encodeToken, formatRun } from "#run"
+import { formatRun, tokenOfRun } from "#run"
 import { runJson } from "./as-json.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
@@ -63,7 +63,7 @@ export const run = Command.make(
       typed.json
         ? [
             JSON.stringify({
-              ...runJson(result, encodeToken(result.input, result.digest, scenario)),
+              ...runJson(result, tokenOfRun(result)),
               ...(report === undefined ? {} : { report }),
             }),
           ]

@@ -2,9 +2,19 @@
 import { extname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { formatReport, quote, type Report, type RunResult, saveInput, shellWord, withLoaded, writeText } from "#run"
+import {
+  formatReport,
+  quote,
+  type Report,
+  type RunResult,
+  saveInput,
+  shellWord,
+  versions,
+  violatedIn,
+  withLoaded,
+  writeText,
+} from "#run"
 import { accept, note, refuse } from "./usage.ts"
-import { version } from "./version.ts"
 
 interface Saved {
   readonly result: RunResult
@@ -20,11 +30,14 @@ export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { 
   const { isForm, tellIn } = yield* Effect.promise(() => import("#share"))
   const ending = extname(path).toLowerCase()
   if (!isForm(ending)) {
-    yield* accept(saveInput(path, result.input, result.digest))
+    yield* accept(saveInput(path, result.input, result.digest, report?.invariant ?? violatedIn(result)))
     yield* note(`saved; ${withLoaded(`snowglobe replay ${shellWord(path)}`, load)} plays it again`)
     return
   }
-  const broken = report && { invariant: report.invariant, report: formatReport(report, { version }) }
+  const broken = report && {
+    invariant: report.invariant,
+    report: formatReport(report, { version: versions.snowglobe }),
+  }
   const told = yield* Effect.promise(() => tellIn(ending, { result, load, ...(broken && { broken }) }))
   if (told._tag === "Failure") return yield* refuse(`${quote(path)} is not written: ${told.failure}`)
   yield* accept(writeText(path, told.success))

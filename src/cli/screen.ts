@@ -5,7 +5,7 @@
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { asciiOnly, encodeToken, isMistaken, type Scenario } from "#run"
+import { asciiOnly, isMistaken, type Scenario, tokenOfRun } from "#run"
 import type { Ended, Ending, ShowOptions } from "#ui"
 import { sayResult, tellEnding } from "./ending.ts"
 import { recentSessions, rememberSession } from "./recent.ts"
@@ -52,8 +52,7 @@ export const screenOnly = Effect.fnUntraced(function* (
 
 /** Keeps a session for the next time that somebody picks one. */
 const remember = ({ result }: Ending): void => {
-  const { scenario, input, digest } = result
-  const token = encodeToken(input, digest, scenario)
+  const token = tokenOfRun(result)
   if (token !== undefined) rememberSession(process.env, { token, words: sayResult(result) })
 }
 

@@ -15,6 +15,7 @@ import {
   run as runInput,
   type Scenario,
   type ShakeResult,
+  tokenOfRun,
   unrepeatable,
   withLoaded,
 } from "#run"
@@ -61,7 +62,7 @@ export const tellShaken = Effect.fnUntraced(function* (telling: Telling, { resul
   const only = invariant === undefined ? {} : { only: invariant }
   const played = result.violations.map((violation): Played => {
     const again = runInput(scenario, violation.input, only)
-    const token = encodeToken(again.input, again.digest, scenario)
+    const token = tokenOfRun(again, violation.invariant)
     if (again.verdict !== "violated") return { violation, result: again, token, report: undefined }
     const { run, shrinks, drawnFrom, how } = violation
     const { runs: count, exercised, faultsFired } = result

@@ -56,5 +56,5 @@ export const keepInCorpus = (
     return Result.fail(`cannot write the corpus ${quote(folder)}: ${trouble(error)}`)
   }
   const path = join(folder, nameOf(input, invariant, digest))
-  return Result.map(saveInput(path, input, digest), () => path)
+  return Result.map(saveInput(path, input, digest, invariant), () => path)
 }

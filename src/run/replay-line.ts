@@ -3,14 +3,14 @@ import { isDeepStrictEqual } from "node:util"
 import * as Result from "effect/Result"
 import { formatFaults, parseFaults } from "./notation.ts"
 import type { RunResult } from "./result.ts"
-import { encodeToken } from "./token.ts"
+import { tokenOfRun } from "./token.ts"
 
 /** A word as a shell takes it. */
 export const shellWord = (text: string): string =>
   /^[\w:@=+.,%/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
 
 /** The story's own name while that says it all, else a token; nothing where it is too long for one. */
-export const replayCommand = (result: RunResult): string | undefined => {
+export const replayCommand = (result: RunResult, invariant?: string): string | undefined => {
   const { scenario, input } = result
   const story = scenario.story(input.seed)
   const { node: _, ...asked } = input
@@ -27,7 +27,7 @@ export const replayCommand = (result: RunResult): string | undefined => {
       return `${run}${faults}`
     }
   }
-  const token = encodeToken(input, result.digest, scenario)
+  const token = tokenOfRun(result, invariant)
   return token === undefined ? undefined : `npx snowglobe replay ${token}`
 }
 

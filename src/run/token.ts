@@ -3,8 +3,8 @@
  *
  * A token is `sg1.`, the input as base64url of raw deflate of JSON, and four characters that notice a typing error. The
  * JSON is a row of columns, not an object of objects, and the deflate starts from a dictionary of words that inputs are
- * likely to hold: that is what keeps a minimal counterexample under two hundred characters. Both are part of the
- * format: changing either is a new number. Key order is kept everywhere, for a call is digested key by key. Operations
+ * likely to hold: that is what keeps a minimal counterexample at about two hundred characters. Both are part of the
+ * format: changing either is a new number. The first column also names the versions and the violated invariant. Key order is kept everywhere, for a call is digested key by key. Operations
  * that the scenario's story would ask anyway are left out: a session at the screen is as short as what the user did to it.
  *
  * Tokens come from strangers: decoding is bounded, checked by Schema, and says in one line what is wrong.
@@ -18,13 +18,30 @@ import { hashText } from "#sim"
 import type { Fault } from "#world"
 import { Input, inputFormat } from "./input.ts"
 import { formatFault, formatTime, parseFaults, parseTime, quote } from "./notation.ts"
+import { inPart } from "./resolve.ts"
+import { firstViolated, type RunResult } from "./result.ts"
 import type { Scenario } from "./scenario.ts"
+import { type Versions, versions } from "./versions.ts"
 
 /** An input, and the first eight digits of the digest that its run had. */
 export interface Recorded {
   readonly input: Input
   readonly digest: string
+  /** The versions that recorded the run. Older tokens and files have none. */
+  readonly versions?: Versions
+  /** The invariant that the run violated, as `part.name`. */
+  readonly invariant?: string
 }
+
+/** Versions are printed, so they may contain only the characters of a version. */
+const Version = Schema.String.check(Schema.isPattern(/^[\w.+-]{1,64}$/))
+
+const decodeOrigin = Schema.decodeUnknownResult(
+  Schema.Struct({
+    versions: Schema.optionalKey(Schema.Struct({ snowglobe: Version, effect: Version })),
+    invariant: Schema.optionalKey(Schema.String),
+  }),
+)
 
 const prefix = "sg1."
 const longestToken = 4000
@@ -36,9 +53,13 @@ const storyMark = "="
 const mostInflated = 64 * 1024
 const largestFile = 1024 * 1024
 
-/** Frozen with the format. What is likeliest stands last, where a reference to it is shortest. */
+/**
+ * Frozen with the format, except that text may be added at the start: references count from the end. What is likeliest stands last,
+ * where a reference to it is shortest.
+ */
 const dictionary = Buffer.from(
   [
+    ' 0.1.0 4.2.1 linearizable","',
     "latency:loss:duplicate:reorder:corrupt:clog:swizzle:drop:upgrade:misdirect:degrade:sever:power:east@wipe:full:jump:",
     "skew:=+drift:=-slow:0x@lie:rot:stall:stop:pause:=scattered@=kept@=uniform/=exponential/=tailed/=pair/ms@0%@",
     ',"yield/32","yield/2","yield/8",{"promote":"latest","read":"any","ack":"memory"},{"ack":"local"},0,"=f',
@@ -141,12 +162,12 @@ const heldOpen = (scenario: Scenario | undefined, { seed, calmAt }: Input): Inpu
   return tenth.length > mostTold / 10 ? undefined : scenario.story(seed, calmAt).operations
 }
 
-const columns = (input: Input, digest: string, scenario: Scenario | undefined): readonly unknown[] => {
+const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: string): readonly unknown[] => {
   const asTold = isDeepStrictEqual(heldOpen(scenario, input), input.operations)
   const operations = asTold ? [] : input.operations
   const [faults, faultIds] = faultColumns(input.faults)
   const row = [
-    stamp(input.seed, digest),
+    [stamp(input.seed, digest), versions.snowglobe, versions.effect].concat(invariant ?? []).join(" "),
     input.scenario,
     [input.until, input.calmAt, ...operations.map((operation) => operation.at)].map(shortTime).join(" "),
     column(operations.map((operation) => operation.id)),
@@ -181,7 +202,13 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     node,
   ] = row
   const [until, calmAt, ...times] = typeof spelled === "string" ? spelled.split(" ").map(fromShortTime) : []
-  const bytes = Buffer.from(typeof stamped === "string" ? stamped : "", "base64url")
+  const [seedAndDigest = "", snowglobe, effect, ...words] = typeof stamped === "string" ? stamped.split(" ") : []
+  const bytes = Buffer.from(seedAndDigest, "base64url")
+  const origin = decodeOrigin({
+    ...(snowglobe !== undefined && { versions: { snowglobe, effect } }),
+    ...(words.length > 0 && { invariant: words.join(" ") }),
+  })
+  if (Result.isFailure(origin)) return Result.fail("versions that cannot be read")
   const names = fromColumn(opIds)
   const clients = fromColumn(opClients)
   const asTold = opCalls === storyMark
@@ -213,7 +240,11 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
       : whole.operations
     return operations === undefined
       ? Result.fail(`no story of ${quote(whole.scenario)} until ${formatTime(whole.calmAt)} is known here`)
-      : Result.succeed({ input: { ...whole, operations }, digest: bytes.subarray(4).toString("hex") })
+      : Result.succeed({
+          input: { ...whole, operations },
+          digest: bytes.subarray(4).toString("hex"),
+          ...origin.success,
+        })
   })
 }
 
@@ -224,13 +255,28 @@ const check = (text: string): string => {
   return bytes.subarray(0, 3).toString("base64url")
 }
 
-/** The token of an input whose run of a scenario had this digest; undefined where it is too long for one and belongs in a file. */
-export const encodeToken = (input: Input, digest: string, scenario?: Scenario): string | undefined => {
-  const json = canonicalJson(columns(input, digest, scenario))
+/** The token of an input whose run had this digest and violated this invariant; undefined if it is too long and belongs in a file. */
+export const encodeToken = (
+  input: Input,
+  digest: string,
+  scenario?: Scenario,
+  invariant?: string,
+): string | undefined => {
+  const json = canonicalJson(columns(input, digest, scenario, invariant))
   if (Buffer.byteLength(json) > mostInflated) return undefined
   const body = `${prefix}${deflateRawSync(json, { level: 9, dictionary }).toString("base64url")}`
   return body.length + 4 > longestToken ? undefined : `${body}${check(body)}`
 }
+
+/** The first invariant that a run violated, as `part.name`. */
+export const violatedIn = (result: RunResult): string | undefined => {
+  const first = firstViolated(result)
+  return first && inPart(first.part, first.name)
+}
+
+/** The token of a run. A report passes its `invariant`, which may not be the first one that the run violated. */
+export const tokenOfRun = (result: RunResult, invariant = violatedIn(result)): string | undefined =>
+  encodeToken(result.input, result.digest, result.scenario, invariant)
 
 /** The input that a token of one of these scenarios spells, or one line that says what is wrong with it. */
 export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): Result.Result<Recorded, string> => {
@@ -288,9 +334,14 @@ export const writeText = (path: string, text: string): Result.Result<void, strin
 }
 
 /** Writes an input to a file that `readSaved` and people can read. */
-export const saveInput = (path: string, input: Input, digest: string): Result.Result<void, string> => {
+export const saveInput = (
+  path: string,
+  input: Input,
+  digest: string,
+  invariant?: string,
+): Result.Result<void, string> => {
   const { format, ...rest } = input
-  return writeText(path, `${canonicalJson({ format, digest: digest.slice(0, 8), ...rest }, 2)}\n`)
+  return writeText(path, `${canonicalJson({ format, digest: digest.slice(0, 8), versions, invariant, ...rest }, 2)}\n`)
 }
 
 /** The input that a file holds, or one line that says what is wrong with it. */
@@ -320,7 +371,13 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
     const known = typeof digest === "string" && /^[0-9a-f]{8}$/.test(digest)
     return Result.match(decodeInput(value), {
       onFailure: refuse,
-      onSuccess: (input) => (known ? Result.succeed({ input, digest }) : refuse("its digest is not eight hex digits")),
+      onSuccess: (input) => {
+        if (!known) return refuse("its digest is not eight hex digits")
+        const origin = decodeOrigin(value)
+        return Result.isSuccess(origin)
+          ? Result.succeed({ input, digest, ...origin.success })
+          : refuse("its versions or its invariant cannot be read")
+      },
     })
   } catch (error) {
     return refuse(error instanceof SyntaxError ? "it is not JSON" : "it is not an input")

@@ -4,7 +4,7 @@
  */
 
 import type { Design } from "#kit"
-import { encodeToken, type Opening, run, type Scenario } from "#run"
+import { type Opening, run, type Scenario, tokenOfRun } from "#run"
 import { Browse } from "./browse.ts"
 import type { Commands } from "./commands.ts"
 import { FaultActions } from "./fault-actions.ts"
@@ -532,7 +532,7 @@ export class Controller implements Commands {
   copyLine(): void {
     const { session } = this
     const input = session.inputAt(session.calmAt)
-    const token = encodeToken(input, run(session.scenario, input, { keep: "nothing" }).digest, session.scenario)
+    const token = tokenOfRun(run(session.scenario, input, { keep: "nothing" }))
     if (token === undefined) this.say("too long for a token; quit with --save FILE instead", "warn")
     else if (this.#options.copy === undefined) this.say("this terminal has no clipboard", "warn")
     else {

@@ -5,7 +5,7 @@
 
 import { inPart } from "../resolve.ts"
 import { firstViolated, type RunResult } from "../result.ts"
-import { encodeToken } from "../token.ts"
+import { tokenOfRun } from "../token.ts"
 import { align, type Pair } from "./align.ts"
 import { inputDifferences } from "./inputs.ts"
 import { meaningsOf, type SharedEntry } from "./meaning.ts"
@@ -43,7 +43,7 @@ export interface Difference {
 const sideOf = (result: RunResult): Side => {
   const { scenario, input, digest, trace, verdict } = result
   const broken = firstViolated(result)
-  const token = encodeToken(input, digest, scenario)
+  const token = tokenOfRun(result)
   return {
     scenario: scenario.name,
     seed: input.seed,

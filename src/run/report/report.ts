@@ -14,7 +14,7 @@ import type { RunResult } from "../result.ts"
 import { builtInInvariants, run } from "../run.ts"
 import { sayFaultAt } from "../say-fault.ts"
 import { ifTimeAllows } from "../time-limit.ts"
-import { encodeToken } from "../token.ts"
+import { tokenOfRun } from "../token.ts"
 import { type Cone, coneOf, wholePast, withMissing } from "./cone.ts"
 import { type Patience, patienceOf } from "./deadline.ts"
 import { partingOf } from "./divergence.ts"
@@ -265,11 +265,7 @@ const nearestOf = (
     return each === undefined ? undefined : { at: each.at, what: sayTold(each) }
   }
   const [here, there] = [told("a"), told("b")]
-  const { scenario, input } = finding
-  const [ours, theirs] = [
-    encodeToken(input, finding.result.digest, scenario),
-    encodeToken(result.input, result.digest, scenario),
-  ]
+  const [ours, theirs] = [tokenOfRun(finding.result, finding.invariant), tokenOfRun(result)]
   return {
     ...counted,
     nearest: {
@@ -317,7 +313,7 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
   const numbers = new Map(input.faults.map(({ id }, nth) => [id, nth + 1]))
   const effects = effectsOf(result, cone, violation.entry)
   const rows = new Rows(result, broken, cone, numbers).choose(mostRows, mostLanes(ordinaryWidth))
-  const replay = replayCommand(result)
+  const replay = replayCommand(result, finding.invariant)
   return {
     scenario: scenario.name,
     seed: input.seed,
