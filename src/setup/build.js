@@ -17,7 +17,7 @@ const filesIn = (folder) =>
 
 /** Changes whenever a source does, or what it is built with. */
 export const sources = () =>
-  [...filesIn("src"), "package-lock.json"]
+  [...filesIn("src"), "package-lock.json", "node_modules/effect/package.json", "node_modules/fast-check/package.json"]
     .map((name) => {
       const { mtimeMs, size } = statSync(root + name)
       return `${name} ${size} ${mtimeMs}\n`

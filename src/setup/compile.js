@@ -24,10 +24,10 @@ const modules = {
   output: { preserveModules: true, preserveModulesRoot: "src" },
 }
 
-/** The command with all its libraries in a few files, which are loaded in a third of the time. */
+/** The command with all its libraries in a few files, which load in a fifth of the time. Only a clone uses it: it is not packed. */
 const bundle = {
   input: { bin: "src/cli/bin.ts", worker: "src/cli/worker.ts" },
-  external: ["react-devtools-core", "rolldown"],
+  external: ["react-devtools-core", "rolldown", /^tsx\//],
   output: { minify: { mangle: { keepNames: true } }, chunkFileNames: "[name].js" },
 }
 

@@ -1,0 +1,12 @@
+/** Adds to the build what only the package needs: type declarations, and the scripts of saved pages, for which a user may have no bundler. */
+import { execFileSync } from "node:child_process"
+import { join } from "node:path"
+import { build, root } from "./build.js"
+
+build()
+// `npm run types` checks the types. Here that would only take time.
+const tsc = [join(root, "node_modules/typescript/bin/tsc"), "-p", join(root, "src"), "--noCheck"]
+execFileSync(process.execPath, tsc, { stdio: ["ignore", 2, 2] })
+const { scenarios } = await import("../../dist/scenarios/index.js")
+const { scriptFor } = await import("../../dist/share/page/script.js")
+for (const scenario of scenarios) await scriptFor(scenario)
