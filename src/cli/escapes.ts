@@ -2,10 +2,9 @@
  * What in a program would leave a simulation, read off its source: a file and all that it imports, up to packages. Nothing is loaded, for
  * whoever imports a service may start it.
  */
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync, readFileSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { closed, closedGlobals } from "#sim"
-import { fileMeant } from "./imports.ts"
 import { blank, codeOf } from "./source-text.ts"
 
 export interface Escaping {
@@ -15,6 +14,23 @@ export interface Escaping {
   readonly what: string
   readonly instead: string
 }
+
+/** The endings that TypeScript tries for an import path. */
+const endings: readonly (readonly [written: RegExp, meant: string])[] = [
+  [/\.js$/, ".ts"],
+  [/\.mjs$/, ".mts"],
+  [/\.cjs$/, ".cts"],
+  [/$/, ".ts"],
+  [/$/, ".js"],
+  [/$/, "/index.ts"],
+  [/$/, "/index.js"],
+]
+
+/** The file that an import path refers to, if it exists. */
+export const fileMeant = (path: string): string | undefined =>
+  [path, ...endings.flatMap(([written, meant]) => (written.test(path) ? path.replace(written, meant) : []))].find(
+    (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,
+  )
 
 const provided = (layer: string) => `in a simulation ${layer}: provide this one in a file that only production loads`
 

@@ -1,114 +1,115 @@
-/**
- * Imports as TypeScript has them written: `./rows.js` for what is `rows.ts` until somebody compiles it, or `./rows` alone; and in any folder,
- * whatever its package.json takes files for. Node takes a path and a package.json as they are.
- */
-import { spawnSync } from "node:child_process"
-import { readFileSync, statSync } from "node:fs"
-import { type ResolveFnOutput, type ResolveHookContext, registerHooks } from "node:module"
-import { fileURLToPath } from "node:url"
+/** Imports the user's files for `--load`. tsx compiles them; Snowglobe and Effect stay the modules that the command has loaded. */
+import { existsSync, readFileSync } from "node:fs"
+import { createRequire, type ResolveHookSync, registerHooks } from "node:module"
+import { dirname, join } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { placeIn } from "#sim"
-
-/** Where else a path may lead, by its ending. */
-const others: readonly (readonly [written: RegExp, meant: string])[] = [
-  [/\.js$/, ".ts"],
-  [/\.mjs$/, ".mts"],
-  [/\.cjs$/, ".cts"],
-  [/$/, ".ts"],
-  [/$/, ".js"],
-  [/$/, "/index.ts"],
-  [/$/, "/index.js"],
-]
-
-/** The file that a path means, if there is one. */
-export const fileMeant = (path: string): string | undefined =>
-  [path, ...others.flatMap(([written, meant]) => (written.test(path) ? path.replace(written, meant) : []))].find(
-    (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,
-  )
-
-const isPackaged = (url: string): boolean => url.includes("/node_modules/")
-
-/** What only a module says, by which Node tells as well where nobody has said what a file is. */
-const modern = /^\s*(?:import\s*[\w${*"']|export\s)/m
-
-/** The format of a file that `npm init` takes for CommonJS, though it is none. */
-const formatOf = (url: string, format: string | null | undefined): string | null | undefined =>
-  url.startsWith("file:") &&
-  !isPackaged(url) &&
-  (format == null || format.startsWith("commonjs")) &&
-  /\.[jt]s$/.test(url) &&
-  modern.test(readFileSync(new URL(url), "utf8"))
-    ? url.endsWith("ts")
-      ? "module-typescript"
-      : "module"
-    : format
+import { codeOf } from "./source-text.ts"
 
 const own = new URL("..", import.meta.url).href
-/** What each file imports that somebody brought along. */
+const isUsers = (url: string): boolean =>
+  url.startsWith("file:") && !url.includes("/node_modules/") && !url.startsWith(own)
+
+/** The URLs that each file of the user imports. */
 const imports = new Map<string, Set<string>>()
 
-/** A file that was brought along and all that it imports, by way of others too, up to packages and to what is ours. */
+/** A loaded file and everything that it imports, directly or not. Imports of packages are not followed, and Snowglobe is left out. */
 export const importedBy = (url: string): readonly string[] => {
   const all = new Set([url])
   for (const each of all) for (const other of imports.get(each) ?? []) all.add(other)
   return [...all].filter((each) => !each.startsWith(own))
 }
 
-const resolved = (
-  specifier: string,
-  context: ResolveHookContext,
-  next: (specifier: string, context?: Partial<ResolveHookContext>) => ResolveFnOutput,
-): ResolveFnOutput => {
-  try {
-    return next(specifier, context)
-  } catch (error) {
-    if (!/^\.{0,2}\//.test(specifier)) throw error
-    for (const [written, meant] of others) {
-      if (!written.test(specifier)) continue
-      try {
-        return next(specifier.replace(written, meant), context)
-      } catch {
-        // The first error says what was written.
-      }
+const moduleSyntax = /^\s*(?:import\s*[\w${*"']|export\s)/m
+const commonJsSyntax = /(?<![\w$.])(?:require\s*[(.]|__dirname\b|__filename\b|module\.exports\b|export\s*=)/
+
+/** `npm init` declares a folder as CommonJS, which forbids top-level `await`. vitest runs such files as ES modules, so the command does too. */
+const isEsModule = (url: string): boolean => {
+  if (!/\.[jt]sx?$/.test(url)) return /\.m[jt]s$/.test(url)
+  const code = codeOf(readFileSync(new URL(url), "utf8"))
+  return moduleSyntax.test(code) && (!commonJsSyntax.test(code) || /\bimport\.meta\b/.test(code))
+}
+
+/** The packages that keep state in their modules, so that a run cannot mix two copies. */
+const shared = /^(?:snowglobe|effect)(?=\/|$)/
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const { parentURL: parent = "" } = context
+  const found = next(specifier, context)
+  if (isUsers(parent)) {
+    imports.set(parent, (imports.get(parent) ?? new Set()).add(found.url))
+    const [name] = shared.exec(specifier) ?? []
+    if (name !== undefined && found.url !== import.meta.resolve(specifier)) {
+      throw new Error(
+        `it imports a second copy of ${name} (${fileURLToPath(found.url)}); install Snowglobe in that project and run npx snowglobe there`,
+      )
     }
-    throw error
+  }
+  // With this format tsx compiles JavaScript too, and names the line of a syntax error, which Node does not.
+  return isUsers(found.url) && isEsModule(found.url) ? { ...found, format: "module-typescript" } : found
+}
+
+const nearestTsconfig = (folder: string): string | false => {
+  const file = join(folder, "tsconfig.json")
+  return existsSync(file) ? file : dirname(folder) !== folder && nearestTsconfig(dirname(folder))
+}
+
+/** Lets `require` compile the user's files, and returns the function that undoes this. */
+const registerCommonJs = async (tsconfig: string | false): Promise<() => void> => {
+  const { register } = await import("tsx/cjs/api")
+  const { extensions } = createRequire(import.meta.url)
+  const native = extensions[".js"]
+  // This half of tsx takes its tsconfig.json only from the environment.
+  const { env } = process
+  const isSetHere = tsconfig !== false && env.TSX_TSCONFIG_PATH === undefined
+  if (isSetHere) env.TSX_TSCONFIG_PATH = tsconfig
+  const unregister = register()
+  if (isSetHere) delete env.TSX_TSCONFIG_PATH
+  const compile = extensions[".js"]
+  // tsx would also compile the ES modules of packages to CommonJS, which makes second copies of Snowglobe and Effect.
+  extensions[".js"] = (module, file) => (isUsers(pathToFileURL(file).href) ? compile : native)(module, file)
+  return () => {
+    extensions[".js"] = compile
+    unregister()
   }
 }
 
-let isRegistered = false
-/** What was read last: where a file is no program, that one. */
-let loading = ""
-
-/** From now on, a path that leads nowhere is tried as what it may have meant, and a module is one. */
-export const followTypeScript = (): void => {
-  if (isRegistered) return
-  isRegistered = true
-  registerHooks({
-    load: (url, context, next) => {
-      loading = url
-      return next(url, { ...context, format: formatOf(url, context.format) })
-    },
-    resolve: (specifier, context, next) => {
-      const found = resolved(specifier, context, next)
-      const { parentURL: parent = "" } = context
-      if (!isPackaged(parent) && !parent.startsWith(own))
-        imports.set(parent, (imports.get(parent) ?? new Set()).add(found.url))
-      return found
-    },
-  })
+/** The exports of a TypeScript or JavaScript file, compiled with the nearest tsconfig.json. Calls must not overlap. */
+export const importFile = async (path: string): Promise<object> => {
+  const { register } = await import("tsx/esm/api")
+  const tsconfig = nearestTsconfig(dirname(path))
+  // Stack traces need the source maps after the import too.
+  process.setSourceMapsEnabled(true)
+  const unregister = register({ tsconfig })
+  const unregisterCommonJs = await registerCommonJs(tsconfig)
+  const hooks = registerHooks({ resolve })
+  try {
+    const url = pathToFileURL(path).href
+    // Node 22 cannot see the exports of compiled CommonJS in an import.
+    return isEsModule(url) ? await import(url) : createRequire(url)(path)
+  } finally {
+    // The hooks read the real disk, which the sandbox refuses during a run.
+    hooks.deregister()
+    unregisterCommonJs()
+    await unregister()
+  }
 }
 
-/** The start of what Node prints of a file that it cannot read. */
-const unreadable = /^(?:file:\/\/)?(\/?\S.*:\d+)\n/
+/** esbuild, which compiles for tsx, lists its errors below a heading. It counts columns from 0. */
+const compileError = /^(.+):(\d+):(\d+): ERROR: (.*)$/m
 
-/** Where the mistake is that kept a file from being loaded; empty where nobody knows. */
-export const placeOfMistake = (error: unknown): string => {
-  if (!(error instanceof Error)) return ""
-  const { stack = "" } = error
-  const place = unreadable.exec(stack)?.[1] ?? placeIn(stack)
-  if (place !== "" || !(error instanceof SyntaxError) || !loading.startsWith("file:")) return decodeURI(place)
-  // Node tells the line of it only where nobody catches the error.
-  const again = `import { followTypeScript } from "${import.meta.url}"; followTypeScript(); await import(${JSON.stringify(loading)})`
-  const node = [...process.execArgv, "--no-warnings", "--input-type=module", "--eval", again]
-  const { stderr } = spawnSync(process.execPath, node, { encoding: "utf8" })
-  return decodeURI(unreadable.exec(stderr)?.[1] ?? fileURLToPath(loading))
+/** Node puts the place of an import that names a missing export above the stack. */
+const placeAbove = /^(?:file:\/\/)?(\S.*:\d+)\n.*\n\s*\^/
+
+/** Why a file could not be imported, in one line that ends in the user's file and line if they are known. */
+export const describeImportError = (error: unknown): string => {
+  const { message, stack = "" } = error instanceof Error ? error : { message: String(error) }
+  const [, file = "", line, column, text] = compileError.exec(message) ?? []
+  if (text !== undefined) {
+    // tsx drops the m of .mts and the c of .cts from the name.
+    const named = ["", "m", "c"].map((kind) => file.replace(/[jt]s$/, `${kind}$&`)).find((each) => existsSync(each))
+    return `${text} at ${named ?? file}:${line}:${Number(column) + 1}`
+  }
+  const place = placeAbove.exec(stack)?.[1] ?? placeIn(stack)
+  return `${message.split("\n")[0]}${place === "" ? "" : ` at ${place}`}`
 }
