@@ -4,6 +4,7 @@
  */
 import { closeSync, writeSync } from "node:fs"
 import { type Debugger, Session } from "node:inspector"
+import { SourceMap, type SourceMapping } from "node:module"
 import { workerData } from "node:worker_threads"
 
 /** How often it looks, in milliseconds. An event takes microseconds. */
@@ -18,8 +19,20 @@ const ending = 100
 /** How often the main thread has been free. */
 const free = workerData as Int32Array
 let heard = -1
-/** The event that was under way when it last looked. */
+/** The run and the event that were under way at the last look. */
 let seen: unknown
+let looks = 0
+
+/** An expression that identifies an event. Many short runs may spend their time in the same event, so the first look at a world marks it. */
+const eventOfRun = (): string => `(this.firstLook ??= ${++looks}) + ":" + this.simulation.events`
+
+/** The line and column in the user's source, from 1. The debugger counts from 0, in the code that tsx has compiled. */
+const originOf = ({ lineNumber, columnNumber = 0 }: Debugger.Location, sourceMapUrl = ""): string => {
+  const [, inline] = /^data:application\/json;.*?base64,(.*)/.exec(sourceMapUrl) ?? []
+  const map = inline === undefined ? undefined : new SourceMap(JSON.parse(Buffer.from(inline, "base64").toString()))
+  const entry: Partial<SourceMapping> = map?.findEntry(lineNumber, columnNumber) ?? {}
+  return `${(entry.originalLine ?? lineNumber) + 1}:${(entry.originalColumn ?? columnNumber) + 1}`
+}
 
 /** Back to the ordinary screen, with its cursor. */
 const leaveScreen = "\u001b[?1049l\u001b[?25h\u001b[?2004l"
@@ -31,7 +44,7 @@ const isOwn = (url: string): boolean =>
 /** Stops the main thread for a moment, to see where it is. */
 class Look {
   readonly #session = new Session()
-  readonly #urls = new Map<string, string>()
+  readonly #scripts = new Map<string, Debugger.ScriptParsedEventDataType>()
   readonly #then: () => void
   #stops = 0
 
@@ -40,7 +53,7 @@ class Look {
     this.#then = then
     const session = this.#session
     session.connectToMainThread()
-    session.on("Debugger.scriptParsed", ({ params: { scriptId, url } }) => this.#urls.set(scriptId, url))
+    session.on("Debugger.scriptParsed", ({ params }) => this.#scripts.set(params.scriptId, params))
     session.on("Debugger.paused", ({ params: { callFrames } }) => this.#see(callFrames))
     session.post("Debugger.enable", () => session.post("Debugger.pause"))
   }
@@ -50,7 +63,7 @@ class Look {
     const world = frames.findLast((each) => /\/world\/world\.[jt]s$/.test(this.#urlOf(each)))
     if (world === undefined) this.#leave()
     else
-      this.#ask(world, "this.simulation.events", (event) => {
+      this.#ask(world, eventOfRun(), (event) => {
         const isSame = event !== undefined && event === seen
         seen = event
         if (isSame) this.#end(world, frames)
@@ -66,7 +79,12 @@ class Look {
   }
 
   #urlOf({ location }: Debugger.CallFrame): string {
-    return this.#urls.get(location.scriptId) ?? ""
+    return this.#scripts.get(location.scriptId)?.url ?? ""
+  }
+
+  #placeOf(frame: Debugger.CallFrame): string {
+    const file = decodeURI(this.#urlOf(frame)).replace("file://", "")
+    return `${file}:${originOf(frame.location, this.#scripts.get(frame.location.scriptId)?.sourceMapURL)}`
   }
 
   #ask({ callFrameId }: Debugger.CallFrame, expression: string, then: (answer: unknown) => void): void {
@@ -84,9 +102,7 @@ class Look {
       return
     }
     this.#ask(world, "this.nodes[this.simulation.runningNode()]?.id", (node) => {
-      const { lineNumber = 0, columnNumber = 0 } = frame?.location ?? {}
-      const file = frame && decodeURI(this.#urlOf(frame)).replace("file://", "")
-      const place = file === undefined ? "" : ` at ${file}:${lineNumber + 1}:${columnNumber + 1}`
+      const place = frame === undefined ? "" : ` at ${this.#placeOf(frame)}`
       this.#ask(world, "process.stdin.isRaw === true", (hasScreen) => {
         if (hasScreen === true) writeSync(1, leaveScreen)
         writeSync(2, `snowglobe: ${node} is in a loop that never ends${place}${hasScreen === true ? "\r\n" : "\n"}`)
