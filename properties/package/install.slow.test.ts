@@ -1,0 +1,186 @@
+/** The package installs as the README says, and the README's tests work there. These tests need the npm registry. */
+import { execFile } from "node:child_process"
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs"
+import { tmpdir } from "node:os"
+import { delimiter, dirname, join } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { isThorough } from "../thorough.ts"
+
+const root = fileURLToPath(new URL("../..", import.meta.url))
+const scratch = realpathSync(mkdtempSync(join(tmpdir(), "snowglobe-install-")))
+afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+
+const timeout = 900_000
+const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"))
+const readme = readFileSync(join(root, "README.md"), "utf8")
+const { devDependencies: locked, version } = readJson(root, "package.json")
+
+/** A user's shell has neither the settings that `npm run` and vitest export, nor this repository's commands. */
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(npm_(?!config_registry)|VITEST|INIT_CWD|NODE_ENV)/.test(name)),
+  ),
+  PATH: [dirname(process.execPath), ...(process.env.PATH ?? "").split(delimiter)]
+    .filter((folder) => !folder.endsWith(".bin"))
+    .join(delimiter),
+  NO_COLOR: "1",
+}
+
+const attempt = (cwd: string, command: string, ...args: readonly string[]) =>
+  new Promise<{ readonly code: number; readonly out: string; readonly err: string }>((resolve) => {
+    const [file, first] = command === "pnpm" ? ["node", [join(root, "node_modules/pnpm/bin/pnpm.mjs")]] : [command, []]
+    const child = execFile(file, [...first, ...args], { cwd, env }, (_, out, err) =>
+      resolve({ code: child.exitCode ?? -1, out, err }),
+    )
+  })
+
+/** The output of a command that must succeed. */
+const run = async (cwd: string, command: string, ...args: readonly string[]): Promise<string> => {
+  const { code, out, err } = await attempt(cwd, command, ...args)
+  if (code !== 0) throw new Error(`${command} ${args.join(" ")} ended with ${code}:\n${out}\n${err}`)
+  return out
+}
+
+const snippet = (name: string): string => {
+  const [, code] = RegExp(`<!-- ${name} -->\\n\`\`\`ts\\n(.*?)\`\`\``, "s").exec(readme) ?? []
+  if (code === undefined) throw new Error(`The README has no snippet named ${name}.`)
+  return code
+}
+
+/** A new project with the README's system and tests. */
+const project = (name: string, manifest: object): string => {
+  const folder = join(scratch, name)
+  mkdirSync(folder)
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ name, private: true, ...manifest }))
+  writeFileSync(join(folder, "register.ts"), snippet("register"))
+  writeFileSync(join(folder, "register.test.ts"), snippet("test"))
+  return folder
+}
+
+/** A git repository with the working tree, so that packing leaves this repository's dist/ alone. */
+const clone = join(scratch, "clone")
+let packed: Promise<string> | undefined
+
+beforeAll(async () => {
+  const files = await run(root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+  for (const file of files.split("\0"))
+    if (file !== "" && existsSync(join(root, file))) cpSync(join(root, file), join(clone, file))
+  await run(clone, "git", "init")
+  await run(clone, "git", "add", ".")
+  await run(clone, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-m", "Snapshot")
+  // The build writes to .bin and .snowglobe, so those are not shared.
+  mkdirSync(join(clone, "node_modules/.bin"), { recursive: true })
+  for (const name of readdirSync(join(root, "node_modules")))
+    if (!name.startsWith(".") || name === ".package-lock.json")
+      symlinkSync(join(root, "node_modules", name), join(clone, "node_modules", name))
+}, timeout)
+
+/** Runs the README's install command for a package manager. The first call packs the tarball. */
+const installAsInReadme = async (folder: string, manager: string): Promise<void> => {
+  const [, flags] = RegExp(`\`${manager} ([^\`]+) CLONE/snowglobe-${version}\\.tgz\``).exec(readme) ?? []
+  if (flags === undefined) throw new Error(`The README has no ${manager} command that installs version ${version}.`)
+  packed ??= run(clone, "npm", "pack")
+  await packed
+  await run(folder, manager, ...flags.split(" "), join(clone, `snowglobe-${version}.tgz`))
+}
+
+/** The folders of Effect in a project, as npm nests them and as pnpm stores them. Links are left out. */
+const effectCopies = (folder: string): readonly string[] =>
+  globSync("node_modules/{,*/node_modules/,@*/*/node_modules/,.pnpm/effect@*/node_modules/}effect", {
+    cwd: folder,
+  }).filter((path) => realpathSync(join(folder, path)) === join(folder, path))
+
+const readmeTests = async (folder: string, ...flags: readonly string[]): Promise<readonly { title: string }[]> => {
+  await attempt(folder, "npx", "--no", "--", "vitest", "run", "--reporter=json", "--outputFile=results.json", ...flags)
+  const [{ assertionResults }] = readJson(folder, "results.json").testResults
+  rmSync(join(folder, "results.json"))
+  return assertionResults
+}
+
+const expectToWork = async (folder: string): Promise<void> => {
+  expect(effectCopies(folder)).toHaveLength(1)
+  const tests = await readmeTests(folder)
+  expect(tests).toMatchObject(Array(3).fill({ status: "passed" }))
+
+  const played = async (...load: readonly string[]) =>
+    JSON.parse(await run(folder, "npx", "--no", "--", "snowglobe", "run", "replication/storm", "--json", ...load))
+  const { digest } = await played()
+  expect(digest).toMatch(/^[0-9a-f]+$/)
+  expect(await played("--load", "register.ts")).toMatchObject({ digest })
+
+  const flawed = snippet("register").replace('design.write === "durable"', "false")
+  writeFileSync(join(folder, "register.ts"), flawed)
+  // Only the first test runs, because each failure takes seconds to shrink.
+  const [holds] = await readmeTests(folder, "-t", tests[0]?.title ?? "")
+  expect(holds).toMatchObject({ status: "failed", failureMessages: [expect.stringContaining("linearizable")] })
+
+  // The command must notice a change to the project's Effect, which it would not with a copy of its own.
+  const file = join(folder, "node_modules/effect/dist/internal/version.js")
+  // pnpm links the file to its store, so it is replaced, not edited.
+  rmSync(file)
+  writeFileSync(file, 'export const version = "4.0.0-marked"')
+  await run(folder, "npx", "--no", "--", "snowglobe", "run", "replication/storm", "--save", "saved.json")
+  expect(readJson(folder, "saved.json").versions).toEqual({ snowglobe: version, effect: "4.0.0-marked" })
+}
+
+describe.concurrent("an install", { timeout }, () => {
+  it("from a git URL has type declarations that check the README's code", async () => {
+    const folder = project("from-git", { type: "module" })
+    const others = ["effect", "fast-check", "vitest", "@types/node"].map((name) => `${name}@${locked[name]}`)
+    await run(folder, "npm", "i", "-D", "--prefer-offline", `git+${pathToFileURL(clone)}`, ...others)
+    // Declarations that made everything `any` would leave this directive unused, which is an error.
+    const misspelled = '// @ts-expect-error\nvoid holds(oneNode, { design: { write: "misspelled" } })\n'
+    writeFileSync(join(folder, "register.test.ts"), snippet("test") + misspelled)
+    const options = ["--module", "nodenext", "--noEmit", "--allowImportingTsExtensions", "--strict", "--skipLibCheck"]
+    await run(folder, "node", join(root, "node_modules/typescript/bin/tsc"), ...options, "register.test.ts")
+    await run(folder, "npx", "--no", "--", "snowglobe", "run", "register/storm", "--load", "register.ts")
+    expect(readdirSync(join(folder, "node_modules/snowglobe/dist/share/page/scripts"))).toContain("replication.js")
+  })
+
+  describe.each([
+    { versions: "locked", wanted: (name: string): string => locked[name], inService: "npm", inEmpty: "pnpm" },
+    ...(isThorough ? [{ versions: "newest", wanted: () => "latest", inService: "pnpm", inEmpty: "npm" }] : []),
+  ])("beside the $versions versions", ({ versions, wanted, inService, inEmpty }) => {
+    it(`with ${inService} leaves the dependencies of a service as they were`, async () => {
+      const dependencies = { effect: wanted("effect") }
+      const devDependencies = { "fast-check": wanted("fast-check"), vitest: wanted("vitest") }
+      const folder = project(`service-${versions}`, { type: "module", dependencies, devDependencies })
+      const installed = () =>
+        ["effect", "fast-check", "vitest"].map((name) => readJson(folder, "node_modules", name, "package.json").version)
+      await run(folder, inService, "install")
+      const before = installed()
+      await installAsInReadme(folder, inService)
+      const after = readJson(folder, "package.json")
+      expect(after.dependencies).toEqual(dependencies)
+      expect(after.devDependencies).toEqual({ ...devDependencies, snowglobe: expect.any(String) })
+      expect(installed()).toEqual(before)
+      await expectToWork(folder)
+    })
+
+    it(`with ${inEmpty} works in an empty folder`, async () => {
+      const folder = project(`empty-${versions}`, { type: "commonjs" })
+      await run(
+        folder,
+        inEmpty,
+        "add",
+        "-D",
+        ...["effect", "fast-check", "vitest"].map((name) => `${name}@${wanted(name)}`),
+      )
+      await installAsInReadme(folder, inEmpty)
+      await expectToWork(folder)
+    })
+  })
+})
