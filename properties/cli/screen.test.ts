@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { encodeToken, run, type Scenario, scenarioOf } from "#run"
+import { encodeToken, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { scenarios } from "#scenarios"
 import { openPty, type PtyOptions } from "../../src/tools/pty.ts"
 import { turnstile } from "../fixtures/turnstile.ts"
@@ -20,7 +20,7 @@ const crashed = run(invariant, {
   ...invariant.story(1),
   faults: [{ id: "f1", kind: "crash", target: "n1", at: 3_000_000 }],
 })
-const token = encodeToken(crashed.input, crashed.digest, invariant) ?? ""
+const token = tokenOfRun(crashed) ?? ""
 
 describe("the commands that open the screen", () => {
   it("run opens it on a story of that seed and design, and quitting saves the session where it was told to", async () => {
