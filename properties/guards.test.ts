@@ -3,7 +3,7 @@
  * versions are exact, tests read the sources and not a stale build, and the linters see what they are there to see.
  */
 import { execFileSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -57,8 +57,11 @@ describe("the linters", () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-guards-"))
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
   mkdirSync(join(folder, "src/systems/planted"), { recursive: true })
-  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"))
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }))
+  mkdirSync(join(folder, "node_modules"))
+  symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect"))
+  // Biome does not read types through a link.
+  cpSync(join(root, "node_modules/fast-check"), join(folder, "node_modules/fast-check"), { recursive: true })
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module", devDependencies: wanted }))
 
   /** What a tool says and how it ends. */
   const said = (tool: string, ...args: readonly string[]): { readonly status: number; readonly text: string } => {

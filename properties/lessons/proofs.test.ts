@@ -1,0 +1,13 @@
+/**
+ * Every lesson passes `snowglobe lesson N --prove`. A lesson records its par and the numbers of three random runs, and a change to a
+ * system or to the fault generator can make them stale. `npm run lessons` records them again.
+ */
+import { expect, it } from "vitest"
+import { lessons } from "#lessons"
+import { ask } from "../cli/ask.ts"
+
+it.each(lessons.map(({ title }, index) => [index + 1, title] as const))("lesson %i is proved: %s", async (number) => {
+  const { code, out } = await ask("lesson", String(number), "--prove")
+  expect(code, out).toBe(0)
+  expect(out).toMatch(/^✔ /m)
+})

@@ -1,0 +1,30 @@
+/** Runs before every test file: it fixes fast-check's seed, and measures the CPU time of each test. */
+import { existsSync, readFileSync } from "node:fs"
+import * as fc from "fast-check"
+import { beforeEach } from "vitest"
+import { isThorough } from "./thorough.ts"
+
+// With a fixed seed, a new failure comes from a change to the code. `npm run thorough` uses new seeds.
+if (!isThorough) fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: 1 })
+
+const stat = "/proc/self/stat"
+const hasStat = existsSync(stat)
+
+/** CPU seconds of the child processes that have exited: `cutime` and `cstime` of proc(5). It is 0 except on Linux. */
+const childSeconds = (): number => {
+  if (!hasStat) return 0
+  const [user, system] = readFileSync(stat, "utf8").replace(/^.*\) /, "").split(" ").slice(13)
+  return (Number(user) + Number(system)) / 100
+}
+
+const cpuSeconds = (): number => {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6 + childSeconds()
+}
+
+beforeEach(({ task }) => {
+  const start = cpuSeconds()
+  return () => {
+    task.meta.cpuSeconds = cpuSeconds() - start
+  }
+})
