@@ -6,6 +6,7 @@ import { closeSync, writeSync } from "node:fs"
 import { type Debugger, Session } from "node:inspector"
 import { SourceMap, type SourceMapping } from "node:module"
 import { workerData } from "node:worker_threads"
+import { printable } from "#text"
 
 /** How often it looks, in milliseconds. An event takes microseconds. */
 const lookEvery = 3000
@@ -105,7 +106,8 @@ class Look {
       const place = frame === undefined ? "" : ` at ${this.#placeOf(frame)}`
       this.#ask(world, "process.stdin.isRaw === true", (hasScreen) => {
         if (hasScreen === true) writeSync(1, leaveScreen)
-        writeSync(2, `snowglobe: ${node} is in a loop that never ends${place}${hasScreen === true ? "\r\n" : "\n"}`)
+        const line = printable(`snowglobe: ${node} is in a loop that never ends${place}`)
+        writeSync(2, `${line}${hasScreen === true ? "\r\n" : "\n"}`)
         // Node would say that it waits for the debugger.
         closeSync(2)
         this.#session.post("Debugger.evaluateOnCallFrame", {
