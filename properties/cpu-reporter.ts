@@ -4,6 +4,8 @@ declare module "vitest" {
   interface TaskMeta {
     /** Measured in setup.ts. */
     cpuSeconds?: number
+    /** What a test of thorough/systems.test.ts had time for. */
+    covered?: string
   }
 }
 
@@ -16,7 +18,11 @@ export default class CpuReporter implements Reporter {
       .map((test) => ({ test, seconds: test.meta().cpuSeconds ?? 0 }))
       .filter(({ seconds }) => seconds > 1)
       .sort((a, b) => b.seconds - a.seconds)
-      .map(({ test, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${test.module.relativeModuleId} > ${test.fullName}`)
-    if (lines.length > 0) console.log([' Tests over 1 CPU second (shorten them, or tag them "slow")', ...lines, ""].join("\n"))
+      .map(
+        ({ test, seconds }) =>
+          `${seconds.toFixed(1).padStart(7)} s  ${test.module.relativeModuleId} > ${test.fullName}`,
+      )
+    if (lines.length > 0)
+      console.log([' Tests over 1 CPU second (shorten them, or tag them "slow")', ...lines, ""].join("\n"))
   }
 }

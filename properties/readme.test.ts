@@ -53,7 +53,7 @@ describe.each([
 
   it("names scenarios and npm scripts that there are", () => {
     expect(known).toEqual(expect.arrayContaining([...found(text, /npx snowglobe (?:run|shake) ([a-z][\w/-]*)/g)]))
-    expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...found(text, /npm run ([a-z]+)/g)]))
+    expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...found(text, /npm run ([a-z:]+)/g)]))
   })
 })
 

@@ -2,10 +2,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import * as fc from "fast-check"
 import { beforeEach } from "vitest"
-import { isThorough } from "./thorough.ts"
+import { seed } from "./thorough.ts"
 
-// With a fixed seed, a new failure comes from a change to the code. `npm run thorough` uses new seeds.
-if (!isThorough) fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: 1 })
+fc.configureGlobal({ ...fc.readConfigureGlobal(), seed })
 
 const stat = "/proc/self/stat"
 const hasStat = existsSync(stat)
@@ -13,7 +12,10 @@ const hasStat = existsSync(stat)
 /** CPU seconds of the child processes that have exited: `cutime` and `cstime` of proc(5). It is 0 except on Linux. */
 const childSeconds = (): number => {
   if (!hasStat) return 0
-  const [user, system] = readFileSync(stat, "utf8").replace(/^.*\) /, "").split(" ").slice(13)
+  const [user, system] = readFileSync(stat, "utf8")
+    .replace(/^.*\) /, "")
+    .split(" ")
+    .slice(13)
   return (Number(user) + Number(system)) / 100
 }
 

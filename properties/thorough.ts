@@ -1,14 +1,37 @@
-/** `npm run thorough` puts ten times as much to the test where a property is worth it and `npm test` has no time. */
-export const isThorough = process.env.SNOWGLOBE_THOROUGH === "1"
+/** How much a test does. `npm run thorough` (thorough/main.ts) passes its settings in an environment variable. */
+import * as fc from "fast-check"
+import { drawValues } from "../src/run/draw-values.ts"
 
+export interface Settings {
+  readonly seed: number
+  /** No test starts after this time, in milliseconds since the Unix epoch. */
+  readonly lastStart: number
+  /** A file starts no more tests after it has run for so many milliseconds. */
+  readonly millisPerFile: number
+}
+
+const given = process.env.SNOWGLOBE_THOROUGH
+export const isThorough = given !== undefined
+
+const unlimited = { seed: 1, lastStart: Number.POSITIVE_INFINITY, millisPerFile: Number.POSITIVE_INFINITY }
+/** Both tiers use seed 1, so a new failure there comes from a change to the code. */
+export const { seed, lastStart, millisPerFile }: Settings = given === undefined ? unlimited : JSON.parse(given)
+
+export const millisLeft = (): number => lastStart - Date.now()
+
+/** The test files that start first in a thorough test, and are never skipped. */
+export const isPriority = (file: string): boolean => /(thorough\/systems|package\/install)\.test\.ts$/.test(file)
+
+/** The number of runs of a property: 10 times as many in a thorough test. */
 export const runs = (usual: number): number => (isThorough ? 10 * usual : usual)
 
-/** So many small histories are judged beside an oracle. */
-export const histories = (usual: number): number => (isThorough ? 100_000 : usual)
-
-/** Their stories last for minutes, or for days. */
+/** Whether a scenario simulates minutes or days, which makes its runs expensive. */
 export const isLong = (name: string): boolean => /^(backup|fleet|monitoring|site)\//.test(name)
 
-/** What there is time for: one in `every` of them, the first included, or all if it is to be thorough. */
+/** The elements in an order that depends on the seed. */
+export const shuffled = <A>(all: readonly A[]): readonly A[] =>
+  drawValues(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 })[0] ?? []
+
+/** One case in `every`, starting with the first. A thorough test gets all cases. */
 export const sample = <A>(all: readonly A[], every: number): readonly A[] =>
   isThorough ? all : all.filter((_, nth) => nth % every === 0)

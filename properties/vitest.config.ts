@@ -1,16 +1,16 @@
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { defineConfig } from "vitest/config"
-import { isThorough } from "./thorough.ts"
 
 export default defineConfig({
   root: import.meta.dirname,
   ssr: { resolve: { conditions: ["snowglobe-source"] } }, // the doors open on src, here and in worker threads
   test: {
     include: ["**/*.test.{ts,tsx}", "../demos/*.test.ts"],
+    tags: [{ name: "slow", description: "Runs in `npm run test:slow`, and not in `npm test`." }],
     globalSetup: "build.ts",
-    setupFiles: "seed.ts",
-    reporters: ["default", "./slowest.ts"],
+    setupFiles: "setup.ts",
+    reporters: ["default", "./cpu-reporter.ts"],
     // Commands that are tested as processes load what others have compiled.
     env: { TZ: "UTC", NODE_COMPILE_CACHE: join(tmpdir(), "node-compile-cache") },
     // Node itself loads what is tested: that runs a third faster than what vite transforms.
@@ -20,7 +20,7 @@ export default defineConfig({
     maxWorkers: "100%",
     // A process goes on with the next file: what it has loaded and compiled is most of what a small file would cost.
     isolate: false,
-    testTimeout: isThorough ? 7_200_000 : 120_000,
-    hookTimeout: isThorough ? 7_200_000 : 120_000,
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
   },
 })

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What can be counted is the same on every machine: a system that needs more than it may has become slower. */
 import { describe, expect, it } from "vitest"
 import { scenarios } from "#scenarios"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What people bring along is run right, or refused in one line that says where, and what to use instead. */
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"

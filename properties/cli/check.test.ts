@@ -129,7 +129,7 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     ],
     [["check", fileOf(skewed), "--level", "serialisable"], "unknown level 'serialisable'; did you mean serializable?"],
     [["chek", fileOf(stale)], "unknown command 'chek'; did you mean check?"],
-  ])("%j", async (args, says) => {
+  ])("%j", { tags: "slow" }, async (args, says) => {
     const { code, out, err } = await ask(...args)
     expect(err).toHaveLength(1)
     expect(err[0]).toContain(says)

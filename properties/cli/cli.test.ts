@@ -18,7 +18,6 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { exitCodeOf } from "../../src/cli/as-json.ts"
 import { joinNegatives } from "../../src/cli/usage.ts"
-import { isThorough } from "../thorough.ts"
 import { type Answer, ask, askJson } from "./ask.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-cli-"))
@@ -298,7 +297,7 @@ describe("the built binary", () => {
     return { child, ended }
   }
 
-  it("alone tells a story in plain text and ends in 0", async () => {
+  it("alone tells a story in plain text and ends in 0", { tags: "slow" }, async () => {
     const { code, out, errText } = await start([]).ended
     expect({ code, errText }).toEqual({ code: 0, errText: "" })
     expect(stripVTControlCharacters(out)).toBe(out)
@@ -311,7 +310,7 @@ describe("the built binary", () => {
     expect(errText.trimEnd().split("\n")).toHaveLength(1)
   })
 
-  it.runIf(isThorough)("names the line of a loop that never ends, and ends", async () => {
+  it("names the line of a loop that never ends, and ends", { tags: "slow" }, async () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const lines = readFileSync(file, "utf8").split("\n")
     const line = lines.findIndex((each) => each.includes("for (; forEver")) + 1
@@ -321,7 +320,7 @@ describe("the built binary", () => {
     expect(errText).toContain(`stuck.ts:${line}:`)
   })
 
-  it.runIf(isThorough)("names it where the loop leads through libraries half of the time", async () => {
+  it("names it where the loop leads through libraries half of the time", { tags: "slow" }, async () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const { code, errText } = await start(["run", "restless/storm", "--load", file]).ended
     expect(code).toBe(1)

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What people write in a folder of their own is loaded as it is, with the built commands; where it cannot be, its line is told. */
 import { execFile } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** In a clone npx has nothing to install: so there is nothing that an interruption could leave half done. */
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, rmSync } from "node:fs"

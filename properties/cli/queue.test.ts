@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * A batch that other processes play, by way of a real Postgres. Whoever is killed meanwhile, and however often, the result is that of one process, byte
  * for byte.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What `run`, `replay`, `shake` and `diff` print of a failure and of a pass, and in which code they end. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The commands that open the screen, over a real terminal: what they show first, what they say when it is gone, and when there is none. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** `shake` in processes: what it finds does not depend on how many there are, and nothing that goes wrong in one is lost. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Shards of a batch: however many there are, `merge` says what one process says. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The endless-loop watcher raises no false alarm. */
 import { execFile } from "node:child_process"
 import { fileURLToPath } from "node:url"

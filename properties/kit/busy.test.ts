@@ -48,7 +48,7 @@ const asked = (wait: Effect.Effect<unknown, string>): RunResult => {
 }
 
 describe("a node that lets no time pass", () => {
-  it.each(Object.entries(waiting))("%s is found and named", (_, wait) => {
+  it.each(Object.entries(waiting))("%s is found and named", { tags: "slow" }, (_, wait) => {
     const result = asked(wait)
     expect(why(result)).toMatch(/^desk: lets no time pass, and is busy for ever/)
     expect(result).toMatchObject({ outcome: "defect", verdict: "violated" })
@@ -67,13 +67,13 @@ describe("a node that lets no time pass", () => {
     expect(why(result)).toBeUndefined()
   })
 
-  it("is shrunk to what it takes", () => {
+  it("is shrunk to what it takes", { tags: "slow" }, () => {
     const { violation } = shake(scenarioOf(waits(waiting["by yielding"])), { seed: 1, runs: 30 })
     expect(violation).toMatchObject({ invariant: "no-busy-loops", input: { faults: [] } })
     expect(violation?.input.operations.map(({ call }) => call)).toEqual([{ _tag: "ask", n: 42 }])
   })
 
-  it("is told with whoever keeps it busy", () => {
+  it("is told with whoever keeps it busy", { tags: "slow" }, () => {
     const passOn = (other: string) => serve(Desk, { ask: (payload) => Effect.orDie(client(Desk, other).ask(payload)) })
     const scenario = defineScenario({
       system: defineSystem({

@@ -70,7 +70,7 @@ const told = (played: Played): readonly string[] =>
 const counts = (to: number) => ({ _tag: "count", to })
 
 describe("a connection that keeps order", () => {
-  it("does so in every storm, and plain messages do not", () => matrix(talk))
+  it("does so in every storm, and plain messages do not", { tags: "slow" }, () => matrix(talk))
 
   it("sends again what was lost, and lets what comes after it wait", () => {
     const heard = told({ calls: [[100, counts(3)]], faults: "cut:mouth->ear@50+100" })

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What the articles claim is judged by runs: a change that alters a verdict alters what Snowglobe teaches. */
 import { describe, expect, it } from "vitest"
 import { articles, isMeasured, judge, Played } from "#lessons"

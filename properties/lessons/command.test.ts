@@ -131,7 +131,7 @@ describe("a lesson of one's own", () => {
 describe("on the screen", () => {
   const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 
-  it("opens the list, gives the lesson that is picked, and remembers it", async () => {
+  it("opens the list, gives the lesson that is picked, and remembers it", { tags: "slow" }, async () => {
     const open = () => openPty(["/bin/sh", "-c", `cd ${folder} && exec "$0" "$1" lesson`, process.execPath, bin])
     {
       using terminal = open()
@@ -162,7 +162,7 @@ describe("for those who have the screen read to them", () => {
       },
     )
 
-  it("answers a slip of the fingers, keeps what was given, and goes on there", async () => {
+  it("answers a slip of the fingers, keeps what was given, and goes on there", { tags: "slow" }, async () => {
     {
       using terminal = open()
       await terminal.until("Which one? Enter is 1")

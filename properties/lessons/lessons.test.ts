@@ -1,4 +1,4 @@
-/** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.slow.test.ts proves every lesson. */
+/** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.test.ts proves every lesson. */
 import { describe, expect, it } from "vitest"
 import { type Lesson, lessons, Played, proveAnswers, proveLeast, provePar, proveTrials } from "#lessons"
 import { scenarios } from "#scenarios"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Lessons in a real terminal, each to its end: answered wrong, refuted by the run in which that answer is right, broken as par does it, and
  * repaired by what does not hold before what does. `npm test` plays two, `npm run thorough` all, in a small terminal and in a large one.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Every lesson passes `snowglobe lesson N --prove`. A lesson records its par and the numbers of three random runs, and a change to a
  * system or to the fault generator can make them stale. `npm run lessons` records them again.

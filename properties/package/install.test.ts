@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The package installs as the README says, and the README's tests work there. These tests need the npm registry. */
 import { execFile } from "node:child_process"
 import {

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The bank in demos/ is an ordinary service: it runs for real, and on simulated nodes, where a customer is charged twice unless transfers have keys. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The cluster in demos/ is Effect's own, as it is: on simulated nodes a frozen runner undoes what was confirmed, unless the database refuses it. */
 import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"

@@ -35,7 +35,9 @@ describe("the matrix", () => {
     }
   })
 
-  it("disagrees where a design breaks what it declares to hold, and where it keeps what it declares broken", () => {
+  it("disagrees where a design breaks what it declares to hold, and where it keeps what it declares broken", {
+    tags: "slow",
+  }, () => {
     const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     expect(judge(boast)).toMatchObject([{ observed: "violated", agrees: false }])
     const shy: Variant = { design: {}, declared: { linearizable: "violated" } }
@@ -79,7 +81,7 @@ describe("the matrix", () => {
     expect(judge(sound, 2, asksNothing)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
   })
 
-  it("is the same in any number of processes", async () => {
+  it("is the same in any number of processes", { tags: "slow" }, async () => {
     const load = new URL("../../demos/register.ts", import.meta.url).pathname
     const told = await Promise.all(
       ["1", "2"].map((jobs) => askJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),

@@ -47,7 +47,7 @@ describe("state outside of the nodes", () => {
     expect(found(declared, uses)).toEqual([])
   })
 
-  it("makes a pass unknown, though no run can tell", async () => {
+  it("makes a pass unknown, though no run can tell", { tags: "slow" }, async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
     const told = /`badges` \(badge\.ts:10\) is outside of the nodes: it survives their crashes/
     const { code, out } = await ask("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)

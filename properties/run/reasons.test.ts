@@ -41,7 +41,9 @@ const stories = { nought: { reason: "told nought", asks: 1 }, many: { reason: "t
 describe("two mistakes behind one invariant", () => {
   const storm = scenarioOf(desk)
 
-  it("are told apart: a run is shrunk to the one that it began with, and tells of the other if it met it", () => {
+  it("are told apart: a run is shrunk to the one that it began with, and tells of the other if it met it", {
+    tags: "slow",
+  }, () => {
     const found = new Set<string>()
     for (let seed = 1; seed <= 6; seed++) {
       const { reason = "", input, otherwise } = shake(storm, { seed, runs: 20 }).violation ?? {}

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The stories of many regions say what happens in them, and their figures follow from what they set: change the cause, and they change. */
 import { describe, expect, it } from "vitest"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"

@@ -153,7 +153,7 @@ describe("a row that everybody increments", () => {
   const rate = (size: Input["size"], count = "one-row") =>
     figure(play("hot-counter", { size, design: { count } }), "actions")
 
-  it("takes one increment for each time that it is held, on any disk", () => {
+  it("takes one increment for each time that it is held, on any disk", { tags: "slow" }, () => {
     for (const hold of [6, 20]) {
       expect(rate({ hold })).toBeLessThanOrEqual(1000 / hold)
       expect(rate({ hold })).toBeGreaterThan(850 / hold)

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * A story for somebody else: a page plays the run of the terminal, and what its reader makes of it; a picture and a diagram tell what broke.
  * Pages are opened in Chromium, where there is one.

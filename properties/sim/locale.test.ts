@@ -7,7 +7,7 @@ const observed = (env: NodeJS.ProcessEnv) => {
   return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8", env })) as { host: object; node: object }
 }
 
-it("a node in any time zone and locale sees what a real process sees in UTC and en-US", () => {
+it("a node in any time zone and locale sees what a real process sees in UTC and en-US", { tags: "slow" }, () => {
   const reference = observed({ TZ: "UTC", LC_ALL: "en_US.UTF-8" }).host
   const { host, node } = observed({ TZ: "Asia/Kathmandu", LC_ALL: "tr_TR.UTF-8" })
   expect(node).toEqual(reference)

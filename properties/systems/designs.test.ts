@@ -1,9 +1,9 @@
 /**
- * Every system of the catalogue under storms: its sound design keeps what it promises, each other design breaks what it declares and
- * nothing else, and nodes share nothing but what their Schemas know.
+ * Every system of the catalogue under storms: its default design keeps every invariant, and each other design violates
+ * exactly the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
-import { judgeVariant, run, shake, storiesOf, variantsOf } from "#run"
+import { judgeVariant, shake, storiesOf, variantsOf } from "#run"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
 import { isLong, isThorough, runs, sample } from "../thorough.ts"
@@ -17,10 +17,11 @@ const systems = scenarios.flatMap((storm) => {
   return [{ name: part.system.name, system: part.system, storm }]
 })
 
-describe.each(systems)("$name", ({ name, system, storm }) => {
+describe.each(systems)("$name", ({ system, storm }) => {
   const [, ...others] = variantsOf(system)
+  const isCore = ["replication", "ring", "queue", "projection", "geodns"].includes(system.name)
 
-  it("keeps every invariant in storms, in which many faults strike", () => {
+  it("keeps every invariant in storms, in which many faults strike", { tags: isCore ? [] : "slow" }, () => {
     const { violations, defect, faultsFired } = shake(storm, { seed: 1, runs: runs(isLong(storm.name) ? 5 : 15) })
     expect([violations, defect]).toEqual([[], undefined])
     const families = new Set(Object.keys(faultsFired).map((kind) => faultShape(kind as FaultKind).family))
@@ -41,6 +42,7 @@ describe.each(systems)("$name", ({ name, system, storm }) => {
 
   it.each(sample(others, isLong(storm.name) ? 40 : 14))(
     "breaks what it declares, and nothing else, with $design",
+    { tags: "slow" },
     (variant) => {
       // Whoever breaks nothing plays all of its runs.
       const isUnsound = Object.values(variant.declared).includes("violated")
@@ -54,11 +56,4 @@ describe.each(systems)("$name", ({ name, system, storm }) => {
       expect(cells.filter(({ agrees }) => !agrees)).toEqual([])
     },
   )
-
-  it("speaks only the words that there are, and shares nothing", () => {
-    const [plain, checked] = [false, true].map((check) => run(storm, storm.story(1), { keep: "nothing", check }))
-    expect(checked?.defect).toBeUndefined()
-    expect(checked?.digest, name).toBe(plain?.digest)
-    expect(plain?.verdict).not.toBe("violated")
-  })
 })

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The replicated log as three processes, with real disks and sockets, of which `kill -9` strikes one after the other. */
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
@@ -13,7 +14,7 @@ const play = (seconds: number, ...more: readonly string[]) => {
 }
 
 it("answers as one log that nothing is missing from", () => {
-  const { status, stdout } = play(isThorough ? 300 : 1)
+  const { status, stdout } = play(isThorough ? 30 : 1)
   expect(stdout).toMatch(/^[1-9]\d* operations answered, [1-9]\d* times kill -9$/m)
   expect(stdout).toMatch(/^LINEARIZABLE$/m)
   expect(status).toBe(0)

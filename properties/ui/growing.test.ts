@@ -1,3 +1,4 @@
+// @module-tag slow
 /** From one server to many regions: played by somebody who reads the symptoms, and by three who do not. */
 import { describe, expect, it } from "vitest"
 import { run, type Scenario } from "#run"

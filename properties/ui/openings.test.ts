@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Every scenario opens on a question: time stands still, nothing has broken, and what the question names is selected. Then time goes on,
  * and what the scenario is about breaks before anybody has got tired of waiting. Its judge proves that in three steps or more, and each of them

@@ -44,7 +44,7 @@ describe("e", () => {
     expect(told(other)).toMatch(/ack=local {2}✗ broken at \d.*\n {2}ack=quorum {2}✔ holds/)
   })
 
-  it("tells what every panel shows and what to try there, in the columns of a small screen", () => {
+  it("tells what every panel shows and what to try there, in the columns of a small screen", { tags: "slow" }, () => {
     for (const scene of ["the second system of a shop", "the opening"] as const) {
       const controller = scenes[scene]()
       for (const panel of everyPanel(controller.scene().own)) {

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * The grown-up shop over a real terminal: one order is followed through every system; a link of its way is cut, and an invariant
  * breaks; the fault is looked up, another design survives it, and the line that is printed breaks the invariant again.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Aimed runs: every second run of a batch strikes where a recorded run shows that it matters. Which run does what depends on the seed and its
  * number alone, and what is found so is an input like any other.

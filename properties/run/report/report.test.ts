@@ -272,6 +272,7 @@ describe("a page", () => {
 
   it.each(["ack=local", "read=any", "promote=latest", "apply=on-arrival", "rejoin=resume"] as const)(
     "has at most sixty lines of eighty columns for a storm that nobody has shrunk: %s",
+    { tags: "slow" },
     (design) => {
       const [drawn] = stormsOf(design, 1, 5)
       const report = reportOf(drawn as Finding)

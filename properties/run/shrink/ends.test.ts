@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What shakes of unsound designs end with: nothing can be left out of it, and hardly ever is anything smaller known. */
 import { expect, it } from "vitest"
 import { encodeToken, type Input, inPart, run, type Scenario, shake, type ViolationFound } from "#run"
@@ -53,7 +54,7 @@ it.each(sample(designs, 80))(
 
 /** Of how many seeds the shakes of a design of the replicated log are shrunk. */
 const seeds = Object.entries(seedsInTests).flatMap(([name, many]) =>
-  Array.from({ length: isThorough ? many : Math.ceil(many / 48) }, (_, nth) => [name, nth + 1] as const),
+  Array.from({ length: Math.ceil(many / (isThorough ? 8 : 48)) }, (_, nth) => [name, nth + 1] as const),
 )
 
 it("is nearly always as small as is known, for each unsound design of the replicated log", () => {

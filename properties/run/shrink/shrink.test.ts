@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The steps of shrinking, each on an input in which it is plain what must come of it. */
 import { Effect } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"

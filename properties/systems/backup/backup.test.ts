@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Backups: what comes back from an archive that is late, damaged or busy. */
 import { describe, expect, it } from "vitest"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"

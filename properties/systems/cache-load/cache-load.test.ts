@@ -33,7 +33,7 @@ describe("a cache that restarts empty", () => {
 })
 
 describe("one of ten caches that is lost", () => {
-  it("takes a tenth of the entries with it, or most of them with modulo", () => {
+  it("takes a tenth of the entries with it, or most of them with modulo", { tags: "slow" }, () => {
     const [modulo, rendezvous] = [play("lost-node"), play("lost-node", { design: { placement: "rendezvous" } })]
     expect(violated(modulo)).toEqual(["other-caches-keep-their-keys"])
     expect(figure(modulo, "hits until 12 s")).toBeLessThan(45)

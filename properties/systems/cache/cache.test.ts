@@ -20,7 +20,7 @@ describe("a fill and a write", () => {
     }
   })
 
-  it("is found in storms, and told in two operations and no fault", () => {
+  it("is found in storms, and told in two operations and no fault", { tags: "slow" }, () => {
     const { violation } = shake(named("stale-fill"), { seed: 1, runs: 10 })
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect([operations.map(({ call }) => (call as { readonly _tag: string })._tag).sort(), faults]).toEqual([
@@ -42,7 +42,7 @@ it("two clients who write a row to both stores leave them with different rows in
 describe("a revoked permission", () => {
   const lasts = (more: Partial<Input> = {}) => figure(play("revoked-permission", more), "longest out of date")
 
-  it("opens the door until the time to live of its entry is over", () => {
+  it("opens the door until the time to live of its entry is over", { tags: "slow" }, () => {
     expect(lasts()).toBeGreaterThan(285)
     expect(lasts()).toBeLessThanOrEqual(300)
     expect(lasts({ size: { ttl: 100_000 } })).toBeLessThanOrEqual(100)

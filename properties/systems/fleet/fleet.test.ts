@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A fleet: what a release, an autoscaler and a health checker cost its users. */
 import { describe, expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"

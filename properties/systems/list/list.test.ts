@@ -38,7 +38,9 @@ describe("the stopgap", () => {
     expect(violated(play("stopgap", { design: { flush: "processing-list" } }))).toEqual([])
   })
 
-  it("loses what is pushed while it stores: a twentieth of a second's worth at each flush, and more if storing takes longer", () => {
+  it("loses what is pushed while it stores: a twentieth of a second's worth at each flush, and more if storing takes longer", {
+    tags: "slow",
+  }, () => {
     const slow = flushed({ insert: 80 })
     const lost = figure(usual, "lost") / flushes
     expect(lost).toBeGreaterThan(50)
@@ -47,7 +49,7 @@ describe("the stopgap", () => {
     expect(figure(flushed({ insert: 200 }), "lost")).toBe(flushes * 100)
   })
 
-  it("stores 101 events a flush where 5,000 come", () => {
+  it("stores 101 events a flush where 5,000 come", { tags: "slow" }, () => {
     expect(figure(usual, "pushed")).toBeGreaterThan(0.97 * times * 20)
     expect(figure(usual, "stored")).toBe(flushes * 101)
     expect(figure(flushed({ insert: 50, flush: 2500 }), "stored")).toBe(2 * flushes * 101)

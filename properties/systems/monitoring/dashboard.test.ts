@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Monitoring as a part of other runs: whoever sees nothing but its dashboard finds the server that is to blame. */
 import { expect, it } from "vitest"
 import type { Returned } from "#consistency"

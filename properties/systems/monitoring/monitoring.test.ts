@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What a dashboard shows, and where it is wrong. */
 import { expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"

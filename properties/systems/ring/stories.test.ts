@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What the stories of the store measure follows from what they set: change the cause, and the figure changes. */
 import { describe, expect, it } from "vitest"
 import type { Input, RunResult } from "#run"

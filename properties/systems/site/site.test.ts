@@ -1,3 +1,4 @@
+// @module-tag slow
 /** A site that grows: each day fails by what is missing. */
 import { describe, expect, it } from "vitest"
 import { faults, playing, violated, withoutStacks } from "../play.ts"

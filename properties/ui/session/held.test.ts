@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Every scenario can be held open: the session that plays it live leaves the trace that its input, told to its end, leaves headless. */
 import { expect, it } from "vitest"
 import { Run } from "#run"

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * A screen on a real terminal: whatever ends it, the terminal is given back as it was and what went wrong can be read; it says
  * nothing while nothing moves; and it honours what the environment says of colours.

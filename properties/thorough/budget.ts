@@ -1,0 +1,10 @@
+/** A setup file of `npm run thorough`: it skips the tests for which the budget has no time left. */
+import { beforeEach } from "vitest"
+import { isPriority, millisLeft, millisPerFile } from "../thorough.ts"
+
+const start = performance.now()
+
+beforeEach(({ skip, task }) => {
+  if (isPriority(task.file.filepath)) return
+  skip(millisLeft() < 0 || performance.now() - start > millisPerFile, "out of time")
+})
