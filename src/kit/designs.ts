@@ -13,10 +13,15 @@ export const choicesOf = (
       const usual = given ?? (Object.keys(values)[0] as string)
       expectKnown(expect, `designs.${name}.default`, usual, Object.keys(values))
       const told = Object.entries(values).map(([value, what]): [string, DesignValue] => {
-        const { description, breaks = [], unspecified = [] } = typeof what === "string" ? { description: what } : what
+        const {
+          description,
+          breaks = [],
+          unspecified = [],
+          aliases,
+        } = typeof what === "string" ? { description: what } : what
         for (const each of [...breaks, ...unspecified])
           expectKnown(expect, `designs.${name}.${value}`, each, invariants)
-        return [value, { description, breaks, unspecified: unspecified }]
+        return [value, { description, breaks, unspecified, ...(aliases && { aliases }) }]
       })
       const sound = told.find(([value]) => value === usual)?.[1].breaks ?? []
       expect(sound.length === 0, `designs.${name}.default is ${usual}, which breaks ${sound.join(", ")}`)

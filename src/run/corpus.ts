@@ -8,7 +8,7 @@ import * as Result from "effect/Result"
 import { wrongInput } from "./check.ts"
 import type { Input } from "./input.ts"
 import { quote } from "./notation.ts"
-import type { Scenario } from "./scenario.ts"
+import { named, type Scenario } from "./scenario.ts"
 import { readSaved, saveInput, trouble } from "./token.ts"
 
 /** What a file of a corpus is called: what broke, where, and which run it is. */
@@ -38,7 +38,7 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     const read = readSaved(path)
     if (Result.isFailure(read)) return Result.fail(read.failure)
     const input = { ...read.success.input, design: {} }
-    if (input.scenario === scenario.name) all.push({ path, input, wrong: wrongInput(scenario, input) })
+    if (named([scenario], input.scenario) !== undefined) all.push({ path, input, wrong: wrongInput(scenario, input) })
   }
   return Result.succeed(all)
 }

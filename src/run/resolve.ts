@@ -1,5 +1,5 @@
 /** The stage: a scenario and an input, worked out to systems, designs, sizes and names. */
-import type { Design, Neighbours, NodeSpec, Size, System } from "#kit"
+import type { Choice, Design, Neighbours, NodeSpec, Size, System } from "#kit"
 import type { Topology } from "#world"
 import type { Input } from "./input.ts"
 import { instead, type Targets } from "./notation.ts"
@@ -37,17 +37,23 @@ const ofPart = <A>(as: string, all: Readonly<Record<string, A>>): Record<string,
   return own
 }
 
+/** The current name of a design value, which may be given by an alias. It is undefined if the choice has no such value. */
+const currentName = ({ values }: Choice, name: string): string | undefined =>
+  Object.hasOwn(values, name) ? name : Object.keys(values).find((value) => values[value]?.aliases?.includes(name))
+
 export const resolve = (
   scenario: Pick<Scenario, "parts">,
   input: Pick<Input, "design" | "size">,
 ): readonly ResolvedPart[] =>
   Object.entries(scenario.parts).map(([as, part]) => {
     const { system, topology } = part
-    const design = {
-      ...Object.fromEntries(Object.entries(system.designs).map(([choice, { default: value }]) => [choice, value])),
-      ...part.design,
-      ...ofPart(as, input.design),
-    }
+    const chosen = { ...part.design, ...ofPart(as, input.design) }
+    const design = Object.fromEntries(
+      Object.entries(system.designs).map(([name, choice]) => {
+        const value = chosen[name] ?? choice.default
+        return [name, currentName(choice, value) ?? value]
+      }),
+    )
     const size = {
       ...Object.fromEntries(
         Object.entries(system.parameters).map(([parameter, { default: value }]) => [parameter, value]),
@@ -105,14 +111,16 @@ export const applyDesign = (
       Object.entries(part.system.designs).map(([choice, values]) => [inPart(as, choice), values] as const),
     ),
   )
-  for (const [choice, value] of Object.entries(design)) {
-    const values = known.get(choice)
-    if (values === undefined) return { _tag: "bad", line: instead(choice, [...known.keys()], "choice") }
-    if (!Object.hasOwn(values.values, value)) {
-      return { _tag: "bad", line: instead(value, Object.keys(values.values), `value of ${choice}`) }
-    }
+  const applied = { ...input.design }
+  for (const [name, given] of Object.entries(design)) {
+    const choice = known.get(name)
+    if (choice === undefined) return { _tag: "bad", line: instead(name, [...known.keys()], "choice") }
+    const value = currentName(choice, given)
+    if (value === undefined)
+      return { _tag: "bad", line: instead(given, Object.keys(choice.values), `value of ${name}`) }
+    applied[name] = value
   }
-  return { _tag: "ok", input: { ...input, design: { ...input.design, ...design } } }
+  return { _tag: "ok", input: { ...input, design: applied } }
 }
 
 /** What is wrong with an input for this scenario, as one line; nothing if it can be run. */
