@@ -13,6 +13,6 @@ it("starts the command of a clone without installing anything", () => {
     cwd: new URL("../..", import.meta.url),
     encoding: "utf8",
   })
-  expect(out).toContain("replication/promise")
+  expect(out).toContain("replication/lost-write")
   expect(readdirSync(cache)).not.toContain("_npx")
 })

@@ -47,8 +47,8 @@ describe("a run that goes on for too long", () => {
 
   it("is what it was where it is not", async () => {
     const [whole, limited] = [
-      await askJson("run", "replication/promise"),
-      await askJson("run", "replication/promise", "--max-events", "100000"),
+      await askJson("run", "replication/lost-write"),
+      await askJson("run", "replication/lost-write", "--max-events", "100000"),
     ]
     expect(limited.json.digest).toBe(whole.json.digest)
   })
@@ -57,7 +57,7 @@ describe("a run that goes on for too long", () => {
     ["--max-events", "0", "must be a whole number from 1 to 1000000000"],
     ["--max-memory", "lots", "must be a size like 400MB or 2GB"],
   ])("has limits that make sense: %s %s", async (flag, value, right) => {
-    const { code, err } = await ask("run", "replication/promise", flag, value)
+    const { code, err } = await ask("run", "replication/lost-write", flag, value)
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })
   })
 

@@ -23,7 +23,7 @@ const ask = async (...args: readonly string[]) => {
   return { code, out: out.join("\n"), err }
 }
 
-const lost = ["run", "replication/promise", "--faults", "crash:n1@3s"] as const
+const lost = ["run", "replication/lost-write", "--faults", "crash:n1@3s"] as const
 const kept = [...lost, "--design", "ack=quorum", "--design", "promote=fenced"] as const
 const tokenOf = async (...args: readonly string[]): Promise<string> =>
   JSON.parse((await ask(...args, "--json")).out).token
@@ -37,7 +37,7 @@ describe("a run that violates an invariant", () => {
     expect(start).toBeGreaterThan(20)
     expect(lines.length - start).toBeLessThanOrEqual(60)
     expect(lines.filter((line) => line.startsWith("replay  "))).toEqual([lines.at(-3)])
-    expect(lines.at(-3)).toBe("replay  npx snowglobe run replication/promise --seed 1 --faults crash:n1@3s")
+    expect(lines.at(-3)).toBe("replay  npx snowglobe run replication/lost-write --seed 1 --faults crash:n1@3s")
     expect(lines.at(-1)).toMatch(/^build {3}snowglobe \d+\.\d+\.\d+ /)
     expect(out).not.toContain("\u001b")
   })
@@ -48,7 +48,7 @@ describe("a run that violates an invariant", () => {
       text: (await ask(...lost)).out,
       ascii: (await ask("--ascii", ...lost)).out,
     }
-    expect(json.report).toMatchObject({ invariant: "acknowledged-writes-survive", scenario: "replication/promise" })
+    expect(json.report).toMatchObject({ invariant: "acknowledged-writes-survive", scenario: "replication/lost-write" })
     expect(text.replace(/\s+/g, " ")).toContain(json.report.why.at(-1).what)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is a range
     expect(ascii).toMatch(/^[\x00-\x7f]*$/)

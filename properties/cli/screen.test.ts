@@ -16,7 +16,7 @@ const bin = new URL("../../src/bin/snowglobe", import.meta.url).pathname
 const open = (args: readonly string[], options: PtyOptions = {}) =>
   openPty([process.execPath, bin, ...args], { columns: 100, rows: 30, ...options })
 
-const invariant = scenarios.find(({ name }) => name === "replication/promise") as Scenario
+const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
 const crashed = run(invariant, {
   ...invariant.story(1),
   faults: [{ id: "f1", kind: "crash", target: "n1", at: 3_000_000 }],

@@ -70,7 +70,7 @@ describe("shards", () => {
   })
 
   it.runIf(isThorough)("add up where single faults are tried", async () => {
-    const every = ["shake", "replication/promise", "--every", "crash", "--keep-going", "--jobs", "2"]
+    const every = ["shake", "replication/lost-write", "--every", "crash", "--keep-going", "--jobs", "2"]
     const files = [await play(1, 2, every, "a"), await play(2, 2, every, "b")]
     expect(untimed((await askJson("merge", ...files)).out)).toBe(untimed((await askJson(...every)).out))
   })

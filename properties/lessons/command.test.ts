@@ -97,7 +97,7 @@ describe("a talk", () => {
   it.each([
     [["9 predict", "8 wach"], "line 2: 'wach' is no step: there are predict, watch"],
     [["run replication/promse"], "line 1: unknown scenario 'replication/promse'; did you mean"],
-    [["run replication/promise --desing ack=quorum"], "'--desing' must be --faults or --design"],
+    [["run replication/lost-write --desing ack=quorum"], "'--desing' must be --faults or --design"],
     [["# nothing"], "it has no beat"],
   ])("refuses %j in one line", async (lines, says) => {
     const { code, err } = await rehearse(...lines)

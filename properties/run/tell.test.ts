@@ -27,15 +27,15 @@ const faults = (text: string, firstOrdinal = 1): readonly Fault[] => {
   return parsed.success
 }
 
-const invariant = named("promise")
-const ownWrite = named("own-write")
+const invariant = named("lost-write")
+const ownWrite = named("read-your-writes")
 const failover = named("failover")
 
 const play = (scenario: Scenario, more: Partial<Input> = {}) => run(scenario, { ...scenario.story(1), ...more })
 
 const lost = play(invariant, { faults: faults("crash:n1@3s") })
 const stale = play(ownWrite)
-const taken = play(named("two-primaries"))
+const taken = play(named("split-brain"))
 const held = play(failover)
 const short = play(named("storm"), { operations: named("storm").story(1).operations.slice(0, 6) })
 

@@ -166,8 +166,8 @@ describe("a message", () => {
 
 describe("the four services", () => {
   it("get a quarter of the orders between them from one queue, and all of them from a queue each", () => {
-    const [one, each] = ["one-queue", "group-each"].map((fanout) =>
-      figure(play("four-services", { design: { fanout } }), "tries"),
+    const [one, each] = ["one-queue", "queue-per-group"].map((fanout) =>
+      figure(play("competing-consumers", { design: { fanout } }), "tries"),
     )
     expect(one).toBe(80)
     expect(each).toBe(4 * 80)

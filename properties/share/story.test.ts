@@ -17,7 +17,7 @@ import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-stories-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-const crashed = ["replication/promise", "--faults", "crash:n1@1700ms"]
+const crashed = ["replication/lost-write", "--faults", "crash:n1@1700ms"]
 const hostile = ["words/storm", "--design", "tone=rude"]
 const load = ["--load", fileURLToPath(new URL("../fixtures/hostile-names.ts", import.meta.url))]
 
@@ -29,8 +29,8 @@ const save = async (name: string, ...run: readonly string[]): Promise<string> =>
 
 describe("a diagram", () => {
   it("tells in order who sent what, and what broke", async () => {
-    const text = await save("promise.mmd", ...crashed)
-    const told = ["actor p3 as c1", "p3->>p0: w10", "c1 is told that w10 is saved", "n1: loses power", "is lost"]
+    const text = await save("lost-write.mmd", ...crashed)
+    const told = ["actor p3 as c1", "p3->>p0: w10", "c1 gets an ack for w10", "n1: loses power", "is lost"]
     const places = told.map((words) => text.indexOf(words))
     expect(places).not.toContain(-1)
     expect(places).toEqual(places.toSorted((a, b) => a - b))
@@ -46,7 +46,7 @@ describe("a diagram", () => {
 
   it("is refused of a run in which nothing broke", async () => {
     const file = join(folder, "whole.mmd")
-    const { code, err } = await ask("run", "replication/promise", "--save", file)
+    const { code, err } = await ask("run", "replication/lost-write", "--save", file)
     expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("is not written: nothing broke")] })
   })
 })
@@ -54,13 +54,19 @@ describe("a diagram", () => {
 describe("a moving picture", () => {
   it.each([
     ["of what broke", crashed, "An acknowledged write is in the log"],
-    ["of a run that held", ["replication/promise"], "the primary acknowledges a write that only it has"],
+    ["of a run that held", ["replication/lost-write"], "Asynchronous replication: replicas lag by 200 ms"],
     ["with hostile names", [...hostile, ...load], "&lt;/script&gt;&lt;/title&gt;"],
   ])("%s says what it is about, and is small", async (_, run, words) => {
     const svg = await save("story.svg", ...run)
     expect(svg).toContain(words)
     expect(svg).not.toMatch(/<script|<img|[^\P{Cc}\n]/u)
     expect(svg.length).toBeLessThan(150_000)
+  })
+})
+
+describe("the heading of a page", () => {
+  it("is the scenario's summary with one full stop if no invariant is violated", async () => {
+    expect(await save("held.html", "replication/lost-write")).toContain("loses acknowledged writes.</h1>")
   })
 })
 

@@ -56,7 +56,7 @@ export const settle = (controller: Controller): Controller => {
 
 const faults = (...spelled: readonly string[]) => Result.getOrThrow(parseFaults(spelled.join(",")))
 
-const lost = (): Controller => wait(press(sit("replication/promise"), "x"), 10_000)
+const lost = (): Controller => wait(press(sit("replication/lost-write"), "x"), 10_000)
 
 /** A story until its invariant breaks. */
 const told = (name: string): Controller => wait(sit(name), 100_000)
@@ -65,7 +65,7 @@ const shopping = (): Controller => press(wait(sit(shop.name), 500), "space")
 
 /** The moments that every panel must be able to show. */
 export const scenes = {
-  "the opening": () => press(sit("replication/promise"), "space"),
+  "the opening": () => press(sit("replication/lost-write"), "space"),
   "just broken": () => watch(lost()),
   "looking back": () => press(lost(), "space", "space", "[", ",", ","),
   "played back step by step": () => press(lost(), "right", "right"),
@@ -75,14 +75,14 @@ export const scenes = {
     controller.session.pass(0, 150)
     return controller
   },
-  "the palette": () => press(sit("replication/promise"), "f", "down", "down"),
-  "the designs": () => press(sit("replication/promise"), "d"),
-  "the scenarios": () => press(sit("replication/promise"), "p", "/", ..."replication/"),
-  "the help": () => press(sit("replication/promise"), "?", "down", "down"),
-  "a node in detail": () => press(sit("replication/promise"), "e"),
-  "a filter being typed": () => press(sit("replication/promise"), "/", ..."append"),
-  "a toast": () => press(sit("replication/promise"), "i"),
-  "a panel alone": () => press(wait(sit("replication/promise"), 500), "2", "z"),
+  "the palette": () => press(sit("replication/lost-write"), "f", "down", "down"),
+  "the designs": () => press(sit("replication/lost-write"), "d"),
+  "the scenarios": () => press(sit("replication/lost-write"), "p", "/", ..."replication/"),
+  "the help": () => press(sit("replication/lost-write"), "?", "down", "down"),
+  "a node in detail": () => press(sit("replication/lost-write"), "e"),
+  "a filter being typed": () => press(sit("replication/lost-write"), "/", ..."append"),
+  "a toast": () => press(sit("replication/lost-write"), "i"),
+  "a panel alone": () => press(wait(sit("replication/lost-write"), 500), "2", "z"),
   "five nodes in a storm": () =>
     wait(
       play("replication/storm", {
@@ -102,7 +102,7 @@ export const scenes = {
       2000,
     ),
   "a partition tears the picture": () => {
-    const controller = sit("replication/two-primaries")
+    const controller = sit("replication/split-brain")
     while (controller.session.view.troubles.length === 0) controller.frame(10)
     return press(controller, "space")
   },
@@ -119,7 +119,7 @@ export const scenes = {
   "a run that is over": () => wait(play("replication/failover", {}), 30_000),
   "a run in which nothing can happen any more": () =>
     wait(
-      play("replication/promise", {
+      play("replication/lost-write", {
         operations: [],
         core: [],
         faults: faults("crash:n1@1s", "crash:n2@1s", "crash:n3@1s"),

@@ -36,7 +36,7 @@ export const together = (name: string, parts: Readonly<Record<string, Scenario>>
 
 /** The smallest shop that has all of them. */
 export const shop = together("shop/small", {
-  accounts: scenario("replication/promise"),
+  accounts: scenario("replication/lost-write"),
   orders: scenario("ring/join-under-load"),
-  jobs: scenario("queue/four-services"),
+  jobs: scenario("queue/competing-consumers"),
 })

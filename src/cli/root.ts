@@ -84,7 +84,7 @@ export const root = Command.make("snowglobe", { save }).pipe(
   Command.withHandler(({ ascii, load, save: file }) =>
     Effect.gen(function* () {
       const scenarios = yield* knownScenarios(load)
-      const scenario = yield* accept(find("scenario", "replication/promise", scenarios))
+      const scenario = yield* accept(find("scenario", "replication/lost-write", scenarios))
       if (hasScreen()) return yield* screen(scenario, { scenarios, session: { seed }, ascii, save: file, load })
       const story = scenario.story(seed)
       const faults = yield* accept(parseFaults(pressed))

@@ -18,7 +18,7 @@ export interface Instant {
 
 export const instants: readonly Instant[] = [
   {
-    mechanism: "A write is acknowledged once most disks have it.",
+    mechanism: "The primary acknowledges a write only after a quorum has it on disk.",
     scenario: "replication/storm",
     every: "blackout",
     after: "sends Written",
@@ -26,7 +26,7 @@ export const instants: readonly Instant[] = [
     breaks: "acknowledged-writes-survive",
   },
   {
-    mechanism: "A primary counts its own disk once that has the write.",
+    mechanism: "The primary counts itself in a quorum only after its own disk has the write.",
     scenario: "replication/storm",
     every: "blackout",
     after: "sends Written",
@@ -34,7 +34,7 @@ export const instants: readonly Instant[] = [
     breaks: "acknowledged-writes-survive",
   },
   {
-    mechanism: "A node votes once its disk knows for whom.",
+    mechanism: "A node writes its vote to disk before it sends the vote.",
     scenario: "replication/storm",
     every: "blackout",
     after: "sends AppendEntriesReply",
@@ -42,7 +42,7 @@ export const instants: readonly Instant[] = [
     breaks: "one-primary-per-epoch",
   },
   {
-    mechanism: "A node that knows of a later primary refuses the older one.",
+    mechanism: "A node that has seen a newer epoch rejects the old primary (fencing).",
     scenario: "replication/storm",
     every: "isolate",
     after: "sends Written",
@@ -50,7 +50,7 @@ export const instants: readonly Instant[] = [
     breaks: "epochs-never-go-back",
   },
   {
-    mechanism: "A primary that was replaced gives up what only it has.",
+    mechanism: "A former primary truncates the entries that it never replicated.",
     scenario: "replication/storm",
     every: "isolate",
     after: "Appended",
@@ -58,7 +58,7 @@ export const instants: readonly Instant[] = [
     breaks: "logs-agree",
   },
   {
-    mechanism: "A queue answers once its disks have the message.",
+    mechanism: "The broker acknowledges a message only after a quorum has it on disk.",
     scenario: "queue/storm",
     every: "crash",
     after: "Taken",
@@ -66,7 +66,7 @@ export const instants: readonly Instant[] = [
     breaks: "acknowledged-writes-survive",
   },
   {
-    mechanism: "An effect and the key by which it is known again are one write.",
+    mechanism: "A worker writes an effect and its deduplication key in one transaction.",
     scenario: "queue/storm",
     every: "crash",
     after: "sends write",
@@ -74,7 +74,7 @@ export const instants: readonly Instant[] = [
     breaks: "effects-happen-once",
   },
   {
-    mechanism: "A message is handed out again if its worker falls silent.",
+    mechanism: "The broker redelivers a message when its worker's lease expires.",
     scenario: "queue/storm",
     every: "crash",
     after: "Tried",
@@ -82,7 +82,7 @@ export const instants: readonly Instant[] = [
     breaks: "the-queue-drains",
   },
   {
-    mechanism: "An order and its event are one write.",
+    mechanism: "The shop writes an order and its event in one transaction (transactional outbox).",
     scenario: "checkout/storm",
     every: "crash",
     after: "gets enqueue",
@@ -90,7 +90,7 @@ export const instants: readonly Instant[] = [
     breaks: "row-and-event-agree",
   },
   {
-    mechanism: "A reader says how far it is once that has had its effect.",
+    mechanism: "A consumer commits its offset only after the effects are durable.",
     scenario: "partitioned-log/storm",
     every: "crash",
     after: "sends commit",
@@ -98,7 +98,7 @@ export const instants: readonly Instant[] = [
     breaks: "consumed-in-order",
   },
   {
-    mechanism: "A job looks for what the one before it has left half done.",
+    mechanism: "A flush job first recovers the events that an interrupted flush left behind.",
     scenario: "list/storm",
     every: "crash",
     after: "sends insert",

@@ -25,7 +25,7 @@ const controllerAt = (name: string, at?: number, design: Design = {}): Controlle
   return new Controller({ session: new Session(scenario, { design }), scenarios, ...(at === undefined ? {} : { at }) })
 }
 
-const controller = controllerAt("replication/promise")
+const controller = controllerAt("replication/lost-write")
 const film: Frame[] = []
 
 const screen = (of = controller, { columns, rows } = size) => frameOf(of, columns, rows, Canvas.floating(columns, rows))
@@ -121,14 +121,14 @@ const hasBroken = (watched: Controller): boolean => watched.scene().broken !== u
 
 // What goes wrong elsewhere, each as one picture.
 const others = {
-  "a-partition.svg": until("replication/two-primaries", ({ session }) => session.view.troubles.length > 0),
+  "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.troubles.length > 0),
   "keys-that-move.svg": until("ring/join-under-load", ({ session }) => session.at > 1_700_000),
   "missing-money.svg": until("ring/transfer", hasBroken),
   "a-deadlock.svg": until("projection/deadlock", ({ session }) => session.at > 900_000),
   "two-active-regions.svg": until("geodns/two-actives", hasBroken),
 }
 for (const [name, watched] of Object.entries(others)) save(name, screen(watched))
-const beside = controllerAt("replication/promise")
+const beside = controllerAt("replication/lost-write")
 beside.press("space")
 for (let frame = 0; frame < 40; frame++) beside.frame(40)
 beside.press("x")

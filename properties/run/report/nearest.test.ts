@@ -7,7 +7,7 @@ import { search } from "../../../src/run/report/nearest.ts"
 import { type Broken, proofOf, trailOf } from "../../../src/run/report/trail.ts"
 import { findingOf, scenarioOf, smallestOf, unsound } from "./findings.ts"
 
-const ownWrite = scenarioOf("replication/own-write")
+const ownWrite = scenarioOf("replication/read-your-writes")
 const findings: readonly (readonly [string, Finding])[] = [
   ...unsound.map((design) => [design, smallestOf(design)] as const),
   ["the story of an own write", findingOf(run(ownWrite, ownWrite.story(1)))],

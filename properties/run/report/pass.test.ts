@@ -18,7 +18,7 @@ const held: Held = {
     "acknowledged-writes-survive": {
       value: 1,
       of: "disks",
-      what: "w3 was on 1 other disk when n1 lost power",
+      what: "w3 was on 1 other disk when n1 crashed",
       at: 1_234_000,
     },
   },
@@ -32,7 +32,7 @@ describe("the report of a pass", () => {
     const text = lines.join(" ").replace(/\s+/g, " ")
     expect(text).toContain("FAULTS crash 31, isolate 4 never: latency,")
     expect(text).toContain("in 123 runs all of them were judged")
-    expect(text).toContain("CLOSEST acknowledged-writes-survive: w3 was on 1 other disk when n1 lost power (1234 ms)")
+    expect(text).toContain("CLOSEST acknowledged-writes-survive: w3 was on 1 other disk when n1 crashed (1234 ms)")
   })
 
   it("names every invariant that was put to the test too seldom, and claims nothing then", () => {

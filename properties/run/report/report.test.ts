@@ -166,7 +166,7 @@ describe("a report", () => {
     const report = reportOf(findingOf(run(lost.scenario, needless)))
     expect(report.minimal).toBe(false)
     expect(formatReport(report).join("\n")).not.toContain("leaving out any")
-    const story = scenarioOf("replication/promise")
+    const story = scenarioOf("replication/lost-write")
     const crash = [{ id: "f1", kind: "crash" as const, target: "n1", at: 3_000_000 }]
     expect(reportOf(findingOf(run(story, { ...story.story(1), faults: crash }))).minimal).toBeUndefined()
   })
@@ -319,8 +319,8 @@ describe("a slide", () => {
 
 describe("the command that plays a run again", () => {
   it("says that a story is told without its faults", () => {
-    const ownWrite = scenarioOf("replication/own-write")
+    const ownWrite = scenarioOf("replication/read-your-writes")
     const quiet = run(ownWrite, { ...ownWrite.story(3), faults: [] }, { keep: "nothing" })
-    expect(replayCommand(quiet)).toBe("npx snowglobe run replication/own-write --seed 3 --faults none")
+    expect(replayCommand(quiet)).toBe("npx snowglobe run replication/read-your-writes --seed 3 --faults none")
   })
 })

@@ -24,7 +24,7 @@ describe("the stopgap", () => {
   const flushed = (size: Input["size"]) => {
     const until = times * 20_000
     // A tenth of the article's ten thousand a second, and a tenth of its range.
-    return play("stopgap", {
+    return play("trim-race", {
       operations: pushes(20, 20, times),
       size: { batch: 100, flush, ...size },
       calmAt: until,
@@ -34,8 +34,8 @@ describe("the stopgap", () => {
   const usual = flushed({ insert: 50 })
 
   it("breaks what it is about, and nothing under the sound design", () => {
-    expect(violated(play("stopgap"))).toEqual(scenario("stopgap").about)
-    expect(violated(play("stopgap", { design: { flush: "processing-list" } }))).toEqual([])
+    expect(violated(play("trim-race"))).toEqual(scenario("trim-race").about)
+    expect(violated(play("trim-race", { design: { flush: "processing-list" } }))).toEqual([])
   })
 
   it("loses what is pushed while it stores: a twentieth of a second's worth at each flush, and more if storing takes longer", {
@@ -57,15 +57,15 @@ describe("the stopgap", () => {
 
   it("stores again what it had kept, once the list drains", () => {
     const operations = [...pushes(150, 1, 1, 100), ...pushes(1, 10, 1000, 500)]
-    const burst = play("stopgap", { operations, size: { batch: 100 }, calmAt: 40_000_000, until: 40_000_000 })
+    const burst = play("trim-race", { operations, size: { batch: 100 }, calmAt: 40_000_000, until: 40_000_000 })
     expect(figure(burst, "stored again")).toBeGreaterThan(0)
     expect(figure(burst, "lost")).toBeGreaterThan(0)
   })
 
   it("stores again at once, where two flush or a flush takes longer than the pause between two", () => {
     const again = (size: Input["size"]) => {
-      const core = list.nodes({ ...scenario("stopgap").parts[""]?.parameters, ...size }).map(({ id }) => id)
-      return figure(play("stopgap", { operations: pushes(8, 1, 1, 100), size, core }), "stored again")
+      const core = list.nodes({ ...scenario("trim-race").parts[""]?.parameters, ...size }).map(({ id }) => id)
+      return figure(play("trim-race", { operations: pushes(8, 1, 1, 100), size, core }), "stored again")
     }
     expect(again({})).toBe(0)
     expect(again({ flushers: 2 })).toBe(8)
@@ -73,19 +73,19 @@ describe("the stopgap", () => {
   })
 
   it("keeps up and loses nothing, when each event is moved to a list of the flusher's own and removed once it is stored", () => {
-    const result = play("stopgap", { design: { flush: "processing-list" }, calmAt: 40_000_000, until: 40_000_000 })
+    const result = play("trim-race", { design: { flush: "processing-list" }, calmAt: 40_000_000, until: 40_000_000 })
     expect(figure(result, "lost") + figure(result, "stored again")).toBe(0)
     expect(figure(result, "stored")).toBe(figure(result, "pushed"))
   })
 
   it("is explained in at most five steps", () => {
-    const { violation } = shake(scenario("stopgap"), { seed: 1, runs: 10 })
+    const { violation } = shake(scenario("trim-race"), { seed: 1, runs: 10 })
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect(operations.length + faults.length).toBeLessThanOrEqual(5)
     expect(operations.length).toBeGreaterThan(0)
   })
 
   it("is found by the name that it had in the queue", () => {
-    expect(named(scenarios, "queue/stopgap")).toBe(scenario("stopgap"))
+    expect(named(scenarios, "queue/stopgap")).toBe(scenario("trim-race"))
   })
 })

@@ -11,7 +11,7 @@ const named = (name: string) => {
   return scenario
 }
 
-const scenario = named("old-lease")
+const scenario = named("expired-lease")
 const seeds = Array.from({ length: runs(8) }, (_, seed) => seed)
 
 const at = 1_000_000

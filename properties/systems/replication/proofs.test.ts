@@ -36,7 +36,7 @@ describe("the steps of a violation", () => {
         const who = /^\w+/.exec(what)?.[0] ?? ""
         expect(names).toContain(who)
         // A majority that follows is told of whom it follows.
-        if (!what.includes("is followed by")) expect(who).toBe(names[node])
+        if (!what.includes("is accepted by")) expect(who).toBe(names[node])
       }
     },
   )
@@ -44,14 +44,14 @@ describe("the steps of a violation", () => {
   it("say on which disks a write was when it was acknowledged", () => {
     const told = (design: (typeof unsound)[number]) =>
       broken.find(([each]) => each === design)?.[1].violation.steps?.[0]?.what
-    expect(told("ack=local")).toMatch(/^c1 is told that \w+ is saved, when only n1 has it on disk$/)
-    expect(told("ack=memory")).toMatch(/^c1 is told that \w+ is saved, when only n1 has it, in memory$/)
-    expect(told("promote=latest")).toMatch(/^c1 is told that \w+ is saved, when n1 and n2 have it on disk$/)
+    expect(told("ack=local")).toMatch(/^c1 gets an ack for \w+ while only n1 has it on disk$/)
+    expect(told("ack=memory")).toMatch(/^c1 gets an ack for \w+ while only n1 has it, in memory$/)
+    expect(told("promote=latest")).toMatch(/^c1 gets an ack for \w+ while n1 and n2 have it on disk$/)
   })
 
   it("say who answered a read, and from how little", () => {
     for (const [design, { violation }] of broken.filter(([each]) => each.startsWith("read="))) {
-      const answered = violation.steps?.filter(({ what }) => what.includes("answers the read")) ?? []
+      const answered = violation.steps?.filter(({ what }) => what.includes("serves the read")) ?? []
       expect(answered, design).toHaveLength(1)
       expect(answered[0]?.what).toMatch(/it has \d (entry|entries)( and has applied [01])?$/)
     }
@@ -93,7 +93,7 @@ describe("who answered", () => {
     judge.see(entry(1, Kind.fact, 1, -1, { _tag: "Applied", lsn: 1, epoch: 1, request: "w1" }))
     judge.see(entry(2, Kind.send, 1, 3, answer))
     expect(judge.see(entry(3, Kind.return, 2, -1, {}))?.steps).toEqual([
-      { entry: 0, what: "n1 answers the read, and it has 0 entries" },
+      { entry: 0, what: "n1 serves the read while it has 0 entries" },
     ])
   })
 })

@@ -37,7 +37,7 @@ export const article: Article = {
       claims: "replicas that are behind lose writes when the primary fails",
       measure: figure("RPO"),
       expects: atLeast(1),
-      so: { scenario: "replication/promise", faults: "crash:n1@3s" },
+      so: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
       verdict: "right",
     },
     {
@@ -45,7 +45,7 @@ export const article: Article = {
       claims: "read a range of the list, store it, trim it: nothing is lost",
       measure: figure("lost"),
       expects: exactly(0),
-      so: { scenario: "list/stopgap" },
+      so: { scenario: "list/trim-race" },
       verdict: "wrong",
     },
     {
@@ -53,7 +53,7 @@ export const article: Article = {
       claims: "and nothing is stored twice",
       measure: figure("stored again"),
       expects: exactly(0),
-      so: { scenario: "list/stopgap" },
+      so: { scenario: "list/trim-race" },
       verdict: "wrong",
     },
     {
@@ -61,7 +61,7 @@ export const article: Article = {
       claims: "a batch every five seconds keeps up with what comes",
       measure: figure("stored"),
       expects: about(1100),
-      so: { scenario: "list/stopgap" },
+      so: { scenario: "list/trim-race" },
       verdict: "wrong",
     },
     {

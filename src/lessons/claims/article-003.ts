@@ -139,8 +139,8 @@ export const article: Article = {
       claims: "reading from the primary for two seconds after a write is enough",
       measure: own,
       expects: exactly(0),
-      so: { scenario: "replication/own-write", faults: "none" },
-      but: { when: "a replica is cut off", scenario: "replication/own-write" },
+      so: { scenario: "replication/read-your-writes", faults: "none" },
+      but: { when: "a replica is cut off", scenario: "replication/read-your-writes" },
       verdict: "imprecise",
     },
     {

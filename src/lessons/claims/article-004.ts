@@ -61,7 +61,7 @@ export const article: Article = {
       claims: "if the master fails, the most up-to-date slave takes over",
       measure: figure("RPO"),
       expects: exactly(0),
-      so: { scenario: "replication/promise", faults: "crash:n1@3s" },
+      so: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
       verdict: "wrong",
     },
     {
@@ -69,8 +69,8 @@ export const article: Article = {
       claims: "and there is one master again",
       measure: violations("one-primary-per-epoch"),
       expects: exactly(0),
-      so: { scenario: "replication/two-primaries", faults: "crash:n1@800+2000" },
-      but: { when: "the old one is alive, but cut off", scenario: "replication/two-primaries" },
+      so: { scenario: "replication/split-brain", faults: "crash:n1@800+2000" },
+      but: { when: "the old one is alive, but cut off", scenario: "replication/split-brain" },
       verdict: "imprecise",
     },
     {
@@ -312,7 +312,7 @@ export const article: Article = {
       claims: "what fails stays in the queue, and is tried again",
       measure: violations("poison-is-parked"),
       expects: exactly(0),
-      so: { scenario: "queue/done-twice" },
+      so: { scenario: "queue/duplicate-delivery" },
       but: { when: "it fails every time", scenario: "queue/poison-message" },
       verdict: "imprecise",
     },
@@ -346,7 +346,7 @@ export const article: Article = {
       claims: "four services take each order from one queue",
       measure: figure("tries"),
       expects: exactly(320),
-      so: { scenario: "queue/four-services" },
+      so: { scenario: "queue/competing-consumers" },
       verdict: "wrong",
     },
     {

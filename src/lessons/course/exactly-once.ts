@@ -5,7 +5,7 @@ import { figure, violations } from "../measures.ts"
 export const exactlyOnce: Lesson = {
   title: "Exactly-once processing",
   scene: "Each worker remembers what it has done. What the broker hears nothing of for 400 ms, it gives to another.",
-  scenario: "queue/done-twice",
+  scenario: "queue/duplicate-delivery",
   invariant: "effects-happen-once",
   questions: [
     {

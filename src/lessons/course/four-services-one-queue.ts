@@ -5,7 +5,7 @@ import { figure, violations } from "../measures.ts"
 export const fourServicesOneQueue: Lesson = {
   title: "Four services, one queue",
   scene: "Stock, payment, shipping and mail take orders from one queue, and each must act on every order.",
-  scenario: "queue/four-services",
+  scenario: "queue/competing-consumers",
   invariant: "every-group-gets-every-message",
   questions: [
     {
@@ -17,13 +17,13 @@ export const fourServicesOneQueue: Lesson = {
         {
           says: "160",
           figure: 160,
-          rightIf: { design: { fanout: "group-each" }, parameters: { groups: 2 } },
+          rightIf: { design: { fanout: "queue-per-group" }, parameters: { groups: 2 } },
           because: "if each service has a queue, and there are two",
         },
         {
           says: "320",
           figure: 320,
-          rightIf: { design: { fanout: "group-each" } },
+          rightIf: { design: { fanout: "queue-per-group" } },
           because: "if each service has a queue",
         },
       ],
@@ -31,14 +31,14 @@ export const fourServicesOneQueue: Lesson = {
   ],
   challenge: {
     goal: "Each service has its queue now, and messages count as done when handed out. Let one miss an order.",
-    on: { design: { fanout: "group-each", settle: "auto" } },
+    on: { design: { fanout: "queue-per-group", settle: "auto" } },
     reaches: [violations("every-group-gets-every-message"), 1],
     par: "crash:w2@1000+1",
     hints: ["What was handed out is with one worker, and nowhere else.", "Take the power from one that is at work."],
   },
   repairs: [
     { says: "ten workers for each service", parameters: { workers: 10 } },
-    { says: "a queue for each service", design: { fanout: "group-each" } },
+    { says: "a queue for each service", design: { fanout: "queue-per-group" } },
   ],
   storms: [8, 10, 14],
   cost: figure("tries"),

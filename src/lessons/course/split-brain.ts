@@ -15,7 +15,7 @@ const primaries: Measure = ({ trace }) => {
 export const splitBrain: Lesson = {
   title: "Split brain",
   scene: "When n1 is silent, the most up-to-date of those that answer takes over.",
-  scenario: "replication/two-primaries",
+  scenario: "replication/split-brain",
   invariant: "one-primary-per-epoch",
   questions: [
     {

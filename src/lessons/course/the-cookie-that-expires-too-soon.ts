@@ -5,7 +5,7 @@ import { figure, violations } from "../measures.ts"
 export const theCookieThatExpiresTooSoon: Lesson = {
   title: "The cookie that expires too soon",
   scene: "After a write, a cookie sends c1 to the primary for two seconds. Then it reads from whichever node it meets.",
-  scenario: "replication/own-write",
+  scenario: "replication/read-your-writes",
   design: { read: "cookie" },
   invariant: "read-your-writes",
   questions: [

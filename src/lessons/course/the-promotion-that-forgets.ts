@@ -5,7 +5,7 @@ import { figure, violations } from "../measures.ts"
 export const thePromotionThatForgets: Lesson = {
   title: "The promotion that forgets",
   scene: "n1 says “saved” when its own disk has a write, and sends it on 200 ms later.",
-  scenario: "replication/promise",
+  scenario: "replication/lost-write",
   faults: "crash:n1@3s",
   invariant: "acknowledged-writes-survive",
   questions: [

@@ -6,7 +6,7 @@ export const theStopgap: Lesson = {
   title: "The stopgap",
   scene:
     "A hundred events a second are pushed to the head of a list. Every five seconds a job moves some of them to a table.",
-  scenario: "list/stopgap",
+  scenario: "list/trim-race",
   invariant: "pushed-is-stored-or-queued",
   questions: [
     {

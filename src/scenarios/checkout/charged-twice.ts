@@ -9,7 +9,7 @@ export const chargedTwice = defineStory(
   {
     name: "checkout/charged-twice",
     aliases: ["queue/charged-twice"],
-    summary: "the payment is answered after 1001 ms, the customer has waited 1000 and pays again",
+    summary: "Idempotency key: a payment succeeds just after the 1 s timeout, and the retry charges again.",
     parts: partOf(checkout)({
       design: { payment: "timeout-is-failure" },
       parameters: { patience: 1000 },

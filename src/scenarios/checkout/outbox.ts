@@ -11,7 +11,7 @@ export const outbox = defineStory(
   {
     name: "checkout/outbox",
     aliases: ["queue/outbox"],
-    summary: "the shop saves an order, and the message that should bring it to the queue is lost",
+    summary: "Dual write: without a transactional outbox, the shop saves an order but its event is lost.",
     parts: partOf(checkout)({ design: { outbox: "write-then-enqueue" }, topology: { sync: [5000, 15_000] } }),
     expects: "violated",
     about: ["row-and-event-agree"],

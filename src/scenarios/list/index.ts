@@ -1,5 +1,5 @@
 import type { Scenario } from "#run"
-import { stopgap } from "./stopgap.ts"
 import { listStorm } from "./storm.ts"
+import { trimRace } from "./trim-race.ts"
 
-export const scenarios: readonly Scenario[] = [stopgap, listStorm]
+export const scenarios: readonly Scenario[] = [trimRace, listStorm]

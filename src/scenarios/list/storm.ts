@@ -5,7 +5,7 @@ import { list } from "#systems"
 export const listStorm = defineStory(
   {
     name: "list/storm",
-    summary: "every family of faults against a list that two jobs flush",
+    summary: "Random faults test the correct design of a list that 2 jobs flush.",
     // Slow disks: something is always half written when the power goes.
     parts: partOf(list)({ parameters: { flushers: 2 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",

@@ -9,7 +9,7 @@ export const rebalance = defineStory(
   {
     name: "partitioned-log/rebalance",
     aliases: ["queue/rebalance"],
-    summary: "a reader freezes in the middle of a batch, and goes on after its partition was given to another",
+    summary: "Zombie consumer: a paused consumer resumes its batch after its partition was reassigned.",
     parts: partOf(partitionedLog)({ design: { fence: "none" }, parameters: { work: 60 } }),
     expects: "violated",
     about: ["consumed-in-order"],

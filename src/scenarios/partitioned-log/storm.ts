@@ -5,7 +5,7 @@ import { partitionedLog } from "#systems"
 export const partitionedLogStorm = defineStory(
   {
     name: "partitioned-log/storm",
-    summary: "every family of faults against a log whose partitions are shared by its readers",
+    summary: "Random faults test the correct design of the partitioned log.",
     // Slow disks: something is always half written when the power goes.
     parts: partOf(partitionedLog)({ parameters: { readers: 3, work: 30 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",

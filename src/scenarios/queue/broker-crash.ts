@@ -7,7 +7,7 @@ import { every, part, publish, tell } from "./stories.ts"
 export const brokerCrash = tell(
   {
     name: "queue/broker-crash",
-    summary: "the broker acknowledges messages that it holds only in memory, and loses power",
+    summary: "Durability: the broker acknowledges messages that are only in memory, and then crashes.",
     parts: part({ design: { durability: "memory" }, parameters: { work: 20, lag: 50 } }),
     expects: "violated",
     about: ["acknowledged-writes-survive"],

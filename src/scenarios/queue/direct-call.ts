@@ -7,7 +7,7 @@ import { every, part, publish, tell } from "./stories.ts"
 export const directCall = tell(
   {
     name: "queue/direct-call",
-    summary: "whoever uploads a picture calls the service that works on it, and that is down",
+    summary: "Synchronous call: uploads fail while the service that processes them is down.",
     parts: part({ design: { handoff: "direct" }, parameters: { work: 30 } }),
     expects: "violated",
     about: ["publishing-needs-no-worker"],

@@ -1,8 +1,8 @@
 import type { Scenario } from "#run"
 import { brokerCrash } from "./broker-crash.ts"
+import { competingConsumers } from "./competing-consumers.ts"
 import { directCall } from "./direct-call.ts"
-import { doneTwice } from "./done-twice.ts"
-import { fourServices } from "./four-services.ts"
+import { duplicateDelivery } from "./duplicate-delivery.ts"
 import { poisonMessage } from "./poison-message.ts"
 import { slowUpload } from "./slow-upload.ts"
 import { queueStorm } from "./storm.ts"
@@ -11,8 +11,8 @@ import { uploads } from "./uploads.ts"
 export const scenarios: readonly Scenario[] = [
   brokerCrash,
   poisonMessage,
-  doneTwice,
-  fourServices,
+  duplicateDelivery,
+  competingConsumers,
   uploads,
   slowUpload,
   directCall,

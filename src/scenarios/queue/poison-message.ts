@@ -7,7 +7,7 @@ import { every, part, publish, tell } from "./stories.ts"
 export const poisonMessage = tell(
   {
     name: "queue/poison-message",
-    summary: "one message fails whoever tries it, and goes back to the queue for ever",
+    summary: "Poison message: without a dead-letter queue, a message that always fails is retried forever.",
     parts: part({ design: { retry: "forever", backoff: "fixed" }, parameters: { work: 30 } }),
     expects: "violated",
     about: ["poison-is-parked"],

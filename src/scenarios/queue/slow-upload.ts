@@ -18,7 +18,7 @@ const partAt = (uplink: number) => ({
 export const slowUpload = tell(
   {
     name: "queue/slow-upload",
-    summary: "uploads are answered within 200 ms, says the article: on a line of 200 megabits, and not on one of 20",
+    summary: "Upload time: even with a queue, a 5 MB upload takes 200 ms at 200 Mbit/s and 2 s at 20 Mbit/s.",
     parts: { fast: partAt(200), usual: partAt(20) },
     expects: "holds",
     about: ["fast.acknowledged-messages-are-processed", "usual.acknowledged-messages-are-processed"],

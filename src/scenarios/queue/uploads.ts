@@ -7,7 +7,7 @@ import { every, part, publish, tell } from "./stories.ts"
 export const uploads = tell(
   {
     name: "queue/uploads",
-    summary: "1,000 uploads in a minute, four seconds of work each, ten workers",
+    summary: "Load leveling: a queue buffers 1,000 uploads in a minute for 10 workers that need 4 s for each.",
     parts: part({ parameters: { workers: 10, work: 4000, lease: 2000, depth: 2000 } }),
     expects: "holds",
     about: ["acknowledged-messages-are-processed", "the-queue-drains"],

@@ -7,7 +7,7 @@ import { defineStory, every, part, read, write } from "./stories.ts"
 export const slowReplicas = defineStory(
   {
     name: "replication/backlog",
-    summary: "writes come three times as fast as replicas apply them, and their backlog grows",
+    summary: "Replication lag: writes arrive 3× faster than replicas apply them, so the backlog grows.",
     parts: part({ design: { backlog: "unbounded" }, parameters: { apply: 60 } }),
     expects: "violated",
     about: ["converges"],

@@ -4,7 +4,7 @@ import { defineStory, every, part, read, write } from "./stories.ts"
 export const failover = defineStory(
   {
     name: "replication/failover",
-    summary: "the primary loses power under load; a majority elects another, and nothing acknowledged is lost",
+    summary: "Failover: the primary crashes, a quorum elects a new one, and no acknowledged write is lost.",
     parts: part(),
     expects: "holds",
     about: ["acknowledged-writes-survive", "one-primary-per-epoch", "converges", "failover-under-load"],

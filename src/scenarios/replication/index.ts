@@ -1,23 +1,23 @@
 import type { Scenario } from "#run"
 import { slowReplicas } from "./backlog.ts"
+import { expiredLease } from "./expired-lease.ts"
 import { failover } from "./failover.ts"
-import { oldLease } from "./old-lease.ts"
-import { ownWrite } from "./own-write.ts"
-import { invariant } from "./promise.ts"
+import { lostWrite } from "./lost-write.ts"
+import { readYourWrites } from "./read-your-writes.ts"
+import { splitBrain } from "./split-brain.ts"
 import { staleness } from "./staleness.ts"
 import { replicationStorm } from "./storm.ts"
 import { tornTail } from "./torn-tail.ts"
 import { twoOfFive } from "./two-of-five.ts"
-import { twoPrimaries } from "./two-primaries.ts"
 
 export const scenarios: readonly Scenario[] = [
-  invariant,
+  lostWrite,
   failover,
-  ownWrite,
-  oldLease,
+  readYourWrites,
+  expiredLease,
   staleness,
   slowReplicas,
-  twoPrimaries,
+  splitBrain,
   twoOfFive,
   tornTail,
   replicationStorm,

@@ -10,7 +10,7 @@ const spread = (nth: number): number => (nth * 309) % 500
 export const staleness = defineStory(
   {
     name: "replication/staleness",
-    summary: "replicas are 40 ms behind: 8 % of all reads are stale, and each read of what one has just written",
+    summary: "Stale reads: with 40 ms of lag, 8 % of reads are stale, and so is every read right after a write.",
     parts: part({
       design: { read: "any", ack: "local" },
       parameters: { clients: 2 },

@@ -4,7 +4,7 @@ import { defineStory, every, part, write } from "./stories.ts"
 export const tornTail = defineStory(
   {
     name: "replication/torn-tail",
-    summary: "power is lost in the middle of a write, and recovery trusts a record's length, not its checksum",
+    summary: "Torn write: a node loses power during a write, and recovery does not verify checksums.",
     parts: part({
       design: { recover: "trust-length" },
       // A disk slow enough that some write is always under way.

@@ -4,7 +4,7 @@ import { defineStory, every, part, read, write } from "./stories.ts"
 export const twoOfFive = defineStory(
   {
     name: "replication/two-of-five",
-    summary: "two copies make a write permanent, and the other three of five nodes go on without it",
+    summary: "Quorum size: 2 of 5 nodes acknowledge a write, and the other 3 elect a primary without it.",
     parts: part({ design: { ack: "two" }, parameters: { nodes: 5 } }),
     expects: "violated",
     about: ["acknowledged-writes-survive"],

@@ -6,7 +6,7 @@ import { details, drawing, written } from "./document.ts"
 import { shortened } from "./story.ts"
 import { designOf, lookOf, stepsOf, verdictMarks, verdictOf } from "./words.ts"
 
-const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1)}.`
+const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1).replace(/\.$/, "")}.`
 
 export const pageOf = ({ film, result, load, home, broken: shared }: Told, script: string): string => {
   const { broken } = film

@@ -5,40 +5,42 @@ export const designs = {
   outbox: {
     description: "How does an order get from the shop's database to the queue?",
     values: {
-      relay: "its event is written with its row, and a relay publishes it",
+      relay: "The shop writes row and event atomically, and a relay publishes the event (transactional outbox).",
       "write-then-enqueue": {
-        description: "the shop writes the row, then publishes",
+        description: "The shop writes the row first, and then publishes the event (dual write).",
         breaks: ["row-and-event-agree"],
         unspecified: ["orders-settle"],
       },
       "enqueue-then-write": {
-        description: "the shop publishes, then writes the row",
+        description: "The shop publishes the event first, and then writes the row (dual write).",
         breaks: ["no-event-without-row"],
         unspecified: ["row-and-event-agree"],
       },
     },
   },
   saga: {
-    description: "How is an order carried through stock, payment, shipping and notification?",
+    description: "How does a worker coordinate stock, payment, shipping and notification?",
     values: {
-      compensate: "step by step; what was done is undone if a later step is declined",
-      "stop-short": {
-        description: "step by step, and no further than the step that is declined",
+      compensate: "A saga undoes its completed steps when a later step is declined.",
+      "no-compensation": {
+        description: "A saga stops at a declined step and does not undo the earlier steps.",
+        aliases: ["stop-short"],
         breaks: ["orders-settle"],
       },
       "fire-and-forget": {
-        description: "every service is told at once, and nobody waits",
+        description: "The worker calls all services at once and ignores their results.",
         breaks: ["never-shipped-unpaid"],
         unspecified: ["orders-settle"],
       },
     },
   },
   payment: {
-    description: "What does a customer do whose payment is not answered in time?",
+    description: "What does the client do when a payment times out?",
     values: {
-      "idempotency-key": "asks again under the same key, and calls the outcome unknown",
+      "idempotency-key":
+        "The client retries with the same idempotency key, and treats a timeout as an unknown outcome.",
       "timeout-is-failure": {
-        description: "takes it for failed, and pays again",
+        description: "The client treats a timeout as a failure and pays again with a new key.",
         breaks: ["charged-at-most-once"],
       },
     },
@@ -46,11 +48,11 @@ export const designs = {
 } as const
 
 export const parameters = {
-  clients: { description: "customers", min: 1, max: 4, default: 2 },
-  workers: { description: "workers that carry orders through the services", min: 1, max: 8, default: 2 },
-  work: { description: "milliseconds until a worker begins with an order", min: 0, max: 1000, default: 10 },
-  stock: { description: "pieces in stock", min: 0, max: 1000, default: 100 },
-  patience: { description: "milliseconds that a payment is waited for", min: 100, max: 5000, default: 400 },
+  clients: { description: "Number of customers", min: 1, max: 4, default: 2 },
+  workers: { description: "Number of workers that process orders", min: 1, max: 8, default: 2 },
+  work: { description: "Delay before a worker starts on an order, in ms", min: 0, max: 1000, default: 10 },
+  stock: { description: "Number of items in stock", min: 0, max: 1000, default: 100 },
+  patience: { description: "Timeout of a payment request, in ms", min: 100, max: 5000, default: 400 },
 } as const
 
 export type Place = Self<keyof typeof parameters, typeof designs, "broker" | "services" | "shop" | "worker">

@@ -44,7 +44,7 @@ const count = (does: Kind, undoes?: Kind) =>
 
 export const checkout = defineSystem({
   name: "checkout",
-  description: "An order is written down, queued, and carried through stock, payment and shipping, or undone.",
+  description: "A shop queues orders through a transactional outbox, and a saga completes or undoes each order.",
   parameters,
   designs,
   nodes: {

@@ -9,15 +9,18 @@ const events = facts(Taken).map(({ op }) => op)
 
 /** Why an order has not come to an end; nothing if it has: all of it was done, or all that was done was undone. */
 const unsettled = (done: ReadonlySet<Kind>): string | undefined => {
-  if (done.has("ship")) return done.has("charge") && done.has("notify") ? undefined : "is shipped and not complete"
-  if (done.has("charge") && !done.has("refund")) return "is paid for, neither shipped nor paid back"
-  if (done.has("reserve") && !done.has("release")) return "holds a piece of the stock that nobody gets"
+  if (done.has("ship"))
+    return done.has("charge") && done.has("notify")
+      ? undefined
+      : "is shipped, but its payment or notification is missing"
+  if (done.has("charge") && !done.has("refund")) return "is paid for, but neither shipped nor refunded"
+  if (done.has("reserve") && !done.has("release")) return "still reserves an item that is never shipped"
   return undefined
 }
 
 export const orders = {
   "no-event-without-row": always(
-    "The queue never has the event of an order that the shop has not written down.",
+    "The queue never has an event for an order that is not in the shop's database.",
     ({ on, check }) => {
       const written = new Set<string>()
       on(rows, (id) => void written.add(id))
@@ -27,7 +30,7 @@ export const orders = {
     },
   ),
   "row-and-event-agree": eventually(
-    "Once faults have stopped, the shop has the row of an order if and only if the queue has had its event.",
+    "After faults stop, the shop has an order's row if and only if the queue has received its event.",
     rows,
     ({ on }) => {
       const written = new Map<string, At>()
@@ -44,8 +47,8 @@ export const orders = {
           return {
             because: `the shop has the row of ${id}, and the queue never had its event`,
             steps: [
-              [asked.get(id), `${asked.get(id)?.node} orders (${id})`],
-              [since, `the shop writes down ${id}`],
+              [asked.get(id), `${asked.get(id)?.node} places order ${id}`],
+              [since, `the shop writes the row of ${id}`],
               [heard, `the queue has the event of ${other}, and never had that of ${id}`],
             ],
           }
@@ -56,7 +59,7 @@ export const orders = {
     },
   ),
   "never-shipped-unpaid": always(
-    "Nothing is shipped that is not paid for, or not in stock.",
+    "An order is shipped only if it is paid for and in stock.",
     ({ on, check, parameters: { stock = 0 } }) => {
       const done = new Set<string>()
       let reserved = 0
@@ -65,17 +68,17 @@ export const orders = {
         done.add(`${kind} ${op}`)
         if (kind === "reserve") reserved++
         if (kind === "release") reserved--
-        if (reserved > stock) check(false, () => `${reserved} pieces are promised, of ${stock} in stock`)
+        if (reserved > stock) check(false, () => `${reserved} items are reserved, but only ${stock} are in stock`)
         if (kind === "ship") {
-          check(has("charge"), () => `${op} is shipped, and not paid for`)
-          check(!has("refund"), () => `${op} is shipped, and its price was paid back`)
+          check(has("charge"), () => `${op} is shipped, but not paid for`)
+          check(!has("refund"), () => `${op} is shipped after it was refunded`)
         }
-        if (kind === "refund" && has("ship")) check(false, () => `${op} is paid back, and was shipped`)
+        if (kind === "refund" && has("ship")) check(false, () => `${op} is refunded after it was shipped`)
       })
     },
   ),
   "orders-settle": eventually(
-    "Once faults have stopped, each order is complete or all of it is undone, unless it is parked or was dropped.",
+    "After faults stop, each order is complete or fully undone, unless it was dead-lettered or dropped.",
     facts(Moved).filter(({ to }) => to === "done"),
     ({ on }) => {
       const done = new Map<string, Set<Kind>>()
@@ -97,7 +100,7 @@ export const orders = {
     },
   ),
   "charged-at-most-once": always(
-    "Nobody pays twice for one thing, or pays and takes it for failed.",
+    "A customer is never charged twice for one payment, or charged for a payment reported as failed.",
     ({ on, check }) => {
       const payments = new Map<string, At>()
       const failures = new Map<string, At>()
@@ -118,12 +121,12 @@ export const orders = {
         check(before === undefined, told(op, before, at, "it is charged again"))
         payments.set(op, before ?? at)
         const failure = failures.get(op)
-        if (failure !== undefined) check(false, told(op, at, failure, "the customer has taken it for failed"))
+        if (failure !== undefined) check(false, told(op, at, failure, "the client has reported the payment as failed"))
       })
       on(facts(GaveUp), ({ op }, at) => {
         const charged = payments.get(op)
         failures.set(op, at)
-        if (charged !== undefined) check(false, told(op, charged, at, "the customer takes it for failed"))
+        if (charged !== undefined) check(false, told(op, charged, at, "the client reports the payment as failed"))
       })
     },
   ),

@@ -106,26 +106,26 @@ const reads = deliveries.filter(({ message }) => (message as { readonly payload?
 
 export const list = defineSystem({
   name: "list",
-  description: "Events are pushed to a list, and jobs store them in a table every so often.",
+  description: "A Redis-style list buffers events, and periodic jobs flush them to a database table.",
   parameters: {
-    clients: { description: "who pushes", min: 1, max: 4, default: 2 },
-    flushers: { description: "processes that empty the list of buffered events", min: 1, max: 2 },
-    batch: { description: "events that a flusher takes at a time", min: 1, max: 1000, default: 3 },
-    flush: { description: "milliseconds between two flushes", min: 50, max: 10_000, default: 250 },
-    insert: { description: "milliseconds that storing a batch of events takes", min: 0, max: 10_000, default: 50 },
+    clients: { description: "Number of clients that push events", min: 1, max: 4, default: 2 },
+    flushers: { description: "Number of jobs that flush the list", min: 1, max: 2 },
+    batch: { description: "Number of events in a batch", min: 1, max: 1000, default: 3 },
+    flush: { description: "Interval between flushes, in ms", min: 50, max: 10_000, default: 250 },
+    insert: { description: "Time to store a batch, in ms", min: 0, max: 10_000, default: 50 },
   },
   clients: "clients",
   designs: {
     flush: {
-      description: "How are events taken from the list that buffers them?",
+      description: "How does a job take events from the list?",
       values: {
-        "processing-list": "each is moved to a list of the flusher's own, stored under its id, and only then removed",
+        "processing-list": "The job moves each event to a processing list, stores it by id, and only then removes it.",
         "no-recovery": {
-          description: "each is moved to a list of the flusher's own, and what a failure leaves there stays there",
+          description: "The job never recovers events that a failure leaves in its processing list.",
           breaks: ["the-list-drains"],
         },
         "lrange-ltrim": {
-          description: "a range is read and stored, and as many are trimmed from where new ones are pushed",
+          description: "The job reads with LRANGE, then trims with LTRIM at the end where clients push new events.",
           breaks: ["pushed-is-stored-or-queued"],
           unspecified: ["the-list-drains"],
         },
@@ -185,7 +185,7 @@ export const list = defineSystem({
   },
   invariants: {
     "pushed-is-stored-or-queued": always(
-      "What was pushed is stored or queued at every instant, and never stored twice.",
+      "Every pushed event is always in a list or in the table, and is never stored twice.",
       ({ on, check }) => {
         const before = new Map<string, readonly [At, string]>()
         let read: At | undefined
@@ -197,18 +197,14 @@ export const list = defineSystem({
           if (is !== "pushed")
             check(is === "stored" || is === "gone", () => ({
               because:
-                is === "lost" ? `${event} is in no list any more, and was never stored` : `${event} is stored twice`,
-              steps: [before.get(event) ?? step, [read, "a range is read, to be stored"], step],
+                is === "lost" ? `${event} was removed from the list, but never stored` : `${event} is stored twice`,
+              steps: [before.get(event) ?? step, [read, "a job reads a batch with LRANGE"], step],
             }))
           before.set(event, step)
         })
       },
     ),
-    "the-list-drains": leadsTo(
-      "Once faults have stopped, no list holds an event.",
-      those("pushed"),
-      those("gone", "lost"),
-    ),
+    "the-list-drains": leadsTo("After faults stop, all lists become empty.", those("pushed"), those("gone", "lost")),
   },
   figures: {
     pushed: count("pushed"),

@@ -2,51 +2,55 @@
 import type { Self } from "#kit"
 
 export const parameters = {
-  clients: { description: "producers", min: 1, max: 4, default: 2 },
-  partitions: { description: "partitions of the log", min: 1, max: 8, default: 2 },
-  readers: { description: "readers that share them", min: 1, max: 8, default: 2 },
-  work: { description: "milliseconds a reader needs for an entry", min: 0, max: 10_000, default: 10 },
+  clients: { description: "Number of producers", min: 1, max: 4, default: 2 },
+  partitions: { description: "Number of partitions", min: 1, max: 8, default: 2 },
+  readers: { description: "Number of consumers that share the partitions", min: 1, max: 8, default: 2 },
+  work: { description: "Time for a consumer to process an entry, in ms", min: 0, max: 10_000, default: 10 },
 } as const
 
 export const designs = {
   acks: {
-    description: "When is a producer told that its entry is there?",
+    description: "When does the leader acknowledge an entry?",
     values: {
-      all: "once a majority of brokers holds it on disk",
+      all: "A majority of brokers has an entry on disk before it is acknowledged.",
       leader: {
-        description: "as soon as the leader has it in memory",
+        description: "The leader acknowledges from memory, before any disk has the entry.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: ["consumed-in-order", "read-to-the-end"],
       },
     },
   },
   offsets: {
-    description: "When does a reader commit its offset?",
+    description: "When does a consumer commit its offset?",
     values: {
-      "after-effect": "once the effects of the batch are durable",
+      "after-effect": "A consumer commits after the batch's effects are durable (at-least-once).",
       "before-effect": {
-        description: "as soon as it has the batch",
+        description: "A consumer commits on receiving a batch, before it processes the batch (at-most-once).",
         breaks: ["consumed-in-order"],
         unspecified: ["read-to-the-end"],
       },
     },
   },
   reset: {
-    description: "Where does a reader begin in a partition of which nothing was committed yet?",
+    description: "Where does a consumer start in a partition that has no committed offset?",
     values: {
-      earliest: "at its first entry",
+      earliest: "A consumer starts at the first entry if no offset is committed.",
       // kafka.apache.org, consumer configurations: auto.offset.reset.
       latest: {
-        description: "at its end, as Kafka's consumers do unless told otherwise",
+        description: "A consumer starts at the end if no offset is committed, which is Kafka's default.",
         breaks: ["consumed-in-order", "read-to-the-end"],
       },
     },
   },
   fence: {
-    description: "What stops a reader whose partition was given to another?",
+    description: "What stops a consumer whose partition was reassigned?",
     values: {
-      generation: "the broker and the database refuse an older generation",
-      none: { description: "nothing", breaks: ["consumed-in-order"], unspecified: ["read-to-the-end"] },
+      generation: "The generation is a fencing token: the broker and the database reject older generations.",
+      none: {
+        description: "A consumer can keep writing after its partition was reassigned.",
+        breaks: ["consumed-in-order"],
+        unspecified: ["read-to-the-end"],
+      },
     },
   },
 } as const

@@ -28,7 +28,7 @@ const effects = appended(Effects)
 
 export const partitionedLog = defineSystem({
   name: "partitioned-log",
-  description: "Readers share the partitions of a log, and each is read in its order.",
+  description: "A consumer group shares the partitions of a Kafka-style log and reads each partition in order.",
   parameters,
   designs,
   nodes: {
@@ -45,10 +45,10 @@ export const partitionedLog = defineSystem({
   invariants: {
     "acknowledged-writes-survive": acknowledgedWritesSurviveOn(
       brokers,
-      "An entry that was acknowledged is in the log of the leading broker, and of every later one.",
+      "An acknowledged entry is in the log of the leader broker, and of every later leader.",
     ),
     "consumed-in-order": always(
-      "Each partition is read in order without gaps, and never by an older generation after a newer one.",
+      "Each partition is consumed in order without gaps, and never by an older generation after a newer one.",
       ({ on, check }) => {
         const positions = new Map<number, Position>()
         /** What each generation has read of each partition last. */
@@ -76,7 +76,7 @@ export const partitionedLog = defineSystem({
       },
     ),
     "read-to-the-end": eventually(
-      "Once faults have stopped, partitions are read to their end.",
+      "After faults stop, consumers read every partition to its end.",
       facts(Placed),
       ({ on }) => {
         const ends = new Map<number, number>()

@@ -3,11 +3,11 @@ import type { Self } from "#kit"
 
 export const designs = {
   durability: {
-    description: "When does the broker say that it has a message?",
+    description: "When does the broker acknowledge a message?",
     values: {
-      quorum: "once a majority of brokers holds it on disk",
+      quorum: "A majority of brokers has a message on disk before it is acknowledged.",
       memory: {
-        description: "as soon as the broker that was asked has it in memory",
+        description: "The leader acknowledges from memory, before any disk has the message.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "acknowledged-messages-are-processed",
@@ -21,22 +21,22 @@ export const designs = {
     },
   },
   handoff: {
-    description: "Does a producer wait until what it asks for is done?",
+    description: "Does a producer wait until its message is processed?",
     values: {
-      queue: "no: once the brokers have the message, it goes on",
+      queue: "The producer waits only for the brokers, and a worker processes the message later.",
       direct: {
-        description: "yes: it calls the service itself, and publishes what is done",
+        description: "The producer calls the service synchronously, and publishes only after the work is done.",
         breaks: ["publishing-needs-no-worker"],
         unspecified: ["poison-is-parked", "redelivery-under-load"],
       },
     },
   },
   settle: {
-    description: "When is a message done?",
+    description: "When does the broker mark a message as done?",
     values: {
-      "after-effect": "when the worker says so, its effect being durable",
+      "after-effect": "The worker acknowledges a message after its effect is durable (at-least-once).",
       auto: {
-        description: "as soon as it is handed to a worker",
+        description: "The broker marks a message as done on delivery (auto-ack, at-most-once).",
         breaks: ["acknowledged-messages-are-processed"],
         // What is done as soon as it is handed out is never handed out again.
         unspecified: ["every-group-gets-every-message", "poison-is-parked", "redelivery-under-load"],
@@ -44,40 +44,43 @@ export const designs = {
     },
   },
   dedupe: {
-    description: "How does a worker know that it has done a message before?",
+    description: "How does a worker detect a duplicate message?",
     values: {
-      "with-effect": "its id is written in the same transaction as the effect",
-      memory: { description: "it remembers the ids it has seen", breaks: ["effects-happen-once"] },
-      none: { description: "it does not", breaks: ["effects-happen-once"] },
+      "with-effect": "The worker stores the message id in the same transaction as the effect (idempotent consumer).",
+      memory: {
+        description: "Each worker keeps the ids it has seen in its own memory.",
+        breaks: ["effects-happen-once"],
+      },
+      none: { description: "Workers do not detect duplicates.", breaks: ["effects-happen-once"] },
     },
   },
   retry: {
-    description: "What becomes of a message that fails again and again?",
+    description: "What happens to a message that keeps failing?",
     values: {
-      "dead-letter": "after so many tries it is parked with the dead letters",
+      "dead-letter": "A dead-letter queue takes a message after its last allowed attempt.",
       forever: {
-        description: "it goes back to the queue, again and again",
+        description: "The broker redelivers a failing message forever.",
         breaks: ["poison-is-parked"],
         unspecified: ["the-queue-drains", "acknowledged-messages-are-processed", "every-group-gets-every-message"],
       },
     },
   },
   backoff: {
-    description: "How long does a failed message wait for its next try?",
+    description: "How long does the broker wait before it redelivers a failed message?",
     values: {
-      jittered: "twice as long after each failure, and half of that by chance",
-      fixed: "always as long",
+      jittered: "The retry delay doubles after each failure, with up to 50 % jitter (exponential backoff).",
+      fixed: "The retry delay is constant.",
     },
   },
   full: {
-    description: "What if the queue is full?",
+    description: "What does the broker do when the queue is full?",
     values: {
-      reject: "the producer is refused",
-      block: "the producer waits for room for a while, and is refused then",
-      "drop-oldest": "the oldest message is dropped, and the producer told which",
-      grow: { description: "the queue grows", breaks: ["depth-is-bounded"] },
+      reject: "A full queue rejects new messages.",
+      block: "A full queue blocks the producer for a limited time, and then rejects the message.",
+      "drop-oldest": "A full queue drops its oldest message and reports that to the producer.",
+      grow: { description: "The queue grows without limit.", breaks: ["depth-is-bounded"] },
       "drop-silently": {
-        description: "the new message is thrown away, and its producer told that it was taken",
+        description: "A full queue drops the new message but still acknowledges it.",
         breaks: ["depth-is-bounded"],
         unspecified: [
           "every-message-is-accounted-for",
@@ -89,11 +92,11 @@ export const designs = {
     },
   },
   release: {
-    description: "Where does a message go whose lease runs out?",
+    description: "What happens to a message when its lease (visibility timeout) expires?",
     values: {
-      return: "back to the queue, with one attempt more",
+      return: "An expired lease returns the message to the queue and counts as a failed attempt.",
       forget: {
-        description: "nowhere: the broker forgets it when its lease runs out",
+        description: "The broker forgets a message when its lease expires.",
         breaks: ["every-message-is-accounted-for"],
         unspecified: [
           "acknowledged-messages-are-processed",
@@ -104,44 +107,68 @@ export const designs = {
         ],
       },
       never: {
-        description: "nowhere: a lease never runs out",
+        description: "Leases never expire, so the message of a crashed worker is never redelivered.",
         breaks: ["the-queue-drains"],
         unspecified: ["acknowledged-messages-are-processed", "every-group-gets-every-message", "redelivery-under-load"],
       },
     },
   },
   producer: {
-    description: "What does a producer do that got no answer?",
+    description: "How does a producer retry after a timeout?",
     values: {
-      "same-id": "it sends the same message again, under the same id",
-      "new-id": { description: "it sends a new message", breaks: ["effects-happen-once"] },
+      "same-id": "The producer retries with the same id, so the broker can deduplicate the message.",
+      "new-id": {
+        description: "The producer retries with a new id, which can create a duplicate.",
+        breaks: ["effects-happen-once"],
+      },
     },
   },
   fanout: {
-    description: "How do several services read one topic?",
+    description: "How do several services consume one topic?",
     values: {
-      "group-each": "each has a queue of its own, which gets every message",
-      "one-queue": { description: "they compete on one queue", breaks: ["every-group-gets-every-message"] },
+      "queue-per-group": {
+        description: "Each service has its own queue, which gets every message (publish-subscribe).",
+        aliases: ["group-each"],
+      },
+      "one-queue": {
+        description: "All services compete for one queue, so each message reaches only one service.",
+        breaks: ["every-group-gets-every-message"],
+      },
     },
   },
 } as const
 
 export const parameters = {
-  clients: { description: "producers", min: 1, max: 4, default: 2 },
-  groups: { description: "services that read the tasks, each with workers of its own", min: 1, max: 4, default: 1 },
-  workers: { description: "workers of each service", min: 1, max: 100, default: 2 },
-  work: { description: "milliseconds a worker needs for a message", min: 0, max: 10_000, default: 10 },
-  picture: { description: "kilobytes that a producer uploads before it publishes", min: 0, max: 10_000, default: 0 },
-  uplink: { description: "megabits that a producer can upload in a second", min: 20, max: 1000, default: 20 },
-  lag: { description: "milliseconds that the leading broker's sender is behind its log", min: 0, max: 400, default: 0 },
+  clients: { description: "Number of producers", min: 1, max: 4, default: 2 },
+  groups: { description: "Number of consumer groups (one for each service)", min: 1, max: 4, default: 1 },
+  workers: { description: "Number of workers in each consumer group", min: 1, max: 100, default: 2 },
+  work: { description: "Time for a worker to process a message, in ms", min: 0, max: 10_000, default: 10 },
+  picture: {
+    description: "Size of the image that a producer uploads before it publishes, in kB",
+    min: 0,
+    max: 10_000,
+    default: 0,
+  },
+  uplink: { description: "Upload bandwidth of a producer, in Mbit/s", min: 20, max: 1000, default: 20 },
+  lag: { description: "Delay before the leader replicates a message, in ms", min: 0, max: 400, default: 0 },
   lease: {
-    description: "milliseconds a message stays invisible once it is handed out",
+    description: "Visibility timeout of a delivered message, in ms",
     min: 200,
     max: 2000,
     default: 400,
   },
-  tries: { description: "tries before a message is parked", min: 2, max: 6, default: 4 },
-  depth: { description: "messages that may wait or be worked on, in each group", min: 1, max: 100_000, default: 1000 },
+  tries: {
+    description: "Number of attempts before a message goes to the dead-letter queue",
+    min: 2,
+    max: 6,
+    default: 4,
+  },
+  depth: {
+    description: "Maximum number of unfinished messages in each consumer group",
+    min: 1,
+    max: 100_000,
+    default: 1000,
+  },
 } as const
 
 export type QueueDesign = Self<never, typeof designs, never>["design"]

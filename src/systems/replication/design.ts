@@ -3,13 +3,13 @@ import type { Self } from "#kit"
 
 export const designs = {
   ack: {
-    description: "When is a write acknowledged?",
+    description: "When does the primary acknowledge a write?",
     values: {
-      quorum: "once a majority holds it on disk",
-      applied: "once a majority holds it on disk and shows it to readers",
-      all: "once every node holds it on disk",
+      quorum: "A quorum (a majority) has a write on disk before the primary acknowledges it.",
+      applied: "A quorum has stored and applied a write before the primary acknowledges it.",
+      all: "Every node has a write on disk before the primary acknowledges it.",
       two: {
-        description: "once two nodes hold it on disk, however many there are",
+        description: "Two nodes have a write on disk before it is acknowledged, whatever the cluster size.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -20,12 +20,12 @@ export const designs = {
         ],
       },
       local: {
-        description: "once the primary's own disk holds it",
+        description: "Only the primary needs a write on disk to acknowledge it (asynchronous replication).",
         breaks: ["acknowledged-writes-survive", "every-successor-is-complete"],
         unspecified: ["read-your-writes", "monotonic-reads", "state-is-a-prefix", "converges"],
       },
       memory: {
-        description: "as soon as the primary has it in memory",
+        description: "The primary acknowledges from memory, before any disk has the write.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -37,7 +37,7 @@ export const designs = {
       },
       // A primary may leave its own disk out (Ongaro 2014, "Consensus: Bridging Theory and Practice", section 10.2.1), but not count it.
       "unsynced-primary": {
-        description: "once a majority holds it, in which the primary counts before its disk does",
+        description: "The primary counts itself in the quorum before its own disk has the write.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -50,12 +50,12 @@ export const designs = {
     },
   },
   commit: {
-    description: "Which entries does a majority make permanent?",
+    description: "Which entries does the primary commit once a quorum has them?",
     values: {
-      "own-epoch": "those that the primary wrote in its own epoch, and all before them",
+      "own-epoch": "Only entries of the current epoch commit by quorum. Earlier entries commit with them.",
       // Ongaro and Ousterhout 2014, "In Search of an Understandable Consensus Algorithm", section 5.4.2 and Figure 8.
       "any-epoch": {
-        description: "every entry that it holds, also one of an earlier primary",
+        description: "Any entry commits once a quorum has it, even an entry of an earlier epoch.",
         // It takes four elections at the right instants: storms hardly ever show it, and aimed runs do.
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
@@ -69,39 +69,39 @@ export const designs = {
     },
   },
   read: {
-    description: "Who answers a read?",
+    description: "Which node serves a read?",
     values: {
-      session: "any node that has applied what the session has seen",
-      confirmed: "the primary, after a majority confirmed that it still is",
-      lease: "the primary alone, for as long as a majority has promised to elect nobody else",
+      session: "Any node that has caught up with the client's session token serves the read.",
+      confirmed: "The primary serves a read after a quorum confirms that it is still the primary.",
+      lease: "The primary serves reads under a lease, during which a quorum elects no other node.",
       "wall-clock-lease": {
-        description: "the same, and what is left of that time is told by the time of day",
+        description: "The primary times its read lease by the wall clock, which can jump back.",
         breaks: ["read-your-writes", "monotonic-reads"],
       },
       primary: {
-        description: "whoever believes to be the primary",
+        description: "Any node that believes it is the primary serves reads.",
         breaks: ["read-your-writes", "monotonic-reads"],
       },
       any: {
-        description: "whichever node the reader happens to ask",
+        description: "Any node serves reads, however far it lags behind.",
         breaks: ["read-your-writes", "monotonic-reads"],
       },
       sticky: {
-        description: "the same node every time, another if it is silent",
+        description: "A client reads from one fixed node, and switches only after a timeout.",
         breaks: ["read-your-writes", "monotonic-reads"],
       },
       cookie: {
-        description: "the primary for two seconds after a write, then whichever node",
+        description: "A client reads from the primary for 2 s after a write, and then from any node.",
         breaks: ["read-your-writes", "monotonic-reads"],
       },
     },
   },
   promote: {
-    description: "Who becomes primary when the primary is silent?",
+    description: "Which node takes over when the primary stops responding?",
     values: {
-      fenced: "a node with a complete log, by a majority's durable votes, in a new epoch",
+      fenced: "A quorum elects a node with an up-to-date log for a new epoch, as in Raft.",
       latest: {
-        description: "the most up-to-date of the nodes that answer",
+        description: "The most up-to-date reachable node promotes itself, without a quorum.",
         breaks: ["one-primary-per-epoch", "acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -116,12 +116,12 @@ export const designs = {
     },
   },
   vote: {
-    description: "Where does a node keep whom it has voted for?",
+    description: "Where does a node store its vote?",
     values: {
-      "on-disk": "on its disk, before it votes",
+      "on-disk": "A node writes its vote to disk before it sends the vote.",
       // The same paper, Figure 2: epoch and vote are persistent state.
       "in-memory": {
-        description: "in its memory, so that it may vote once more after a restart",
+        description: "A node keeps its vote in memory, so it can vote twice in an epoch after a restart.",
         breaks: ["one-primary-per-epoch"],
         unspecified: [
           "acknowledged-writes-survive",
@@ -139,9 +139,9 @@ export const designs = {
   fence: {
     description: "What does a node do with entries from the primary of an older epoch?",
     values: {
-      epoch: "refuses them, and says which epoch it is in",
+      epoch: "A node rejects a primary of an older epoch: the epoch is a fencing token.",
       none: {
-        description: "takes them, as from any primary",
+        description: "A node accepts entries from any primary, even one of an older epoch.",
         breaks: ["epochs-never-go-back"],
         unspecified: [
           "one-primary-per-epoch",
@@ -157,11 +157,11 @@ export const designs = {
     },
   },
   rejoin: {
-    description: "What does an old primary do with the tail that nobody else has?",
+    description: "What does a former primary do with entries that it never replicated?",
     values: {
-      rewind: "cuts its log back to the fork and follows",
+      rewind: "A former primary truncates its log where it diverges from the new primary's log.",
       resume: {
-        description: "keeps its own log and goes on behind it",
+        description: "A former primary keeps its divergent entries and appends new ones after them.",
         breaks: ["logs-agree", "state-is-a-prefix"],
         unspecified: [
           "acknowledged-writes-survive",
@@ -174,22 +174,22 @@ export const designs = {
     },
   },
   apply: {
-    description: "In which order does a replica apply what it receives?",
+    description: "In which order does a replica apply entries?",
     values: {
-      "in-order": "in the order of the log",
+      "in-order": "A replica applies entries in log order.",
       "on-arrival": {
-        description: "in the order in which it arrives",
+        description: "A replica applies entries in arrival order.",
         breaks: ["state-is-a-prefix"],
         unspecified: ["read-your-writes", "monotonic-reads", "converges"],
       },
     },
   },
   recover: {
-    description: "What does a restarted node believe of its own log?",
+    description: "Which records of its write-ahead log does a restarted node trust?",
     values: {
-      checksum: "every record whose checksum and LSN fit; a torn tail is cut off",
+      checksum: "Recovery verifies each record's checksum and sequence number, and truncates a torn write.",
       "trust-length": {
-        description: "every record whose length is there",
+        description: "Recovery checks only each record's length, so it can accept a torn write.",
         breaks: ["recovers-the-durable-prefix"],
         unspecified: [
           "one-primary-per-epoch",
@@ -205,22 +205,25 @@ export const designs = {
     },
   },
   backlog: {
-    description: "What if writes come faster than they can be applied?",
+    description: "What happens when writes arrive faster than replicas apply them?",
     values: {
-      backpressure: "the primary refuses writes while a live node is too far behind",
-      unbounded: { description: "the backlog grows", breaks: ["converges"] },
+      backpressure: "The primary rejects writes while a live node lags too far behind.",
+      unbounded: {
+        description: "The primary accepts every write, so replication lag grows without limit.",
+        breaks: ["converges"],
+      },
     },
   },
 } as const
 
 export const parameters = {
-  nodes: { description: "nodes that hold the log", min: 3, max: 5, default: 3 },
-  clients: { description: "clients that read and write", min: 1, max: 4, default: 2 },
-  keys: { description: "keys they use", min: 1, max: 4, default: 2 },
-  apply: { description: "milliseconds to apply one entry", min: 0, max: 2000, default: 0 },
-  lag: { description: "milliseconds that the primary's sender is behind its log", min: 0, max: 400, default: 0 },
+  nodes: { description: "Number of nodes that store the log", min: 3, max: 5, default: 3 },
+  clients: { description: "Number of clients", min: 1, max: 4, default: 2 },
+  keys: { description: "Number of keys", min: 1, max: 4, default: 2 },
+  apply: { description: "Time to apply one entry, in ms", min: 0, max: 2000, default: 0 },
+  lag: { description: "Delay before the primary replicates an entry, in ms", min: 0, max: 400, default: 0 },
   election: {
-    description: "milliseconds of silence, or up to twice as many, before a node stands for election",
+    description: "Minimum election timeout, in ms (randomized up to twice this value)",
     min: 250,
     max: 1000,
     default: 250,

@@ -13,7 +13,7 @@ import { stateIsAPrefix } from "./invariants/state-is-a-prefix.ts"
 import { type Answer, keyName, Log } from "./protocol.ts"
 
 const onePrimaryPerEpoch = agreement(
-  "At most one primary is accepted in an epoch.",
+  "Each epoch has at most one primary (no split brain).",
   facts(Followed, Appended).map((fact) => ({
     key: fact.epoch,
     value: fact._tag === "Followed" ? fact.primary : fact.author,

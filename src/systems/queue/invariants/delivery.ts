@@ -36,7 +36,7 @@ const atWork = /(^|\.)(w\d+|db)$/
 
 export const delivery = {
   "publishing-needs-no-worker": always(
-    "While only workers or their database are down, every producer gets an answer.",
+    "While only workers or their database are down, every producer gets a response.",
     (watch) => {
       const calm = undisturbed(watch, ({ target }) => !atWork.test(target))
       const asked = new Map<string, At>()
@@ -52,7 +52,7 @@ export const delivery = {
         // That there is no room is an answer, too.
         const isAnswered = outcome._tag !== "unknown" || outcome.reason === new Full()._tag
         watch.check(isAnswered, () => ({
-          because: `the brokers are well, and nobody can tell ${at.node} whether ${id} is accepted`,
+          because: `the brokers are healthy, but ${at.node} does not learn whether ${id} was accepted`,
           steps: [
             [down, `${down?.node} goes down`],
             [since, `${since.node} publishes ${id}`],
@@ -63,66 +63,73 @@ export const delivery = {
     },
   ),
   "acknowledged-messages-are-processed": leadsTo(
-    "A message that was acknowledged is processed at least once, or becomes a dead letter after its last attempt.",
+    "An acknowledged message is processed at least once, unless it is dead-lettered or a full queue drops it.",
     published.map(({ id }) => id),
     settled.map(({ op }) => op),
   ),
-  "every-group-gets-every-message": eventually("Every group gets every message.", published, ({ on, parameters }) => {
-    const groups = groupsOf({ groups: parameters.groups ?? 1 })
-    const told = new Map<string, At>()
-    const got = new Map<string, Map<string, At>>()
-    /** What each group was done with last. */
-    const latest = new Map<string, readonly [op: string, at: At]>()
-    on(published, ({ id }, at) => void told.set(id, at))
-    on(settled, ({ op, group }, at) => {
-      const known = got.get(op) ?? new Map<string, At>()
-      got.set(op, known)
-      if (!known.has(group)) known.set(group, at)
-      latest.set(group, [op, at])
-    })
-    return () => {
-      for (const [id, at] of told) {
-        const by = got.get(id) ?? new Map<string, At>()
-        const missing = groups.filter((group) => !by.has(group))
-        if (missing.length === 0) continue
-        return {
-          because: `${missing.join(", ")} never got ${id}`,
-          required: `${id} in ${groups.join(", ")}`,
-          seen: by.size === 0 ? "in none of them" : `in ${[...by.keys()].join(", ")} alone`,
-          steps: [
-            [at, `the producer of ${id} is told that it is accepted`],
-            ...Array.from(by, ([group, at]) => [at, `${group} has processed ${id}`] as const),
-            ...missing.map((group) => {
-              const [op, at] = latest.get(group) ?? []
-              return [at, `${group} has processed ${op}, and never got ${id}`] as const
-            }),
-          ],
+  "every-group-gets-every-message": eventually(
+    "Every consumer group gets every acknowledged message.",
+    published,
+    ({ on, parameters }) => {
+      const groups = groupsOf({ groups: parameters.groups ?? 1 })
+      const told = new Map<string, At>()
+      const got = new Map<string, Map<string, At>>()
+      /** What each group was done with last. */
+      const latest = new Map<string, readonly [op: string, at: At]>()
+      on(published, ({ id }, at) => void told.set(id, at))
+      on(settled, ({ op, group }, at) => {
+        const known = got.get(op) ?? new Map<string, At>()
+        got.set(op, known)
+        if (!known.has(group)) known.set(group, at)
+        latest.set(group, [op, at])
+      })
+      return () => {
+        for (const [id, at] of told) {
+          const by = got.get(id) ?? new Map<string, At>()
+          const missing = groups.filter((group) => !by.has(group))
+          if (missing.length === 0) continue
+          return {
+            because: `${missing.join(", ")} never got ${id}`,
+            required: `${id} in ${groups.join(", ")}`,
+            seen: by.size === 0 ? "in none of them" : `only in ${[...by.keys()].join(", ")}`,
+            steps: [
+              [at, `the producer gets an ack for ${id}`],
+              ...Array.from(by, ([group, at]) => [at, `${group} has processed ${id}`] as const),
+              ...missing.map((group) => {
+                const [op, at] = latest.get(group) ?? []
+                return [at, `${group} has processed ${op}, and never got ${id}`] as const
+              }),
+            ],
+          }
         }
+        return undefined
       }
-      return undefined
-    }
-  }),
-  "effects-happen-once": always("The effect of a message happens at most once in each group.", ({ on, check }) => {
-    const first = new Map<string, At>()
-    const tried = new Map<string, At>()
-    on(facts(Tried), ({ group, id }, at) => void tried.set(`${group}/${id}`, at))
-    on(effects, ({ op, group, key }, at) => {
-      const name = `the effect of ${op} for ${group}`
-      const before = first.get(name)
-      check(before === undefined, () => ({
-        because: `${name} twice`,
-        reason: "twice",
-        steps: [
-          [before, `${name}, the first time`],
-          [tried.get(key), `${tried.get(key)?.node} receives ${op} again`],
-          [at, `${name} again`],
-        ],
-      }))
-      first.set(name, before ?? at)
-    })
-  }),
+    },
+  ),
+  "effects-happen-once": always(
+    "The effect of a message happens at most once in each consumer group.",
+    ({ on, check }) => {
+      const first = new Map<string, At>()
+      const tried = new Map<string, At>()
+      on(facts(Tried), ({ group, id }, at) => void tried.set(`${group}/${id}`, at))
+      on(effects, ({ op, group, key }, at) => {
+        const name = `consumer group ${group} processes message ${op}`
+        const before = first.get(name)
+        check(before === undefined, () => ({
+          because: `${name} twice`,
+          reason: "twice",
+          steps: [
+            [before, `${name} for the first time`],
+            [tried.get(key), `${tried.get(key)?.node} receives ${op} again`],
+            [at, `${name} again`],
+          ],
+        }))
+        first.set(name, before ?? at)
+      })
+    },
+  ),
   // Exactly once is worth nothing where nothing is ever delivered twice.
-  "redelivery-under-load": sometimes("A message is delivered again after its effect is on disk.", ({ on, check }) => {
+  "redelivery-under-load": sometimes("A message is redelivered after its effect is on disk.", ({ on, check }) => {
     const done = new Set<string>()
     on(effects, ({ key }) => void done.add(key))
     on(facts(Tried), ({ group, id }) => check(done.has(`${group}/${id}`)))

@@ -37,7 +37,7 @@ class Ledger {
 }
 
 const accounted = always(
-  "Every published message is in exactly one state, at every instant and on every broker.",
+  "Every published message is in exactly one state, at all times and on every broker.",
   ({ on, check }) => {
     /** By broker: what it has taken, and by group where it is. */
     const taken = new Map<string, Set<string>>()
@@ -56,7 +56,7 @@ const accounted = always(
       const ledger = ledgers.get(node)?.get(group) ?? new Ledger()
       ledgers.get(node)?.set(group, ledger)
       const from = ledger.move(id, to)
-      check(taken.get(node)?.has(id) === true, () => `${node} moved ${id}, which nobody had published`)
+      check(taken.get(node)?.has(id) === true, () => `${node} moved ${id}, which no producer had published`)
       check(
         from === undefined || !isFinal(from),
         () => `${id} for ${group} was ${sayState(from ?? to)}, and is ${sayState(to)} on ${node}`,
@@ -64,7 +64,7 @@ const accounted = always(
       const isRight = messageStates.every((state, nth) => ledger.count(state) === counts[nth])
       check(isRight, () => {
         const told = messageStates.map((state, nth) => `${counts[nth]} ${sayState(state)}`).join(", ")
-        return `${node} was given ${ledger.states.size} messages for ${group}, and has ${told}`
+        return `${node} received ${ledger.states.size} messages for ${group}, and has ${told}`
       })
       if (!isFinal(to)) return
       const end = ends.get(`${group} ${id}`) ?? { state: to, at }
@@ -77,7 +77,7 @@ const accounted = always(
 )
 
 const bounded = always(
-  "The queue never has more messages than its limit, and a producer that is refused is told.",
+  "The queue never exceeds its depth limit, and a producer learns when its message is rejected.",
   ({ on, check, near, parameters: { depth = 0 } }) => {
     const taken = new Set<string>()
     const refused = new Map<string, At>()
@@ -85,30 +85,30 @@ const bounded = always(
     on(facts(Taken), ({ op }) => {
       taken.add(op)
       const before = toldRefused.get(op)
-      if (before !== undefined) check(false, () => `${op} was refused, and accepted after that`, before)
+      if (before !== undefined) check(false, () => `${op} was rejected, but accepted later`, before)
     })
     on(facts(Refused), ({ op }, at) => void refused.set(op, at))
     on(facts(Moved), ({ group, counts }, { node }) => {
       const open = openIn(counts)
-      const what = () => `${node} has ${open} messages for ${group}, of at most ${depth}`
+      const what = () => `${node} has ${open} messages for ${group}, and the limit is ${depth}`
       near(depth - open, "messages", what)
       if (open >= depth) check(open === depth, what)
     })
     on(returns(Producer, "publish"), ({ id, outcome }, at) => {
       const before = refused.get(id)
       if (outcome._tag === "ok" && before !== undefined) {
-        const lie = () => `${at.node} was told that ${id} is accepted, but the queue was full and dropped it`
+        const lie = () => `${at.node} got an acknowledgement for ${id}, but the queue was full and dropped it`
         check(taken.has(id), lie, before)
       }
       if (outcome._tag !== "refused") return
       toldRefused.set(id, at)
-      check(!taken.has(id), () => `${id} was refused, but the queue had accepted it`)
+      check(!taken.has(id), () => `${id} was rejected, but the queue had accepted it`)
     })
   },
 )
 
 const parked = always(
-  "A message that always fails is tried a limited number of times, and then becomes a dead letter.",
+  "A poison message is tried a limited number of times, and then goes to the dead-letter queue.",
   ({ on, check, parameters: { tries = 0 } }) => {
     const failures = new Map<string, readonly At[]>()
     let epochs = 0
@@ -122,18 +122,18 @@ const parked = always(
       const most = tries + Math.max(0, epochs - 1)
       if (count < tries) return
       check(count <= most, () => ({
-        because: `${message} has failed ${count} times, of at most ${tries}`,
+        because: `${message} has failed ${count} times, and the limit is ${tries}`,
         steps: [
           [all[0], `${id} fails for the first time`],
-          [all[tries - 1], `${id} has failed ${tries} times, which is enough`],
-          [at, `${id} is tried once more, and fails`],
+          [all[tries - 1], `${id} has failed ${tries} times, which is the limit`],
+          [at, `${id} is retried and fails again`],
         ],
       }))
     })
   },
 )
 
-const drains = eventually("Once faults have stopped, the queue becomes empty.", facts(Moved), ({ on, core }) => {
+const drains = eventually("After faults stop, the queue becomes empty.", facts(Moved), ({ on, core }) => {
   const open = new Map<string, Map<string, number>>()
   const clear = (_: unknown, { node }: At) => void open.set(node, new Map())
   on(starts, clear)

@@ -89,7 +89,7 @@ export const acknowledgedWritesSurvive: Omit<Invariant, "name"> = {
       for (const { id } of acknowledged) {
         const value = elsewhere.get(id) ?? 0
         if (nearest !== undefined && value >= nearest.value) continue
-        const what = `${id} was on ${value} other ${value === 1 ? "disk" : "disks"} when ${context.name(node)} lost power`
+        const what = `${id} was on ${value} other ${value === 1 ? "disk" : "disks"} when ${context.name(node)} crashed`
         nearest = { value, of: "disks that have an acknowledged write when another node goes down", what, at }
       }
     }
@@ -104,7 +104,7 @@ export const acknowledgedWritesSurvive: Omit<Invariant, "name"> = {
       if (isHeld(primary.node, write.id)) return undefined
       return {
         because:
-          `${context.name(write.client)} was told that ${write.id} is saved as ${formatEntry(write)}; ` +
+          `${context.name(write.client)} got an acknowledgement for ${write.id} as ${formatEntry(write)}; ` +
           `${whoHolds(write.id)}; ${primary.name} became primary of epoch ${primary.epoch} without it`,
         evidence: [write.entry, primary.entry, entry],
         required: `${write.id}, acknowledged as ${formatEntry(write)}, in the log of ${primary.name}, primary of epoch ${primary.epoch}`,
@@ -114,7 +114,7 @@ export const acknowledgedWritesSurvive: Omit<Invariant, "name"> = {
         steps: [
           {
             entry: write.entry,
-            what: `${context.name(write.client)} is told that ${write.id} is saved, when ${whoHad(write)}`,
+            what: `${context.name(write.client)} gets an ack for ${write.id} while ${whoHad(write)}`,
           },
           ...(losses.get(write.id) ?? []),
           {
@@ -123,7 +123,7 @@ export const acknowledgedWritesSurvive: Omit<Invariant, "name"> = {
           },
           {
             entry: primary.entry,
-            what: `${primary.name} is followed by a majority: what its log does not have is lost`,
+            what: `${primary.name} is accepted by a majority, so ${write.id} is lost`,
           },
         ].sort((one, other) => one.entry - other.entry),
       }

@@ -5,7 +5,7 @@ import { Appended, Applied, Recovered, Reset, Truncated } from "../facts.ts"
 import { and, Logs, same } from "../logs.ts"
 
 export const converges = eventually(
-  "Once faults have stopped, every healthy node has and applies the same log.",
+  "After faults stop, every healthy node stores and applies the same log, and every call returns.",
   facts(Appended),
   ({ on, core }) => {
     const logs = new Logs<string>()
@@ -32,7 +32,7 @@ export const converges = eventually(
       )
       const whole = logs.of(longest)
       const missing = (): string | undefined => {
-        for (const id of asked) return `${id} has no answer`
+        for (const id of asked) return `${id} has no response`
         for (const node of core) {
           const log = logs.of(node)
           const at = log.findIndex((entry, nth) => !same(entry, whole[nth]))

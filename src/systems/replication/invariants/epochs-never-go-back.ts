@@ -11,7 +11,7 @@ interface Known {
 }
 
 export const epochsNeverGoBack = always(
-  "A node that has voted, led or followed in an epoch follows no primary of an older one.",
+  "A node that has voted, led or followed in an epoch never follows a primary of an older epoch.",
   ({ on, check }) => {
     const latest = new Map<string, Known>()
     const learn = (epoch: number, at: At, how: string): void => {
@@ -34,7 +34,7 @@ export const epochsNeverGoBack = always(
         seen: `${primary} in epoch ${epoch}`,
         steps: [
           [known?.at, `${at.node} ${known?.how} in epoch ${known?.epoch}`],
-          [at, `${at.node} takes entries from ${primary}, whose epoch ${epoch} is over`],
+          [at, `${at.node} accepts entries from ${primary}, whose epoch ${epoch} is over`],
         ],
       }))
       learn(epoch, at, `follows ${primary}`)

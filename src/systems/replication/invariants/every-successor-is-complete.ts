@@ -10,7 +10,7 @@ import { and, Logs } from "../logs.ts"
 import { Log, type Version } from "../protocol.ts"
 
 export const everySuccessorIsComplete = always(
-  "When a primary is replaced, every node that a majority could have chosen has all acknowledged writes.",
+  "At a failover, every node that a majority could have elected has all acknowledged writes.",
   ({ on, check, parameters: { nodes = 1 } }) => {
     const logs = new Logs<string>()
     const acknowledged = new Map<string, { readonly wrote: Version; readonly at: At }>()
@@ -45,12 +45,12 @@ export const everySuccessorIsComplete = always(
         if (supporters.length < majorityOf(nodes)) continue
         const [id = "", write] = missing(node) ?? []
         check(write === undefined, () => ({
-          because: `${and(supporters)} could have made ${node} primary instead of ${at.node}, and ${node} does not have ${id}, which is acknowledged`,
+          because: `${and(supporters)} could have elected ${node} instead of ${at.node}, and ${node} does not have ${id}, which is acknowledged`,
           required: `${id} in every log that a majority would vote for`,
           seen: `${id} on ${and(logs.holders(id))}`,
           steps: [
-            [write?.at, `${write?.at.node} is told that ${id} is saved as ${write && formatEntry(write.wrote)}`],
-            [at, `${at.node}, which has it, becomes primary of epoch ${epoch}; ${node}, which does not, might have`],
+            [write?.at, `${write?.at.node} gets an ack for ${id} as ${write && formatEntry(write.wrote)}`],
+            [at, `${at.node} becomes primary of epoch ${epoch}, but ${node} could have won without ${id}`],
           ],
         }))
       }

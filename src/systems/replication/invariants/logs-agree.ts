@@ -46,7 +46,7 @@ const disagree = (known: Link, link: Link): Explanation => {
 }
 
 export const logsAgree = always(
-  "Two logs that have an entry of the same epoch and number are the same up to it.",
+  "If two logs have an entry with the same epoch and index, they are identical up to that entry.",
   ({ on, check }) => {
     const logs = new Map<string, Link[]>()
     /** Who was the first to hold an entry, by epoch and LSN. */

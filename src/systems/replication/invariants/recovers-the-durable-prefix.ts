@@ -23,7 +23,7 @@ interface Told {
 }
 
 export const recoversTheDurablePrefix = always(
-  "A restarted node recovers every entry that its disk had confirmed, and none that it never wrote.",
+  "A restarted node recovers every synced entry, unless its disk was damaged, and no entry that it never wrote.",
   ({ on, check }) => {
     const logs = new Logs<string>()
     const disks = new Map<string, Told>()
@@ -67,14 +67,14 @@ export const recoversTheDurablePrefix = always(
           const end = tail === "whole" ? "" : `, the end of which is ${tail}`
           return {
             because: !isWritten
-              ? `${got}, and among them one that it never wrote`
-              : `${got}, but its disk had confirmed ${synced.lsn}${entries.length >= synced.lsn ? " others" : ""}`,
+              ? `${got}, including one that it never wrote`
+              : `${got}, but it had synced ${synced.lsn}${entries.length >= synced.lsn ? " others" : ""}`,
             required: !isWritten
               ? `only entries in ${node}'s log that it wrote before (it had ${log.length})`
-              : `the ${synced.lsn} entries that ${node}'s disk had confirmed`,
+              : `the ${synced.lsn} entries that ${node} had synced`,
             seen: wrong === undefined ? `${entries.length} entries` : `entry ${stranger + 1} ${reads(wrong)}`,
             steps: [
-              [synced.at, `${node}'s disk confirms its log up to entry ${synced.lsn}`],
+              [synced.at, `${node} syncs its log up to entry ${synced.lsn}`],
               [stopped.get(node), `${node} goes down`],
               [hurt?.[0], `${node}'s disk is ${hurt?.[1]}`],
               [at, `${node} reads ${entries.length} entries from its disk${end}`],

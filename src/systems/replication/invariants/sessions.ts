@@ -36,7 +36,7 @@ export const withAnswerer = <I extends Pick<Invariant, "judge">>(invariant: I): 
           const [name, log, state] = [context.name(node), held.get(node) ?? 0, shown.get(node) ?? 0]
           const holds = `it has ${log} ${log === 1 ? "entry" : "entries"}`
           const behind = log > state ? `${holds} and has applied ${state}` : holds
-          served.set(entry.peer, { entry: entry.index, what: `${name} answers the read, and ${behind}` })
+          served.set(entry.peer, { entry: entry.index, what: `${name} serves the read while ${behind}` })
         }
         const violation = judge.see(entry)
         const step = served.get(entry.node)

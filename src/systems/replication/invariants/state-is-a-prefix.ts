@@ -22,7 +22,7 @@ interface Leadership {
 }
 
 export const stateIsAPrefix = always(
-  "A replica applies the entries of its primary's log in order, and no others.",
+  "A replica applies only the entries of its primary's log, in log order.",
   ({ on, check }) => {
     const logs = new Logs<string>()
     const leaderships = new Map<string, Leadership>()

@@ -5,10 +5,11 @@
  */
 import { defineStory, every, part, read, write } from "./stories.ts"
 
-export const invariant = defineStory(
+export const lostWrite = defineStory(
   {
-    name: "replication/promise",
-    summary: "the primary acknowledges a write that only it has, and replicates it 200 ms later",
+    name: "replication/lost-write",
+    aliases: ["replication/promise"],
+    summary: "Asynchronous replication: replicas lag by 200 ms, so a primary crash loses acknowledged writes.",
     parts: part({
       design: { ack: "local", promote: "latest" },
       parameters: { lag: 200 },

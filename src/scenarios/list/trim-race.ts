@@ -6,11 +6,11 @@
 import { defineStory, every, ordinaryStorm, partOf } from "#run"
 import { list } from "#systems"
 
-export const stopgap = defineStory(
+export const trimRace = defineStory(
   {
-    name: "list/stopgap",
-    aliases: ["queue/stopgap"],
-    summary: "events are pushed to the head of a list, read from the head, and trimmed from the head",
+    name: "list/trim-race",
+    aliases: ["list/stopgap", "queue/stopgap"],
+    summary: "Race condition: events pushed between LRANGE and LTRIM are trimmed before they are stored.",
     parts: partOf(list)({ design: { flush: "lrange-ltrim" }, parameters: { batch: 10, flush: 5000 } }),
     expects: "violated",
     about: ["pushed-is-stored-or-queued"],

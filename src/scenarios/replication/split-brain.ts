@@ -1,10 +1,11 @@
 /** The old primary is not dead, only unheard (004:104 does not mention it). Without epochs that a majority has voted for, two nodes are primary. */
 import { defineStory, every, part, read, write } from "./stories.ts"
 
-export const twoPrimaries = defineStory(
+export const splitBrain = defineStory(
   {
-    name: "replication/two-primaries",
-    summary: "the primary is cut off but alive, and whoever is the most up to date promotes itself",
+    name: "replication/split-brain",
+    aliases: ["replication/two-primaries"],
+    summary: "Split brain: during a partition, nodes promote themselves to primary without a quorum.",
     parts: part({ design: { promote: "latest" } }),
     expects: "violated",
     about: ["one-primary-per-epoch"],

@@ -4,10 +4,11 @@
  */
 import { every, part, publish, tell } from "./stories.ts"
 
-export const doneTwice = tell(
+export const duplicateDelivery = tell(
   {
-    name: "queue/done-twice",
-    summary: "a message is done, the broker does not hear of it, and hands it to a worker who does it again",
+    name: "queue/duplicate-delivery",
+    aliases: ["queue/done-twice"],
+    summary: "At-least-once delivery: a worker's ack is lost, and a second worker processes the message again.",
     parts: part({ design: { dedupe: "memory" }, parameters: { work: 30 } }),
     expects: "violated",
     about: ["effects-happen-once"],

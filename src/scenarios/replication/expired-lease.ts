@@ -4,10 +4,11 @@
  */
 import { defineStory, part, read, write } from "./stories.ts"
 
-export const oldLease = defineStory(
+export const expiredLease = defineStory(
   {
-    name: "replication/old-lease",
-    summary: "the clock of a primary is set back while it is cut off, and it answers reads by a lease that is over",
+    name: "replication/expired-lease",
+    aliases: ["replication/old-lease"],
+    summary: "Leader lease: a partitioned primary's clock jumps back, so it serves reads on an expired lease.",
     parts: part({ design: { read: "wall-clock-lease" } }),
     expects: "violated",
     about: ["read-your-writes", "monotonic-reads"],

@@ -4,10 +4,11 @@
  */
 import { defineStory, part, read, write } from "./stories.ts"
 
-export const ownWrite = defineStory(
+export const readYourWrites = defineStory(
   {
-    name: "replication/own-write",
-    summary: "a session reads its own write, from the primary for two seconds, then from a replica that is behind",
+    name: "replication/read-your-writes",
+    aliases: ["replication/own-write"],
+    summary: "Read-your-writes: after 2 s on the primary, a client reads from a replica that lacks its write.",
     parts: part({ design: { read: "cookie" } }),
     expects: "violated",
     about: ["read-your-writes"],

@@ -4,10 +4,11 @@
  */
 import { every, part, publish, tell } from "./stories.ts"
 
-export const fourServices = tell(
+export const competingConsumers = tell(
   {
-    name: "queue/four-services",
-    summary: "four services take orders from one queue, and each order reaches one of them",
+    name: "queue/competing-consumers",
+    aliases: ["queue/four-services"],
+    summary: "Competing consumers: 4 services share one queue, so each order reaches only one of them.",
     parts: part({ design: { fanout: "one-queue" }, parameters: { groups: 4, workers: 1, work: 20 } }),
     expects: "violated",
     about: ["every-group-gets-every-message"],
