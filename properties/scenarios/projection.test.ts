@@ -203,7 +203,7 @@ describe("two transactions in opposite orders", () => {
 
 describe("a report", () => {
   it("makes everybody wait for the processor, and nobody where it has a store of its own", () => {
-    const played = (report: string) => play("report-at-nine", { design: { report } })
+    const played = (report: string) => play("report-on-oltp", { design: { report } })
     const [operational, sink] = [played("operational"), played("sink")]
     // Each of its eight readers has the processor for ten milliseconds before it is somebody else's turn, twice for an item.
     expect(figure(operational, "add p99")).toBeGreaterThan(2 * 8 * 10)
@@ -214,7 +214,7 @@ describe("a report", () => {
 
   it("reads whole rows, and only the columns that it needs where those are kept apart", () => {
     const read = (report: string) =>
-      figure(play("report-at-nine", { design: { report } }), "read for a row of a report")
+      figure(play("report-on-oltp", { design: { report } }), "read for a row of a report")
     expect([read("operational"), read("sink")]).toEqual([6, 2])
   })
 })
@@ -309,7 +309,7 @@ describe("an item whose product is withdrawn", () => {
   it("is struck as soon as that is possible, and stays for ever where nobody is told", () => {
     expect(violated(withdrawn("tombstones"))).toEqual([])
     expect(violated(withdrawn("reconciliation"))).toEqual([])
-    expect(violated(withdrawn("assumed"))).toEqual(["no-reference-dangles"])
+    expect(violated(withdrawn("unchecked"))).toEqual(["no-reference-dangles"])
   })
 })
 

@@ -106,7 +106,7 @@ export const instants: readonly Instant[] = [
     breaks: "the-list-drains",
   },
   {
-    mechanism: "A command is answered once its event is on disk.",
+    mechanism: "The event store acknowledges a command only after its event is on disk.",
     scenario: "projection/storm",
     every: "crash",
     after: "Happened",
@@ -114,7 +114,7 @@ export const instants: readonly Instant[] = [
     breaks: "acknowledged-events-survive",
   },
   {
-    mechanism: "A view and its position are one write.",
+    mechanism: "A projection saves its view and its checkpoint in one write.",
     scenario: "projection/storm",
     every: "crash",
     after: "Folded",
@@ -122,7 +122,7 @@ export const instants: readonly Instant[] = [
     breaks: "each-event-once",
   },
   {
-    mechanism: "An action is answered once it is counted on disk.",
+    mechanism: "The store acknowledges an action only after its increment is on disk.",
     scenario: "projection/storm",
     every: "crash",
     after: "Counted",
@@ -130,7 +130,7 @@ export const instants: readonly Instant[] = [
     breaks: "acknowledged-actions-are-counted",
   },
   {
-    mechanism: "A migration remembers on disk how far it has come.",
+    mechanism: "A migration saves its progress on disk.",
     scenario: "projection/storm",
     every: "crash",
     after: "sends step",

@@ -87,7 +87,7 @@ describe("a router", () => {
   })
 
   it("sends a celebrity of its own list to the shard apart, where the design is to have such lists", () => {
-    const { router } = routerOf({ route: "if-in-list" })
+    const { router } = routerOf({ route: "router-list" })
     const owner = router.owner("k000")
     router.list("k000", true)
     expect([router.owner("k000"), router.owner("k500")]).toEqual(["s4", routerOf().router.owner("k500")])

@@ -156,7 +156,10 @@ describe("a celebrity", () => {
 describe("a scan", () => {
   it("waits for the slowest of its shards: the more there are, the longer", () => {
     const scan = (shards: number) =>
-      figure(play("scatter", { design: { gather: "wait" }, size: { shards, spare: 0 }, faults: tailed }), "scan p50")
+      figure(
+        play("scatter-gather", { design: { gather: "wait" }, size: { shards, spare: 0 }, faults: tailed }),
+        "scan p50",
+      )
     const tailed = faults("latency:*->*=tailed/1ms@300")
     const [few, many] = [scan(4), scan(64)]
     expect(many).toBeGreaterThan(2 * few)
@@ -166,13 +169,13 @@ describe("a scan", () => {
 describe("a story that breaks", () => {
   it.each([
     "flip-first",
-    "copy-overtaken",
+    "stale-copy",
     "cached-directory",
     "migration",
     "celebrity-list",
     "transfer",
     "celebrity",
-    "scatter",
+    "scatter-gather",
   ])("breaks what it is about, and holds under the sound design: %s", (name) => {
     const scenario = named(name)
     expect(violated(play(name)).filter((each) => scenario.about.includes(each))).not.toEqual([])

@@ -20,7 +20,7 @@ export const article: Article = {
       claims: "contention makes the slowest answers slower, and leaves the median flat",
       measure: ratio("act p99", "act p50", (times) => `the slowest take ${times.toFixed(1)} times the median`),
       expects: atLeast(3),
-      so: { scenario: "projection/report-at-nine" },
+      so: { scenario: "projection/report-on-oltp" },
       but: { when: "everybody wants the same row", scenario: "projection/hot-counter" },
       verdict: "imprecise",
     },

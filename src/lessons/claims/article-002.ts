@@ -73,7 +73,7 @@ export const article: Article = {
       claims: "with ranges of ids, all new users land on the same shard",
       measure: figure("requests to the busiest shard"),
       expects: exactly(100),
-      so: { scenario: "ring/newest-users" },
+      so: { scenario: "ring/hot-shard" },
       verdict: "right",
     },
     {
@@ -91,7 +91,7 @@ export const article: Article = {
       measure: violations("views-are-folds"),
       expects: exactly(0),
       so: { scenario: "projection/storm", design: { sync: "trigger" } },
-      but: { when: "events are taken as they come", scenario: "projection/storm", design: { order: "as-it-comes" } },
+      but: { when: "events are taken as they come", scenario: "projection/storm", design: { order: "on-arrival" } },
       verdict: "imprecise",
     },
     {

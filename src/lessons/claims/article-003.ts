@@ -249,8 +249,8 @@ export const article: Article = {
       claims: "writing to both shards while keys are copied loses nothing",
       measure: violations("acknowledged-writes-are-read"),
       expects: exactly(0),
-      so: { scenario: "ring/copy-overtaken", design: { reshard: "double-write" } },
-      but: { when: "copies have no versions", scenario: "ring/copy-overtaken" },
+      so: { scenario: "ring/stale-copy", design: { reshard: "double-write" } },
+      but: { when: "copies have no versions", scenario: "ring/stale-copy" },
       verdict: "imprecise",
     },
     {

@@ -5,7 +5,7 @@ import { violations } from "../measures.ts"
 export const theCopyThatOvertakes: Lesson = {
   title: "The copy that overtakes",
   scene: "Keys are copied to s3, and what is written meanwhile is written to both shards.",
-  scenario: "ring/copy-overtaken",
+  scenario: "ring/stale-copy",
   invariant: "acknowledged-writes-are-read",
   questions: [
     {

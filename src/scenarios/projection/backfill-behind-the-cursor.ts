@@ -8,7 +8,7 @@ import { ask, defineStory, every, part } from "./stories.ts"
 export const backfillBehindTheCursor = defineStory(
   {
     name: "projection/backfill-behind-the-cursor",
-    summary: "a new column is filled batch by batch, and rows that are filled already are written in the old one",
+    summary: "Backfill race: without dual writes, rows that change after their backfill keep a stale new column.",
     parts: part({
       design: { migrate: "backfill-first" },
       parameters: { views: 0, migration: 1, orders: 200, batch: 10, fill: 10, pause: 1000 },

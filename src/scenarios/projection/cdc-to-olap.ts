@@ -7,7 +7,7 @@ import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 export const cdcToOlap = defineStory(
   {
     name: "projection/cdc-to-olap",
-    summary: "a job copies what is newer than the newest it has; a change that began earlier is committed later",
+    summary: "Change data capture: a job that polls by timestamp misses a change that commits late.",
     parts: part({ design: { capture: "updated-at" }, parameters: { views: 0, sink: 1, clients: 3 } }),
     expects: "violated",
     about: ["the-sink-is-a-prefix"],

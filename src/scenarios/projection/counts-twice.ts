@@ -7,8 +7,8 @@ import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 export const countsTwice = defineStory(
   {
     name: "projection/counts-twice",
-    summary: "events come at least once, and the view that counts them adds one for each that comes",
-    parts: part({ design: { order: "as-it-comes" } }),
+    summary: "Idempotent projections: with at-least-once delivery, a view counts duplicate events twice.",
+    parts: part({ design: { order: "on-arrival" } }),
     expects: "violated",
     about: ["each-event-once"],
     opening: {

@@ -7,7 +7,7 @@ import { ask, defineStory, every, part, storms } from "./stories.ts"
 export const deadlock = defineStory(
   {
     name: "projection/deadlock",
-    summary: "two transactions lock the same two rows in opposite orders, and each waits for the other",
+    summary: "Deadlock: 2 transactions lock the same 2 rows in opposite order and wait for each other.",
     parts: part({ design: { locks: "wait", count: "one-row" }, parameters: { views: 0, hold: 12 } }),
     expects: "violated",
     about: ["transactions-end"],

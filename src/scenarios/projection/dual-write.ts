@@ -7,7 +7,7 @@ import { ask, defineStory, every, part, storms } from "./stories.ts"
 export const dualWrite = defineStory(
   {
     name: "projection/dual-write",
-    summary: "products get a store of their own, and the application writes to the old and to the new one",
+    summary: "Dual write: concurrent writes reach the old and the new store in different orders.",
     parts: part({
       design: { extract: "dual-write" },
       parameters: { views: 0, catalogue: 1, clients: 3 },

@@ -7,7 +7,7 @@ import { ask, defineStory, every, part } from "./stories.ts"
 export const hotCounter = defineStory(
   {
     name: "projection/hot-counter",
-    summary: "everybody who does anything increments the day's row, which is held for six milliseconds each time",
+    summary: "Lock contention: every action increments the same row and holds its lock for 6 ms.",
     parts: part({
       design: { count: "one-row" },
       parameters: { views: 0, clients: 4, hold: 6 },

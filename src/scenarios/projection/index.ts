@@ -8,7 +8,7 @@ import { hotCounter } from "./hot-counter.ts"
 import { nightlySummary } from "./nightly-summary.ts"
 import { notNull } from "./not-null.ts"
 import { rebuildLive } from "./rebuild-live.ts"
-import { reportAtNine } from "./report-at-nine.ts"
+import { reportOnOltp } from "./report-on-oltp.ts"
 import { sharedTable } from "./shared-table.ts"
 import { projectionStorm } from "./storm.ts"
 
@@ -17,7 +17,7 @@ export const scenarios: readonly Scenario[] = [
   rebuildLive,
   hotCounter,
   deadlock,
-  reportAtNine,
+  reportOnOltp,
   cdcToOlap,
   dualWrite,
   backfillBehindTheCursor,

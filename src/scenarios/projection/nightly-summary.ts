@@ -7,7 +7,7 @@ import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 export const nightlySummary = defineStory(
   {
     name: "projection/nightly-summary",
-    summary: "a job brings the payment summaries up to date every three seconds, and people pay all the time",
+    summary: "Batch updates: a job refreshes the payment summaries every 3 s, so reads are stale.",
     parts: part({ design: { sync: "nightly", read: "any" }, parameters: { clients: 2 } }),
     expects: "violated",
     about: ["views-are-recent"],

@@ -7,7 +7,7 @@ import { ask, defineStory, every, part, storms } from "./stories.ts"
 export const notNull = defineStory(
   {
     name: "projection/not-null",
-    summary: "a new column is full, and nobody can write a row while the database makes sure of it",
+    summary: "Table lock: adding a NOT NULL constraint blocks all writes while the database scans every row.",
     parts: part({
       design: { constraint: "at-once" },
       parameters: { views: 0, migration: 1, orders: 200, batch: 10, fill: 10, pause: 50 },

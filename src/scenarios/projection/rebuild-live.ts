@@ -7,7 +7,7 @@ import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 export const rebuildLive = defineStory(
   {
     name: "projection/rebuild-live",
-    summary: "a view is rebuilt beside the live one, which is read until the new one has caught up",
+    summary: "Projection rebuild: the live view serves reads until the new view has caught up.",
     parts: part({ parameters: { views: 2, work: 6, clients: 3 } }),
     expects: "holds",
     about: ["rebuild-equals-live", "each-event-once", "positions-never-go-back", "rebuilt-under-load"],

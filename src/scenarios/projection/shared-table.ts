@@ -7,7 +7,7 @@ import { ask, defineStory, every, part } from "./stories.ts"
 export const sharedTable = defineStory(
   {
     name: "projection/shared-table",
-    summary: "a table gets a new shape step by step, and the service of another team still reads the old column",
+    summary: "Shared database: a schema migration breaks another team's service that reads the old column.",
     parts: part({ design: { neighbour: "table" }, parameters: { views: 0, migration: 1, clients: 3, pause: 200 } }),
     expects: "violated",
     about: ["other-services-work-on"],

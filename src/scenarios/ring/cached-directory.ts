@@ -5,7 +5,7 @@ import { stormOptions } from "./storm.ts"
 export const cachedDirectory = tell(
   {
     name: "ring/cached-directory",
-    summary: "routers cache the directory, and shards carry out whatever they are asked",
+    summary: "Stale routing: routers cache the shard directory, and the old owner still serves moved keys.",
     parts: part({
       design: { placement: "directory", check: "cached" },
       parameters: { shards: 3, spare: 1, keys: 24, clients: 4 },

@@ -8,8 +8,8 @@ import { stormOptions } from "./storm.ts"
 export const celebrityList = tell(
   {
     name: "ring/celebrity-list",
-    summary: "one router has a celebrity in its list and asks the shard of celebrities; the others do not",
-    parts: part({ design: { route: "if-in-list" }, parameters: { shards: 4, spare: 1, clients: 3 } }),
+    summary: "Dedicated shard: one router sends a celebrity key to a new shard, and the other routers do not.",
+    parts: part({ design: { route: "router-list" }, parameters: { shards: 4, spare: 1, clients: 3 } }),
     expects: "violated",
     about: ["acknowledged-writes-are-read", "one-owner-per-epoch"],
     opening: {

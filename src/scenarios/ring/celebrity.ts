@@ -8,8 +8,8 @@ import { stormOptions } from "./storm.ts"
 export const celebrity = tell(
   {
     name: "ring/celebrity",
-    summary: "a worker copies each post to every follower, keeps its offset in memory, and a shard goes down",
-    parts: part({ design: { fanout: "forgetful" }, parameters: { shards: 4, spare: 1, people: 40, clients: 3 } }),
+    summary: "Fan-out on write: a worker keeps its cursor in memory, so followers miss posts after a crash.",
+    parts: part({ design: { fanout: "memory-cursor" }, parameters: { shards: 4, spare: 1, people: 40, clients: 3 } }),
     expects: "violated",
     about: ["posts-reach-followers", "posts-once-in-order"],
     opening: { at: 1_000_000, question: "s2 goes down. Does every follower still get every post?", selects: "s2" },

@@ -8,7 +8,7 @@ import { stormOptions } from "./storm.ts"
 export const flipFirst = tell(
   {
     name: "ring/flip-first",
-    summary: "the hash function is changed and then data is moved: what has not arrived cannot be read",
+    summary: "Early cutover: the shard map changes before the data moves, so reads miss acknowledged writes.",
     parts: part({
       design: { reshard: "flip-first" },
       parameters: { shards: 4, spare: 4, keys: 48, pace: 20, clients: 4 },

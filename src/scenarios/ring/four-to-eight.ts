@@ -34,7 +34,7 @@ export const fourTo = (shards: number): Scenario => {
   const told = tell(
     {
       name: "ring/four-to-eight",
-      summary: "from four shards to eight by modulo and on a ring: the article says 75 and 25 %, and both move half",
+      summary: "Modulo and consistent hashing both move 50 % of the keys when 4 shards become 8.",
       parts: { modulo: store("modulo"), ring: store("ring") },
       expects: "holds",
       about: ["modulo.acknowledged-writes-are-read", "ring.moves-only-what-must", "ring.one-holder-afterwards"],

@@ -9,7 +9,7 @@ import { stormOptions } from "./storm.ts"
 export const hotKey = tell(
   {
     name: "ring/hot-key",
-    summary: "one key draws 15 % of all requests, more than its shard can serve, however many shards there are",
+    summary: "Hot key: one key gets 15 % of all requests and overloads its shard, however many shards exist.",
     parts: part({ design: { hot: "none" }, parameters: { shards: 10, spare: 1, keys: 200, clients: 5 } }),
     expects: "violated",
     about: ["load-is-within-capacity"],

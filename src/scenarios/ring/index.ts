@@ -1,18 +1,18 @@
 import type { Scenario } from "#run"
-import { audit } from "./audit.ts"
 import { cachedDirectory } from "./cached-directory.ts"
 import { celebrity } from "./celebrity.ts"
 import { celebrityList } from "./celebrity-list.ts"
-import { copyOvertaken } from "./copy-overtaken.ts"
 import { flipFirst } from "./flip-first.ts"
 import { fourToEight } from "./four-to-eight.ts"
 import { hotKey } from "./hot-key.ts"
+import { hotShard } from "./hot-shard.ts"
 import { joinUnderLoad } from "./join-under-load.ts"
 import { lostDisk } from "./lost-disk.ts"
 import { migration } from "./migration.ts"
-import { movedOffline } from "./moved-offline.ts"
-import { newestUsers } from "./newest-users.ts"
-import { scatter } from "./scatter.ts"
+import { offlineReshard } from "./offline-reshard.ts"
+import { readSkew } from "./read-skew.ts"
+import { scatterGather } from "./scatter-gather.ts"
+import { staleCopy } from "./stale-copy.ts"
 import { ringStorm } from "./storm.ts"
 import { transfer } from "./transfer.ts"
 
@@ -20,17 +20,17 @@ export const scenarios: readonly Scenario[] = [
   joinUnderLoad,
   fourToEight,
   flipFirst,
-  copyOvertaken,
+  staleCopy,
   cachedDirectory,
   transfer,
   migration,
   lostDisk,
   hotKey,
-  newestUsers,
+  hotShard,
   celebrity,
   celebrityList,
-  scatter,
-  movedOffline,
-  audit,
+  scatterGather,
+  offlineReshard,
+  readSkew,
   ringStorm,
 ]

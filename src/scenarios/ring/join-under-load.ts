@@ -5,7 +5,7 @@ import { stormOptions } from "./storm.ts"
 export const joinUnderLoad = tell(
   {
     name: "ring/join-under-load",
-    summary: "a shard joins while clients read and write; keys are copied, written twice, and flipped",
+    summary: "Live resharding: a shard joins the consistent-hashing ring while clients read and write.",
     parts: part({ parameters: { shards: 4, spare: 1, keys: 96, pace: 150, clients: 4 } }),
     expects: "holds",
     about: ["acknowledged-writes-are-read", "moves-only-what-must", "one-holder-afterwards", "resharded-under-load"],

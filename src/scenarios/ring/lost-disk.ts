@@ -5,7 +5,7 @@ import { stormOptions } from "./storm.ts"
 export const lostDisk = tell(
   {
     name: "ring/lost-disk",
-    summary: "every shard has three nodes, and one of them loses its disk while keys are on the move",
+    summary: "Replicated shards: one of a shard's 3 nodes loses its disk during resharding, and no key is lost.",
     parts: part({ parameters: { shards: 2, spare: 1, replicas: 3, keys: 24, pace: 60, clients: 4 } }),
     expects: "holds",
     about: ["acknowledged-writes-are-read", "one-holder-afterwards", "resharded-under-load"],

@@ -8,7 +8,7 @@ import { stormOptions } from "./storm.ts"
 export const migration = tell(
   {
     name: "ring/migration",
-    summary: "a script brings the rows of every shard to a new format, and one of the shards is down",
+    summary: "Schema migration: a script migrates all shards but misses one that is down.",
     parts: part({ design: { migrate: "one-script" }, parameters: { shards: 5, spare: 1, keys: 60, clients: 4 } }),
     expects: "violated",
     about: ["rows-can-be-read"],

@@ -5,7 +5,7 @@ import { stormOptions } from "./storm.ts"
 export const transfer = tell(
   {
     name: "ring/transfer",
-    summary: "an amount is moved between two shards in two updates, and something happens in between",
+    summary: "Cross-shard transfer: without two-phase commit or a saga, a failure between 2 updates loses money.",
     parts: part({ design: { transfer: "naive" }, parameters: { shards: 3, spare: 1, people: 6, clients: 3 } }),
     expects: "violated",
     about: ["transfers-keep-the-total"],

@@ -3,11 +3,11 @@ import type { Self } from "#kit"
 
 export const designs = {
   commit: {
-    description: "When is a command answered?",
+    description: "When does the event store acknowledge a command?",
     values: {
-      synced: "once its event is on disk",
+      synced: "The event is on disk before the store acknowledges the command.",
       buffered: {
-        description: "as soon as its event is in memory",
+        description: "The store acknowledges from memory, before the event is on disk.",
         breaks: ["acknowledged-events-survive"],
         // Whoever has followed the log further than it reaches after a crash has seen another one.
         unspecified: [
@@ -27,167 +27,196 @@ export const designs = {
     },
   },
   conflict: {
-    description: "What if two change the same payment at once?",
+    description: "What happens when two commands change the same payment concurrently?",
     values: {
-      "expected-version": "whoever comes second is refused, and decides anew on what is there now",
-      "last-wins": { description: "both are written, each decided on what it had read", breaks: ["no-lost-update"] },
+      "expected-version":
+        "A version check rejects the second command, which reloads and retries (optimistic concurrency).",
+      "last-wins": {
+        description: "The store accepts both commands, although each was based on the old state.",
+        breaks: ["no-lost-update"],
+      },
     },
   },
   sync: {
-    description: "How does a view hear of an event?",
+    description: "How does a projection receive events?",
     values: {
-      subscription: "the store sends it on, and is asked for what is missing",
-      polling: "a job asks for news every so often",
+      subscription: "The store pushes events, and the projection requests any that it missed.",
+      polling: "The projection polls the store for new events.",
       nightly: {
-        description: "a job that takes its time between two runs does all at once",
+        description: "A batch job applies all new events at long intervals (3 s stands for a night).",
         breaks: ["views-are-recent"],
         // Most of the time it does nothing.
         unspecified: ["rebuilt-under-load"],
       },
       trigger: {
-        description: "it is written in the same transaction, and the command waits for it",
+        description: "A trigger updates the view in the command's transaction, so the command waits for it.",
         // Nothing happens in the store while it builds a view.
         unspecified: ["rebuilt-under-load"],
       },
     },
   },
   checkpoint: {
-    description: "When does a projection write down how far it has come?",
+    description: "When does a projection save its checkpoint (its position in the log)?",
     values: {
-      "with-view": "in the same record as the change of the view",
+      "with-view": "One atomic write saves the checkpoint and the change to the view.",
       before: {
-        description: "before it changes the view",
+        description: "The checkpoint is saved before the view changes, so a crash can skip an event.",
         breaks: ["each-event-once"],
         unspecified: ["views-are-folds", "rebuild-equals-live", "copied-names-follow"],
       },
       after: {
-        description: "after it has changed the view",
+        description: "The checkpoint is saved after the view changes, so a crash can repeat an event.",
         breaks: ["each-event-once"],
         unspecified: ["views-are-folds", "rebuild-equals-live", "positions-never-go-back"],
       },
       memory: {
-        description: "never: it remembers",
+        description: "The checkpoint is only in memory, so a restart loses it.",
         breaks: ["each-event-once", "views-are-folds", "positions-never-go-back"],
         unspecified: ["rebuild-equals-live"],
       },
     },
   },
   order: {
-    description: "What does a projection do with an event that comes again, or too early?",
+    description: "What does a projection do with a duplicate or out-of-order event?",
     values: {
-      "next-only": "leaves it, and asks for the one that is next",
+      "next-only": "A projection applies only the next event in sequence, and requests it if it is missing.",
       newer: {
-        description: "leaves what is old, and takes whatever is newer",
+        description: "A projection applies any newer event, even after a gap, and ignores older events.",
         breaks: ["each-event-once"],
         unspecified: ["views-are-folds", "rebuild-equals-live", "copied-names-follow"],
       },
-      "as-it-comes": {
-        description: "takes it: one more",
+      "on-arrival": {
+        description: "A projection applies every delivery, including duplicates and out-of-order events.",
+        aliases: ["as-it-comes"],
         breaks: ["each-event-once", "views-are-folds"],
         unspecified: ["positions-never-go-back", "rebuild-equals-live", "copied-names-follow"],
       },
     },
   },
   fold: {
-    description: "What may a fold look at?",
+    description: "Which inputs does a projection's event handler use?",
     values: {
-      event: "the view and the event, and nothing else",
-      clock: { description: "also the time", breaks: ["views-are-folds", "rebuild-equals-live"] },
-      chance: { description: "also a random number", breaks: ["views-are-folds", "rebuild-equals-live"] },
+      event: "The event handler is deterministic: it uses only the view and the event.",
+      clock: {
+        description: "The event handler also reads the clock.",
+        breaks: ["views-are-folds", "rebuild-equals-live"],
+      },
+      random: {
+        description: "The event handler uses random numbers.",
+        aliases: ["chance"],
+        breaks: ["views-are-folds", "rebuild-equals-live"],
+      },
     },
   },
   upcast: {
-    description: "How is an event read that an old application wrote?",
+    description: "How does a projection read an event with an old schema?",
     values: {
-      upcaster: "as the event that it would be today",
-      "as-it-is": { description: "as if it were of today", breaks: ["views-are-folds"] },
+      upcaster: "An upcaster converts old events to the current schema.",
+      none: {
+        description: "Old events are read unconverted, as if they had the current schema.",
+        aliases: ["as-it-is"],
+        breaks: ["views-are-folds"],
+      },
     },
   },
   poison: {
-    description: "What becomes of an event that cannot be folded?",
+    description: "What does a projection do with an event that it cannot apply?",
     values: {
-      park: "it is put aside, where it can be seen, and the view goes on",
-      skip: { description: "nothing: the view goes on", breaks: ["views-are-folds"] },
+      park: "A poison event is parked as a visible dead letter, and the projection continues.",
+      skip: { description: "A poison event is skipped silently.", breaks: ["views-are-folds"] },
       stop: {
-        description: "it is tried again and again",
+        description: "A poison event is retried forever, which blocks the projection.",
         breaks: ["views-converge"],
         unspecified: ["copied-names-follow"],
       },
     },
   },
   rebuild: {
-    description: "How is a view built anew?",
+    description: "How is a view rebuilt?",
     values: {
-      beside: "beside the live one, which it replaces once it has had the same events",
+      "blue-green": {
+        description: "A new view replaces the live view after it has caught up (blue-green rebuild).",
+        aliases: ["beside"],
+      },
       "in-place": {
-        description: "the live one is emptied and filled again",
+        description: "The live view is emptied and then refilled from the log.",
         breaks: ["positions-never-go-back"],
         // There is never another to compare it with, and until it is full again it lacks events, however old they are.
         unspecified: ["rebuild-equals-live", "rebuilt-under-load", "views-are-recent"],
       },
-      "without-tail": {
-        description: "beside the live one, from what there was when it began",
+      "no-catch-up": {
+        description: "A new view replaces the live view without the events that arrived during the rebuild.",
+        aliases: ["without-tail"],
         breaks: ["rebuild-equals-live", "each-event-once"],
         unspecified: ["views-are-folds", "positions-never-go-back", "copied-names-follow"],
       },
     },
   },
   read: {
-    description: "When may a view answer?",
+    description: "When does a view serve a read?",
     values: {
-      token: "once it has had all that the reader has written or seen",
-      any: { description: "at any time", breaks: ["read-your-writes", "monotonic-reads"] },
+      token: "A read waits until the view has every event that the client has written or seen (session token).",
+      any: {
+        description: "A view serves reads at once, however far it lags behind.",
+        breaks: ["read-your-writes", "monotonic-reads"],
+      },
     },
   },
   names: {
-    description: "How does a user's new name get into the summaries that show it?",
+    description: "How does a user's new name reach the denormalized payment summaries?",
     values: {
-      folded: "the fold changes them when the user is renamed",
+      folded: "The projection updates every summary when it applies the rename event.",
       "by-hand": {
-        description: "the application changes those payments that it finds",
+        description: "The application copies the new name to each payment that it finds.",
         breaks: ["copied-names-follow"],
         unspecified: ["views-are-folds"],
       },
     },
   },
   count: {
-    description: "How is a number kept that everybody increments?",
+    description: "How is a hot counter stored?",
     values: {
-      slots: "in several rows, of which each increment takes one",
-      "one-row": "in one row, which is locked until the increment is on disk",
+      slots: "The counter is sharded over several rows, and each increment locks one of them.",
+      "one-row": "The counter is one row, which each increment locks until it is on disk.",
       append: {
-        description: "not at all: a row is appended for each action, and counted when somebody asks",
+        description: "Each action appends a row, and a read counts the rows.",
         // Nobody waits for anybody.
         unspecified: ["transactions-end"],
       },
       buffered: {
-        description: "in memory, which is written to disk every so often",
+        description: "The counter is kept in memory and flushed to disk periodically.",
         breaks: ["acknowledged-actions-are-counted"],
         // Nobody waits for anybody.
         unspecified: ["transactions-end"],
       },
       unlocked: {
-        description: "in one row, which is read, and written with one more",
+        description: "Increments read and write one row without a lock.",
         breaks: ["counts-add-up"],
         unspecified: ["transactions-end"],
       },
     },
   },
   locks: {
-    description: "What keeps transactions from a deadlock?",
+    description: "How do transactions handle deadlocks?",
     values: {
-      ordered: "all lock rows in the same order",
-      detect: "whoever would close the circle gives up, and begins again",
-      wait: { description: "nothing", breaks: ["transactions-end"] },
+      ordered: "All transactions lock rows in the same order.",
+      detect: "Deadlock detection aborts and retries the transaction that would close a cycle.",
+      wait: {
+        description: "Transactions wait for locks forever, with no lock order and no deadlock detection.",
+        breaks: ["transactions-end"],
+      },
     },
   },
   capture: {
-    description: "How do changes get into the analytical store?",
+    description: "How do changes reach the analytical store?",
     values: {
-      log: "it reads the log, and writes down with each change how far it has come",
-      "dual-write": { description: "the application writes to both stores", breaks: ["the-sink-is-a-prefix"] },
+      log: "Change data capture (CDC) reads the log and saves its position with each change.",
+      "dual-write": {
+        description: "The application writes to both the event store and the analytical store.",
+        breaks: ["the-sink-is-a-prefix"],
+      },
       "updated-at": {
-        description: "a job asks for what is newer than the newest that it has",
+        description: "A job polls by timestamp for rows that are newer than its newest row.",
         breaks: ["the-sink-is-a-prefix"],
       },
     },
@@ -195,64 +224,72 @@ export const designs = {
   report: {
     description: "Where does a report run?",
     values: {
-      sink: "on the analytical store",
-      operational: { description: "on the store that takes the payments", breaks: ["nobody-waits-for-a-report"] },
+      sink: "Reports run on the analytical (OLAP) store.",
+      operational: {
+        description: "Reports run on the operational (OLTP) store, which also handles payments.",
+        breaks: ["nobody-waits-for-a-report"],
+      },
     },
   },
   extract: {
-    description: "How does a domain get a store of its own?",
+    description: "How does the product catalogue move to its own store?",
     values: {
-      "one-log": "both stores follow one log, and reads are compared before they move",
-      "dual-write": { description: "the application writes to both stores", breaks: ["two-stores-agree"] },
+      "one-log": "Both stores follow one log, and shadow reads compare them before reads switch over.",
+      "dual-write": {
+        description: "The application writes to both the old store and the new store.",
+        breaks: ["two-stores-agree"],
+      },
     },
   },
   references: {
-    description: "What becomes of a payment's item whose product is withdrawn in another domain?",
+    description: "What happens to a payment item when another service withdraws its product?",
     values: {
-      tombstones: "the withdrawal is an event, and whoever hears of it strikes the item",
-      reconciliation: "a job compares both domains every so often, and strikes it",
-      assumed: {
-        description: "nothing: there used to be a foreign key",
+      tombstones: "A tombstone event announces a withdrawn product, and a subscriber removes its items.",
+      reconciliation: "A periodic job compares both services and removes the items of withdrawn products.",
+      unchecked: {
+        description: "Items keep dangling references to withdrawn products, because no foreign key spans both stores.",
+        aliases: ["assumed"],
         breaks: ["no-reference-dangles", "references-dangle-briefly"],
       },
     },
   },
   migrate: {
-    description: "In which order does a table in use get its new shape?",
+    description: "In which order does an online schema migration run its steps?",
     values: {
-      "dual-write-first": "expand, write both shapes, backfill, verify, read the new one, contract",
+      "dual-write-first":
+        "Dual writes start before the backfill. The migration then verifies, switches reads and contracts.",
       "backfill-first": {
-        description: "expand, backfill, and then write the new shape too",
+        description: "The backfill runs before dual writes start.",
         breaks: ["old-and-new-shape-agree"],
         unspecified: ["every-release-works", "other-services-work-on"],
       },
       "contract-first": {
-        description: "the old shape goes as soon as the new one is filled",
+        description: "The old column is dropped as soon as the backfill ends.",
         breaks: ["every-release-works"],
         unspecified: ["other-services-work-on"],
       },
       script: {
-        description: "one script does it all, and knows in its memory how far it has come",
+        description: "One script runs the whole migration and keeps its progress only in memory.",
         breaks: ["the-migration-ends"],
       },
     },
   },
   constraint: {
-    description: "How is the new column declared never to be empty?",
+    description: "How is the NOT NULL constraint added to the new column?",
     values: {
-      validated: "its rows are looked at while they are in use, and then it is declared in no time",
+      validated: "Rows are validated online first, so adding the NOT NULL constraint is instant.",
       "at-once": {
-        description: "nobody writes while the database looks at every row",
+        description: "Adding NOT NULL blocks all writes while the database scans every row.",
         breaks: ["a-migration-holds-nobody-up"],
       },
     },
   },
   neighbour: {
-    description: "How does the service of another team read that table?",
+    description: "How does another team's service read the migrated table?",
     values: {
-      view: "by a view, which has the old shape for as long as somebody needs it",
+      view: "The other service reads a database view that keeps the old schema.",
       table: {
-        description: "straight from its columns, and nobody tells it that they change",
+        description: "The other service reads the table directly, and is not updated when its columns change.",
         breaks: ["other-services-work-on"],
       },
     },
@@ -260,28 +297,48 @@ export const designs = {
 } as const
 
 export const parameters = {
-  clients: { description: "instances of the application", min: 1, max: 4, default: 2 },
-  views: { description: "projections, each slower than the one before it", min: 0, max: 3, default: 1 },
-  work: { description: "milliseconds that the first projection needs for an event", min: 0, max: 1000, default: 0 },
-  snapshot: { description: "events of a stream after which its state is kept", min: 1, max: 1000, default: 4 },
-  sink: { description: "whether there is an analytical store", min: 0, max: 1, default: 0 },
+  clients: { description: "Number of application instances", min: 1, max: 4, default: 2 },
+  views: { description: "Number of projections, each slower than the previous one", min: 0, max: 3, default: 1 },
+  work: { description: "Time for the first projection to apply an event, in ms", min: 0, max: 1000, default: 0 },
+  snapshot: { description: "Number of events in a stream between snapshots", min: 1, max: 1000, default: 4 },
+  sink: { description: "Whether there is an analytical store (0 or 1)", min: 0, max: 1, default: 0 },
   report: {
-    description: "milliseconds that a report takes where rows are read whole",
+    description: "Duration of a report on the row-oriented operational store, in ms",
     min: 0,
     max: 10_000,
     default: 60,
   },
-  query: { description: "milliseconds of the store's processor that a command takes", min: 0, max: 100, default: 0 },
-  catalogue: { description: "whether products are about to get a store of their own", min: 0, max: 1, default: 0 },
-  shadow: { description: "compared reads that must agree before an instance trusts it", min: 1, max: 100, default: 3 },
-  counters: { description: "numbers that an action increments", min: 1, max: 8, default: 3 },
-  hold: { description: "milliseconds that a transaction works on its rows", min: 0, max: 1000, default: 2 },
-  slots: { description: "rows of a number that is kept in several", min: 1, max: 64, default: 2 },
-  migration: { description: "whether the table of orders gets a new shape", min: 0, max: 1, default: 0 },
-  orders: { description: "rows of that table", min: 1, max: 2000, default: 12 },
-  batch: { description: "rows that are backfilled at a time", min: 1, max: 2000, default: 3 },
-  fill: { description: "milliseconds that a row of a batch is locked for", min: 0, max: 100, default: 2 },
-  pause: { description: "milliseconds between two batches, and between two steps", min: 0, max: 10_000, default: 40 },
+  query: { description: "CPU time of a command on the event store, in ms", min: 0, max: 100, default: 0 },
+  catalogue: {
+    description: "Whether the product catalogue moves to its own store (0 or 1)",
+    min: 0,
+    max: 1,
+    default: 0,
+  },
+  shadow: {
+    description: "Number of matching shadow reads before an instance switches to the new store",
+    min: 1,
+    max: 100,
+    default: 3,
+  },
+  counters: { description: "Number of counters that an action increments", min: 1, max: 8, default: 3 },
+  hold: { description: "Time that a transaction works on its locked rows, in ms", min: 0, max: 1000, default: 2 },
+  slots: { description: "Number of rows in a sharded counter", min: 1, max: 64, default: 2 },
+  migration: {
+    description: "Whether a schema migration runs on the orders table (0 or 1)",
+    min: 0,
+    max: 1,
+    default: 0,
+  },
+  orders: { description: "Number of rows in the orders table", min: 1, max: 2000, default: 12 },
+  batch: { description: "Number of rows in a backfill batch", min: 1, max: 2000, default: 3 },
+  fill: { description: "Lock time for each row of a backfill batch, in ms", min: 0, max: 100, default: 2 },
+  pause: {
+    description: "Pause between backfill batches and between migration steps, in ms",
+    min: 0,
+    max: 10_000,
+    default: 40,
+  },
 } as const
 
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>

@@ -3,33 +3,39 @@ import type { Self } from "#kit"
 
 export const designs = {
   placement: {
-    description: "Who owns a key?",
+    description: "How are keys assigned to shards?",
     values: {
-      ring: "the next of a hundred points of each shard, clockwise",
-      "fine-ring": "the next of a thousand points of each shard, clockwise",
-      "bare-ring": { description: "the next point clockwise, one for each shard", breaks: ["load-is-balanced"] },
-      modulo: { description: "its hash modulo the number of shards", breaks: ["moves-only-what-must"] },
+      ring: "Each shard has 100 virtual nodes on a consistent-hashing ring.",
+      "fine-ring": "Each shard has 1,000 virtual nodes on a consistent-hashing ring.",
+      "bare-ring": {
+        description: "Each shard has 1 position on a consistent-hashing ring, with no virtual nodes.",
+        breaks: ["load-is-balanced"],
+      },
+      modulo: {
+        description: "A key's hash modulo the shard count selects its shard.",
+        breaks: ["moves-only-what-must"],
+      },
       doubling: {
-        description: "its hash modulo a power of two, which doubles one shard at a time",
+        description: "Linear hashing takes the hash modulo a power of 2, and splits one shard at a time.",
         // Between two powers of two, some shards have twice as much as others.
         unspecified: ["load-is-balanced"],
       },
-      rendezvous: "the shard with the highest hash of key and shard",
-      jump: "the shard that jump consistent hashing gives",
+      rendezvous: "Rendezvous hashing selects the shard with the highest hash of key and shard.",
+      jump: "Jump consistent hashing selects a key's shard.",
       bounded: {
-        description: "the next point clockwise whose shard holds less than 1.25 times the mean",
+        description: "Bounded-load consistent hashing skips shards that hold 1.25× the mean or more.",
         unspecified: ["moves-only-what-must"],
       },
-      range: "whoever has its stretch of the ordered keys, halved as shards join",
-      directory: "whomever a table says, levelled as shards join",
+      range: "Each shard owns a key range, and a range is split in half when a shard joins.",
+      directory: "A lookup table maps keys to shards, and is rebalanced when a shard joins.",
     },
   },
   check: {
-    description: "What does a shard do with a request that was routed by an old map?",
+    description: "What does a shard do with a request that was routed by a stale shard map?",
     values: {
-      epoch: "refuses it, and sends its own map along",
+      epoch: "A shard rejects requests routed by a stale map, and returns its own map.",
       cached: {
-        description: "carries it out: the router's cached directory will be right",
+        description: "A shard serves every request, even one routed by a stale cached map.",
         breaks: ["acknowledged-writes-are-read", "resharding-settles"],
         unspecified: [
           "reads-do-not-go-back",
@@ -46,11 +52,11 @@ export const designs = {
     },
   },
   reshard: {
-    description: "How do keys move while they are in use?",
+    description: "How do keys move between shards while they are in use?",
     values: {
-      "double-write": "copied with versions, written twice meanwhile, verified, then flipped",
+      "double-write": "Versioned copies and dual writes move the keys, and the map switches after verification.",
       "flip-first": {
-        description: "the map changes first, and the data follows",
+        description: "The shard map switches first, and the data moves afterwards.",
         breaks: ["acknowledged-writes-are-read", "reads-do-not-go-back"],
         unspecified: [
           "a-partial-answer-says-so",
@@ -63,7 +69,7 @@ export const designs = {
         ],
       },
       unversioned: {
-        description: "copied and written twice, and what comes last stays",
+        description: "Copies and dual writes have no versions, so a late copy can overwrite a newer write.",
         breaks: ["one-holder-afterwards"],
         unspecified: [
           "acknowledged-writes-are-read",
@@ -77,11 +83,11 @@ export const designs = {
         ],
       },
       offline: {
-        description: "out of use: who wants one of them waits until it has moved",
+        description: "Keys are unavailable while they move, and their requests wait.",
         breaks: ["keys-stay-readable"],
       },
       "no-double-write": {
-        description: "copied and flipped; what is written in between stays where it was",
+        description: "Writes made during the copy stay on the old shard when the map switches.",
         breaks: ["acknowledged-writes-are-read"],
         unspecified: [
           "one-holder-afterwards",
@@ -97,11 +103,12 @@ export const designs = {
     },
   },
   route: {
-    description: "How does a celebrity come to have a shard apart?",
+    description: "How does a celebrity key get a dedicated shard?",
     values: {
-      "move-first": "as any key moves: its data first, and then the map says so to everybody",
-      "if-in-list": {
-        description: "a router that has it in its list sends it there from then on",
+      "move-first": "A celebrity key's data moves first, and then the shard map changes for all routers.",
+      "router-list": {
+        description: "A router uses its own celebrity list to send the key to the dedicated shard.",
+        aliases: ["if-in-list"],
         breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch"],
         unspecified: [
           "reads-do-not-go-back",
@@ -114,12 +121,12 @@ export const designs = {
     },
   },
   migrate: {
-    description: "How do the rows of all shards come to have a new format?",
+    description: "How does a schema migration reach all shards?",
     values: {
       "shard-by-shard":
-        "one shard after the other, batch by batch; readers know both formats until the last one is done",
+        "Shards migrate one by one, in batches. Readers accept both formats until the last shard is done.",
       "one-script": {
-        description: "a script goes over all shards, and then readers go by the new format",
+        description: "One script visits each shard once, and readers then assume the new format.",
         breaks: ["rows-can-be-read"],
         // What nobody can read is nobody's answer.
         unspecified: [
@@ -132,82 +139,86 @@ export const designs = {
     },
   },
   transfer: {
-    description: "How is an amount moved between two shards?",
+    description: "How does money move between accounts on two shards?",
     values: {
-      "two-phase": "both reserve it, a durable decision follows, then both commit",
-      saga: "one debits, the other credits, and if that fails the debit is undone",
+      "two-phase": "Two-phase commit prepares both shards, logs the decision, and then commits on both.",
+      saga: "A saga debits one account and credits the other. It refunds the debit if the credit fails.",
       naive: {
-        description: "the application makes two updates",
+        description: "The application makes 2 separate updates, with no transaction.",
         breaks: ["transfers-keep-the-total", "every-audit-finds-the-total"],
       },
     },
   },
   audit: {
-    description: "How is it found out what all accounts hold together?",
+    description: "How does an audit compute the total of all accounts?",
     values: {
-      snapshot: "with the transfers under way, once two looks in a row have found the same",
+      snapshot: "The audit includes pending transfers, and repeats until 2 passes in a row agree.",
       balances: {
-        description: "by their balances, one account after the other",
+        description: "The audit sums balances one by one, without a snapshot.",
         breaks: ["every-audit-finds-the-total"],
       },
     },
   },
   gather: {
-    description: "What does a scan do about a shard that does not answer?",
+    description: "What does a scatter-gather scan do when a shard does not respond?",
     values: {
-      deadline: "answers without it after a while, and says so",
-      wait: { description: "waits until all have answered", breaks: ["scans-end-in-time"] },
-      silent: { description: "answers without it after a while", breaks: ["a-partial-answer-says-so"] },
+      deadline: "A scan lists the missing shards and returns a partial result at its deadline.",
+      wait: { description: "A scan waits for every shard, with no deadline.", breaks: ["scans-end-in-time"] },
+      silent: {
+        description: "A scan silently omits shards that miss its deadline.",
+        breaks: ["a-partial-answer-says-so"],
+      },
     },
   },
   page: {
-    description: "How does a list go on behind its first page?",
+    description: "How does pagination across shards find the next page?",
     values: {
-      cursors: "every shard goes on behind the last key that was shown",
+      cursors: "Each shard continues after the last key returned (keyset pagination).",
       offset: {
-        description: "every shard begins anew, and so many are passed over",
+        description: "Each page rereads the shards from the start and skips a number of keys (offset pagination).",
         breaks: ["pages-neither-skip-nor-repeat"],
       },
     },
   },
   fanout: {
-    description: "How does a post reach its followers?",
+    description: "How does a post reach the author's followers?",
     values: {
-      hybrid: "copied to every inbox, unless its author has many followers: they fetch it",
-      push: "copied to the inbox of every follower",
+      hybrid: "Posts fan out on write, except that followers fetch a celebrity's posts on read.",
+      push: "A worker copies each post to every follower's inbox (fan-out on write).",
       pull: {
-        description: "fetched from every author by whoever reads",
+        description: "Readers fetch posts from every author they follow (fan-out on read).",
         // Nothing is sent to anybody, so nothing has to reach them.
         unspecified: ["posts-reach-followers"],
       },
-      forgetful: {
-        description: "copied to every inbox by a worker that keeps its place in memory",
+      "memory-cursor": {
+        description: "The fan-out cursor is only in memory while a worker copies posts to every inbox.",
+        aliases: ["forgetful"],
         breaks: ["posts-reach-followers"],
         unspecified: ["posts-once-in-order"],
       },
     },
   },
   hot: {
-    description: "What is done about a key that everybody wants?",
+    description: "How does the store handle a hot key?",
     values: {
       "single-flight":
-        "a router asks once for all who wait for the same key, and once more for those who came meanwhile",
-      none: { description: "nothing: its shard serves them all", breaks: ["load-is-within-capacity"] },
+        "A router coalesces concurrent reads of a key. Reads that arrive meanwhile share the next request.",
+      none: { description: "One shard serves every request for the hot key.", breaks: ["load-is-within-capacity"] },
       "more-vnodes": {
-        description: "every shard has ten times as many points: the key has one, and its shard still serves them all",
+        description: "Shards get 10× the virtual nodes, but one shard still serves the hot key.",
         breaks: ["load-is-within-capacity"],
       },
       replicate: {
-        description: "it has copies under other names, which are written one by one before a write is acknowledged",
+        description: "The hot key has several copies, which are updated one by one before a write is acknowledged.",
         // Two copies may lie on one shard, and whoever reads the first one written is ahead of whoever reads the last.
         unspecified: ["load-is-within-capacity", "reads-do-not-go-back"],
       },
       split: {
-        description: "what is counted under it is counted in parts, under other names; who reads it still reads one",
+        description: "The hot key's counter is split over several keys, but reads still go to one shard.",
         breaks: ["load-is-within-capacity"],
       },
       cache: {
-        description: "routers keep what they have read for a while; until then all of them ask",
+        description: "Routers cache reads for 250 ms, and every cache miss goes to the shard.",
         breaks: ["acknowledged-writes-are-read", "load-is-within-capacity"],
         unspecified: ["reads-do-not-go-back"],
       },
@@ -216,14 +227,14 @@ export const designs = {
 } as const
 
 export const parameters = {
-  shards: { description: "shards that hold keys at first", min: 1, max: 64, default: 3 },
-  spare: { description: "shards that stand by", min: 0, max: 8, default: 2 },
-  replicas: { description: "nodes of a shard", min: 1, max: 3, default: 1 },
-  clients: { description: "clients that read and write", min: 1, max: 8, default: 3 },
-  keys: { description: "keys they use", min: 1, max: 1000, default: 8 },
-  people: { description: "people who post, follow and have an account", min: 2, max: 64, default: 5 },
-  effort: { description: "microseconds a shard needs for a request", min: 0, max: 10_000, default: 2000 },
-  pace: { description: "milliseconds between two batches of a copy", min: 0, max: 200, default: 10 },
+  shards: { description: "Initial number of shards", min: 1, max: 64, default: 3 },
+  spare: { description: "Number of spare shards that can join", min: 0, max: 8, default: 2 },
+  replicas: { description: "Number of nodes in each shard", min: 1, max: 3, default: 1 },
+  clients: { description: "Number of clients", min: 1, max: 8, default: 3 },
+  keys: { description: "Number of keys", min: 1, max: 1000, default: 8 },
+  people: { description: "Number of users, each with posts, followers and an account", min: 2, max: 64, default: 5 },
+  effort: { description: "Time for a shard to serve a request, in µs", min: 0, max: 10_000, default: 2000 },
+  pace: { description: "Pause between batches of a copy, in ms", min: 0, max: 200, default: 10 },
 } as const
 
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>

@@ -112,7 +112,7 @@ export class BackgroundJobs {
     const author = personOf(key, this.#people)
     if (!isPushed(this.#design.fanout, author, this.#people)) return []
     // A worker that keeps its place in memory tries once, goes on, and believes when it wakes that all was done before.
-    const isForgetful = this.#design.fanout === "forgetful"
+    const isForgetful = this.#design.fanout === "memory-cursor"
     const all = entriesOf(author, written)
     return followersOf(author, this.#people).flatMap((follower) => {
       const name = `${key} to ${follower}`

@@ -68,7 +68,7 @@ export class ShardState {
     this.#design = design
     this.#watcher = watcher
     this.#first = firstMap(parameters)
-    this.#isForCelebrities = design.route === "if-in-list" && shard === shardApart(parameters)
+    this.#isForCelebrities = design.route === "router-list" && shard === shardApart(parameters)
     this.map = this.#first
   }
 

@@ -63,5 +63,5 @@ export const followedBy = (reader: number, people: number): readonly number[] =>
 /** Whether the posts of an author are pushed. */
 export const isPushed = (fanout: string, author: number, people: number): boolean =>
   fanout === "push" ||
-  fanout === "forgetful" ||
+  fanout === "memory-cursor" ||
   (fanout === "hybrid" && followersOf(author, people).length <= ordinaryFollowers)

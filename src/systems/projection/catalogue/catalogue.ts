@@ -84,6 +84,6 @@ export const catalogue = ({ nodes, design }: Place) =>
             : Effect.succeed({ position, label: products.get(product)?.label ?? "" }),
       }),
     ]
-    const strikes = design.references === "assumed" ? Effect.void : Effect.forever(strike)
+    const strikes = design.references === "unchecked" ? Effect.void : Effect.forever(strike)
     yield* Effect.all([...answers, follower.follows, strikes], { concurrency: "unbounded", discard: true })
   })

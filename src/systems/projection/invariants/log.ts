@@ -7,7 +7,7 @@ const at = (position: number | undefined): string => (position === undefined ? "
 
 export const log = {
   "acknowledged-events-survive": always(
-    "A command that was acknowledged has one event in the log, for good; one that was refused has none.",
+    "An acknowledged command has exactly one event in the log, permanently. A rejected command has none.",
     ({ on, check }) => {
       /** The events of the log, by their commands. */
       const events = new Map<string, { readonly position: number; readonly at: At }>()
@@ -21,11 +21,11 @@ export const log = {
         check(event?.position === position, () => {
           const [was, is] = [at(position), at(event?.position)]
           return {
-            because: `${id} was ${position === undefined ? "refused" : "acknowledged"}, and its event is ${is}`,
+            because: `${id} was ${position === undefined ? "rejected" : "acknowledged"}, and its event is ${is}`,
             required: `${id} ${was}`,
             seen: `${id} ${is}`,
             steps: [
-              [known.at, position === undefined ? `${id} is refused` : `${id} is acknowledged ${was}`],
+              [known.at, position === undefined ? `${id} is rejected` : `${id} is acknowledged ${was}`],
               [now, `its event is ${is}`],
             ],
           }
@@ -57,7 +57,7 @@ export const log = {
     },
   ),
   "no-lost-update": always(
-    "The total that an event states has in it whatever was added to its payment before.",
+    "The total in each event includes every earlier addition to the same payment.",
     ({ on, check }) => {
       const totals = new Map<string, { readonly total: number; readonly at: At; readonly request: string }>()
       on(opened, (part) => void (part === "store" && totals.clear()))
@@ -70,12 +70,12 @@ export const log = {
         totals.set(stream, { total, at: now, request })
         if (before === undefined) return
         check(body.total === total, () => ({
-          because: `${request} was decided without ${before.request}: it says that ${stream} comes to ${body.total}, and it is ${total}`,
+          because: `${request} did not see ${before.request}: it gives ${stream} a total of ${body.total}, but the correct total is ${total}`,
           required: `${total} cents`,
           seen: `${body.total} cents`,
           steps: [
             [before.at, `${before.request} is in ${stream}`],
-            [now, `${request} follows, and was decided on what there was before`],
+            [now, `${request} is appended next, based on the earlier state`],
           ],
         }))
       })

@@ -27,14 +27,14 @@ const showsTheLatest = (description: string, whoIs: (release: number) => string 
       if (who === undefined) return
       const last = written.get(nth)
       const required = last?.euros ?? eurosAtFirst(nth)
-      const shown = `${who} is shown ${euros ?? "nothing"}`
+      const shown = `${who} reads ${euros ?? "nothing"}`
       check(euros === required, () => ({
-        because: `row ${nth} was set to ${required}, and ${shown}`,
+        because: `row ${nth} was set to ${required}, but ${shown}`,
         required: `${required}`,
         seen: `${euros ?? "nothing"}`,
         steps: [
           [last?.at, `row ${nth} is set to ${required}`],
-          [stepped?.at, `the migration has done this: ${stepped?.does}`],
+          [stepped?.at, `the migration finishes a step: ${stepped?.does}`],
           [at, shown],
         ],
       }))
@@ -43,7 +43,7 @@ const showsTheLatest = (description: string, whoIs: (release: number) => string 
 
 export const migration = {
   "old-and-new-shape-agree": always(
-    "From the end of the backfill until nobody writes the old shape, both shapes of each row agree.",
+    "From the end of the backfill until writes to the old column stop, each row's old and new columns agree.",
     ({ on, check }) => {
       const rows = new Map<number, { readonly order: Order; readonly at: At; readonly before: At | undefined }>()
       let isFilled = false
@@ -59,7 +59,7 @@ export const migration = {
           steps: [
             [before, `row ${nth} is filled`],
             [at, `row ${nth} is written, and has ${format(order)}`],
-            [now, "the backfill is done, and nobody looks at that row again"],
+            [now, "the backfill is done, and does not revisit that row"],
           ],
         }))
       }
@@ -83,15 +83,15 @@ export const migration = {
     },
   ),
   "every-release-works": showsTheLatest(
-    "Every release of the application that is served shows what was written last, by whichever release.",
+    "Every running release of the application reads the latest write, whichever release made it.",
     (release) => (release === 0 ? undefined : `release ${release}`),
   ),
   "other-services-work-on": showsTheLatest(
-    "A service of another team that reads the table is shown what was written last, in the shape that it knows.",
+    "Another team's service reads the latest write, in the schema that it expects.",
     (release) => (release === 0 ? "another team's service" : undefined),
   ),
   "a-migration-holds-nobody-up": always(
-    "While nothing is broken, whoever writes a row waits for a batch of the migration at most.",
+    "Without faults, a migration delays a write by at most one backfill batch plus 400 ms.",
     (watch) => {
       const { on, check, parameters } = watch
       const { migration = 0, batch = usual.batch.default, fill = usual.fill.default } = parameters
@@ -113,8 +113,8 @@ export const migration = {
           required: `${most} ms`,
           seen: `${Math.round(waited)} ms`,
           steps: [
-            [since, `${at.node} wants to write row ${call.order}`],
-            [stepped?.at, `the migration has done this: ${stepped?.does}`],
+            [since, `${at.node} starts to write row ${call.order}`],
+            [stepped?.at, `the migration finishes a step: ${stepped?.does}`],
             [at, `${at.node} has written it`],
           ],
         }))
@@ -122,7 +122,7 @@ export const migration = {
     },
   ),
   "the-migration-ends": eventually(
-    "Once faults have stopped, the migration comes to its end.",
+    "After faults stop, the migration finishes.",
     did(Stepped),
     ({ on, parameters: { migration = 0 } }) => {
       let left: number | undefined
@@ -131,13 +131,13 @@ export const migration = {
       })
       return () => {
         if (migration === 0 || left === 0) return undefined
-        return left === undefined ? "the migration has not begun" : `${left} steps of the migration are to be done`
+        return left === undefined ? "the migration has not begun" : `${left} steps of the migration remain`
       }
     },
   ),
   // A backfill that nobody writes behind proves little.
   "written-behind-the-cursor": sometimes(
-    "A row is written behind the cursor of the backfill.",
+    "A client writes a row that the running backfill has already filled.",
     ({ on, check, parameters: { orders = 0 } }) => {
       /** Rows that the running backfill has filled. */
       const filled = new Set<number>()

@@ -13,7 +13,7 @@ const catchingUp = 500
 const mostSteps = 6
 
 export const numbers = {
-  "counts-add-up": always("A number is the sum of the increments that are on disk, each of them once.", (watch) => {
+  "counts-add-up": always("A counter equals the sum of its increments on disk, each counted once.", (watch) => {
     const { on, check } = watch
     const increments = new Map<string, number>()
     const actions = new Map<string, At>()
@@ -42,7 +42,7 @@ export const numbers = {
         increments.set(counter, count)
         if (count === 1 && sum === 1) continue
         check(sum === count, () => ({
-          because: `${counter} was incremented ${count} times, and is ${sum}`,
+          because: `${counter} was incremented ${count} times, but its value is ${sum}`,
           required: String(count),
           seen: String(sum),
           steps: [[at, `${id} is counted, and makes ${counter} ${sum}`]],
@@ -51,17 +51,17 @@ export const numbers = {
     })
   }),
   "acknowledged-actions-are-counted": always(
-    "An action that was acknowledged is counted, and still is after a restart.",
+    "An acknowledged action is counted, and stays counted after a restart.",
     ({ on, check }) => {
       const counted = new Set<string>()
       const acknowledged = new Map<string, At>()
       const isCounted = (id: string, at: At, told: At | undefined): void =>
         check(counted.has(id), () => ({
           because: `${id} was acknowledged, and the store has not counted it`,
-          required: "one more in each of its numbers",
+          required: "one increment of each of its counters",
           seen: "nothing",
           steps: [
-            [told, `${told?.node} is told that ${id} is counted`],
+            [told, `${told?.node} gets an ack for ${id}`],
             [at, `${at.node} does not have it on its disk`],
           ],
         }))
@@ -79,33 +79,29 @@ export const numbers = {
       })
     },
   ),
-  "transactions-end": eventually(
-    "Once faults have stopped, no transaction waits for another.",
-    did(Waits),
-    ({ on }) => {
-      const waiting = new Map<string, { readonly row: string; readonly holder: string; readonly at: At }>()
-      on(opened, (part) => void (part === "store" && waiting.clear()))
-      on(did(Waits), ({ id, row, holder }, at) => void waiting.set(id, { row, holder, at }))
-      on(did(Got, GaveUp), ({ id }) => void waiting.delete(id))
-      return () => {
-        const steps = Array.from(
-          waiting,
-          ([id, { row, holder, at }]) => [at, `${id} waits for ${row}, which ${holder} holds`] as const,
-        )
-        const [first] = steps
-        return (
-          first && {
-            because: first[1],
-            required: "a transaction that does not wait",
-            seen: `${steps.length} that wait for each other`,
-            steps: steps.slice(0, mostSteps),
-          }
-        )
-      }
-    },
-  ),
+  "transactions-end": eventually("After faults stop, no transaction still waits for a lock.", did(Waits), ({ on }) => {
+    const waiting = new Map<string, { readonly row: string; readonly holder: string; readonly at: At }>()
+    on(opened, (part) => void (part === "store" && waiting.clear()))
+    on(did(Waits), ({ id, row, holder }, at) => void waiting.set(id, { row, holder, at }))
+    on(did(Got, GaveUp), ({ id }) => void waiting.delete(id))
+    return () => {
+      const steps = Array.from(
+        waiting,
+        ([id, { row, holder, at }]) => [at, `${id} waits for ${row}, which ${holder} holds`] as const,
+      )
+      const [first] = steps
+      return (
+        first && {
+          because: first[1],
+          required: "a transaction that does not wait",
+          seen: `${steps.length} that wait for each other`,
+          steps: steps.slice(0, mostSteps),
+        }
+      )
+    }
+  }),
   "nobody-waits-for-a-report": always(
-    "While nothing is broken, nobody who adds to a payment beside a report waits longer than a tenth of a second.",
+    "Without faults, adding an item to a payment takes at most 100 ms while a report runs.",
     (watch) => {
       const calm = undisturbed(watch)
       /** Reports that are being made, and when each was asked for. */
@@ -134,13 +130,13 @@ export const numbers = {
         const waited = at.time - since.time
         if (waited + catchingUp > calm()) return
         watch.check(waited <= unnoticed, () => ({
-          because: `${id} was answered after ${Math.round(waited)} ms, beside the report ${name}`,
-          required: "a report that nobody notices",
+          because: `${id} took ${Math.round(waited)} ms while the report ${name} was running`,
+          required: `a response within ${unnoticed} ms`,
           seen: `${Math.round(waited)} ms for an item of a payment`,
           steps: [
-            [report, `${report.node} asks for a report (${name})`],
+            [report, `${report.node} requests a report (${name})`],
             [since, `${at.node} adds an item to a payment (${id})`],
-            [at, `${at.node} is answered after ${Math.round(waited)} ms`],
+            [at, `${at.node} gets a response after ${Math.round(waited)} ms`],
           ],
         }))
       })

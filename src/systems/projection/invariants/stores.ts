@@ -33,7 +33,7 @@ const withdrawals = did(Happened).mapAccum(
 
 export const stores = {
   "the-sink-is-a-prefix": always(
-    "The analytical store has the events of the log in their order, from the first one on, and reports what they say.",
+    "The analytical store holds a prefix of the event log, in order, and its reports match those events.",
     ({ on, check }) => {
       let log: Event[] = []
       let committed: At[] = []
@@ -56,8 +56,8 @@ export const stores = {
         if (user !== "") sums[user] = (sums[user] ?? 0) + (event === undefined ? 0 : boughtIn(event))
         const explain = () => ({
           because: `row ${rows} of the analytical store is event ${position} of the log`,
-          required: `event ${rows}, ${event?.request ?? "which there is not yet"}`,
-          seen: `event ${position}, ${log[position - 1]?.request ?? "which there is not"}`,
+          required: `event ${rows}, ${event?.request ?? "which does not exist yet"}`,
+          seen: `event ${position}, ${log[position - 1]?.request ?? "which does not exist"}`,
           steps: [
             [committed[rows - 1], `event ${rows} is committed`],
             [committed[position - 1], `event ${position} is committed`],
@@ -71,7 +71,7 @@ export const stores = {
         const user = Object.keys(sums).find((each) => sums[each] !== report.sums[each])
         if (user === undefined) return
         check(false, () => ({
-          because: `a report says that ${user} has spent ${report.sums[user] ?? 0}, and it is ${sums[user]}`,
+          because: `a report says that ${user} has spent ${report.sums[user] ?? 0}, but the correct sum is ${sums[user]}`,
           required: `${sums[user]}`,
           seen: `${report.sums[user] ?? 0}`,
         }))
@@ -79,7 +79,7 @@ export const stores = {
     },
   ),
   "two-stores-agree": eventually(
-    "Reads that have moved to the new store show what the log says; after the storm both stores agree.",
+    "Reads that have switched to the new store match the log. After faults stop, both stores agree.",
     labelled,
     ({ on, parameters: { catalogue = 0 } }) => {
       const old = new Map<string, readonly Label[]>()
@@ -103,14 +103,14 @@ export const stores = {
         if (!moved || then === undefined || then.label === label || wrong !== undefined) return
         const is = label || "nothing"
         wrong = {
-          because: `${saw.key} is ${then.label} by the log, and the new store shows ${is}`,
+          because: `${saw.key} is ${then.label} in the log, but the new store returns ${is}`,
           required: then.label,
           seen: is,
           since: at,
           steps: [
             [then.at, `${saw.key} is ${then.label} from now on`],
-            [kept.get(saw.key), `the new store is told that it is ${is}`],
-            [at, `the new store is asked alone, and shows ${is}`],
+            [kept.get(saw.key), `the new store saves it as ${is}`],
+            [at, `a read from only the new store returns ${is}`],
           ],
         }
       })
@@ -133,7 +133,7 @@ export const stores = {
     },
   ),
   "references-dangle-briefly": always(
-    "While nothing is broken, an item whose product is gone is struck within a second.",
+    "Without faults, an item whose product was withdrawn is removed within 1 s.",
     (watch) => {
       const calm = undisturbed(watch)
       let known = new References()
@@ -168,7 +168,7 @@ export const stores = {
     },
   ),
   "no-reference-dangles": eventually(
-    "Once faults have stopped, every item whose product is gone is struck from its payment.",
+    "After faults stop, every item whose product was withdrawn is removed from its payment.",
     withdrawals,
     ({ on, parameters: { catalogue = 0 } }) => {
       let known = new References()

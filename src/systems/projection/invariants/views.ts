@@ -51,7 +51,7 @@ const recent = 2000
 
 export const views = {
   "views-are-recent": always(
-    "While nothing is broken, a view has each event two seconds after it happened, or once it is done with those before.",
+    "Without faults, a projection applies each event within 2 s, plus the time to work through its backlog.",
     (watch) => {
       const calm = undisturbed(watch)
       const { work = 0, views = 0 } = watch.parameters
@@ -75,19 +75,19 @@ export const views = {
         const done = times.length - times.findIndex((time) => time >= at.time - late)
         const most = recent + done * work * views
         watch.check(late <= most, () => ({
-          because: `${view} has event ${position} ${Math.round(late)} ms after it happened`,
+          because: `${view} applies event ${position} ${Math.round(late)} ms after it happened`,
           required: `at most ${most} ms`,
           seen: `${Math.round(late)} ms`,
           steps: [
             [since, `event ${position} happens`],
-            [at, `${view} takes it in, ${Math.round(late)} ms later`],
+            [at, `${view} applies it ${Math.round(late)} ms later`],
           ],
         }))
       })
     },
   ),
   "views-are-folds": always(
-    "After each event a view has changed just as a join over the tables of the write side would have.",
+    "Each event changes a view exactly as it changes a join over the write-side tables.",
     ({ on, check }) => {
       let tables = new Tables()
       /** What a join gives for each event, by its position. */
@@ -106,19 +106,19 @@ export const views = {
           const [now, then] = [changes[key ?? ""], expected[key ?? ""]]
           const [required, seen] = [format(then, now), format(now, then)]
           return {
-            because: `after event ${position}, ${view} shows ${key} with ${seen}, and a join with ${required}`,
+            because: `after event ${position}, ${view} shows ${key} with ${seen}, but a join gives ${required}`,
             required,
             seen,
             steps: [
               [join?.at, `after event ${position}, ${key} has ${required}`],
-              [at, `${view} has taken it in, and has ${seen}`],
+              [at, `${view} applies the event and has ${seen}`],
             ],
           }
         })
       })
     },
   ),
-  "each-event-once": always("No view skips an event or takes it in twice.", ({ on, check }) => {
+  "each-event-once": always("No projection skips an event or applies it twice.", ({ on, check }) => {
     const places = new Map<string, Place>()
     /** When each event happened, in their order. */
     let happened: At[] = []
@@ -137,19 +137,19 @@ export const views = {
       // Where it goes on tells which event it will take next.
       const due = fact._tag === "Folded" ? position : position + 1
       check(due === next, () => ({
-        because: `${view} ${due < next ? `takes in event ${due} again` : `skips event ${next}`}`,
+        because: `${view} ${due < next ? `applies event ${due} again` : `skips event ${next}`}`,
         required: `event ${next}`,
         seen: `event ${due}`,
         steps: [
           [happened[due - 1], `event ${due} happens`],
-          [last.at, `${view} has taken in ${last.position === 0 ? "nothing" : `event ${last.position}`}`],
-          [at, `${view} ${due < next ? `takes in event ${due} again` : `goes on with event ${due}`}`],
+          [last.at, `${view} has applied ${last.position === 0 ? "nothing" : `event ${last.position}`}`],
+          [at, `${view} ${due < next ? `applies event ${due} again` : `continues with event ${due}`}`],
         ],
       }))
     })
   }),
   "positions-never-go-back": always(
-    "The position of a view never goes back, neither by a restart nor while it is built anew.",
+    "A view's position in the log never moves backwards, even after a restart or during a rebuild.",
     ({ on, check }) => {
       const places = new Map<string, Place>()
       /** Views that show nothing. */
@@ -163,7 +163,7 @@ export const views = {
         places.set(view, { position, at })
         if (last === undefined) return
         check(position >= last.position, () => ({
-          because: `${view} had come to event ${last.position}, and shows what there was at event ${position}`,
+          because: `${view} had reached event ${last.position}, but now shows the state at event ${position}`,
           required: `event ${last.position} or a later one`,
           seen: `event ${position}`,
           steps: [
@@ -175,7 +175,7 @@ export const views = {
     },
   ),
   "rebuild-equals-live": always(
-    "A view that is built anew is, row by row, the one that it replaces.",
+    "A rebuilt view has exactly the same rows as the view that it replaces.",
     ({ on, check }) => {
       const live = new Map<string, Changes>()
       /** Brings a view up to date, and returns what it showed before. */
@@ -196,7 +196,7 @@ export const views = {
         check(key === undefined, () => {
           const [then, now] = [before[key ?? ""], rows[key ?? ""]]
           return {
-            because: `${view} was built anew, and ${key} is not what it was`,
+            because: `${view} was rebuilt, and ${key} differs from the live view`,
             required: format(then, now),
             seen: format(now, then),
             steps: [[at, `${view} is replaced, and ${key} has ${format(now, then)}`]],
@@ -206,7 +206,7 @@ export const views = {
     },
   ),
   "views-converge": eventually(
-    "Once faults have stopped, every view has had every event.",
+    "After faults stop, every projection catches up with the log.",
     did(Folded),
     ({ on, parameters: { views = 0 } }) => {
       const positions = new Map<string, number>()
@@ -225,7 +225,7 @@ export const views = {
     },
   ),
   "copied-names-follow": eventually(
-    "Once faults have stopped, every summary of a payment shows its payer's present name.",
+    "After faults stop, every payment summary shows the payer's current name.",
     named,
     ({ on }) => {
       const names = new Map<string, string>()
@@ -240,7 +240,8 @@ export const views = {
         for (const [view, rows] of shown) {
           for (const [key, { user, name }] of rows) {
             const now = names.get(user)
-            if (now !== undefined && now !== name) return `${view} shows ${key} of ${name}, who is ${now} now`
+            if (now !== undefined && now !== name)
+              return `${view} shows the name ${name} in ${key}, but the current name is ${now}`
           }
         }
         return undefined
@@ -250,7 +251,7 @@ export const views = {
   "read-your-writes": readYourWrites(accesses),
   "monotonic-reads": monotonicReads(accesses),
   // A view that is built anew while nothing happens proves little.
-  "rebuilt-under-load": sometimes("An event is folded while a view is built anew.", ({ on, check }) =>
+  "rebuilt-under-load": sometimes("A projection applies an event during a rebuild.", ({ on, check }) =>
     on(did(Switched), ({ meanwhile }) => check(meanwhile > 0)),
   ),
 }

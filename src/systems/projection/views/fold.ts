@@ -26,7 +26,7 @@ const paymentIn = (rows: Rows, payment: string, receipt: number): Payment => {
 }
 
 const added = (rows: Rows, event: Event, body: Added, { design, seen }: Sight): Changes => {
-  const payment = paymentIn(rows, event.stream, design.fold === "chance" ? seen : event.position)
+  const payment = paymentIn(rows, event.stream, design.fold === "random" ? seen : event.position)
   const user = userIn(rows, payment.user)
   return {
     [event.stream]: {

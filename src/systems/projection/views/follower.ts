@@ -68,7 +68,7 @@ export class Follower {
   /** Whether an event is to be taken in now; if one before it is missing, none behind it is, and all of them are asked for. */
   #isDue({ position }: Event): boolean {
     const next = this.#following.position() + 1
-    if (this.#following.order === "as-it-comes" || position === next) return true
+    if (this.#following.order === "on-arrival" || position === next) return true
     if (position < next) return false
     if (this.#following.order === "newer") return true
     this.#inbox = []

@@ -107,7 +107,7 @@ class Projection {
     const sight =
       design.fold === "clock"
         ? Clock.currentTimeMillis
-        : design.fold === "chance"
+        : design.fold === "random"
           ? Random.nextIntBetween(1, 1_000_000)
           : Effect.succeed(0)
     return Effect.flatMap(sight, (seen) => {
@@ -207,7 +207,7 @@ class Projection {
   #replace(view: View, tail: readonly Event[]): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { position } = this.#view
-      if (this.#design.rebuild === "beside") {
+      if (this.#design.rebuild === "blue-green") {
         for (const event of tail) view.take(event.position, yield* this.#fold(view, event))
       }
       const rows = view.all

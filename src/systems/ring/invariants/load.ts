@@ -70,7 +70,7 @@ class Burst {
 
 export const load = {
   "load-is-within-capacity": always(
-    "No shard is asked for more than it can serve within a tenth of a second.",
+    "No shard has more pending requests than it can serve in 100 ms.",
     ({ on, check, near, parameters: { effort = 0 } }) => {
       if (effort === 0) return
       /** How many requests can be served in that time. */
@@ -84,13 +84,13 @@ export const load = {
       ): Explanation => {
         const [key, times] = hottest
         return {
-          because: `${shard} can serve ${most} requests in ${tolerable} ms, and is asked for ${waiting}`,
-          required: `at most ${most} requests before ${shard}`,
+          because: `${shard} can serve ${most} requests in ${tolerable} ms, but has ${waiting} pending`,
+          required: `at most ${most} pending requests at ${shard}`,
           seen: `${waiting}`,
           steps: [
-            [since, `${shard} is asked while it has nothing else to do`],
-            [waits, `${shard} is asked again before it is done`],
-            [at, `${shard} has been asked ${count} times since, ${times} of them for ${key}`],
+            [since, `${shard} receives a request while idle`],
+            [waits, `${shard} receives another request while busy`],
+            [at, `${shard} has received ${count} requests since then, ${times} of them for ${key}`],
           ],
         }
       }
@@ -99,7 +99,7 @@ export const load = {
         bursts.set(shard, burst)
         const waits = burst.add(key, at)
         const waiting = Math.ceil((burst.backlog.at(at.time) * 1000) / effort)
-        const what = () => `${shard} had ${waiting} requests before it, and can serve ${most} in ${tolerable} ms`
+        const what = () => `${shard} had ${waiting} pending requests, and can serve ${most} in ${tolerable} ms`
         near(most - waiting, "requests", what)
         if (waits) check(waiting <= most, () => tooMuch(shard, burst, waiting, at))
       })

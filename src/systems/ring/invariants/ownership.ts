@@ -35,31 +35,34 @@ const sharesOf = (way: RingDesign["placement"], shards: number): Shares => {
 }
 
 export const ownership = {
-  "one-owner-per-epoch": always("In an epoch a key is answered for by one shard only.", ({ on, check }) => {
-    const owners = new Map<string, { readonly shard: string; readonly at: At }>()
-    /** When each epoch began. */
-    const since = new Map<number, At>()
-    on(facts(Published), ({ map: { epoch } }, at) => void (since.has(epoch) || since.set(epoch, at)))
-    on(facts(Served), ({ epoch, key }, at) => {
-      const place = `${epoch} ${key}`
-      const shard = shardOf(at.node)
-      const owner = owners.get(place)
-      if (owner === undefined) {
-        owners.set(place, { shard, at })
-        return
-      }
-      check(owner.shard === shard, () => ({
-        because: `in epoch ${epoch} both ${owner.shard} and ${shard} answered for ${key}`,
-        steps: [
-          [since.get(epoch), `the map of epoch ${epoch} is published`],
-          [owner.at, `${owner.shard} answers for ${key} in epoch ${epoch}`],
-          [at, `${shard} answers for ${key} in epoch ${epoch}, too`],
-        ],
-      }))
-    })
-  }),
+  "one-owner-per-epoch": always(
+    "In each epoch of the shard map, only one shard serves a given key.",
+    ({ on, check }) => {
+      const owners = new Map<string, { readonly shard: string; readonly at: At }>()
+      /** When each epoch began. */
+      const since = new Map<number, At>()
+      on(facts(Published), ({ map: { epoch } }, at) => void (since.has(epoch) || since.set(epoch, at)))
+      on(facts(Served), ({ epoch, key }, at) => {
+        const place = `${epoch} ${key}`
+        const shard = shardOf(at.node)
+        const owner = owners.get(place)
+        if (owner === undefined) {
+          owners.set(place, { shard, at })
+          return
+        }
+        check(owner.shard === shard, () => ({
+          because: `in epoch ${epoch} both ${owner.shard} and ${shard} served ${key}`,
+          steps: [
+            [since.get(epoch), `the map of epoch ${epoch} is published`],
+            [owner.at, `${owner.shard} serves ${key} in epoch ${epoch}`],
+            [at, `${shard} also serves ${key} in epoch ${epoch}`],
+          ],
+        }))
+      })
+    },
+  ),
   "moves-only-what-must": always(
-    "When shards join, keys move to nobody else; when shards leave, from nobody else; and a celebrity moves alone.",
+    "Keys move only to shards that join or from shards that leave. Moving a celebrity key moves no other key.",
     ({ on, check }) => {
       /** Each shard's own map, and since when. */
       const maps = new Map<string, { readonly map: ShardMap; readonly at: At }>()
@@ -75,12 +78,12 @@ export const ownership = {
         check(needless === undefined || !stayers.includes(from) || !stayers.includes(to), () => {
           const guests = shardNames(Math.max(before.shards, after.shards)).slice(stayers.length)
           return {
-            because: `from ${before.shards} to ${after.shards} shards ${needless} moved from ${from} to ${to}, and both were there before and after`,
-            required: `keys move ${after.shards > before.shards ? "to" : "from"} ${guests.join(", ")} alone`,
+            because: `resizing from ${before.shards} to ${after.shards} shards moved ${needless} from ${from} to ${to}, although neither shard joined or left`,
+            required: `keys move only ${after.shards > before.shards ? "to" : "from"} ${guests.join(", ")}`,
             seen: `${needless} moves from ${from} to ${to}`,
             steps: [
-              [adopted.at, `${from} hears that there will be ${after.shards} shards instead of ${before.shards}`],
-              [at, `${from} has copied ${needless} to ${to}, which was there all along`],
+              [adopted.at, `${from} learns that there will be ${after.shards} shards instead of ${before.shards}`],
+              [at, `${from} has copied ${needless} to ${to}, which is not a new shard`],
             ],
           }
         })
@@ -88,7 +91,7 @@ export const ownership = {
     },
   ),
   "load-is-balanced": always(
-    "No shard owns more than one and a half times the mean.",
+    "No shard owns more than 1.5× the mean number of keys.",
     ({ on, check }) =>
       on(facts(Published), ({ map, placement }, at) => {
         const all = [map.now, map.other].map(({ shards }) => ({ shards, ...sharesOf(placement, shards) }))

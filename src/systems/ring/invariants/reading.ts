@@ -33,10 +33,10 @@ const nothingIsTakenBack = (description: string, told: typeof seen, how: string)
       const least = asked?.known.get(key)
       if (least === undefined) return
       check(!isBefore(version, least.version), () => ({
-        because: `${least.id} was told that ${key} ${how} ${format(least.version)}, and ${id}, which came after it, read ${format(version)}`,
+        because: `${least.id} ${how} ${key} as ${format(least.version)}, but the later read ${id} returned ${format(version)}`,
         steps: [
-          [least.at, `${least.at.node} is told that ${key} ${how} ${format(least.version)} (${least.id})`],
-          [asked?.at, `${at.node} asks for ${key} (${id})`],
+          [least.at, `${least.at.node} ${how} ${key} as ${format(least.version)} (${least.id})`],
+          [asked?.at, `${at.node} requests ${key} (${id})`],
           [at, `${at.node} reads ${format(version)}`],
         ],
       }))
@@ -86,7 +86,7 @@ const lasted = (
 
 export const reading = {
   "keys-stay-readable": always(
-    "While nothing is broken, every key can be read within a quarter of a second, on the move too.",
+    "Without faults, every key can be read within 250 ms, even during resharding.",
     (watch) => {
       const calm = undisturbed(watch)
       /** When keys began to move, while they do. */
@@ -97,33 +97,33 @@ export const reading = {
       lasted(watch, "get", (id, millis, asked, at) => {
         if (calm() < millis + aftermath) return
         watch.check(millis <= patience, () => ({
-          because: `nothing is broken, and ${id} was answered after ${Math.round(millis)} ms`,
-          required: `an answer within ${patience} ms`,
+          because: `${id} took ${Math.round(millis)} ms, although no fault was active`,
+          required: `a response within ${patience} ms`,
           seen: `${Math.round(millis)} ms`,
           steps: [
             [moving, "keys begin to move"],
-            [asked, `${asked.node} asks for a key (${id})`],
-            [at, `${at.node} is answered after ${Math.round(millis)} ms`],
+            [asked, `${asked.node} requests a key (${id})`],
+            [at, `${at.node} gets a response after ${Math.round(millis)} ms`],
           ],
         }))
       })
     },
   ),
-  "scans-end-in-time": always("A scan is answered within 1.2 seconds, whichever shard is slow or silent.", (watch) =>
+  "scans-end-in-time": always("A scan returns within 1.2 s, even if a shard is slow or unresponsive.", (watch) =>
     lasted(watch, "scan", (id, millis, asked, at) =>
       watch.check(millis <= scanLimit, () => ({
         because: `${id} took ${Math.round(millis)} ms: it waited for the slowest shard`,
-        required: `an answer within ${scanLimit} ms, if need be without a shard`,
+        required: `a response within ${scanLimit} ms, partial if necessary`,
         seen: `${Math.round(millis)} ms`,
         steps: [
-          [asked, `${asked.node} asks every shard for its keys (${id})`],
-          [at, `${at.node} is answered after ${Math.round(millis)} ms`],
+          [asked, `${asked.node} scans all shards (${id})`],
+          [at, `${at.node} gets a response after ${Math.round(millis)} ms`],
         ],
       })),
     ),
   ),
   "every-audit-finds-the-total": always(
-    "Whoever adds up all accounts, amid transfers too, finds what they held at first.",
+    "Every audit finds the initial total of all accounts, even during transfers.",
     ({ on, check, parameters: { people = 0 } }) => {
       const asked = new Map<string, At>()
       /** The account that has changed last. */
@@ -135,12 +135,12 @@ export const reading = {
       on(answers(Store, "audit"), ({ id, answer }, at) => {
         const total = people * opening
         check(answer === total, () => ({
-          because: `${id} finds ${answer} in all accounts together, and they held ${total} at first`,
+          because: `${id} finds ${answer} in all accounts, but the initial total was ${total}`,
           required: `${total}`,
           seen: `${answer}`,
           steps: [
             [asked.get(id), `${at.node} begins to add up all accounts (${id})`],
-            [changed?.at, `${changed?.key} holds ${changed?.balance} from now on, amid a transfer`],
+            [changed?.at, `${changed?.key} changes to ${changed?.balance} during a transfer`],
             [at, `${at.node} has found ${answer} of ${total}`],
           ],
         }))
@@ -148,17 +148,17 @@ export const reading = {
     },
   ),
   "acknowledged-writes-are-read": nothingIsTakenBack(
-    "A read sees the newest write of its key that was acknowledged before it began, or a later one.",
+    "A read returns the newest write of its key that was acknowledged before the read began, or a later write.",
     acknowledged,
-    "is saved as",
+    "wrote",
   ),
   "reads-do-not-go-back": nothingIsTakenBack(
-    "What a read has shown of a key is not taken back by one that begins later, whoever reads.",
+    "After a read returns a version of a key, no later read by any client returns an older version.",
     seen,
-    "is",
+    "read",
   ),
   "rows-can-be-read": always(
-    "Whoever reads is given a row in the format that readers go by, or in the next one.",
+    "Every row that a shard returns is in the readers' current format or the next one.",
     ({ on, check }) => {
       /** What readers go by, and since when. */
       let known: { readonly format: number; readonly at: At | undefined } = { format: 1, at: undefined }
@@ -177,20 +177,20 @@ export const reading = {
       on(facts(Served), ({ format, key, wrote }, at) => {
         if (wrote || latest === 1) return
         check(format === known.format || format === known.format + 1, () => ({
-          because: `readers go by format ${known.format}, and ${at.node} answered for ${key} in format ${format}`,
+          because: `readers expect format ${known.format}, but ${at.node} returned ${key} in format ${format}`,
           required: `${key} in format ${known.format} or ${known.format + 1}`,
           seen: `format ${format}`,
           steps: [
             [first?.at, `${first?.at.node} is the first to write in format ${first?.format}`],
-            [known.at, `all rows are said to be in format ${known.format}`],
-            [at, `${at.node} answers for ${key} in format ${format}`],
+            [known.at, `the coordinator declares that all rows are in format ${known.format}`],
+            [at, `${at.node} returns ${key} in format ${format}`],
           ],
         }))
       })
     },
   ),
   "a-partial-answer-says-so": always(
-    "A scan that does not say who is missing has every key that was acknowledged before it began, as new as then.",
+    "A scan that reports no missing shard includes every write acknowledged before it began, or a later version.",
     (watch) =>
       gathered(watch, "scan", (id, { missing, pages }, { at: asked, known }, answered) => {
         if (missing.length > 0) return
@@ -199,13 +199,13 @@ export const reading = {
           if (!isPlain(key)) continue
           const found = seen.get(key)
           watch.check(found !== undefined && !isBefore(found, version), () => {
-            const lacks = found === undefined ? "does not have it" : "has an older one"
+            const lacks = found === undefined ? "omits the key" : "has an older version"
             return {
-              because: `${writer} was told that ${key} is saved, and ${id}, which came after it and names no missing shard, ${lacks}`,
+              because: `${writer} wrote ${key}, but the later scan ${id} reports no missing shard and ${lacks}`,
               steps: [
-                [at, `${at.node} is told that ${key} is saved (${writer})`],
-                [asked, `${asked.node} asks every shard for its keys (${id})`],
-                [answered, `the answer names no missing shard, and ${lacks}`],
+                [at, `${at.node} gets an ack for ${key} (${writer})`],
+                [asked, `${asked.node} scans all shards (${id})`],
+                [answered, `the scan reports no missing shard and ${lacks}`],
               ],
             }
           })
@@ -213,7 +213,7 @@ export const reading = {
       }),
   ),
   "pages-neither-skip-nor-repeat": always(
-    "Page after page, keys come in order and once each, and none is skipped that was there from the beginning.",
+    "Pagination returns keys in order and once each, and skips no key that existed when it began.",
     (watch) =>
       gathered(watch, "list", (id, { pages }, { known }) => {
         const keys = pages.flat().map(({ key }) => key)
@@ -221,16 +221,15 @@ export const reading = {
         const repeated = keys.find((key, nth) => nth > 0 && key <= (keys[nth - 1] as string))
         const skipped = [...known].find(([key]) => isPlain(key) && !shown.has(key))
         const [key, saved] = skipped ?? []
-        if (repeated !== undefined)
-          watch.check(false, () => `${id} shows ${repeated} behind a key that is not before it`)
+        if (repeated !== undefined) watch.check(false, () => `${id} returns ${repeated} twice or out of order`)
         else if (saved !== undefined) {
-          const explain = () => `${saved.id} was told that ${key} is saved, and ${id}, which came after it, skips it`
+          const explain = () => `${saved.id} wrote ${key}, but the later listing ${id} skips it`
           watch.check(false, explain, saved.at)
         } else if (pages.length > 1) watch.check(true)
       }),
   ),
   "posts-once-in-order": always(
-    "Whoever reads a feed sees the posts of each author once and in order, from the first one on.",
+    "A feed shows each author's posts once and in order, starting with the first post.",
     ({ on, check }) => {
       const posted = new Map<string, At>()
       on(answers(Store, "post"), ({ answer: { author, nth } }, at) => void posted.set(`${author} ${nth}`, at))
@@ -239,10 +238,10 @@ export const reading = {
         for (const { author, nth } of feed) {
           const next = (last.get(author) ?? 0) + 1
           check(nth === next, () => ({
-            because: `${id} shows post ${nth} of person ${author} where ${next} is next`,
+            because: `${id} shows post ${nth} of user ${author} where ${next} is next`,
             steps: [
               ...[...new Set([next, nth])].map(
-                (each) => [posted.get(`${author} ${each}`), `person ${author} has published post ${each}`] as const,
+                (each) => [posted.get(`${author} ${each}`), `user ${author} has published post ${each}`] as const,
               ),
               [at, `${at.node} is shown post ${nth} where ${next} is next`],
             ],

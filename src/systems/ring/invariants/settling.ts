@@ -38,9 +38,9 @@ class Transfers {
       const [[key, at] = [], ...others] = this.#changed.get(id) ?? []
       if (key === undefined || others.length > 0) continue
       return [
-        [asked, `${asked.node} moves an amount between two accounts (${id})`],
+        [asked, `${asked.node} transfers money between two accounts (${id})`],
         [at, `${key} has changed, and the other account never does`],
-        [this.#told.get(id), `${asked.node} is answered, and nobody puts it right`],
+        [this.#told.get(id), `${asked.node} gets a response, and the transfer is never rolled back`],
       ]
     }
     return []
@@ -49,7 +49,7 @@ class Transfers {
 
 export const settling = {
   "one-holder-afterwards": eventually(
-    "Once faults have stopped, every key is held by its owner alone, at its newest acknowledged version or a later one.",
+    "After faults stop, only a key's owner stores the key, at its newest acknowledged version or a later one.",
     acknowledged,
     (watch) => {
       const newest = new Map<string, Newest>()
@@ -64,18 +64,18 @@ export const settling = {
         const all = newestIn(held)
         for (const [key, { version, id }] of newest) {
           const known = all.get(key)?.version
-          if (known === undefined) return `nobody holds ${key}, of which ${id} was told that it is saved`
+          if (known === undefined) return `no shard stores ${key}, although the write ${id} was acknowledged`
           if (isBefore(known, version)) {
-            return `${key} is held as ${format(known)}, and ${id} was told that it is saved as ${format(version)}`
+            return `${key} is stored as ${format(known)}, but ${id} was acknowledged as ${format(version)}`
           }
         }
-        if (latest === undefined) return "nobody has published a map"
+        if (latest === undefined) return "no coordinator has published a shard map"
         const { placement, map } = latest
         for (const [node, rows] of held) {
           const shard = shardOf(node)
           for (const key of rows.keys()) {
             const owner = ownerIn(placement, map.now, key)
-            if (owner !== shard) return `${key} is held by ${shard}, and ${owner} owns it`
+            if (owner !== shard) return `${key} is stored on ${shard}, but ${owner} owns it`
           }
         }
         return undefined
@@ -83,7 +83,7 @@ export const settling = {
     },
   ),
   "transfers-keep-the-total": eventually(
-    "Once faults have stopped, every transfer is ended on both accounts, and together they hold what they held at first.",
+    "After faults stop, every transfer is finished on both accounts, and the total of all accounts is unchanged.",
     accounts,
     (watch) => {
       const held = holdings(watch)
@@ -103,7 +103,7 @@ export const settling = {
     },
   ),
   "posts-reach-followers": eventually(
-    "Once faults have stopped, an author whose posts are pushed has all of them in the inbox of every follower.",
+    "After faults stop, every follower's inbox has all posts of each author whose posts fan out on write.",
     pushing,
     (watch) => {
       const { people = 0 } = watch.parameters
@@ -122,7 +122,7 @@ export const settling = {
             const inbox = rows.get(inboxName(follower, people))?.content
             const entries = inbox?._tag === "inbox" ? inbox.entries : []
             const has = entries.filter((each) => each.author === author).length
-            if (has < many) return `person ${follower} has ${has} of ${many} posts of person ${author}`
+            if (has < many) return `user ${follower} has ${has} of ${many} posts of user ${author}`
           }
         }
         return undefined
@@ -130,7 +130,7 @@ export const settling = {
     },
   ),
   "resharding-settles": eventually(
-    "Once faults have stopped, what was announced is done, and every call has returned.",
+    "After faults stop, every announced reshard or migration is finished, and every call has returned.",
     published.filter(({ step }) => step !== "settled"),
     ({ on }) => {
       const open = new Set<string>()
@@ -154,7 +154,7 @@ export const settling = {
     },
   ),
   // A reshard that nobody used the store during proves little.
-  "resharded-under-load": sometimes("A write is acknowledged while keys are on the move.", ({ on, check }) => {
+  "resharded-under-load": sometimes("A write is acknowledged during resharding.", ({ on, check }) => {
     let isMoving = false
     let epoch = 0
     on(merge(published, facts(Served)), (fact) => {

@@ -7,10 +7,11 @@ import { stormOptions } from "./storm.ts"
 
 const scan = (at: number, client: number) => ({ at, client, call: { _tag: "scan" } as const })
 
-export const scatter = tell(
+export const scatterGather = tell(
   {
-    name: "ring/scatter",
-    summary: "a scan asks every shard, one of them is silent, and the answer does not say so",
+    name: "ring/scatter-gather",
+    aliases: ["ring/scatter"],
+    summary: "Scatter-gather: one shard does not respond, and a scan returns a partial result as if complete.",
     parts: part({ design: { gather: "silent" }, parameters: { shards: 4, spare: 1, keys: 40, clients: 3 } }),
     expects: "violated",
     about: ["a-partial-answer-says-so"],

@@ -5,10 +5,11 @@
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 
-export const movedOffline = tell(
+export const offlineReshard = tell(
   {
-    name: "ring/moved-offline",
-    summary: "two shards become three, and whoever wants a key that moves waits until all have moved",
+    name: "ring/offline-reshard",
+    aliases: ["ring/moved-offline"],
+    summary: "Offline resharding: 2 shards become 3, and reads of moving keys wait until all keys have moved.",
     parts: part({
       design: { reshard: "offline" },
       parameters: { shards: 2, spare: 1, keys: 96, pace: 100, clients: 4 },

@@ -9,10 +9,11 @@ import { stormOptions } from "./storm.ts"
 const ids = 1000
 const taken = 750
 
-export const newestUsers = tell(
+export const hotShard = tell(
   {
-    name: "ring/newest-users",
-    summary: "ids count up, each shard owns a range of them, and the last shard gets every new user",
+    name: "ring/hot-shard",
+    aliases: ["ring/newest-users"],
+    summary: "Hot shard: with range sharding and sequential ids, the last shard gets every new user.",
     parts: part({ design: { placement: "range" }, parameters: { shards: 4, spare: 1, keys: ids, clients: 8 } }),
     expects: "holds",
     about: ["load-is-within-capacity"],

@@ -5,10 +5,11 @@
 import { every, part, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 
-export const audit = tell(
+export const readSkew = tell(
   {
-    name: "ring/audit",
-    summary: "all balances are added up while amounts are on their way between two shards",
+    name: "ring/read-skew",
+    aliases: ["ring/audit"],
+    summary: "Read skew: an audit sums balances during cross-shard transfers and finds the wrong total.",
     parts: part({
       design: { audit: "balances" },
       parameters: { shards: 3, spare: 1, people: 6, clients: 4 },

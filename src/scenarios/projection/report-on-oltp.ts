@@ -5,10 +5,11 @@
  */
 import { add, ask, defineStory, every, part } from "./stories.ts"
 
-export const reportAtNine = defineStory(
+export const reportOnOltp = defineStory(
   {
-    name: "projection/report-at-nine",
-    summary: "a report runs on the store that takes the payments, and everybody waits for the processor that it uses",
+    name: "projection/report-on-oltp",
+    aliases: ["projection/report-at-nine"],
+    summary: "Analytics on the OLTP store: a report saturates the CPU and delays payments.",
     parts: part({
       design: { report: "operational" },
       parameters: { views: 0, sink: 1, clients: 3, query: 2, report: 800 },

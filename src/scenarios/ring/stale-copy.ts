@@ -5,10 +5,11 @@
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 
-export const copyOvertaken = tell(
+export const staleCopy = tell(
   {
-    name: "ring/copy-overtaken",
-    summary: "keys are written twice while they are copied, without versions: what comes last stays",
+    name: "ring/stale-copy",
+    aliases: ["ring/copy-overtaken"],
+    summary: "Resharding race: without versions, a late copy overwrites a newer write on the new shard.",
     parts: part({
       design: { reshard: "unversioned" },
       parameters: { shards: 2, spare: 1, keys: 24, pace: 60, clients: 4 },
