@@ -4,7 +4,7 @@ import { parseFaults, run, type Scenario, telemetryOf } from "#run"
 import { scenarios } from "#scenarios"
 import { Kind } from "#sim"
 
-const grownUp = scenarios.find(({ name }) => name === "shop/grown-up") as Scenario
+const grownUp = scenarios.find(({ name }) => name === "shop/end-to-end") as Scenario
 const faults = parseFaults("cut:web4->store.proxy4@2s+3s")
 const story = grownUp.story(1)
 const result = run(grownUp, { ...story, faults: faults._tag === "Success" ? [...faults.success] : [] })

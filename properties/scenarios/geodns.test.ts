@@ -153,7 +153,7 @@ describe("a name that cannot be asked for", () => {
     const lost = (negative: number) =>
       broken(
         play("region-lost", {
-          design: { empty: "nothing" },
+          design: { empty: "nxdomain" },
           operations: [],
           size: { orders: 0, negative },
           faults: faults(blind),
@@ -248,7 +248,7 @@ describe("a change that arrives twice", () => {
 
 describe("a user who comes from another region", () => {
   it("is told that their change is not there yet", () => {
-    const result = play("profile-follows-user", { design: { session: "token" } })
+    const result = play("stale-profile", { design: { session: "token" } })
     expect(figure(result, "told that a region is behind")).toBeGreaterThan(0)
     expect(broken(result)).not.toContain("sessions-see-their-own-changes")
   })

@@ -109,9 +109,9 @@ export const scenes = {
   "keys move to a new shard": () => press(wait(sit("ring/join-under-load"), 30), "space"),
   "a deadlock": () => press(wait(sit("projection/deadlock"), 900), "space"),
   "money that is missing": () => watch(told("ring/transfer")),
-  "two active regions": () => watch(told("geodns/two-actives")),
+  "two active regions": () => watch(told("geodns/split-brain")),
   "the way of an order": () =>
-    watch(press(wait(sit("shop/grown-up"), 4000), "space", "2", "/", ..."placed in", "enter", "up", "r")),
+    watch(press(wait(sit("shop/end-to-end"), 4000), "space", "2", "/", ..."placed in", "enter", "up", "r")),
   "two designs side by side": () => watch(settle(press(lost(), "d", "enter"))),
   "a shop of three systems": shopping,
   "the second system of a shop": () => press(shopping(), "6", "x", "3", "down"),

@@ -21,7 +21,7 @@ const keys = {
 }
 
 it("an order is followed, a link of its way cut, and another design chosen", { timeout: 240_000 }, async () => {
-  const command = [process.execPath, bin, "run", "shop/grown-up", "--tui", "--design", "page=anybody"]
+  const command = [process.execPath, bin, "run", "shop/end-to-end", "--tui", "--design", "page=other-session"]
   using screen = openPty(command, { columns: 120, rows: 40 })
   /** Presses a key until the screen shows something, at most so many times. */
   const pressUntil = async (key: string, wanted: RegExp, most = 100) => {
@@ -61,18 +61,18 @@ it("an order is followed, a link of its way cut, and another design chosen", { t
   await screen.until("cut events.store→events.p1")
   screen.press(" ")
   await screen.until(`✗ ${shown}`, 60_000)
-  await screen.until("does not see it", 20_000)
+  await screen.until("confirmation page without", 20_000)
 
   // Back to the cause, and to another design.
   screen.press("{{")
   await screen.until("PAST")
   screen.press("d")
-  await screen.until("page=who-wrote")
-  screen.press("/who-wrote")
-  await screen.until("▸ page=who-wrote")
+  await screen.until("page=same-session")
+  screen.press("/same-session")
+  await screen.until("▸ page=same-session")
   screen.press(keys.enter)
-  await screen.until("page=who-wrote ✔", 60_000)
-  expect(screen.text()).toContain("page=anybody ✗ at")
+  await screen.until("page=same-session ✔", 60_000)
+  expect(screen.text()).toContain("page=other-session ✗ at")
 
   screen.press("q")
   expect((await screen.ended).code).toBe(0)

@@ -301,9 +301,9 @@ const folding = async (effort: Effort) => {
 const screen = async (effort: Effort) => {
   const millis = effort.thorough ? 8000 : 300
   const seen = await watchScreen(millis, effort.thorough ? 600 : 5)
-  const shop = await screenOf("shop/grown-up", millis)
+  const shop = await screenOf("shop/end-to-end", millis)
   const virtualSeconds = effort.thorough ? 600 : 20
-  const past = changedPast("shop/grown-up", virtualSeconds)
+  const past = changedPast("shop/end-to-end", virtualSeconds)
   return [
     ...seen.cpu.map(({ speed, percent }) =>
       row(`screen 120×40 at ${speed}×, CPU`, percent, "% of a core", { budget: [8, 4] }),

@@ -125,7 +125,7 @@ const others = {
   "keys-that-move.svg": until("ring/join-under-load", ({ session }) => session.at > 1_700_000),
   "missing-money.svg": until("ring/transfer", hasBroken),
   "a-deadlock.svg": until("projection/deadlock", ({ session }) => session.at > 900_000),
-  "two-active-regions.svg": until("geodns/two-actives", hasBroken),
+  "two-active-regions.svg": until("geodns/split-brain", hasBroken),
 }
 for (const [name, watched] of Object.entries(others)) save(name, screen(watched))
 const beside = controllerAt("replication/lost-write")
@@ -141,11 +141,11 @@ for (let frame = 0; frame < 200; frame++) beside.frame(40)
 save("two-designs.svg", screen(beside))
 
 // A few orders have come through, and one is on its way.
-const shop = controllerAt("shop/grown-up", 6_400_000)
+const shop = controllerAt("shop/end-to-end", 6_400_000)
 save("whole-shop.svg", screen(shop, { columns: 200, rows: 60 }))
 
 // One order on its way; then the view no longer hears of events, and a page is older than what it confirms.
-const walk = controllerAt("shop/grown-up", 6_200_000, { page: "anybody" })
+const walk = controllerAt("shop/end-to-end", 6_200_000, { page: "other-session" })
 const wide = { columns: 160, rows: 48 }
 
 /** Presses a key until a row says something. */
@@ -178,7 +178,7 @@ while (walk.session.playing) walk.frame(40)
 while (walk.moving) walk.frame(40)
 save("an-order-spoiled.svg", screen(walk, wide))
 deal("d")
-seek("down", /▸ page=who-wrote/)
+seek("down", /▸ page=same-session/)
 deal("enter")
 for (let frame = 0; frame < 50; frame++) walk.frame(40)
 save("an-order-kept.svg", screen(walk, wide))

@@ -44,10 +44,10 @@ it.each([
   ["web/retry-storm", "pause:server@10s+60s"],
   ["balancer/dead-server", "slow-cpu:server2=20x@5s+60s"],
   ["cache/stampede", "crash:cache1@5s+60s"],
-  ["shop/grown-up", "slow:orders.db=50x@3s+60s"],
-  ["shop/grown-up", "slow:events.store=50x@3s+60s"],
-  ["shop/grown-up", "pause:names.resolver3@3s+60s"],
-  ["shop/grown-up", "crash:cdn.origin1@3s+60s"],
+  ["shop/end-to-end", "slow:orders.db=50x@3s+60s"],
+  ["shop/end-to-end", "slow:events.store=50x@3s+60s"],
+  ["shop/end-to-end", "pause:names.resolver3@3s+60s"],
+  ["shop/end-to-end", "crash:cdn.origin1@3s+60s"],
 ])("two looks at the dashboard of %s tell who suffers from %s", (name, fault) => {
   const guilty = /:([^=@]+)/.exec(fault)?.[1]
   // The last look may come when all is healed.

@@ -39,7 +39,7 @@ export const failoverAtTheSpeedOfDns: Lesson = {
   ],
   challenge: {
     goal: "Make the name servers give up a region that is well.",
-    on: { scenario: "geodns/thundering-failover", design: { overload: "shed" }, faults: "none" },
+    on: { scenario: "geodns/cascading-failure", design: { overload: "shed" }, faults: "none" },
     family: "network",
     reaches: [
       figure("regions taken for healthy or down", (times) => `regions were marked up or down ${times} times`),

@@ -13,7 +13,7 @@ const [first, away, apart] = [20, 25, 55]
 export const drill = defineStory(
   {
     name: "geodns/drill",
-    summary: "each region is taken down on purpose, one after the other, and the others serve its users",
+    summary: "Failover drill: each region is shut down in turn, and the other regions serve its users.",
     parts: part({
       parameters: { users: 20, pace: 1000, room: 300, probe: 2000, ttl: 10_000, warm: 10_000, orders: 1 },
     }),

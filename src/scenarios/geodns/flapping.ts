@@ -4,7 +4,7 @@ import { defineStory, every, part, visit } from "./stories.ts"
 export const flapping = defineStory(
   {
     name: "geodns/flapping",
-    summary: "a bad line loses half of the probes, and each probe decides anew where everybody goes",
+    summary: "Flapping: a link loses 50 % of the health probes, so DNS moves users back and forth.",
     parts: part({ design: { health: "each-probe" }, parameters: { ttl: 10_000, probe: 5000, warm: 5000 } }),
     expects: "violated",
     about: ["no-flapping"],

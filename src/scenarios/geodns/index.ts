@@ -1,24 +1,24 @@
 import type { Scenario } from "#run"
-import { announcedForEver } from "./announced-for-ever.ts"
+import { anycastBlackHole } from "./anycast-black-hole.ts"
+import { cascadingFailure } from "./cascading-failure.ts"
 import { drill } from "./drill.ts"
 import { flapping } from "./flapping.ts"
+import { ignoredTtl } from "./ignored-ttl.ts"
 import { lastWriteWins } from "./last-write-wins.ts"
-import { profileFollowsUser } from "./profile-follows-user.ts"
 import { regionLost } from "./region-lost.ts"
-import { resolverOverstays } from "./resolver-overstays.ts"
+import { splitBrain } from "./split-brain.ts"
+import { staleProfile } from "./stale-profile.ts"
 import { geodnsStorm } from "./storm.ts"
-import { thunderingFailover } from "./thundering-failover.ts"
-import { twoActives } from "./two-actives.ts"
 
 export const scenarios: readonly Scenario[] = [
   regionLost,
   drill,
-  resolverOverstays,
-  announcedForEver,
+  ignoredTtl,
+  anycastBlackHole,
   flapping,
-  thunderingFailover,
-  twoActives,
+  cascadingFailure,
+  splitBrain,
   lastWriteWins,
-  profileFollowsUser,
+  staleProfile,
   geodnsStorm,
 ]

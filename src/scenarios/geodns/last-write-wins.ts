@@ -7,7 +7,7 @@ import { change, defineStory, every, part } from "./stories.ts"
 export const lastWriteWins = defineStory(
   {
     name: "geodns/last-write-wins",
-    summary: "the clock of one region is 200 ms fast, and the later of two changes is thrown away",
+    summary: "Last-write-wins: one region's clock is 200 ms fast, so the later of 2 writes is discarded.",
     parts: part({ design: { merge: "wall-clock" }, parameters: { users: 0, documents: 1 } }),
     expects: "violated",
     about: ["no-change-yields-to-an-earlier-one"],

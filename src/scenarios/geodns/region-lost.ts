@@ -8,7 +8,7 @@ import { buy, defineStory, every, part } from "./stories.ts"
 export const regionLost = defineStory(
   {
     name: "geodns/region-lost",
-    summary: "the region with 40 % of the users loses power, and for a while the name still leads there",
+    summary: "DNS failover: a region with 40 % of the users fails, and cached records still point to it.",
     parts: part({ parameters: { users: 40, pace: 2000, warm: 60_000, orders: 1 } }),
     expects: "holds",
     about: ["users-reach-a-live-region"],

@@ -1,4 +1,4 @@
 import type { Scenario } from "#run"
-import { grownUp } from "./grown-up.ts"
+import { endToEnd } from "./end-to-end.ts"
 
-export const scenarios: readonly Scenario[] = [grownUp]
+export const scenarios: readonly Scenario[] = [endToEnd]

@@ -52,7 +52,7 @@ export const cacheLoad = defineSystem({
     },
     restart: {
       description: "What does a cache begin with after a restart?",
-      values: { empty: "nothing", warm: "what it had a few seconds before: it saves that on its disk" },
+      values: { empty: "nxdomain", warm: "what it had a few seconds before: it saves that on its disk" },
     },
     placement: {
       description: "Which cache has a key?",

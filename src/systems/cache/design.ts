@@ -56,7 +56,7 @@ export const designs = {
     description: "What does a cache begin with after a restart?",
     values: {
       "catch-up": "what it had, but for what has changed since",
-      empty: "nothing",
+      empty: "nxdomain",
       "as-it-was": { description: "what it had, and it hears of changes from now on", ...stale },
     },
   },

@@ -7,7 +7,7 @@ import { Shows } from "./protocol.ts"
 
 export const convergence = {
   "regions-converge": eventually(
-    "Once faults have stopped, the regions that are left hold the same orders and show the same documents.",
+    "After faults stop, the remaining regions have the same orders and the same documents.",
     facts(Shows, Applied),
     ({ on, core }) => {
       const shown = shownBy(on)
@@ -22,7 +22,7 @@ export const convergence = {
             return `${first} and ${other} have different orders`
           for (const key of keys) {
             const [one, two] = [first, other].map((region) => JSON.stringify(shown.get(region)?.get(key)))
-            if (one !== two) return `${first} and ${other} show different things in ${key}`
+            if (one !== two) return `${first} and ${other} have different values of ${key}`
           }
         }
         return undefined

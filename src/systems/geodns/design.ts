@@ -4,21 +4,22 @@ import type { Designs, Parameter, Self } from "#kit"
 
 export const designs = {
   health: {
-    description: "Who says that a region is down?",
+    description: "How do health checks decide that a region is down?",
     values: {
-      quorum: "most probers, each after several probes in a row",
+      quorum: "A majority of probers must each see several failed probes in a row to mark a region as down.",
       "one-prober": {
-        description: "the first prober alone, after several probes in a row",
+        description: "A single prober marks a region as down after several failed probes in a row.",
         breaks: ["answering-regions-are-kept"],
         unspecified: ["dead-regions-are-not-named", "users-reach-a-live-region", "traffic-follows-the-policy"],
       },
       "each-probe": {
-        description: "most probers, each by its latest probe",
+        description: "The latest probe of each prober decides a region's health by majority, with no hysteresis.",
         breaks: ["no-flapping"],
         unspecified: ["returning-regions-are-eased-in"],
       },
-      nobody: {
-        description: "nobody: the name always leads to the same regions",
+      none: {
+        description: "DNS uses no health checks and always returns the same regions.",
+        aliases: ["nobody"],
         breaks: ["dead-regions-are-not-named", "users-reach-a-live-region"],
         unspecified: [
           "traffic-follows-the-policy",
@@ -30,151 +31,182 @@ export const designs = {
     },
   },
   policy: {
-    description: "Which of the healthy regions is named?",
+    description: "Which healthy region does DNS return?",
     values: {
-      nearest: "the one that is nearest to the user",
-      latency: "the one that answered soonest when it was last probed from there",
-      weighted: "any, each as often as its share says, and a user always the same",
-      "in-order": "the first of a list, the next if that is down",
+      nearest: "DNS returns the nearest healthy region (geolocation routing).",
+      latency: "DNS returns the fastest healthy region, as last probed from the user's city (latency routing).",
+      weighted: "DNS splits users by weight among the healthy regions, and keeps each user in one region.",
+      "in-order": "DNS returns the first healthy region in a fixed list (failover routing).",
     },
   },
   locate: {
-    description: "By whose place does a name server decide?",
+    description: "Which location does the name server use for routing?",
     values: {
-      client: "the user's, whose subnet the resolver passes on",
-      resolver: { description: "the resolver's, wherever its users are", breaks: ["traffic-follows-the-policy"] },
+      client: "The user's subnet decides the region. The resolver forwards it (EDNS Client Subnet).",
+      resolver: {
+        description: "The resolver's location decides the region, wherever its users are.",
+        breaks: ["traffic-follows-the-policy"],
+      },
     },
   },
   cache: {
-    description: "How long does a resolver keep an answer?",
+    description: "How long does a resolver cache a DNS record?",
     values: {
-      ttl: "as long as the answer says",
-      declared: "one keeps it for longer, by as much as everybody knows",
-      secret: {
-        description: "one keeps it ten times as long, and tells nobody",
+      ttl: "Resolvers honor the TTL of each DNS record.",
+      "known-margin": {
+        description: "One resolver exceeds the TTL by a known margin, the parameter overstay.",
+        aliases: ["declared"],
+      },
+      "ignore-ttl": {
+        description: "One resolver caches for 10× the TTL, and the failover plan does not allow for that.",
+        aliases: ["secret"],
         breaks: ["users-reach-a-live-region"],
       },
     },
   },
   address: {
-    description: "What does the name lead to?",
+    description: "Which address does DNS return?",
     values: {
-      "of-a-region": "an address of one region",
+      unicast: {
+        description: "Each region has its own address, and DNS chooses between them.",
+        aliases: ["of-a-region"],
+      },
       anycast: {
-        description: "one address that all regions announce; the network leads to the nearest",
+        description: "Live regions announce one anycast address, and the network routes to the nearest of them.",
         // No name server is asked, and who returns has everybody back at once.
         unspecified: ["dead-regions-are-not-named", "returning-regions-are-eased-in"],
       },
-      "announced-for-ever": {
-        description: "the same, announced whether the region is up or not",
+      "static-anycast": {
+        description: "Anycast routes are never withdrawn, even when a region is down.",
+        aliases: ["announced-for-ever"],
         breaks: ["users-reach-a-live-region"],
         unspecified: ["dead-regions-are-not-named", "returning-regions-are-eased-in", "traffic-follows-the-policy"],
       },
     },
   },
   stub: {
-    description: "How long does a user's own machine keep it?",
+    description: "How long does the user's device cache a DNS record?",
     values: {
-      "what-is-left": "as long as the resolver still would",
-      "for-ever": {
-        description: "until the program ends",
+      ttl: {
+        description: "The device honors the remaining TTL that the resolver returns.",
+        aliases: ["what-is-left"],
+      },
+      forever: {
+        description: "The device caches a DNS record forever, until the program exits.",
+        aliases: ["for-ever"],
         breaks: ["users-reach-a-live-region"],
         unspecified: ["traffic-follows-the-policy", "returning-regions-are-eased-in"],
       },
     },
   },
   empty: {
-    description: "What is answered if no region is known to be healthy?",
+    description: "What does DNS return when no region is known to be healthy?",
     values: {
-      all: "what would be answered if all were",
-      nothing: {
-        description: "that there is no such name, and resolvers remember it",
+      "fail-open": {
+        description: "DNS treats all regions as healthy when none is healthy (fail open).",
+        aliases: ["all"],
+      },
+      nxdomain: {
+        description: "DNS returns NXDOMAIN when no region is healthy, and resolvers cache that response.",
+        aliases: ["nothing"],
         breaks: ["users-reach-a-live-region"],
         unspecified: ["traffic-follows-the-policy", "returning-regions-are-eased-in", "losses-stay-within-the-rpo"],
       },
     },
   },
   failback: {
-    description: "How does a region that returns get its users back?",
+    description: "How does a recovered region get its users back?",
     values: {
-      "slow-start": "bit by bit, while it warms up",
-      "at-once": { description: "all of them, as soon as it is healthy", breaks: ["returning-regions-are-eased-in"] },
+      "slow-start": "Users return gradually while a recovered region warms up.",
+      "at-once": {
+        description: "All users return as soon as a recovered region is healthy.",
+        breaks: ["returning-regions-are-eased-in"],
+      },
     },
   },
   overload: {
-    description: "What does a region do that is asked for more than it can serve?",
+    description: "What does a region do when it is overloaded?",
     values: {
-      shed: "it turns away whom it could not serve in time",
+      shed: "A region rejects excess requests that it could not serve in time (load shedding).",
       queue: {
-        description: "it lets everybody in, and a probe waits like the rest",
+        description: "A region queues every request without limit, including health probes.",
         breaks: ["no-region-is-overrun"],
         unspecified: ["users-reach-a-live-region", "traffic-follows-the-policy"],
       },
     },
   },
   ack: {
-    description: "When is an order acknowledged?",
+    description: "When does the active region acknowledge an order?",
     values: {
-      quorum: "once most regions have it",
-      bounded: "at once, as long as the others are no further behind than may be lost",
-      async: { description: "at once, however far behind the others are", breaks: ["losses-stay-within-the-rpo"] },
+      quorum: "A majority of regions has an order before it is acknowledged.",
+      bounded: "Orders are acknowledged at once only while replication lag is within the recovery point objective.",
+      async: {
+        description: "Orders are always acknowledged at once, however large the replication lag is.",
+        breaks: ["losses-stay-within-the-rpo"],
+      },
     },
   },
   promote: {
-    description: "Who takes the orders when the active region is silent?",
+    description: "Which region takes orders when the active region stops responding?",
     values: {
-      fenced: "a region with all of them, by the votes of most regions, in a new epoch",
+      fenced: "A majority elects a region with an up-to-date log for a new epoch.",
       "at-once": {
-        description: "the region that has the most of them, of those that answer",
+        description: "The most up-to-date reachable region promotes itself, without a quorum.",
         breaks: ["one-active-region-per-epoch"],
         unspecified: ["losses-stay-within-the-rpo", "regions-converge"],
       },
     },
   },
   merge: {
-    description: "What if two regions change a document at the same time?",
+    description: "What happens when two regions change a document concurrently?",
     values: {
-      crdt: "both changes are kept, by types that can be merged",
-      home: "they cannot: each document has a home, which makes all its changes",
+      crdt: "CRDTs merge concurrent changes and keep both.",
+      home: "Each document has one home region that makes all its changes, so changes never conflict.",
       "hybrid-clock": {
-        description: "the later change wins, by clocks that are never behind what they have seen",
+        description: "Hybrid logical clocks order changes, and the last write wins.",
         breaks: ["acknowledged-changes-are-kept"],
         unspecified: ["sessions-see-their-own-changes"],
       },
       "wall-clock": {
-        description: "the later change wins, by their wall clocks",
+        description: "Wall clocks order changes, and the last write wins.",
         breaks: ["acknowledged-changes-are-kept", "no-change-yields-to-an-earlier-one"],
         unspecified: ["sessions-see-their-own-changes"],
       },
     },
   },
   copies: {
-    description: "When is a change of a document acknowledged?",
+    description: "When is a change to a document acknowledged?",
     values: {
-      "two-regions": "once a second region has it too",
+      "two-regions": "Two regions have a change before it is acknowledged.",
       "one-region": {
-        description: "once the user's own region has it",
+        description: "Only the user's region needs a change to acknowledge it.",
         breaks: ["acknowledged-changes-have-a-copy"],
         unspecified: ["acknowledged-changes-are-kept"],
       },
     },
   },
   spread: {
-    description: "How does a change get to the other regions?",
+    description: "How does a change reach the other regions?",
     values: {
-      "until-heard": "each is told until it says that it has it",
+      "until-acked": {
+        description: "A region resends a change until each other region acknowledges it.",
+        aliases: ["until-heard"],
+      },
       once: {
-        description: "each is told once",
+        description: "A region sends a change once and never retries.",
         breaks: ["regions-converge"],
         unspecified: ["acknowledged-changes-are-kept", "sessions-see-their-own-changes"],
       },
     },
   },
   session: {
-    description: "What does a region show to a user who comes from another?",
+    description: "How does a region serve a user who comes from another region?",
     values: {
-      token: "what it has, if it has all that the user has changed, and else that it has not",
-      local: { description: "what it has", breaks: ["sessions-see-their-own-changes"] },
+      token: "A region checks the session token, and rejects a read if it lacks any of the user's changes.",
+      local: {
+        description: "A region returns its local copy, even if that lacks the user's changes.",
+        breaks: ["sessions-see-their-own-changes"],
+      },
     },
   },
 } as const satisfies Designs
@@ -182,43 +214,53 @@ export const designs = {
 const day = 86_400_000
 
 export const parameters = {
-  clients: { description: "clients whose calls are recorded", min: 1, max: 4, default: 2 },
-  regions: { description: "regions, and cities with their users", min: 3, max: 4, default: 4 },
+  clients: { description: "Number of clients whose calls are recorded", min: 1, max: 4, default: 2 },
+  regions: { description: "Number of regions, and of cities with users", min: 3, max: 4, default: 4 },
   users: {
-    description: "people who ask for pages, shared among the cities as the traffic is",
+    description: "Number of users who request pages, divided among the cities by traffic share",
     min: 0,
     max: 400,
     default: 10,
   },
-  pace: { description: "milliseconds between two pages of a user", min: 50, max: day, default: 1000 },
-  patience: { description: "milliseconds that a user waits for an answer", min: 50, max: 10_000, default: 2000 },
-  room: { description: "what a region can serve, in percent of its usual load", min: 100, max: 1000, default: 150 },
-  probe: { description: "milliseconds between two probes of a prober", min: 50, max: day, default: 10_000 },
-  failures: { description: "probes in a row before a prober is believed", min: 2, max: 6, default: 3 },
-  ttl: { description: "milliseconds that an answer is good for", min: 50, max: day, default: 60_000 },
+  pace: { description: "Interval between a user's page requests, in ms", min: 50, max: day, default: 1000 },
+  patience: { description: "Timeout of a user's request, in ms", min: 50, max: 10_000, default: 2000 },
+  room: { description: "Capacity of a region, in % of its normal load", min: 100, max: 1000, default: 150 },
+  probe: { description: "Interval between a prober's health checks, in ms", min: 50, max: day, default: 10_000 },
+  failures: {
+    description: "Number of probes in a row that change a prober's view of a region",
+    min: 2,
+    max: 6,
+    default: 3,
+  },
+  ttl: { description: "TTL of a DNS record, in ms", min: 50, max: day, default: 60_000 },
   overstay: {
-    description: "milliseconds by which a resolver may overstay that, as everybody knows",
+    description: "Known margin by which a resolver may exceed the TTL, in ms",
     min: 0,
     max: day,
     default: 0,
   },
   negative: {
-    description: "milliseconds that it is good for that there is no such name",
+    description: "TTL of an NXDOMAIN response (negative caching), in ms",
     min: 50,
     max: day,
     default: 900_000,
   },
-  warm: { description: "milliseconds that a region needs to warm up", min: 50, max: day, default: 120_000 },
-  documents: { description: "documents of each kind, which all regions change", min: 1, max: 3, default: 1 },
-  orders: { description: "whether there are orders, which the active region takes", min: 0, max: 1, default: 0 },
+  warm: { description: "Warm-up time of a region, in ms", min: 50, max: day, default: 120_000 },
+  documents: {
+    description: "Number of documents of each kind, which all regions can change",
+    min: 1,
+    max: 3,
+    default: 1,
+  },
+  orders: { description: "Whether an active region takes orders (0 or 1)", min: 0, max: 1, default: 0 },
   election: {
-    description: "milliseconds of silence, or up to twice as many, before another region would take the orders",
+    description: "Minimum election timeout for the active region, in ms (randomized up to twice this value)",
     min: 250,
     max: 10_000,
     default: 500,
   },
   rpo: {
-    description: "milliseconds of orders that may be lost with the active region",
+    description: "Recovery point objective (RPO): the window of orders that a failover may lose, in ms",
     min: 0,
     max: 10_000,
     default: 500,

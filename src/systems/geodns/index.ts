@@ -10,8 +10,8 @@
  * Does not guarantee: that nobody notices. Detection and the caches take their time, and the survivors may have to turn people
  * away. A region that loses its disk is not made whole again.
  * Breaks when: nobody asks whether a region answers, or too few, or each answer is believed (`health=…`), a name server sees the
- * resolver instead of the user (`locate=resolver`), a cache keeps an answer for longer than it may (`cache=secret`,
- * `stub=for-ever`), an address leads to servers that are down (`address=announced-for-ever`) or a cache keeps that there is none (`empty=nothing`), a cold region gets everybody back (`failback=at-once`), a
+ * resolver instead of the user (`locate=resolver`), a cache keeps an answer for longer than it may (`cache=ignore-ttl`,
+ * `stub=forever`), an address leads to servers that are down (`address=static-anycast`) or a cache keeps that there is none (`empty=nxdomain`), a cold region gets everybody back (`failback=at-once`), a
  * region lets everybody in (`overload=queue`), orders are acknowledged however far behind the others are (`ack=async`) or taken
  * by whoever misses the active region (`promote=at-once`), the latest change wins (`merge=…-clock`), only one region has what
  * was acknowledged (`copies=one-region`), others hear of it once (`spread=once`), or nobody asks what a user has seen
@@ -52,7 +52,7 @@ const document = ({ documents }: { readonly documents: number }) => ({ what, nth
 
 export const geodns = defineSystem({
   name: "geodns",
-  description: "A name leads each user to a healthy region, and the regions keep what users were told.",
+  description: "GeoDNS routes each user to a healthy region, and the regions replicate orders and documents.",
   parameters,
   designs,
   nodes: {
@@ -66,7 +66,7 @@ export const geodns = defineSystem({
       count: "regions",
       region: cityOf,
       // Where one address leads everywhere, what a provider runs for a city is its routers.
-      program: (self) => (self.design.address === "of-a-region" ? resolver(self) : router(self)),
+      program: (self) => (self.design.address === "unicast" ? resolver(self) : router(self)),
     },
     prober: { count: "regions", region: cityOf, program: prober },
     users: {

@@ -6,7 +6,7 @@
  * Guarantees: an order that was confirmed is in the store, in the queue and in the log; and the page that confirms it shows it.
  * Does not guarantee: that an order which got no answer has not been placed, or that half of one is undone.
  * Breaks when: a customer is told before the other systems were asked (`confirm=at-once`), or the page comes through a session
- * that has not seen the order (`page=anybody`).
+ * that has not seen the order (`page=other-session`).
  */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
@@ -116,29 +116,37 @@ const taken = deliveries.map(({ from, message }) => {
 
 export const shop = defineSystem({
   name: "shop",
-  description: "A server carries each order through every other system, and back to the customer.",
+  description: "A web shop combines GeoDNS, a CDN, a cache, a sharded store, a queue and a CQRS projection.",
   parameters: {
-    clients: { description: "customers, one in each city", min: 1, max: 4, default: 4 },
-    servers: { description: "regions with a server", min: 3, max: 4, default: 4 },
+    clients: { description: "Number of customers, one in each city", min: 1, max: 4, default: 4 },
+    servers: { description: "Number of regions with a web server", min: 3, max: 4, default: 4 },
   },
   clients: "clients",
   designs: {
     confirm: {
-      description: "When is a customer told that an order is placed?",
+      description: "When does the server confirm an order?",
       values: {
-        "when-done": "once the store, the queue and the log of events have it",
+        "when-done": "The store, the queue and the event log all have an order before the server confirms it.",
         "at-once": {
-          description: "once the store has it; the server sees to the rest afterwards",
+          description:
+            "The server confirms an order early, once the store has it, and does the rest in the background.",
           breaks: ["confirmed-orders-are-everywhere"],
           unspecified: ["confirmed-orders-are-shown"],
         },
       },
     },
     page: {
-      description: "Whom does a server ask for the page that shows the order?",
+      description: "Which session reads the view for the confirmation page?",
       values: {
-        "who-wrote": "the view, through the session that wrote the event",
-        anybody: { description: "the view, through another server's session", breaks: ["confirmed-orders-are-shown"] },
+        "same-session": {
+          description: "The session that wrote the order's event also reads the view (read-your-writes).",
+          aliases: ["who-wrote"],
+        },
+        "other-session": {
+          description: "Another server's session reads the view, which may not include the order yet.",
+          aliases: ["anybody"],
+          breaks: ["confirmed-orders-are-shown"],
+        },
       },
     },
   },
@@ -151,7 +159,7 @@ export const shop = defineSystem({
         const store = neighbour(Store, through("store"), patience)
         const orders = neighbour(Orders, through("orders"), patience)
         const events = neighbour(Events, through("events"), patience)
-        const page = neighbour(Events, through("events", design.page === "who-wrote" ? index : index + 1), patience)
+        const page = neighbour(Events, through("events", design.page === "same-session" ? index : index + 1), patience)
         const stocks = neighbour(Stocks, through("cache"), patience)
 
         /** Hands an order to the queue and to the log of events, and shows it. */
@@ -203,7 +211,7 @@ export const shop = defineSystem({
   },
   invariants: {
     "confirmed-orders-are-everywhere": eventually(
-      "Once faults have stopped, the store, the queue and the log of events have every order that was confirmed.",
+      "After faults stop, the store, the queue and the event log have every confirmed order.",
       answers(Shop, "order"),
       ({ on }) => {
         const has = new Set<string>()
@@ -215,10 +223,10 @@ export const shop = defineSystem({
             const left = stages.filter((stage) => !has.has(`${id} ${stage}`)).join(", ")
             if (left === "") continue
             return {
-              because: `${id} was confirmed, and has not come to ${left}`,
+              because: `${id} was confirmed, but has not reached ${left}`,
               required: `${stages.join(", ")} have ${id}`,
               seen: `${left} never had it`,
-              steps: [[at, `the customer is told that ${id} is placed`]],
+              steps: [[at, `the customer gets a confirmation for ${id}`]],
             }
           }
           return undefined
@@ -227,7 +235,7 @@ export const shop = defineSystem({
       { assumes: ["absence", "damage"] },
     ),
     "confirmed-orders-are-shown": always(
-      "The page that confirms an order is as new as the order.",
+      "The confirmation page for an order includes that order.",
       ({ on, check }) => {
         /** Where servers were told that the log has an event, and what the view shows. */
         const told = new Map<string, At>()
@@ -235,13 +243,13 @@ export const shop = defineSystem({
         on(answers(Shop, "order"), ({ id, answer: { position, shown } }, at) => {
           if (position === 0) return
           check(shown >= position, () => ({
-            because: `the event of ${id} stands at ${position}, and the page was as old as ${shown}`,
-            required: `a page from position ${position} on`,
-            seen: `one from position ${shown}`,
+            because: `the event of ${id} is at position ${position}, but the page shows position ${shown}`,
+            required: `a page at position ${position} or later`,
+            seen: `a page at position ${shown}`,
             steps: [
               [told.get(id), `the log has ${id} at ${position}`],
-              [told.get(`${id}.page`), `the view shows what it knew at ${shown}`],
-              [at, `the customer is told that ${id} is placed, and does not see it`],
+              [told.get(`${id}.page`), `the view returns its state at position ${shown}`],
+              [at, `the customer gets a confirmation page without ${id}`],
             ],
           }))
         })
@@ -249,7 +257,7 @@ export const shop = defineSystem({
       { assumes: [] },
     ),
     "an-order-comes-back": sometimes(
-      "An order goes through every system and back to its customer.",
+      "An order passes through the store, the queue and the event log, and is confirmed to its customer.",
       ({ on, check }) => {
         const has = new Set<string>()
         on(taken, ({ id, stage }) => void has.add(`${id} ${stage}`))

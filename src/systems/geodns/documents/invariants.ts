@@ -11,7 +11,7 @@ const changes = answers(Site, "change")
 
 export const documentInvariants = {
   "acknowledged-changes-have-a-copy": always(
-    "An acknowledged change is on disk in two regions: losing one loses nothing.",
+    "An acknowledged change is on disk in at least 2 regions, so it survives the loss of one.",
     ({ on, check }) => {
       const lineage = new Lineage(on)
       const held = new Map<string, Known>()
@@ -22,14 +22,13 @@ export const documentInvariants = {
         const holders = [...held].flatMap(([name, known]) => ((known[made.region] ?? 0) >= made.nth ? name : []))
         check(
           holders.length > 1,
-          () =>
-            `${node} is told that ${operationName(id)} is saved, but only ${holders[0] ?? "no region"} has it on disk`,
+          () => `${node} gets an ack for ${operationName(id)}, but only ${holders[0] ?? "no region"} has it on disk`,
         )
       })
     },
   ),
   "acknowledged-changes-are-kept": eventually(
-    "Once faults have stopped, every region shows each change that was acknowledged, or a later one that replaced it.",
+    "After faults stop, every region shows each acknowledged change, or a later change that replaced it.",
     changes,
     ({ on, core }) => {
       const lineage = new Lineage(on)
@@ -52,7 +51,7 @@ export const documentInvariants = {
             if (kindOf(key) !== "likes") {
               if (lineage.livesOn(op, seenIn(document))) continue
               const because = `${region} does not show ${operationName(op)}, which was acknowledged, nor anything that replaced it in ${key}`
-              return { because, steps: [[at, `${at.node} is told that ${operationName(op)} is saved`]] }
+              return { because, steps: [[at, `${at.node} gets an ack for ${operationName(op)}`]] }
             }
             const [least, most] = boundsOf(key)
             if (document.count >= least && document.count <= most) continue
@@ -65,7 +64,7 @@ export const documentInvariants = {
     },
   ),
   "no-change-yields-to-an-earlier-one": always(
-    "A region that has shown a change never goes back to one that it replaced.",
+    "A region that has shown a change never reverts to a value that the change replaced.",
     ({ on, check }) => {
       const lineage = new Lineage(on)
       /** The changes that each region has made or shown since it started. */
@@ -100,7 +99,7 @@ export const documentInvariants = {
     },
   ),
   "sessions-see-their-own-changes": always(
-    "A user who reads a document sees all of their acknowledged changes, in any region, or is told that they cannot.",
+    "In any region, a user's read includes all of that user's acknowledged changes, or is rejected.",
     ({ on, check }) => {
       const lineage = new Lineage(on)
       /** The changes of each client, and who had taken them. */
@@ -122,10 +121,10 @@ export const documentInvariants = {
           if (lineage.of(op)?.key !== key) continue
           const name = operationName(op)
           check(lineage.livesOn(op, seen), () => ({
-            because: `${node} was told by ${made.region} that ${name} is saved, and ${region} shows ${key} without it (${operationName(id)})`,
+            because: `${made.region} acknowledged ${name} to ${node}, but ${region} shows ${key} without it (${operationName(id)})`,
             steps: [
-              [made.at, `${node} is told by ${made.region} that ${name} is saved`],
-              [asked.get(id), `${node} looks at ${key}`],
+              [made.at, `${node} gets an ack for ${name} from ${made.region}`],
+              [asked.get(id), `${node} reads ${key}`],
               [at, `${region} shows ${key} without ${name}`],
             ],
           }))

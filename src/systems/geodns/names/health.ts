@@ -35,12 +35,12 @@ export class Health {
 
   constructor({ health, empty }: Pick<Design, "health" | "empty">, parameters: Parameters) {
     const cities = everyCity.slice(0, parameters.regions).map(({ name }) => name)
-    this.#deaf = health === "nobody"
+    this.#deaf = health === "none"
     this.#heeded = health === "one-prober" ? cities.slice(0, 1) : cities
     this.#inARow = health === "each-probe" ? 1 : parameters.failures
     this.#hold = health === "each-probe" ? 0 : detection(parameters).hold
     // Who has heard nothing yet either trusts every region, or knows none.
-    this.#presumed = empty === "all" || this.#deaf
+    this.#presumed = empty === "fail-open" || this.#deaf
   }
 
   isUp(region: string): boolean {

@@ -18,7 +18,7 @@ const tolerance = { factor: 1.25, more: 1.5 }
 
 export const nameInvariants = {
   "dead-regions-are-not-named": always(
-    "The name never resolves to a region that has been known to be down for longer than detection takes, while another is up.",
+    "While another region is up, DNS never returns a region that has been reported down for longer than the detection time.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const long = detection(size).most * slowness
@@ -29,13 +29,13 @@ export const nameInvariants = {
         const since = history.since(node, region, false, long)
         check(since === undefined, () => {
           const millis = Math.round(time - (since ?? time))
-          return `${node} sends ${subnet} to ${region}, though most probers have reported for ${millis} ms that it does not answer`
+          return `${node} sends ${subnet} to ${region}, though most probers have reported for ${millis} ms that it does not respond`
         })
       })
     },
   ),
   "answering-regions-are-kept": always(
-    "No region is marked as down that answered most probers when they last asked.",
+    "A region is never marked as down if it responded to the latest probes of a majority of probers.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const history = new ProbeHistory(size, on)
@@ -44,13 +44,14 @@ export const nameInvariants = {
         const answered = history.answered(node, region)
         check(
           2 * answered <= size.regions,
-          () => `${node} marks ${region} as down, which has just answered ${answered} of ${size.regions} probers`,
+          () =>
+            `${node} marks ${region} as down, although it has just responded to ${answered} of ${size.regions} probers`,
         )
       })
     },
   ),
   "no-flapping": always(
-    "A name server changes its mind on a region at most once in the time that detection takes.",
+    "A name server changes a region's health status at most once in each detection period.",
     ({ on, check, parameters }) => {
       const { hold } = detection(parametersOf(parameters))
       const changes = new Map<string, Map<string, Course<string>>>()
@@ -72,7 +73,7 @@ export const nameInvariants = {
     },
   ),
   "returning-regions-are-eased-in": always(
-    "A region that returns gets its users back no faster than it warms up, while others can serve them.",
+    "A recovered region gets its users back no faster than it warms up, as long as other regions can serve them.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const regions = regionsOf(size)
@@ -107,7 +108,7 @@ export const nameInvariants = {
         check(
           sent <= asked * share * tolerance.factor + tolerance.more,
           () =>
-            `${node} has sent ${sent} of ${asked} users back to ${home} when it had had ${Math.round(share * 100)} % of its time to warm up`,
+            `${node} has sent ${sent} of ${asked} users back to ${home} after only ${Math.round(share * 100)} % of its warm-up time`,
         )
       })
     },

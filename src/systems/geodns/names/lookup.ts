@@ -8,7 +8,7 @@ import { cityOf } from "./policy.ts"
 
 /** Looks up to which region the name leads; "" where there is none, or nobody says. */
 export const lookup = Effect.fnUntraced(function* ({ design, nodes, parameters }: Node, subnet: string, city: number) {
-  if (design.address !== "of-a-region") {
+  if (design.address !== "unicast") {
     const home = everyCity.findIndex(({ name }) => name === cityOf(subnet))
     const { route } = client(Router, nodes.resolver[home], { timeout: parameters.patience })
     return { where: Effect.orElseSucceed(route(), () => "") }
@@ -21,7 +21,7 @@ export const lookup = Effect.fnUntraced(function* ({ design, nodes, parameters }
   const ask = Effect.match(resolve({ subnet }), {
     onSuccess: ({ region, ttl }) => {
       known = region
-      until = design.stub === "for-ever" && region !== "" ? Number.POSITIVE_INFINITY : now() + ttl
+      until = design.stub === "forever" && region !== "" ? Number.POSITIVE_INFINITY : now() + ttl
       return region
     },
     onFailure: () => "",

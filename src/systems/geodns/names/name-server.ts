@@ -25,7 +25,7 @@ export const nameServer = ({ design, parameters }: Node) =>
         const ranked = rank(design.policy, subnet, regions, seen.get(cityOf(subnet)))
         const healthy = ranked.filter((region) => health.isUp(region))
         const [home = ""] = ranked
-        if (healthy.length === 0) return design.empty === "all" ? home : ""
+        if (healthy.length === 0) return design.empty === "fail-open" ? home : ""
         return returning.choose(healthy, home, now())
       }
       return {

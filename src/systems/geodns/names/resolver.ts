@@ -17,7 +17,7 @@ export const resolver = ({ index, design, nodes, parameters }: Node) => {
   /** How long an answer is kept that is good for `ttl` milliseconds. The first resolver keeps it for longer, where one does. */
   const keeps = (ttl: number) => {
     if (index > 0 || design.cache === "ttl") return ttl
-    return design.cache === "declared" ? ttl + overstay : ttl * overstayFactor
+    return design.cache === "known-margin" ? ttl + overstay : ttl * overstayFactor
   }
   return serve(
     Resolver,

@@ -30,7 +30,7 @@ export const router = ({ index, design, parameters }: Node) =>
       const regions = regionsOf(parameters)
       const heard = new Map<string, number>()
       const isAnnounced = (region: string) =>
-        design.address === "announced-for-ever" || now() - (heard.get(region) ?? -Infinity) < missing * timeout
+        design.address === "static-anycast" || now() - (heard.get(region) ?? -Infinity) < missing * timeout
       return {
         announce: ({ region }) => Effect.sync(() => void heard.set(region, now())),
         route: () =>

@@ -9,7 +9,7 @@ const slowness = 1.25
 
 export const orderInvariants = {
   "one-active-region-per-epoch": agreement(
-    "At most one region takes the orders in an epoch.",
+    "At most one region takes orders in each epoch (no split brain).",
     merge(
       facts(Led).map(({ epoch }, { node }) => ({ key: epoch, value: node })),
       facts(Followed).map(({ epoch, primary }) => ({ key: epoch, value: primary })),
@@ -17,7 +17,7 @@ export const orderInvariants = {
     (epoch, region, node) => `${node} sees ${region} as the active region of epoch ${epoch}`,
   ),
   "losses-stay-within-the-rpo": eventually(
-    "An acknowledged order is lost only with the active region, and only if it was one of the last, within the stated recovery point objective.",
+    "An acknowledged order is lost only when the active region is lost, and only within the recovery point objective (RPO).",
     // Another region has taken over: what was told before is put to the test.
     facts(Took).mapAccum(
       () => 0,
@@ -42,7 +42,7 @@ export const orderInvariants = {
           if (its === undefined || safe.has(order)) continue
           const before = (last.get(its.epoch) ?? its.at) - its.at
           if (before <= most) continue
-          return `${order} is in no region's log, and ${its.by} acknowledged it ${Math.round(before)} ms before its last`
+          return `${order} is in no region's log, and ${its.by} acknowledged it ${Math.round(before)} ms before its last order`
         }
         return undefined
       }

@@ -20,7 +20,7 @@ const outageOf = (size: Parameters): number =>
 
 export const trafficInvariants = {
   "users-reach-a-live-region": always(
-    "When a region is lost and nothing else is wrong, all its users are served by another as soon as it is detected and their caches have run out.",
+    "If a region outage is the only fault, another region serves its users once the outage is detected and DNS caches expire.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const most = outageOf(size)
@@ -40,13 +40,13 @@ export const trafficInvariants = {
         check(waited <= most, () => {
           const away = faults.lost.length === 0 ? "nothing" : `the loss of ${faults.lost.join(" and ")}`
           return {
-            because: `no region has answered ${subnet} for ${Math.round(waited)} ms, and it still asks ${region}`,
-            required: `an answer within ${Math.round(most)} ms`,
+            because: `${subnet} has had no response for ${Math.round(waited)} ms, and still sends requests to ${region}`,
+            required: `a response within ${Math.round(most)} ms`,
             seen: last.by === "" ? "none" : `the last one from ${last.by}`,
             steps: [
               [last.by === "" ? undefined : last.at, `${subnet} is served by ${last.by}`],
               [faults.last, `from now on ${away} is the only fault`],
-              [at, `${subnet} still asks ${region}`],
+              [at, `${subnet} still sends requests to ${region}`],
             ],
           }
         })
@@ -55,7 +55,7 @@ export const trafficInvariants = {
     { assumes: ["absence", "damage", "time"] },
   ),
   "traffic-follows-the-policy": eventually(
-    "Once faults have stopped, each user is sent to the region that the policy prescribes among those that are left.",
+    "After faults stop, each user is routed to the region that the policy selects among the remaining regions.",
     facts(Visited),
     ({ on, core, parameters }) => {
       const size = parametersOf(parameters)
@@ -71,13 +71,14 @@ export const trafficInvariants = {
       on(reports, ({ request: report }) => void seen.set(report.city, report.seen))
       on(facts(Visited), ({ subnet, region }, at) => void (region !== "" && goes.set(subnet, { region, at })))
       return () => {
-        if (goes.size < size.users) return `${size.users - goes.size} of ${size.users} users have been sent nowhere`
+        if (goes.size < size.users)
+          return `${size.users - goes.size} of ${size.users} users have not been routed to a region`
         for (const [subnet, { region, at }] of goes) {
           const wanted = rank(policy, subnet, regionsOf(size), seen.get(cityOf(subnet))).find((name) =>
             left.includes(name),
           )
           if (wanted === undefined || wanted === region) continue
-          const because = `${subnet} is sent to ${region}, and the policy ${policy} prescribes ${wanted}`
+          const because = `${subnet} is sent to ${region}, but the policy ${policy} selects ${wanted}`
           return { because, steps: [[at, `${subnet} is sent to ${region}`]] }
         }
         return undefined
@@ -85,7 +86,7 @@ export const trafficInvariants = {
     },
   ),
   "no-region-is-overrun": always(
-    "A region accepts as many requests as it can answer in time, and turns away only the others.",
+    "A region accepts as many requests as it can serve in time, and rejects only the excess.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const courses = new Map<string, Course<number>>()
@@ -100,7 +101,7 @@ export const trafficInvariants = {
         const isTurnedAway = user === "turned away"
         if (pages < most && !isTurnedAway) return
         check(pages >= most === isTurnedAway, () => ({
-          because: `${pages} requests wait at ${at.node}, which can answer ${most} in time, and another user is ${user}`,
+          because: `${pages} requests wait at ${at.node}, which can serve ${most} in time, and it ${isTurnedAway ? "rejects" : "accepts"} another request`,
           steps: course.steps,
         }))
       })

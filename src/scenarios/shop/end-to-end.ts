@@ -24,10 +24,11 @@ const inOnePlace: Partial<Topology> = {
 
 const proxies = cities.length
 
-export const grownUp = defineStory(
+export const endToEnd = defineStory(
   {
-    name: "shop/grown-up",
-    summary: "one order goes through a name, a server, a store, a queue and a view, and comes back",
+    name: "shop/end-to-end",
+    aliases: ["shop/grown-up"],
+    summary: "End to end: orders pass through GeoDNS, a server, a sharded store, a queue and a projection.",
     parts: {
       "": partOf(shop)({ topology: overEarth }),
       names: {

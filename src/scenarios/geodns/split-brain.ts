@@ -4,10 +4,11 @@
  */
 import { buy, defineStory, every, part } from "./stories.ts"
 
-export const twoActives = defineStory(
+export const splitBrain = defineStory(
   {
-    name: "geodns/two-actives",
-    summary: "regions are alive and out of touch, and each that misses the active one takes its place at once",
+    name: "geodns/split-brain",
+    aliases: ["geodns/two-actives"],
+    summary: "Split brain: during a partition, regions promote themselves and take orders at the same time.",
     parts: part({ design: { promote: "at-once", ack: "async" }, parameters: { users: 0, clients: 4, orders: 1 } }),
     expects: "violated",
     about: ["one-active-region-per-epoch"],

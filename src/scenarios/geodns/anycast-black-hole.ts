@@ -4,12 +4,13 @@
  */
 import { defineStory, every, part, visit } from "./stories.ts"
 
-export const announcedForEver = defineStory(
+export const anycastBlackHole = defineStory(
   {
-    name: "geodns/announced-for-ever",
-    summary: "one address leads to the nearest region, whose routers announce it though no server is up",
+    name: "geodns/anycast-black-hole",
+    aliases: ["geodns/announced-for-ever"],
+    summary: "Anycast black hole: a region's servers are down, but its routers still announce the address.",
     parts: part({
-      design: { address: "announced-for-ever" },
+      design: { address: "static-anycast" },
       parameters: { users: 20, pace: 1000, patience: 500, probe: 1000, ttl: 5000, warm: 5000 },
     }),
     expects: "violated",

@@ -4,10 +4,11 @@
  */
 import { change, defineStory, every, look, part } from "./stories.ts"
 
-export const profileFollowsUser = defineStory(
+export const staleProfile = defineStory(
   {
-    name: "geodns/profile-follows-user",
-    summary: "a region saves a profile, cannot tell the next one, and is lost; that one shows an old profile",
+    name: "geodns/stale-profile",
+    aliases: ["geodns/profile-follows-user"],
+    summary: "Stale read after failover: a user moves to a region that lacks their latest profile update.",
     parts: part({
       design: { session: "local" },
       parameters: { users: 0, documents: 1, ttl: 1000, probe: 500, patience: 1000 },

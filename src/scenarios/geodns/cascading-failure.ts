@@ -4,10 +4,11 @@
  */
 import { defineStory, every, part, visit } from "./stories.ts"
 
-export const thunderingFailover = defineStory(
+export const cascadingFailure = defineStory(
   {
-    name: "geodns/thundering-failover",
-    summary: "the users of a lost region all go to the next one, which sheds no load",
+    name: "geodns/cascading-failure",
+    aliases: ["geodns/thundering-failover"],
+    summary: "Cascading failure: a failed region's users overload the next region, which has no load shedding.",
     parts: part({
       design: { overload: "queue" },
       parameters: { users: 40, pace: 1000, ttl: 10_000, probe: 2000, warm: 10_000 },

@@ -1,11 +1,12 @@
 /** The answer is good for a minute. One resolver keeps it for ten, and its users go where nobody is. */
 import { defineStory, every, part, visit } from "./stories.ts"
 
-export const resolverOverstays = defineStory(
+export const ignoredTtl = defineStory(
   {
-    name: "geodns/resolver-overstays",
-    summary: "a region is lost, and one resolver keeps sending its users there for ten minutes",
-    parts: part({ design: { cache: "secret" }, parameters: { users: 20, pace: 4000 } }),
+    name: "geodns/ignored-ttl",
+    aliases: ["geodns/resolver-overstays"],
+    summary: "Ignored TTL: one resolver keeps sending its users to a failed region for 10 minutes.",
+    parts: part({ design: { cache: "ignore-ttl" }, parameters: { users: 20, pace: 4000 } }),
     expects: "violated",
     about: ["users-reach-a-live-region"],
     opening: {
