@@ -38,7 +38,7 @@ const session = (description: string, accesses: Events<Access>, remembers: "wrot
     const latest = new Map<string, Known>()
     const asked = new Map<string, At>()
     on(everything(Kind.call), (_, at) => void asked.set(at.node, at))
-    const learnt = remembers === "wrote" ? "is told that it has written" : "reads"
+    const learnt = remembers === "wrote" ? "writes" : "reads"
     on(accesses, (access, at) => {
       const place = `${at.node} ${access.key}`
       for (const what of ["wrote", "read"] as const) {
@@ -51,7 +51,7 @@ const session = (description: string, accesses: Events<Access>, remembers: "wrot
             because: `${before}, and then reads ${formatVersion(version)}`,
             steps: [
               [known.at, before],
-              [asked.get(at.node), `${at.node} asks again`],
+              [asked.get(at.node), `${at.node} sends another request`],
               [at, `${at.node} reads ${formatVersion(version)}`],
             ],
           }))
@@ -63,10 +63,10 @@ const session = (description: string, accesses: Events<Access>, remembers: "wrot
   })
 
 export const readYourWrites = (accesses: Events<Access>): Unnamed =>
-  session("A client never reads a key older than its own acknowledged write of it.", accesses, "wrote")
+  session("A client never reads a version of a key older than its own acknowledged write.", accesses, "wrote")
 
 export const monotonicReads = (accesses: Events<Access>): Unnamed =>
-  session("A client never reads a key older than it has read it before.", accesses, "read")
+  session("A client never reads a version of a key older than one that it has already read.", accesses, "read")
 
 /** What a client has read, and how long it had been out of date. */
 export interface Staleness {
@@ -116,16 +116,22 @@ export const boundedStaleness = <R extends Rpc.Any>(
   accesses: Events<Access>,
   limit: (watch: Watch) => number,
 ): Unnamed =>
-  always("A read shows every write that was acknowledged long enough before it began, or a later one.", (watch) => {
-    const most = limit(watch)
-    watch.on(staleness(group, accesses), ({ key, read, age, asked, missed }, at) =>
-      watch.check(age <= most, () => ({
-        because: `${key} was written ${Math.round(age)} ms before ${at.node} asked, and it reads version ${formatVersion(read)}`,
-        steps: [
-          [missed?.at, `${missed?.at.node} is told that ${key} has version ${formatVersion(missed?.version ?? 0)}`],
-          [asked, `${at.node} asks for ${key}`],
-          [at, `${at.node} reads version ${formatVersion(read)}`],
-        ],
-      })),
-    )
-  })
+  always(
+    "A read returns every write that was acknowledged more than the staleness bound before it began, or a later write.",
+    (watch) => {
+      const most = limit(watch)
+      watch.on(staleness(group, accesses), ({ key, read, age, asked, missed }, at) =>
+        watch.check(age <= most, () => ({
+          because: `${key} was written ${Math.round(age)} ms before ${at.node} requested it, but the read returns version ${formatVersion(read)}`,
+          steps: [
+            [
+              missed?.at,
+              `${missed?.at.node} receives the acknowledgement for version ${formatVersion(missed?.version ?? 0)} of ${key}`,
+            ],
+            [asked, `${at.node} requests ${key}`],
+            [at, `${at.node} reads version ${formatVersion(read)}`],
+          ],
+        })),
+      )
+    },
+  )

@@ -24,26 +24,29 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
     outcome: outcome as Outcome<Output>,
   }),
 ): Unnamed =>
-  always(`Clients see one ${model.name}, as if they asked one after the other.`, ({ on, check }) => {
-    const monitor = new LinearizabilityMonitor(model)
-    const ended = new Map<string, At>()
-    on(calls(group), ({ id, call }, { node, time }) => {
-      const operation = read({ id, call, outcome: unknown("it has not returned") } as unknown as Ended<R>)
-      if (operation !== undefined) monitor.called(id, node, time, operation.input)
-    })
-    on(returns(group), (returned, at) => {
-      const operation = read(returned)
-      if (operation === undefined) return
-      const { id } = returned as { readonly id: string }
-      ended.set(id, at)
-      const broken = monitor.returned(id, at.time, operation.outcome)
-      if (operation.outcome._tag === "ok")
-        check(broken === undefined, () => ({
-          because: `${broken?.anomaly}: no order explains what clients saw`,
-          steps: (broken?.evidence ?? []).map(({ id, process, input, outcome }) => [
-            ended.get(id),
-            `${process}: ${model.say(input, outcome)} (${id})`,
-          ]),
-        }))
-    })
-  })
+  always(
+    `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
+    ({ on, check }) => {
+      const monitor = new LinearizabilityMonitor(model)
+      const ended = new Map<string, At>()
+      on(calls(group), ({ id, call }, { node, time }) => {
+        const operation = read({ id, call, outcome: unknown("it has not returned") } as unknown as Ended<R>)
+        if (operation !== undefined) monitor.called(id, node, time, operation.input)
+      })
+      on(returns(group), (returned, at) => {
+        const operation = read(returned)
+        if (operation === undefined) return
+        const { id } = returned as { readonly id: string }
+        ended.set(id, at)
+        const broken = monitor.returned(id, at.time, operation.outcome)
+        if (operation.outcome._tag === "ok")
+          check(broken === undefined, () => ({
+            because: `${broken?.anomaly}: no order explains what clients saw`,
+            steps: (broken?.evidence ?? []).map(({ id, process, input, outcome }) => [
+              ended.get(id),
+              `${process}: ${model.say(input, outcome)} (${id})`,
+            ]),
+          }))
+      })
+    },
+  )

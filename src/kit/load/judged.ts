@@ -35,15 +35,16 @@ const well = 0.9
 const lately = rolling(answered, ["first", "inTime"], 1000)
 
 export const recoversUnderLoad: Unnamed = recovers(
-  "Twenty seconds after the faults, nine requests in ten are answered in time again.",
+  "Within 20 s after the faults end, at least 90 % of requests succeed in time again.",
   lately.map(
-    ({ first, inTime }) => inTime < well * first && `${inTime} of ${first} requests of a second are answered in time`,
+    ({ first, inTime }) =>
+      inTime < well * first && `${inTime} of ${first} requests in the last second succeeded in time`,
   ),
   { within: "20 seconds" },
 )
 
 export const retriesStayWithinBudget: Unnamed = always(
-  "In any ten seconds, retries are at most a fifth of the first attempts.",
+  "In any 10 s, retries are at most 20 % of first attempts.",
   ({ on, check }) =>
     on(rolling(attempts, ["first", "again"], 10_000), ({ first, again }) =>
       check(again <= first / 5, () => `${again} retries for ${first} first attempts`),
