@@ -8,7 +8,7 @@ const image = { count: 1, connections: 1 }
 export const coldEdge = defineScenario({
   system: cdn,
   name: "cdn/cold-edge",
-  summary: "two users in Tokyo load the same image from the edge there, and then one without a CDN",
+  summary: "Cold cache: users in Tokyo load an image from a cold edge, a warm edge and the origin.",
   topology: overEarth,
   about: ["origin-is-not-overloaded"],
   opening: { at: 950_000, question: "edge4 has no images yet. Who waits for the first one?", selects: "edge4" },

@@ -11,7 +11,7 @@ const images = { count: 50, from: "origin" }
 export const fiftyImages = defineScenario({
   system: cdn,
   name: "cdn/fifty-images",
-  summary: "fifty images come to Tokyo without a CDN, one by one and then over six connections",
+  summary: "Round trips: a user in Tokyo loads 50 images without a CDN, serially and then over 6 connections.",
   topology: overEarth,
   about: ["origin-is-not-overloaded"],
   opening: { at: 950_000, question: "c4 loads fifty images, one by one. How long does it take?", selects: "c4" },

@@ -6,7 +6,7 @@ import { ask, overEarth } from "./stories.ts"
 export const leakedPage = defineScenario({
   system: cdn,
   name: "cdn/leaked-page",
-  summary: "two users in Tokyo look at their accounts, one after the other",
+  summary: "Wrong cache key: an edge caches one user's account page and serves it to the next user.",
   design: { personal: "by-path" },
   topology: overEarth,
   expects: "violated",

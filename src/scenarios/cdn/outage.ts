@@ -9,7 +9,7 @@ import { ask, overEarth } from "./stories.ts"
 export const outage = defineScenario({
   system: cdn,
   name: "cdn/outage",
-  summary: "nobody reaches the CDN for two seconds, and everybody goes to the origins",
+  summary: "CDN outage: the edges are unreachable for 2 s, and the fallback traffic overloads the origins.",
   design: { fallback: "origin" },
   parameters: { crowds: 4, load: 500 },
   topology: overEarth,

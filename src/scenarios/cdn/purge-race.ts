@@ -10,7 +10,7 @@ import { ask, overEarth } from "./stories.ts"
 export const purgeRace = defineScenario({
   system: cdn,
   name: "cdn/purge-race",
-  summary: "an old page is on its way to Tokyo while the cache is purged, and is cached afterwards",
+  summary: "Purge race: an old page is in flight to an edge during a purge, and the edge caches it afterwards.",
   design: { purge: "delete" },
   parameters: { ttl: 20_000 },
   topology: overEarth,

@@ -9,7 +9,7 @@ import { ask, overEarth } from "./stories.ts"
 export const staleOrigin = defineScenario({
   system: cdn,
   name: "cdn/stale-origin",
-  summary: "a new page is there before one of the origins has its logo, and asks for that by a new URL",
+  summary: "Cache busting: an outdated origin serves the old logo for the new URL, and an edge caches it.",
   design: { assets: "query-version" },
   topology: overEarth,
   expects: "violated",

@@ -5,7 +5,7 @@ import { ask, overEarth } from "./stories.ts"
 
 export const cdnStorm = defineScenario({
   system: cdn,
-  summary: "every family of faults against edges in four cities and two origins",
+  summary: "Random faults test the correct design of a CDN with four edges and two origins.",
   topology: overEarth,
   parameters: { crowds: 2 },
   story: {

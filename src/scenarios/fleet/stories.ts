@@ -13,7 +13,7 @@ const storm = { parameters: [] }
 export const restart = defineScenario({
   system: fleet,
   name: "fleet/restart",
-  summary: "the only server gets a new release, and takes 28 seconds to start",
+  summary: "Deploy downtime: the only server restarts with a new release, and takes 28 s to start.",
   design: { surge: "none" },
   parameters: { machines: 2, demand: 50, boot: 28 },
   expects: "violated",
@@ -31,7 +31,7 @@ export const restart = defineScenario({
 export const noHeadroom = defineScenario({
   system: fleet,
   name: "fleet/no-headroom",
-  summary: "two servers at 60 % get a new release, one after the other",
+  summary: "Rolling deploy: two servers at 60 % load restart in turn, and the remaining one is overloaded.",
   design: { surge: "none" },
   parameters: { machines: 3, demand: 60, boot: 28 },
   expects: "violated",
@@ -45,7 +45,7 @@ export const noHeadroom = defineScenario({
 export const badRelease = defineScenario({
   system: fleet,
   name: "fleet/bad-release",
-  summary: "a new release fails half of its requests, and thirteen servers get it",
+  summary: "No canary: a release that fails 50 % of its requests is rolled out across 13 servers.",
   design: { rollout: "everywhere" },
   parameters: { machines: 14, demand: 77, boot: 28 },
   expects: "violated",
@@ -63,7 +63,7 @@ export const badRelease = defineScenario({
 export const overshoot = defineScenario({
   system: fleet,
   name: "fleet/autoscaler-overshoot",
-  summary: "one server more is needed, and each takes three minutes to start",
+  summary: "Autoscaler overshoot: one more server is needed, but many start during its 3-minute boot.",
   design: { autoscale: "running-only" },
   parameters: { machines: 31, demand: 26, boot: 180, look: 10 },
   expects: "violated",
@@ -88,7 +88,7 @@ export const overshoot = defineScenario({
 export const selfHealing = defineScenario({
   system: fleet,
   name: "fleet/self-healing-outage",
-  summary: "the database is slow for a minute, and every server is replaced",
+  summary: "Cascading failure: a slow database fails every health check, and all servers are replaced at once.",
   design: { heal: "unlimited" },
   parameters: { machines: 21, demand: 80, boot: 180, look: 10 },
   expects: "violated",
@@ -106,7 +106,7 @@ export const selfHealing = defineScenario({
 export const backlog = defineScenario({
   system: fleet,
   name: "fleet/backlog",
-  summary: "10,000 images wait in a queue, and ten servers convert them",
+  summary: "Queue backlog: 10,000 images wait for 10 servers, because the autoscaler sees only requests.",
   design: { measure: "requests" },
   parameters: { machines: 61, least: 10, demand: 0, boot: 28 },
   expects: "violated",

@@ -6,7 +6,7 @@ const minute = 60_000
 
 export const fleetStorm = defineScenario({
   system: fleet,
-  summary: "three minutes of every family of faults against a fleet, its users and its database",
+  summary: "Random faults test the correct design of a server fleet for 3 minutes.",
   // One server is enough for that: the last one is the one that matters.
   parameters: { demand: 10 },
   story: {

@@ -17,7 +17,7 @@ const options = { ...ordinaryStorm, parameters: [] }
 export const slowServer = defineStory(
   {
     name: "monitoring/slow-server",
-    summary: "the disk of one server of ten is slow, and the dashboard hardly shows it",
+    summary: "Averaged percentiles: one of 10 servers has a slow disk, and the mean of their p99 values hides it.",
     parts: part({ design: { aggregate: "mean-of-p99" }, parameters: { servers: 10, clients: 10 } }),
     expects: "violated",
     about: ["percentiles-are-accurate"],
@@ -31,7 +31,7 @@ export const slowServer = defineStory(
 export const clockSkew = defineStory(
   {
     name: "monitoring/clock-skew",
-    summary: "the clocks of ten servers are within 100 ms of the true time, and the log tells effects before causes",
+    summary: "Clock skew: 10 servers' clocks are off by up to 100 ms, and the log shows effects before causes.",
     parts: part({ design: { order: "wall-clock" }, parameters: { servers: 10, clients: 10, keeps: 1000 } }),
     expects: "violated",
     about: ["causes-come-first"],
@@ -56,7 +56,7 @@ export const clockSkew = defineStory(
 export const noisyAlert = defineStory(
   {
     name: "monitoring/noisy-alert",
-    summary: "a night in which servers are busy, now more and now less, and somebody is woken each time",
+    summary: "Alert fatigue: CPU load fluctuates all night, and every brief spike fires an alert.",
     parts: part({ design: { alert: "each-sample" } }),
     expects: "violated",
     about: ["no-false-alerts"],
@@ -70,7 +70,7 @@ export const noisyAlert = defineStory(
 export const brokenTraces = defineStory(
   {
     name: "monitoring/broken-traces",
-    summary: "three servers each keep one trace in ten, and no trace is whole",
+    summary: "Independent sampling: each server on a request's path keeps 1 trace in 10, so traces are incomplete.",
     parts: part({
       design: { sampling: "per-service" },
       parameters: { servers: 10, clients: 10, keeps: 1000, sample: 10 },

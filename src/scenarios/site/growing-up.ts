@@ -18,7 +18,7 @@ const unbuilt = {
 export const growingUp = defineStory(
   {
     name: "site/growing-up",
-    summary: "one server, and twice as many requests every day: how far will it get?",
+    summary: "Scaling a site: a shop starts on one server, and its traffic doubles every day.",
     parts: partOf(site)({ design: unbuilt, parameters: { day: 1 } }),
     expects: "violated",
     about: ["searches-are-fast"],

@@ -23,31 +23,44 @@ const atOnce = { concurrency: "unbounded", discard: true } as const
 
 export const cdn = defineSystem({
   name: "cdn",
-  description: "Edge caches around the world, in front of origins that are updated one after the other.",
+  description: "A CDN has edge caches in four cities, in front of two origin servers that receive new releases.",
   parameters: {
-    ttl: { description: "milliseconds that an edge keeps what it has", min: 500, max: 3_600_000, default: 3_600_000 },
-    crowds: { description: "cities with many more users", min: 0, max: 4 },
-    load: { description: "requests a second from each of them", min: 10, max: 500, default: 250 },
-    hits: { description: "how many in a hundred of these are cached", min: 0, max: 100, default: 95 },
+    ttl: {
+      description: "TTL of an entry in an edge cache, in milliseconds",
+      min: 500,
+      max: 3_600_000,
+      default: 3_600_000,
+    },
+    crowds: { description: "Number of cities with background traffic", min: 0, max: 4 },
+    load: {
+      description: "Background traffic from each of those cities, in requests per second",
+      min: 10,
+      max: 500,
+      default: 250,
+    },
+    hits: { description: "Cache hit rate of the background traffic, in percent", min: 0, max: 100, default: 95 },
   },
   designs: {
     purge: {
       description: "What does a purge do?",
       values: {
-        epoch: "it deletes what is cached, and what is on its way is not cached",
-        delete: { description: "it deletes what is cached", breaks: ["purged-content-is-gone"] },
+        epoch: "A purge empties the cache, and responses that are in flight are not cached.",
+        delete: {
+          description: "A purge empties the cache, but responses that are in flight are still cached.",
+          breaks: ["purged-content-is-gone"],
+        },
       },
     },
     assets: {
-      description: "What is the URL of a file?",
+      description: "How are the URLs of static assets versioned?",
       values: {
-        "content-hash": "a hash of its content, and every origin has it before a page uses it",
+        "content-hash": "Asset URLs contain a content hash, and all origins get the assets before the page.",
         "hash-only": {
-          description: "a hash of its content, while one origin is updated after the other",
+          description: "Asset URLs contain a content hash, but each origin gets assets and page in turn.",
           breaks: ["pages-have-their-files"],
         },
         "query-version": {
-          description: "its name, and the release behind a question mark",
+          description: "An asset keeps its path, and the query string carries the version.",
           breaks: ["urls-are-immutable"],
         },
       },
@@ -55,16 +68,22 @@ export const cdn = defineSystem({
     personal: {
       description: "How are personal pages cached?",
       values: {
-        "per-user": "by their URL and the user",
-        "no-store": "not at all",
-        "by-path": { description: "by their URL", breaks: ["personal-pages-stay-private"] },
+        "per-user": "The cache key of a personal page is the URL and the user.",
+        "no-store": "Personal pages are never cached.",
+        "by-path": {
+          description: "The cache key of a personal page is only the URL.",
+          breaks: ["personal-pages-stay-private"],
+        },
       },
     },
     fallback: {
-      description: "What does an origin do for users who get no answer from the CDN?",
+      description: "How does an origin serve users who cannot reach the CDN?",
       values: {
-        "serve-stale": "it serves copies, and refuses what would wait for too long",
-        origin: { description: "all that they ask", breaks: ["origin-is-not-overloaded"] },
+        "serve-stale": "The origin serves cached copies, and sheds requests that would wait too long.",
+        origin: {
+          description: "The origin renders every page, and queues requests without a limit.",
+          breaks: ["origin-is-not-overloaded"],
+        },
       },
     },
   },
@@ -125,21 +144,21 @@ export const cdn = defineSystem({
   },
   invariants: {
     "purged-content-is-gone": always(
-      "Once a purge is complete, nobody is shown what was there before.",
+      "After a purge completes, no user receives content that was replaced before the purge.",
       ({ on, check }) =>
         on(pages, ({ release, purged }, at) =>
           check(release >= purged.release, () => ({
-            because: `${at.node} sees release ${release}, and ${purged.release} was published before the purge`,
+            because: `${at.node} sees release ${release}, but release ${purged.release} was published before the purge`,
             steps: [
               [purged.published, `release ${purged.release} is published`],
-              [purged.complete, "all that was cached is deleted"],
+              [purged.complete, "the purge completes"],
               [at, `${at.node} sees release ${release}`],
             ],
           })),
         ),
     ),
     "urls-are-immutable": always(
-      "A file's URL gives the same bytes at every edge and at any time.",
+      "An asset's URL returns the same bytes at every edge and at any time.",
       ({ on, check }) => {
         const first = new Map<string, { readonly logo: string; readonly at: At }>()
         let published: At | undefined
@@ -165,12 +184,12 @@ export const cdn = defineSystem({
         })
       },
     ),
-    "pages-have-their-files": always("Whoever gets a page gets its files.", ({ on, check }) =>
+    "pages-have-their-files": always("A user who receives a page can also load its assets.", ({ on, check }) =>
       on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) =>
-        check(logo !== null, () => `${node} sees release ${release}, and nobody has its ${url}`),
+        check(logo !== null, () => `${node} sees release ${release}, but its asset ${url} is not found`),
       ),
     ),
-    "personal-pages-stay-private": always("Nobody is shown another user's page.", ({ on, check }) => {
+    "personal-pages-stay-private": always("No user receives another user's personal page.", ({ on, check }) => {
       const before = new Map<string, At>()
       const asked = new Map<string, At>()
       on(calls(Site, "account"), (_, at) => void asked.set(at.node, at))
@@ -180,7 +199,7 @@ export const cdn = defineSystem({
           because,
           steps: [
             [before.get(answer), `${answer} sees their own page`],
-            [asked.get(at.node), `${at.node} asks for theirs, by the same URL`],
+            [asked.get(at.node), `${at.node} requests their own page at the same URL`],
             [at, because],
           ],
         }))
@@ -188,7 +207,7 @@ export const cdn = defineSystem({
       })
     }),
     "origin-is-not-overloaded": always(
-      "No request waits at an origin for longer than its user does.",
+      "No request waits at an origin for longer than the user's timeout.",
       ({ on, check }) => {
         const courses = new Map<string, Course<number>>()
         on(
@@ -200,7 +219,7 @@ export const cdn = defineSystem({
             courses.set(node, course)
             course.add(waited, at)
             check(waited <= userTimeout, () => ({
-              because: `${node} begins with a request after ${waited} ms, and its user has gone`,
+              because: `${node} starts a request after ${waited} ms, when the user has already timed out`,
               steps: course.steps,
             }))
           },

@@ -2,58 +2,73 @@
 import type { Self } from "#kit"
 
 export const parameters = {
-  machines: { description: "one of them is free for releases", min: 2, max: 61, default: 6 },
-  least: { description: "servers that run however little there is to do", min: 1, max: 10 },
+  machines: { description: "Number of machines, including one spare for deploys", min: 2, max: 61, default: 6 },
+  least: { description: "Minimum number of running servers", min: 1, max: 10 },
   demand: {
-    description: "requests, in per cent of what all machines but one can answer",
+    description: "Request rate, in percent of the capacity of all machines but the spare",
     min: 0,
     max: 90,
     default: 40,
   },
-  boot: { description: "seconds that a server takes to start", min: 5, max: 180 },
-  look: { description: "seconds between two looks at the fleet", min: 5, max: 10 },
+  boot: { description: "Startup time of a server, in seconds", min: 5, max: 180 },
+  look: { description: "Interval of the orchestrator's reconciliation loop, in seconds", min: 5, max: 10 },
 } as const
 
 export const designs = {
   orders: {
-    description: "When is a machine told what to run?",
+    description: "When does the orchestrator send a machine its desired state?",
     values: {
-      repeated: "at each look, until it does",
-      once: { description: "when that changes", breaks: ["machines-run-what-is-declared"] },
+      repeated: "The orchestrator resends the desired state in every reconciliation loop.",
+      once: {
+        description: "The orchestrator sends the desired state once, when it changes.",
+        breaks: ["machines-run-what-is-declared"],
+      },
     },
   },
   deploy: {
     description: "How does a server stop?",
     values: {
-      drain: "it gets no new requests, and stops when it has answered all",
-      "fixed-delay": { description: "a second after its last request", breaks: ["accepted-requests-are-answered"] },
-      kill: { description: "at once", breaks: ["accepted-requests-are-answered"] },
+      drain: "A server refuses new requests and finishes the open ones before it stops (draining).",
+      "fixed-delay": {
+        description: "A server refuses new requests and stops 1 s later, even if some are still open.",
+        breaks: ["accepted-requests-are-answered"],
+      },
+      kill: {
+        description: "A server stops immediately and drops its open requests.",
+        breaks: ["accepted-requests-are-answered"],
+      },
       "all-at-once": {
-        description: "with all others",
+        description: "All servers with the old release drain and stop at the same time.",
         breaks: ["service-stays-up", "no-overload-during-deploys", "fleet-size-fits-the-load"],
       },
     },
   },
   surge: {
-    description: "Who does its work meanwhile?",
+    description: "Which servers take the load of a server that is being replaced?",
     values: {
-      "one-extra": "a new server, started first",
-      none: { description: "the other servers", breaks: ["service-stays-up", "no-overload-during-deploys"] },
+      "one-extra": "The orchestrator starts one extra server before it stops an old one.",
+      none: {
+        description: "The orchestrator starts no extra server, so the remaining ones take the load.",
+        breaks: ["service-stays-up", "no-overload-during-deploys"],
+      },
     },
   },
   rollout: {
-    description: "Who gets a release first?",
+    description: "Which servers get a new release first?",
     values: {
-      canary: "one server; the others follow if it fails less than 2 % of 1,000 requests",
-      everywhere: { description: "all, one after the other", breaks: ["bad-releases-stop-at-the-canary"] },
+      canary: "One canary gets the release. The rest follow if it fails under 2 % of 1,000 requests.",
+      everywhere: {
+        description: "All servers get the release one after another, with no canary.",
+        breaks: ["bad-releases-stop-at-the-canary"],
+      },
     },
   },
   contract: {
-    description: "When does the database lose the columns of older releases?",
+    description: "When does a schema migration drop the columns of older releases?",
     values: {
-      deferred: "when no server can need them any more",
+      deferred: "The database drops old columns once no server can need them (expand and contract).",
       "with-release": {
-        description: "with the release",
+        description: "The database drops old columns as soon as the rollout starts.",
         breaks: ["rollback-stays-possible"],
         // Whoever still runs an older one fails from then on, and nothing else goes on either.
         unspecified: ["machines-run-what-is-declared", "no-overload-during-deploys", "backlogs-get-servers"],
@@ -61,24 +76,30 @@ export const designs = {
     },
   },
   autoscale: {
-    description: "Which servers count when there seem to be too few?",
+    description: "Which servers does the autoscaler count as capacity?",
     values: {
-      "count-booting": "those that run and those that start",
-      "running-only": { description: "those that run", breaks: ["fleet-size-fits-the-load", "no-flapping"] },
+      "count-booting": "The autoscaler counts both running and starting servers.",
+      "running-only": {
+        description: "The autoscaler counts only running servers, and ignores those that are starting.",
+        breaks: ["fleet-size-fits-the-load", "no-flapping"],
+      },
     },
   },
   measure: {
-    description: "What tells how many servers are needed?",
+    description: "Which metrics does the autoscaler use?",
     values: {
-      backlog: "how many requests come, and how much waits in the queue",
-      requests: { description: "how many requests come", breaks: ["backlogs-get-servers"] },
+      backlog: "The autoscaler uses the request rate and the queue's backlog.",
+      requests: { description: "The autoscaler uses only the request rate.", breaks: ["backlogs-get-servers"] },
     },
   },
   heal: {
-    description: "When is a server replaced that fails its health check?",
+    description: "When does the orchestrator replace a server that fails its health check?",
     values: {
-      "disruption-budget": "as long as three in four are kept",
-      unlimited: { description: "always", breaks: ["most-servers-are-kept", "service-stays-up"] },
+      "disruption-budget": "The orchestrator replaces at most 25 % of the servers at a time (a disruption budget).",
+      unlimited: {
+        description: "The orchestrator replaces every unhealthy server immediately.",
+        breaks: ["most-servers-are-kept", "service-stays-up"],
+      },
     },
   },
 } as const

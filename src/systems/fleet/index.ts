@@ -73,11 +73,11 @@ const onStop = (
       stopped,
       [...out.values()],
       [
-        [since.get(node), `${node} serves`],
-        [told.get(node), `${node} is told to stop`],
+        [since.get(node), `${node} serves requests`],
+        [told.get(node), `the orchestrator orders ${node} to stop`],
         [
           at,
-          `${node} stops, and ${left === 0 ? "nobody else serves" : left === 1 ? "one other serves" : `${left} others serve`}`,
+          `${node} stops, and ${left === 0 ? "no server is left" : left === 1 ? "1 server is left" : `${left} servers are left`}`,
         ],
       ],
     )
@@ -86,7 +86,8 @@ const onStop = (
 
 export const fleet = defineSystem({
   name: "fleet",
-  description: "Servers are replaced, added and removed while they are in use.",
+  description:
+    "An orchestrator deploys, autoscales and replaces servers under load. Request handling, startup times and the database are cost models, not protocols.",
   parameters,
   designs,
   nodes: {
@@ -104,7 +105,7 @@ export const fleet = defineSystem({
   }),
   invariants: {
     "machines-run-what-is-declared": eventually(
-      "Once the faults are over, every machine runs what it should, and the last release is everywhere or nowhere.",
+      "After the faults end, every machine runs its desired release, and the last rollout is complete or rolled back.",
       answers(Fleet, "release"),
       ({ on }) => {
         let plan: Plan | null = null
@@ -117,36 +118,39 @@ export const fleet = defineSystem({
         on(ends, (_, { node }) => void runs.delete(node))
         return () => {
           const { next, orders } = plan ?? { next: null, orders: {} }
-          if (next !== null) return { because: `release ${next.number} is under way`, reason: "under way" }
+          if (next !== null)
+            return { because: `the rollout of release ${next.number} has not finished`, reason: "under way" }
           const wrong = Object.entries(orders).find(([id, { release }]) => release?.number !== runs.get(id))
-          return wrong && `${wrong[0]} should run ${wrong[1].release?.number ?? "nothing"}`
+          return (
+            wrong && `${wrong[0]} should run ${wrong[1].release ? `release ${wrong[1].release.number}` : "nothing"}`
+          )
         }
       },
     ),
     "accepted-requests-are-answered": always(
-      "A request that a server has accepted is answered, unless the server loses power.",
+      "A server responds to every request that it has accepted, unless it crashes.",
       ({ on, check }) =>
         on(facts(Stopped), ({ unanswered }, { node }) =>
-          check(unanswered === 0, () => `${node} stops and leaves ${unanswered} requests without an answer`),
+          check(unanswered === 0, () => `${node} stops and drops ${unanswered} open requests`),
         ),
     ),
-    "service-stays-up": always("The last server is never stopped.", (watch) =>
+    "service-stays-up": always("The orchestrator never stops the last running server.", (watch) =>
       onStop(watch, (_, machines, steps) =>
         watch.check(machines.includes(undefined), () => ({ because: "no server is left", steps })),
       ),
     ),
     "no-overload-during-deploys": always(
-      "No server exceeds its capacity because another one gets a release.",
+      "A deploy never stops a server if the remaining servers cannot handle the load.",
       (watch) =>
         onStop(watch, ({ why, demand }, machines, steps) => {
           if (why !== "release") return
           const kept = machines.filter((out) => out === undefined).length
-          const because = `${demand} requests a second are left to ${kept} servers`
+          const because = `${kept} servers are left for ${demand} requests per second`
           watch.check(kept * capacity >= demand, () => ({ because, steps }))
         }),
     ),
     "bad-releases-stop-at-the-canary": always(
-      "A release that fails 2 % of its requests never reaches a second server.",
+      "A release that fails 2 % or more of its requests never reaches a second server.",
       ({ on, check }) => {
         const canaries = new Map<number, At>()
         const told = new Map<string, At>()
@@ -157,46 +161,51 @@ export const fleet = defineSystem({
           canaries.set(number, canary)
           if (failsPercent < 2) return
           check(canary.node === node, () => ({
-            because: `release ${number} fails, on ${canary.node} and on ${node}`,
+            because: `the faulty release ${number} runs on both ${canary.node} and ${node}`,
             steps: [
-              [canary, `${canary.node} serves with release ${number}, which fails`],
-              [told.get(node), `${node} is told to run it, too`],
-              [at, `${node} serves with it`],
+              [canary, `${canary.node} runs release ${number}, which fails requests`],
+              [told.get(node), `the orchestrator also deploys release ${number} to ${node}`],
+              [at, `${node} runs release ${number}`],
             ],
           }))
         })
       },
     ),
-    "rollback-stays-possible": always("Whatever release a server runs, it finds its columns.", ({ on, check }) =>
-      on(facts(Queried), ({ release, oldest }) =>
-        check(release >= oldest, () => `a server of release ${release} finds only columns from ${oldest} on`),
-      ),
+    "rollback-stays-possible": always(
+      "The database has the columns that every running release needs.",
+      ({ on, check }) =>
+        on(facts(Queried), ({ release, oldest }) =>
+          check(
+            release >= oldest,
+            () => `a server runs release ${release}, but the schema supports only release ${oldest} and later`,
+          ),
+        ),
     ),
     "fleet-size-fits-the-load": always(
-      "There are never fewer servers than the least, nor more than one and a half times what the load needs, and one.",
+      "The number of servers is never below the minimum, nor above 1.5× what the peak load needs, plus 1.",
       ({ on, check, parameters: size }) => {
         let most = 0
-        const course = new Course<number>((running) => `${running} servers run or start`)
+        const course = new Course<number>((running) => `${running} servers are running or starting`)
         on(orders, ({ machine: id, order: { release }, running, plan }, at) => {
           // Some may have been told under a smaller load.
           most = Math.max(most, ...Object.values(plan.orders).map(({ load }) => serversFor(load, size)))
           course.add(running, at)
           const steps = [
             ...course.steps,
-            [at, `${id} is told to ${release === null ? "stop" : "start"} its server`] as const,
+            [at, `the orchestrator orders ${id} to ${release === null ? "stop" : "start"} its server`] as const,
           ]
-          const because = `${running} servers run or start, and ${most} are enough`
+          const because = `${running} servers are running or starting, but ${most} are enough`
           check(running <= 1.5 * most + 1, () => ({ because, steps }))
           const least = serversFor({ requests: 0, images: 0 }, size)
           check(running >= least, () => ({
-            because: `${running} servers run or start, and ${least} always should`,
+            because: `${running} servers are running or starting, but the minimum is ${least}`,
             steps,
           }))
         })
       },
     ),
     "no-flapping": always(
-      "While as many servers are needed, they are not both started and stopped.",
+      "The autoscaler does not both start and stop servers while the number needed stays the same.",
       ({ on, check, parameters: size }) => {
         let needed = 0
         const done = new Set<string>()
@@ -212,7 +221,7 @@ export const fleet = defineSystem({
       },
     ),
     "backlogs-get-servers": eventually(
-      "Two minutes after the faults, whatever waits in the queue has as many servers as it needs.",
+      "Within 2 minutes after the faults end, the queue's backlog has as many servers as it needs.",
       answers(Fleet, "upload"),
       ({ on, parameters: size }) => {
         let [images, most, running] = [0, 0, 0]
@@ -233,11 +242,11 @@ export const fleet = defineSystem({
           return images === 0 || running >= needed
             ? undefined
             : {
-                because: `${images} images wait for ${running} servers, and need ${needed}`,
+                because: `a backlog of ${images} images needs ${needed} servers, but has ${running}`,
                 steps: [
-                  [told, `${running} servers run`],
-                  [fullest, `${most} images wait`],
-                  [latest, `${images} still wait for ${running} servers, and need ${needed}`],
+                  [told, `${running} servers are running`],
+                  [fullest, `the backlog peaks at ${most} images`],
+                  [latest, `${images} images remain, which need ${needed} servers but have ${running}`],
                 ],
               }
         }
@@ -245,7 +254,7 @@ export const fleet = defineSystem({
       { within: "2 minutes" },
     ),
     "most-servers-are-kept": always(
-      "The health checker never removes more than a quarter of the servers at a time.",
+      "Failed health checks never remove more than 25 % of the servers (rounded up) at a time.",
       (watch) =>
         onStop(watch, ({ why }, machines, steps) => {
           const ill = machines.filter((out) => out === "health").length

@@ -1,46 +1,55 @@
 /** How metrics, logs, alerts and traces can be kept, and what each way costs. */
 export const designs = {
   aggregate: {
-    description: "How do many servers make one percentile?",
+    description: "How does the dashboard combine the latencies of many servers into one p99?",
     values: {
-      "histogram-merge": "their histograms are added",
+      "histogram-merge": "The collector merges the servers' histograms and then computes the p99.",
       "mean-of-p99": {
-        description: "the mean of what each server has",
+        description: "The collector averages the p99 values of the servers.",
         breaks: ["percentiles-are-accurate"],
       },
     },
   },
   order: {
-    description: "In which order does the log stand?",
+    description: "How does the collector order log lines?",
     values: {
-      "logical-clock": "by cause",
-      "wall-clock": { description: "by the time of day", breaks: ["causes-come-first"] },
+      "logical-clock": "The collector sorts log lines by Lamport timestamp, which respects causality.",
+      "wall-clock": {
+        description: "The collector sorts log lines by each server's wall-clock time.",
+        breaks: ["causes-come-first"],
+      },
     },
   },
   alert: {
-    description: "When is an alert sent?",
+    description: "When does an alert fire?",
     values: {
-      "for-duration": "when a server has been ill for ten looks in a row",
-      "each-sample": { description: "at each bad sample", breaks: ["no-false-alerts"] },
+      "for-duration": "An alert fires after a server has been unhealthy for 10 check intervals in a row.",
+      "each-sample": {
+        description: "An alert fires as soon as one check finds a server unhealthy.",
+        breaks: ["no-false-alerts"],
+      },
       daily: {
-        description: "never; somebody looks in the morning",
+        description: "No alert ever fires, and an operator checks the dashboard once a day.",
         breaks: ["no-missed-alerts"],
         unspecified: ["no-false-alerts"],
       },
     },
   },
   dropped: {
-    description: "What becomes of lines for which there is no room?",
+    description: "What happens to log lines that overflow a server's buffer?",
     values: {
-      counted: "they are counted",
-      silent: { description: "nothing", breaks: ["dropped-lines-are-reported"] },
+      counted: "The collector reports how many log lines were dropped.",
+      silent: { description: "Log lines are dropped silently.", breaks: ["dropped-lines-are-reported"] },
     },
   },
   sampling: {
-    description: "Which traces are kept?",
+    description: "How are traces sampled?",
     values: {
-      head: "those of one request in so many: all servers draw by its id",
-      "per-service": { description: "each server draws for itself", breaks: ["traces-are-complete"] },
+      head: "All servers make the same sampling decision from the request id (head sampling).",
+      "per-service": {
+        description: "Each server decides independently whether to sample a request.",
+        breaks: ["traces-are-complete"],
+      },
     },
   },
 } as const

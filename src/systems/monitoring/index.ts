@@ -68,13 +68,13 @@ const lastCall = (on: Watch["on"], tag: "order" | "log" | "p99"): (() => At | un
 
 export const monitoring = defineSystem({
   name: "monitoring",
-  description: "Metrics, logs, alerts and traces of a few servers, and what a dashboard makes of them.",
+  description: "A collector gathers metrics, logs and traces from several servers, shows a dashboard and fires alerts.",
   parameters: {
-    servers: { description: "servers of its own", min: 3, max: 10 },
-    clients: { min: 1, max: 10, default: 3 },
-    interval: { description: "seconds between two looks", min: 1, max: 30, default: 30 },
-    keeps: { description: "lines that a server has room for", min: 4, max: 1000 },
-    sample: { description: "one trace in so many is kept", min: 2, max: 10 },
+    servers: { description: "Number of monitored servers, besides those of other systems", min: 3, max: 10 },
+    clients: { description: "Number of clients", min: 1, max: 10, default: 3 },
+    interval: { description: "Interval between health checks and reports, in seconds", min: 1, max: 30, default: 30 },
+    keeps: { description: "Size of each server's log buffer, in lines", min: 4, max: 1000 },
+    sample: { description: "Trace sampling rate, as 1 in N requests", min: 2, max: 10 },
   },
   designs,
   nodes: { collector: (self) => collector(self), server: { count: "servers", program: (self) => server(self) } },
@@ -90,7 +90,7 @@ export const monitoring = defineSystem({
   },
   invariants: {
     "percentiles-are-accurate": always(
-      "A percentile on the dashboard is within 20 % of that of all requests.",
+      "The p99 on the dashboard is within 20 % of the true p99 of all requests.",
       ({ on, check }) => {
         const took = new Map<string, number[]>()
         let slowest: { readonly millis: number; readonly at: At } | undefined
@@ -106,78 +106,87 @@ export const monitoring = defineSystem({
           const truth = all.toSorted((one, other) => one - other)[Math.ceil(0.99 * all.length) - 1]
           if (truth === undefined) return
           check(millis >= truth * 0.8 && millis <= truth * 1.2, () => ({
-            because: `the dashboard shows ${Math.round(millis)} ms, and the slowest hundredth took ${Math.round(truth)} ms`,
+            because: `the dashboard shows ${Math.round(millis)} ms, but the true p99 is ${Math.round(truth)} ms`,
             steps: [
               [slowest?.at, `a request takes ${Math.round(slowest?.millis ?? 0)} ms on ${slowest?.at.node}`],
-              [asked(), "somebody asks how slow the slowest hundredth is"],
+              [asked(), "an operator queries the p99"],
               [at, `the dashboard shows ${Math.round(millis)} ms`],
             ],
           }))
         })
       },
     ),
-    "causes-come-first": always("No effect stands in the log before its cause.", ({ on, check }) => {
+    "causes-come-first": always("No log line appears before the line that caused it.", ({ on, check }) => {
       const [ordered, asked] = [lastCall(on, "order"), lastCall(on, "log")]
       on(logs, ({ lines }, at) =>
         check(early(lines) === 0, () => ({
-          because: `${early(lines)} of ${lines.length} lines stand before their cause`,
+          because: `${early(lines)} of ${lines.length} log lines appear before their cause`,
           steps: [
-            [ordered(), "an order goes from server to server, and each writes lines"],
-            [asked(), "somebody asks for the log"],
-            [at, `${early(lines)} of ${lines.length} lines stand before their cause`],
+            [ordered(), "an order passes through several servers, and each writes log lines"],
+            [asked(), "an operator queries the log"],
+            [at, `${early(lines)} of ${lines.length} log lines appear before their cause`],
           ],
         })),
       )
     }),
-    "dropped-lines-are-reported": always("A log has all lines, or says how many are missing.", ({ on, check }) =>
-      on(logs, ({ lines, dropped }) => {
-        for (const [name, own] of Map.groupBy(lines, (line) => line.process)) {
-          const written = Math.max(...own.map(({ number }) => number))
-          const known = own.length + (dropped[name] ?? 0)
-          check(known === written, () => `${name} wrote ${written} lines, and the log knows of ${known}`)
-        }
-      }),
+    "dropped-lines-are-reported": always(
+      "The log contains every line, or reports how many were dropped.",
+      ({ on, check }) =>
+        on(logs, ({ lines, dropped }) => {
+          for (const [name, own] of Map.groupBy(lines, (line) => line.process)) {
+            const written = Math.max(...own.map(({ number }) => number))
+            const known = own.length + (dropped[name] ?? 0)
+            check(known === written, () => `${name} wrote ${written} lines, but the log accounts for ${known}`)
+          }
+        }),
     ),
-    "traces-are-complete": always("A trace is kept whole or not at all.", ({ on, check }) => {
+    "traces-are-complete": always("A trace is sampled either completely or not at all.", ({ on, check }) => {
       const [ordered, asked] = [lastCall(on, "order"), lastCall(on, "log")]
       on(logs, ({ lines }, at) => {
         const { kept, whole } = traces(lines)
         check(whole === kept, () => ({
-          because: `of ${kept} traces that are kept ${whole} are whole`,
+          because: `${whole} of ${kept} sampled traces are complete`,
           steps: [
-            [ordered(), "an order goes from server to server, and each decides"],
-            [asked(), "somebody asks for the traces"],
-            [at, `of ${kept} that are kept ${whole} are whole`],
+            [ordered(), "an order passes through several servers, and each decides whether to sample it"],
+            [asked(), "an operator queries the traces"],
+            [at, `${whole} of ${kept} sampled traces are complete`],
           ],
         }))
       })
     }),
-    "no-false-alerts": always("No alert is sent unless a server was ill for ten looks in a row.", (watch) => {
-      const illFor = illness(watch)
-      const courses = new Map<string, Course<boolean>>()
-      watch.on(facts(Looked), ({ server: name, isWell }, at) => {
-        const course = courses.get(name) ?? new Course((isWell) => `${name} ${isWell ? "is well" : "seems ill"}`)
-        courses.set(name, course)
-        course.add(isWell, at)
-      })
-      watch.on(facts(Alerted), ({ server: name }, at) => {
-        const looks = Math.round(illFor(name, at.time))
-        watch.check(looks >= 10, () => ({
-          because: `${name} has been ill for ${looks} looks, and somebody is woken`,
-          steps: [...(courses.get(name)?.steps ?? []), [at, "somebody is woken"]],
-        }))
-      })
-    }),
-    "no-missed-alerts": always("Whatever is ill for twenty looks in a row has raised an alert.", (watch) => {
-      const illFor = illness(watch)
-      const told = new Set<string>()
-      watch.on(facts(Alerted), ({ server: name }) => void told.add(name))
-      watch.on(facts(Looked), ({ server: name, isWell }, { time }) => {
-        if (isWell) told.delete(name)
-        if (illFor(name, time) < 20) return
-        watch.check(told.has(name), () => `${name} has been ill for twenty looks, and nobody was told`)
-      })
-    }),
+    "no-false-alerts": always(
+      "No alert fires unless a server has been unhealthy for 10 check intervals in a row.",
+      (watch) => {
+        const illFor = illness(watch)
+        const courses = new Map<string, Course<boolean>>()
+        watch.on(facts(Looked), ({ server: name, isWell }, at) => {
+          const course =
+            courses.get(name) ?? new Course((isWell) => `${name} ${isWell ? "is healthy" : "looks unhealthy"}`)
+          courses.set(name, course)
+          course.add(isWell, at)
+        })
+        watch.on(facts(Alerted), ({ server: name }, at) => {
+          const looks = Math.round(illFor(name, at.time))
+          watch.check(looks >= 10, () => ({
+            because: `an alert fires after ${name} has been unhealthy for only ${looks} check intervals`,
+            steps: [...(courses.get(name)?.steps ?? []), [at, "an alert fires"]],
+          }))
+        })
+      },
+    ),
+    "no-missed-alerts": always(
+      "An alert fires for every server that is unhealthy for 20 check intervals in a row.",
+      (watch) => {
+        const illFor = illness(watch)
+        const told = new Set<string>()
+        watch.on(facts(Alerted), ({ server: name }) => void told.add(name))
+        watch.on(facts(Looked), ({ server: name, isWell }, { time }) => {
+          if (isWell) told.delete(name)
+          if (illFor(name, time) < 20) return
+          watch.check(told.has(name), () => `${name} has been unhealthy for 20 check intervals, and no alert has fired`)
+        })
+      },
+    ),
   },
   labels: labels(
     Monitoring,

@@ -20,79 +20,91 @@ export { type Design as SiteDesign, machinesOf, type Plan as SitePlan, planOf } 
 
 export const site = defineSystem({
   name: "site",
-  description: "A shop that grows, from one server to many regions: twice as many requests every day.",
+  description:
+    "A shop's traffic doubles every day, and it grows from one server to two regions. This is a cost model of capacity, not a protocol.",
   parameters: {
-    day: { description: "the day on which it begins", min: 1, max: lastDay, default: lastDay },
+    day: { description: "First day of the run (traffic doubles every day)", min: 1, max: lastDay, default: lastDay },
   },
   designs: {
     index: {
-      description: "Is there an index of the products?",
+      description: "Does the product table have an index?",
       values: {
-        yes: "a search finds a row, and reads no others",
+        yes: "A search uses an index and reads only the matching row.",
         no: {
-          description: "a search reads every product",
+          description: "A search scans the full product table.",
           breaks: ["searches-are-fast"],
           unspecified: ["pages-are-made-in-time", "the-line-has-room"],
         },
       },
     },
     cores: {
-      description: "How many cores has a machine?",
-      values: { "4": "4", "8": "8", "16": "16", "32": "32" },
+      description: "How many CPU cores does each machine have?",
+      values: {
+        "4": "Each machine has 4 cores.",
+        "8": "Each machine has 8 cores.",
+        "16": "Each machine has 16 cores.",
+        "32": "Each machine has 32 cores.",
+      },
     },
     servers: {
-      description: "Are there several servers?",
+      description: "Does the site scale horizontally?",
       values: {
-        yes: "as many as the hour needs",
-        no: { description: "one, whatever comes", breaks: ["pages-are-made-in-time", "releases-go-unnoticed"] },
+        yes: "The site autoscales to as many web servers as each hour needs.",
+        no: {
+          description: "One web server handles all traffic.",
+          breaks: ["pages-are-made-in-time", "releases-go-unnoticed"],
+        },
       },
     },
     rolling: {
-      description: "Do servers restart in turn when a new release starts?",
+      description: "Does the site use rolling deploys?",
       values: {
-        yes: "one group after the other",
-        no: { description: "all at once", breaks: ["releases-go-unnoticed"] },
+        yes: "Servers restart one group at a time (a rolling deploy).",
+        no: { description: "All servers restart at once for a release.", breaks: ["releases-go-unnoticed"] },
       },
     },
     cdn: {
-      description: "Are pictures kept near customers?",
+      description: "Does a CDN serve the images?",
       values: {
-        yes: "in four cities",
-        no: { description: "everybody loads them from the site", breaks: ["the-line-has-room"] },
+        yes: "A CDN caches images in four cities.",
+        no: { description: "Customers load every image from the site itself.", breaks: ["the-line-has-room"] },
       },
     },
     queue: {
-      description: "Is there a queue for what nobody has to wait for?",
+      description: "Does a queue handle background work?",
       values: {
-        yes: "mails are sent later, a hundred at once",
+        yes: "A queue sends emails in the background, in batches of 100.",
         no: {
-          description: "an order waits until its mail is sent",
+          description: "An order waits until its email is sent.",
           breaks: ["nobody-waits-for-mails"],
           unspecified: ["pages-are-made-in-time"],
         },
       },
     },
     cache: {
-      description: "Are pages kept in a cache?",
-      values: { yes: "for two hours", no: "each page asks the database" },
+      description: "Are pages cached?",
+      values: { yes: "A cache keeps each page for 2 hours.", no: "Every page queries the database." },
     },
     replicas: {
-      description: "Has each database copies that can be read?",
-      values: { yes: "three", no: "none" },
+      description: "Does each database have read replicas?",
+      values: { yes: "Each database has 3 read replicas.", no: "Databases have no read replicas." },
     },
     pooler: {
-      description: "Do servers share their connections to a database?",
+      description: "Do the servers share a connection pooler?",
       values: {
-        yes: "a hundred are enough for all",
-        no: { description: "each server opens ten of its own", breaks: ["databases-accept-connections"] },
+        yes: "A connection pooler shares 100 database connections among all servers.",
+        no: {
+          description: "Each server opens 10 database connections of its own.",
+          breaks: ["databases-accept-connections"],
+        },
       },
     },
     shards: {
-      description: "Is the data shared out among databases?",
+      description: "Is the database sharded?",
       values: {
-        yes: "eight, an eighth each",
+        yes: "The data is split evenly across 8 shards.",
         no: {
-          description: "one has it all",
+          description: "One database holds all the data.",
           breaks: ["disks-keep-up-with-orders"],
           unspecified: ["databases-answer-in-time"],
         },
@@ -101,8 +113,8 @@ export const site = defineSystem({
     regions: {
       description: "Is there a second region?",
       values: {
-        yes: "everything once more, far away",
-        no: { description: "all machines are in one place", breaks: ["a-region-can-lose-power"] },
+        yes: "A second region runs a full copy of the site.",
+        no: { description: "All machines are in one region.", breaks: ["a-region-can-lose-power"] },
       },
     },
   },

@@ -37,7 +37,7 @@ export const losses: Events<Loss> = merge(facts(Lost, Unserved), power).mapAccum
 
 /** Few requests of a day are lost to a cause; `tested` are the events that put it to the test. */
 const withstands = (cause: Cause, because: string, tested: Events<unknown> = facts(Worked)): Unnamed =>
-  always(`No ${limit} requests of a day are slow, or fail, because ${because}.`, ({ on, check }) => {
+  always(`Fewer than ${limit} requests a day are slow or fail because ${because}.`, ({ on, check }) => {
     let [today, lost] = [0, 0]
     const course = new Course<string>((words) => words)
     on(losses, ({ day, hour, cause: why, requests }, at) => {
@@ -54,13 +54,13 @@ const withstands = (cause: Cause, because: string, tested: Events<unknown> = fac
   })
 
 export const invariants = {
-  "searches-are-fast": withstands("searches", "searches take long"),
-  "pages-are-made-in-time": withstands("pages", "servers are busy with pages"),
-  "releases-go-unnoticed": withstands("releases", "a new release starts"),
-  "the-line-has-room": withstands("pictures", "pictures fill the line"),
-  "nobody-waits-for-mails": withstands("mails", "mails are sent"),
+  "searches-are-fast": withstands("searches", "searches take too long"),
+  "pages-are-made-in-time": withstands("pages", "servers are busy rendering pages"),
+  "releases-go-unnoticed": withstands("releases", "a release is being deployed"),
+  "the-line-has-room": withstands("pictures", "images saturate the network link"),
+  "nobody-waits-for-mails": withstands("mails", "orders wait for emails"),
   "databases-answer-in-time": withstands("queries", "databases are busy with queries"),
   "databases-accept-connections": withstands("connections", "a database accepts no more connections"),
-  "disks-keep-up-with-orders": withstands("commits", "disks are busy with orders"),
-  "a-region-can-lose-power": withstands("power", "one region has no power", power),
+  "disks-keep-up-with-orders": withstands("commits", "disks are busy committing orders"),
+  "a-region-can-lose-power": withstands("power", "one region is down", power),
 }
