@@ -44,7 +44,7 @@ export const aSlowQuery: Lesson = {
     { says: "a connection for each request", design: { pool: "per-request" } },
     {
       says: "clients that wait before they ask again",
-      design: { retry: "backoff", overload: "queue", pool: "patient" },
+      design: { retry: "backoff", overload: "queue", pool: "no-timeout" },
     },
     { says: "nobody waits for a connection for more than 250 ms", design: { pool: "bounded", overload: "shed" } },
   ],

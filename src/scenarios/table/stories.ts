@@ -19,7 +19,7 @@ const some = (tag: Call["_tag"], millis: number, times: number, client: number) 
 export const missingIndex = defineStory(
   {
     name: "table/missing-index",
-    summary: "a million rows are searched by a column that has no index",
+    summary: "Full table scan: a lookup reads a million rows, because the searched column has no index.",
     parts: part({ design: { index: "none" } }),
     expects: "violated",
     about: ["lookups-are-quick"],
@@ -36,7 +36,7 @@ export const missingIndex = defineStory(
 export const eightCounters = defineStory(
   {
     name: "table/eight-counters",
-    summary: "whatever somebody does is counted in eight tables, each with an index",
+    summary: "Write amplification: each user action updates 8 counter tables and their indexes.",
     parts: part({ design: { action: "eight-counters" } }),
     expects: "violated",
     about: ["actions-write-few-pages"],
@@ -49,7 +49,7 @@ export const eightCounters = defineStory(
 export const tableStorm = defineStory(
   {
     name: "table/storm",
-    summary: "every family of faults against a table with the one index that it needs",
+    summary: "Random faults test a table that has only the index it needs.",
     parts: part(),
     expects: "holds",
     about: table.invariants.map(({ name }) => name),

@@ -6,7 +6,7 @@ import { busy, pages } from "./stories.ts"
 export const heavyReport = defineStory(
   {
     name: "web/heavy-report",
-    summary: "a report takes every worker for ten seconds, and customers wait",
+    summary: "Missing bulkhead: a report occupies every worker for 10 s, and customers wait.",
     parts: partOf(web)({ design: { reports: "shared" } }),
     expects: "violated",
     about: ["customers-never-wait-for-reports"],

@@ -6,7 +6,7 @@ import { busy } from "./stories.ts"
 export const leakedConnections = defineStory(
   {
     name: "web/leaked-connections",
-    summary: "the network loses answers for five seconds, and each that is lost keeps a connection for good",
+    summary: "Connection leak: the network drops responses for 5 s, and each failed query keeps its connection.",
     parts: partOf(web)({ design: { pool: "leaky" } }),
     expects: "violated",
     about: ["connections-are-returned"],

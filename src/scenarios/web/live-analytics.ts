@@ -9,7 +9,7 @@ import { busy, pages } from "./stories.ts"
 export const liveAnalytics = defineStory(
   {
     name: "web/live-analytics",
-    summary: "every request also feeds live analytics, and together that is more than the database can do",
+    summary: "Overload: every request also feeds live analytics, and the total exceeds the database's capacity.",
     parts: partOf(web)({ design: { analytics: "always" }, parameters: { load: 80, analytics: 80 } }),
     expects: "violated",
     about: ["recovers-after-faults"],

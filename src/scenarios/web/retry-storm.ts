@@ -6,7 +6,7 @@ import { busy, pages } from "./stories.ts"
 export const retryStorm = defineStory(
   {
     name: "web/retry-storm",
-    summary: "the database was three times slower for ten seconds, and nobody has been answered since",
+    summary: "Retry storm: the database is 3× slower for 10 s, and retries keep the site down afterwards.",
     parts: partOf(web)({ design: { retry: "immediate", overload: "queue" }, parameters: { load: 70 } }),
     expects: "violated",
     about: ["recovers-after-faults"],

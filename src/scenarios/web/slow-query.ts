@@ -9,8 +9,8 @@ import { busy, pages } from "./stories.ts"
 export const slowQuery = defineStory(
   {
     name: "web/slow-query",
-    summary: "queries take 100 ms instead of 5, and pages that need none wait for seconds",
-    parts: partOf(web)({ design: { pool: "patient", overload: "queue" }, parameters: { load: 63 } }),
+    summary: "Pool exhaustion: queries take 100 ms instead of 5 ms, and even static pages wait for seconds.",
+    parts: partOf(web)({ design: { pool: "no-timeout", overload: "queue" }, parameters: { load: 63 } }),
     expects: "violated",
     about: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
     opening: { at: 1_900_000, question: "db gets slower. Who has to wait?", selects: "db" },

@@ -6,7 +6,7 @@ import { pages } from "./stories.ts"
 export const webStorm = defineStory(
   {
     name: "web/storm",
-    summary: "every family of faults against a busy site",
+    summary: "Random faults test the correct design of a web server under load.",
     parts: partOf(web)(),
     expects: "holds",
     about: web.invariants.map(({ name }) => name),

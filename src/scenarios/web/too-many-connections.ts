@@ -6,7 +6,7 @@ import { busy, pages } from "./stories.ts"
 export const tooManyConnections = defineStory(
   {
     name: "web/too-many-connections",
-    summary: "the database stops for a second, and 500 connections keep it from catching up",
+    summary: "No connection pool: the database pauses for 1 s, and 500 connections keep it from catching up.",
     parts: partOf(web)({ design: { pool: "per-request" }, parameters: { load: 63 } }),
     expects: "violated",
     about: ["connections-stay-within-the-pool", "recovers-after-faults"],

@@ -63,7 +63,7 @@ const quick = 50
 const few = 4
 
 interface Design {
-  readonly index: "searched" | "none" | "every-column" | "later"
+  readonly index: "searched" | "none" | "every-column" | "async"
   readonly action: "append" | "eight-counters"
 }
 
@@ -82,7 +82,7 @@ const database = (design: Design, known: number) =>
         ids.add(action.id)
         put(action)
       }
-      const indexes = { searched: 1, none: 0, "every-column": columns, later: 0 }[design.index]
+      const indexes = { searched: 1, none: 0, "every-column": columns, async: 0 }[design.index]
       return {
         insert: Effect.fnUntraced(function* (action) {
           if (ids.has(action.id)) return
@@ -91,7 +91,7 @@ const database = (design: Design, known: number) =>
           yield* actions.append(action)
           ids.add(action.id)
           record(Wrote, { id: action.id, pages: effort.pages })
-          if (design.index !== "later") put(action)
+          if (design.index !== "async") put(action)
           else
             yield* Effect.forkDetach(
               Effect.delay(
@@ -119,34 +119,38 @@ const read = facts(Read).map(({ pages }) => pages)
 
 export const table = defineSystem({
   name: "table",
-  description: "People write rows to a table and look them up, by indexes or without.",
+  description: "Clients insert and look up rows in a table. This is a cost model of B-tree indexes, not a protocol.",
   parameters: {
-    clients: { description: "instances of the application", min: 1, max: 4, default: 2 },
-    rows: { description: "rows that there are already, in thousands", min: 1, max: 10_000, default: 1000 },
+    clients: { description: "Number of application instances", min: 1, max: 4, default: 2 },
+    rows: { description: "Number of existing rows, in thousands", min: 1, max: 10_000, default: 1000 },
   },
   clients: "clients",
   designs: {
     index: {
-      description: "How does the database find what somebody has done?",
+      description: "How does the database find a user's actions?",
       values: {
-        searched: "by an index on that column, the only one besides the key",
-        none: { description: "it reads the whole table", breaks: ["lookups-are-quick"] },
+        searched: "The searched column has an index, the only one besides the primary key.",
+        none: {
+          description: "The database has no index on the searched column, so it scans the full table.",
+          breaks: ["lookups-are-quick"],
+        },
         "every-column": {
-          description: "by an index on that column; all others have one too",
+          description: "Every column has an index, and each insert updates all of them.",
           breaks: ["actions-write-few-pages"],
         },
-        later: {
-          description: "by an index that is brought up to date after the answer",
+        async: {
+          description: "The database updates the index asynchronously, 400 ms after the insert.",
+          aliases: ["later"],
           breaks: ["acknowledged-actions-are-found"],
         },
       },
     },
     action: {
-      description: "What is written when somebody does something?",
+      description: "What does the database write for each user action?",
       values: {
-        append: "one row; who wants a total counts rows, later",
+        append: "The database appends one row. Totals are computed later from the rows.",
         "eight-counters": {
-          description: "one more in each of eight counters, whose tables have that index too",
+          description: "The database increments 8 counters, each in a table with the same indexes.",
           breaks: ["actions-write-few-pages"],
         },
       },
@@ -159,53 +163,50 @@ export const table = defineSystem({
     return { act: ({ person }, id) => insert({ id, person }), find: select }
   },
   invariants: {
-    "lookups-are-quick": always(
-      "While nothing is broken, whoever looks for what somebody has done finds it within 50 ms.",
-      (watch) => {
-        const calm = undisturbed(watch)
-        const asked = new Map<string, { readonly since: At; readonly answered: number }>()
-        let pages = 0
-        watch.on(read, (many) => {
-          pages = many
+    "lookups-are-quick": always("Without faults, a lookup of a user's actions completes within 50 ms.", (watch) => {
+      const calm = undisturbed(watch)
+      const asked = new Map<string, { readonly since: At; readonly answered: number }>()
+      let pages = 0
+      watch.on(read, (many) => {
+        pages = many
+      })
+      /** When that was asked which was answered last. After a fault the database may be starting, or still at a slow write, until it answers. */
+      let answered = 0
+      for (const call of ["act", "find"] as const) {
+        watch.on(calls(People, call), ({ id }, at) => void asked.set(id, { since: at, answered }))
+        watch.on(answers(People, call), ({ id }) => {
+          answered = Math.max(answered, asked.get(id)?.since.time ?? 0)
         })
-        /** When that was asked which was answered last. After a fault the database may be starting, or still at a slow write, until it answers. */
-        let answered = 0
-        for (const call of ["act", "find"] as const) {
-          watch.on(calls(People, call), ({ id }, at) => void asked.set(id, { since: at, answered }))
-          watch.on(answers(People, call), ({ id }) => {
-            answered = Math.max(answered, asked.get(id)?.since.time ?? 0)
-          })
-        }
-        watch.on(returns(People, "find"), ({ id }, at) => {
-          const lookup = asked.get(id)
-          if (lookup === undefined || at.time - lookup.answered > calm()) return
-          const { since } = lookup
-          const millis = at.time - since.time
-          watch.check(millis <= quick, () => ({
-            because: `${id} took ${Math.round(millis)} ms: the database has read ${pages} pages for it`,
-            reason: "a lookup is slow",
-            required: `an answer within ${quick} ms`,
-            seen: `${Math.round(millis)} ms`,
-            steps: [
-              [since, `${since.node} looks for what somebody has done (${id})`],
-              [at, `db has read ${pages} pages, and ${at.node} is answered after ${Math.round(millis)} ms`],
-            ],
-          }))
-        })
-      },
-    ),
-    "actions-write-few-pages": always("For whatever somebody does, at most four pages are written.", ({ on, check }) =>
+      }
+      watch.on(returns(People, "find"), ({ id }, at) => {
+        const lookup = asked.get(id)
+        if (lookup === undefined || at.time - lookup.answered > calm()) return
+        const { since } = lookup
+        const millis = at.time - since.time
+        watch.check(millis <= quick, () => ({
+          because: `lookup ${id} took ${Math.round(millis)} ms, because the database read ${pages} pages`,
+          reason: "a lookup is slow",
+          required: `a response within ${quick} ms`,
+          seen: `${Math.round(millis)} ms`,
+          steps: [
+            [since, `${since.node} looks up a user's actions (${id})`],
+            [at, `db reads ${pages} pages, and ${at.node} gets the response after ${Math.round(millis)} ms`],
+          ],
+        }))
+      })
+    }),
+    "actions-write-few-pages": always("The database writes at most 4 pages for each user action.", ({ on, check }) =>
       on(facts(Wrote), ({ id, pages }, at) =>
         check(pages <= few, () => ({
-          because: `${pages} pages are written for ${id}`,
+          because: `the database writes ${pages} pages for action ${id}`,
           required: `at most ${few} pages`,
           seen: `${pages}`,
-          steps: [[at, `db has written ${pages} pages for ${id}`]],
+          steps: [[at, `db writes ${pages} pages for action ${id}`]],
         })),
       ),
     ),
     "acknowledged-actions-are-found": always(
-      "Whoever looks for what somebody has done finds all that was acknowledged before.",
+      "A lookup returns all of the user's actions that were acknowledged before it began.",
       ({ on, check }) => {
         const done = new Map<number, (readonly [id: string, at: At])[]>()
         const begun = new Map<string, readonly (readonly [id: string, at: At])[]>()
@@ -216,10 +217,10 @@ export const table = defineSystem({
         on(answers(People, "find"), ({ id, answer }, at) => {
           for (const [action, told] of begun.get(id) ?? []) {
             check(answer.includes(action), () => ({
-              because: `${action} was acknowledged before ${id} began, which does not find it`,
+              because: `lookup ${id} misses action ${action}, which was acknowledged before the lookup began`,
               steps: [
-                [told, `${told.node} is told that ${action} is done`],
-                [at, `${at.node} looks for it, and does not find it (${id})`],
+                [told, `${told.node} receives the acknowledgement of action ${action}`],
+                [at, `${at.node} does not find the action (lookup ${id})`],
               ],
             }))
           }

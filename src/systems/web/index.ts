@@ -4,7 +4,7 @@
  * Guarantees: a page that needs no database is fast, whatever the database does; once the faults are over, requests are answered in
  * time again.
  * Does not guarantee: that a request is answered. Whoever could not be answered in time is refused at once.
- * Breaks when: anybody waits without a limit, for a worker (`overload=queue`) or a connection (`pool=patient`); everybody
+ * Breaks when: anybody waits without a limit, for a worker (`overload=queue`) or a connection (`pool=no-timeout`); everybody
  * who fails asks again (`retry=…`); those who take long use what others need (`reports=shared`); or nothing is given up for what
  * matters more (`analytics=always`).
  */
@@ -43,11 +43,11 @@ const longest = facts(Waited).mapAccum(
 
 export const web = defineSystem({
   name: "web",
-  description: "A web server and its database, and more requests than they can answer.",
+  description: "A web server with a worker pool and a connection pool queries a database under heavy load.",
   parameters: {
-    load: { description: "requests, in per cent of what the database can answer", min: 10, max: 90, default: 60 },
+    load: { description: "Request rate, in percent of the database's capacity", min: 10, max: 90, default: 60 },
     analytics: {
-      description: "work of the database for live analytics, in per cent of what a request takes",
+      description: "Extra database work for live analytics, in percent of a request's work",
       min: 0,
       max: 100,
       default: 0,
@@ -55,31 +55,32 @@ export const web = defineSystem({
   },
   designs: {
     pool: {
-      description: "How does a request get a connection to the database?",
+      description: "How does a request get a database connection?",
       values: {
-        bounded: "one of 20, within 250 ms or not at all",
-        patient: {
-          description: "one of 20, however long it takes",
+        bounded: "A request waits at most 250 ms for one of 20 pooled connections, then fails.",
+        "no-timeout": {
+          description: "A request waits for one of 20 pooled connections, with no timeout.",
+          aliases: ["patient"],
           breaks: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
           // Where the database has little to spare, it goes on working for clients who have left while they waited for it.
           unspecified: ["recovers-after-faults"],
         },
         "per-request": {
-          description: "one of its own, up to 500",
+          description: "Each request opens its own connection, up to 500 in total.",
           breaks: ["connections-stay-within-the-pool", "static-pages-stay-fast", "recovers-after-faults"],
         },
         leaky: {
-          description: "one of 20, returned only if the query succeeded",
+          description: "The pool of 20 leaks: a request returns its connection only if the query succeeds.",
           breaks: ["connections-are-returned"],
         },
       },
     },
     reports: {
-      description: "Who runs reports?",
+      description: "Which workers run reports?",
       values: {
-        bulkhead: "workers of their own",
+        bulkhead: "Reports run on a separate pool of workers (a bulkhead).",
         shared: {
-          description: "any free worker",
+          description: "Reports run on the same workers as customer requests.",
           breaks: ["customers-never-wait-for-reports", "static-pages-stay-fast"],
         },
       },
@@ -87,37 +88,46 @@ export const web = defineSystem({
     retry: {
       description: "What does a client do when a request fails?",
       values: {
-        budget: "it tries again, while retries are at most a tenth of the first attempts",
+        budget: "Clients retry within a retry budget of 10 % of first attempts.",
         "circuit-breaker": {
           description:
-            "it tries again; after 20 failures in a row it sends nothing for a second, and then one request ahead",
+            "Clients retry, but after 20 failures in a row a circuit breaker opens for 1 s and then allows one trial request.",
           unspecified: ["retries-stay-within-budget"],
         },
         immediate: {
-          description: "it tries again, three times at once",
+          description: "Clients retry immediately, up to 3 times.",
           breaks: ["retries-stay-within-budget"],
           // Where the database has little to spare, retries alone keep it too busy (Bronson et al., 2021).
           unspecified: ["recovers-after-faults"],
         },
         backoff: {
-          description: "it tries again three times, ever later and at random",
+          description: "Clients retry up to 3 times, with exponential backoff and jitter.",
           breaks: ["retries-stay-within-budget"],
           unspecified: ["recovers-after-faults"],
         },
       },
     },
     analytics: {
-      description: "What becomes of live analytics when there is too much to do?",
+      description: "What happens to live analytics under overload?",
       values: {
-        "first-to-go": "they are left out while every connection is in use",
-        always: { description: "they are made, whoever waits", breaks: ["recovers-after-faults"] },
+        degrade: {
+          description: "The server skips analytics while all connections are busy (graceful degradation).",
+          aliases: ["first-to-go"],
+        },
+        always: {
+          description: "The server always computes analytics, even while requests wait.",
+          breaks: ["recovers-after-faults"],
+        },
       },
     },
     overload: {
       description: "How long may a request wait for a worker?",
       values: {
-        shed: "half as long as its client waits for an answer",
-        queue: { description: "without a limit", breaks: ["no-work-after-client-timeout"] },
+        shed: "The server sheds load: it rejects a request that has waited half the client's timeout.",
+        queue: {
+          description: "Requests wait for a worker in an unbounded queue.",
+          breaks: ["no-work-after-client-timeout"],
+        },
       },
     },
   },
@@ -147,7 +157,7 @@ export const web = defineSystem({
   },
   invariants: {
     "static-pages-stay-fast": always(
-      "A page that needs no database waits at most 200 ms, unless requests come faster than workers can take them, or the server freezes.",
+      "A static page waits at most 200 ms for a worker, unless requests arrive faster than workers can take them or the server is paused.",
       ({ on, check }) => {
         // A worker is back after little more than a checkout timeout, whatever the database does.
         const taken = (millis: number) => (workers * millis) / (1.2 * checkoutTimeout)
@@ -160,12 +170,12 @@ export const web = defineSystem({
         on(everything(Kind.resume), (_, { node, time }) => {
           if (node.endsWith("server")) resumedAt = time
         })
-        const course = new Course<number>((millis) => `a page waits for ${Math.round(millis)} ms`)
+        const course = new Course<number>((millis) => `a static page waits for ${Math.round(millis)} ms`)
         on(facts(Waited), ({ for: what, millis }, at) => {
           if (what !== "page" || ahead > taken(50) || at.time - millis < resumedAt) return
           course.add(millis, at)
           check(millis <= fast, () => ({
-            because: `a page that needs no database waits for ${Math.round(millis)} ms`,
+            because: `a static page waits for ${Math.round(millis)} ms`,
             steps: course.steps,
           }))
         })
@@ -174,38 +184,38 @@ export const web = defineSystem({
     "customers-never-wait-for-reports": always("No customer waits for a worker that runs a report.", (watch) => {
       const course = new Course<typeof Waited.Type>(({ for: what, millis, reports }) =>
         millis < 1
-          ? `a ${what} does not wait`
-          : `a ${what} waits ${Math.round(millis)} ms, and ${reports} run a report`,
+          ? `the ${what} request does not wait`
+          : `the ${what} request waits ${Math.round(millis)} ms while ${reports} workers run a report`,
       )
       watch.on(facts(Waited), (waited, at) => {
         const { for: what, millis, reports } = waited
         course.add(waited, at)
         watch.check(millis < 1 || reports === 0, () => ({
-          because: `the ${what} waits for a worker, and ${reports} run a report`,
+          because: `the ${what} request waits for a worker while ${reports} workers run a report`,
           steps: course.steps,
         }))
       })
     }),
     "connections-stay-within-the-pool": bounded(
-      "At most 20 connections are in use.",
+      "At most 20 database connections are in use at a time.",
       facts(CheckedOut).map(({ busy }) => busy),
       () => poolSize,
     ),
     "checkouts-meet-their-deadline": always(
-      "Nobody gets a connection after waiting for more than 250 ms.",
+      "No request gets a connection after waiting for more than 250 ms.",
       ({ on, check }) => {
-        const course = new Course<number>((waited) => `somebody gets a connection after ${Math.round(waited)} ms`)
+        const course = new Course<number>((waited) => `a request gets a connection after ${Math.round(waited)} ms`)
         on(facts(CheckedOut), ({ waited }, at) => {
           course.add(waited, at)
           check(waited <= checkoutTimeout, () => ({
-            because: `somebody has waited for a connection for ${Math.round(waited)} ms`,
+            because: `a request waited ${Math.round(waited)} ms for a connection`,
             steps: course.steps,
           }))
         })
       },
     ),
     "connections-are-returned": eventually(
-      "Whoever takes a connection returns it, or the server restarts.",
+      "Every request returns its connection to the pool, unless the server restarts.",
       facts(Connected),
       ({ on }) => {
         const taken = new Map<string, At>()
@@ -216,17 +226,17 @@ export const web = defineSystem({
           if (taken.size === 0) return undefined
           return {
             because: `${[...taken.keys()].join(", ")} never returned a connection`,
-            steps: Array.from(taken, ([order, at]) => [at, `${order} takes a connection for good`] as const).slice(
-              0,
-              3,
-            ),
+            steps: Array.from(
+              taken,
+              ([order, at]) => [at, `order ${order} takes a connection and never returns it`] as const,
+            ).slice(0, 3),
           }
         }
       },
     ),
     "retries-stay-within-budget": retriesStayWithinBudget,
     "no-work-after-client-timeout": always(
-      "No worker begins with a request that has waited longer than its client does.",
+      "No worker starts a request that has waited longer than the client's timeout.",
       ({ on, check }) =>
         on(facts(Begun), ({ waited }) =>
           check(waited <= clientTimeout, () => `a worker takes a request that has waited for ${Math.round(waited)} ms`),

@@ -39,9 +39,9 @@ export const database = serve(
 )
 
 export interface Design {
-  readonly pool: "bounded" | "patient" | "per-request" | "leaky"
+  readonly pool: "bounded" | "no-timeout" | "per-request" | "leaky"
   readonly reports: "bulkhead" | "shared"
-  readonly analytics: "first-to-go" | "always"
+  readonly analytics: "degrade" | "always"
   readonly overload: "shed" | "queue"
 }
 
@@ -59,7 +59,7 @@ export const server = ({ pool, reports, analytics, overload }: Design, longer: n
         workers: { workers, ...(overload === "shed" && { patience: clientTimeout / 2 }) },
         connections: {
           workers: pool === "per-request" ? workers : poolSize,
-          ...(pool !== "patient" && { patience: checkoutTimeout }),
+          ...(pool !== "no-timeout" && { patience: checkoutTimeout }),
           speed: () => speed,
         },
         ...(reports === "bulkhead" && { reporters: { workers: reporters } }),
@@ -105,7 +105,7 @@ export const server = ({ pool, reports, analytics, overload }: Design, longer: n
             record(Came, { requests: cohort.size }),
             crowd(open.workers, cohort, ({ at, chance, served }) => {
               const query = (begun: number) => {
-                const isLeftOut = analytics === "first-to-go" && open.connections.busy >= poolSize
+                const isLeftOut = analytics === "degrade" && open.connections.busy >= poolSize
                 const ends = (done: number) => {
                   open.workers.leave(done)
                   served(done)
