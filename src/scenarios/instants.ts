@@ -138,11 +138,11 @@ export const instants: readonly Instant[] = [
     breaks: "the-migration-ends",
   },
   {
-    mechanism: "A cache that restarts asks what has changed since it saved what it has.",
+    mechanism: "After a restart, a cache fetches the changes made since its snapshot.",
     scenario: "cache/storm",
     every: "crash",
     after: "writes /snapshot",
-    without: ["restart", "as-it-was"],
+    without: ["restart", "snapshot-only"],
     breaks: "no-stale-entry-remains",
   },
 ]

@@ -29,7 +29,7 @@ describe("a nightly backup", () => {
   }
 
   it("of 14 hours takes 58 % of the day, and does not meet the next one", () => {
-    const result = play("fourteen-hours")
+    const result = play("slow-backup")
     expect(violated(result)).toEqual([])
     expect(figure(result, "last base backup, of a day")).toBe(58)
     expect(figure(result, "base backups at once")).toBe(1)

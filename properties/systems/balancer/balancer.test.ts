@@ -89,7 +89,7 @@ describe("a cart", () => {
         )
         return lacking(play("lost-cart-update", { design: { cart }, faults: late })) === 0 ? [] : [order]
       })
-    expect(losing("last-wins")).toEqual(Object.keys(orders).slice(1, 5))
+    expect(losing("last-write-wins")).toEqual(Object.keys(orders).slice(1, 5))
     expect(losing("versioned")).toEqual([])
   })
 })

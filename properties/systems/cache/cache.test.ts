@@ -10,8 +10,12 @@ describe("a fill and a write", () => {
   it.each([
     ["one of six interleavings leaves a stale entry for ever", {}, 1],
     ["four of six, if the entry is deleted first", { update: "delete-before" }, 4],
-    ["none, if versions are compared", { fill: "current" }, 0],
-    ["none, if the cache asks what has changed and versions are compared", { fill: "current", update: "follow" }, 0],
+    ["none, if versions are compared", { fill: "versioned" }, 0],
+    [
+      "none, if the cache asks what has changed and versions are compared",
+      { fill: "versioned", update: "change-feed" },
+      0,
+    ],
   ])("%s", (_, design, stale) => {
     for (const seed of [1, 2, 3]) {
       const result = play("stale-fill", { design, seed })
@@ -32,9 +36,9 @@ describe("a fill and a write", () => {
 
 it("two clients who write a row to both stores leave them with different rows in two interleavings of six", () => {
   for (const seed of [1, 2, 3]) {
-    expect(figure(play("two-writers", { seed }), "stale entries")).toBe(2)
-    expect(figure(play("two-writers", { seed, design: { fill: "current" } }), "stale entries")).toBe(0)
-    const versioned = play("two-writers", { seed, design: { fill: "current", update: "write-through" } })
+    expect(figure(play("dual-write", { seed }), "stale entries")).toBe(2)
+    expect(figure(play("dual-write", { seed, design: { fill: "versioned" } }), "stale entries")).toBe(0)
+    const versioned = play("dual-write", { seed, design: { fill: "versioned", update: "write-through" } })
     expect(violated(versioned)).toEqual([])
   }
 })
@@ -55,7 +59,7 @@ describe("a revoked permission", () => {
   })
 
   it("does not, if caches ask what has changed", () => {
-    expect(violated(play("revoked-permission", { design: { update: "follow" } }))).toEqual([])
+    expect(violated(play("revoked-permission", { design: { update: "change-feed" } }))).toEqual([])
   })
 })
 
@@ -112,7 +116,7 @@ it("a row that was written through is read without a query", () => {
     return { id: `o${nth}`, client: "c1", at: 1_000_000 * (nth + 1), call }
   })
   const queries = (update: string) => figure(play("storm", { operations, faults: [], design: { update } }), "queries")
-  expect([queries("write-through"), queries("follow")]).toEqual([0, 1])
+  expect([queries("write-through"), queries("change-feed")]).toEqual([0, 1])
 })
 
 it("twenty clients who want the same row are one query, or twenty", () => {

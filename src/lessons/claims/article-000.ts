@@ -92,7 +92,7 @@ export const article: Article = {
       claims: "a nightly backup that takes fourteen hours overlaps with the next",
       measure: figure("base backups at once"),
       expects: atLeast(2),
-      so: { scenario: "backup/fourteen-hours" },
+      so: { scenario: "backup/slow-backup" },
       verdict: "wrong",
     },
     {
@@ -109,7 +109,7 @@ export const article: Article = {
       claims: "a backup that takes over half of the day is an emergency",
       measure: figure("last base backup, of a day"),
       expects: atLeast(50),
-      so: { scenario: "backup/fourteen-hours" },
+      so: { scenario: "backup/slow-backup" },
       verdict: "right",
     },
     {

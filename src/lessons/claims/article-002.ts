@@ -49,7 +49,7 @@ export const article: Article = {
       claims: "write to the database and the cache, and every next read is fresh",
       measure: figure("stale entries"),
       expects: exactly(0),
-      so: { scenario: "cache/two-writers" },
+      so: { scenario: "cache/dual-write" },
       verdict: "wrong",
     },
     {

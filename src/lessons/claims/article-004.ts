@@ -126,8 +126,8 @@ export const article: Article = {
       claims: "LRU keeps what will be needed",
       measure: figure("hit rate of scans"),
       expects: atLeast(50),
-      so: { scenario: "cache/loop", parameters: { keys: 90 } },
-      but: { when: "a loop is longer than the cache has room", scenario: "cache/loop" },
+      so: { scenario: "cache/lru-thrashing", parameters: { keys: 90 } },
+      but: { when: "a loop is longer than the cache has room", scenario: "cache/lru-thrashing" },
       verdict: "imprecise",
     },
     {
@@ -135,7 +135,7 @@ export const article: Article = {
       claims: "evicting at random is less effective than LRU",
       measure: figure("hit rate of scans"),
       expects: exactly(0),
-      so: { scenario: "cache/loop", design: { evict: "random" } },
+      so: { scenario: "cache/lru-thrashing", design: { evict: "random" } },
       verdict: "wrong",
     },
     {
@@ -223,7 +223,7 @@ export const article: Article = {
       claims: "a session store of its own loses no session",
       measure: unread,
       expects: exactly(0),
-      so: { scenario: "balancer/lost-session", design: { cart: "last-wins" } },
+      so: { scenario: "balancer/lost-session", design: { cart: "last-write-wins" } },
       but: { when: "two tabs of a browser change it at once", scenario: "balancer/lost-cart-update" },
       verdict: "imprecise",
     },

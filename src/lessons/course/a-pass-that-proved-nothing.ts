@@ -59,7 +59,7 @@ export const aPassThatProvedNothing: Lesson = {
     },
   ],
   flaws: [
-    { says: "the last write wins", design: { cart: "last-wins" } },
+    { says: "the last write wins", design: { cart: "last-write-wins" } },
     { says: "each server has carts of its own", design: { cart: "local" } },
     { says: "a cart is in the memory of one server", design: { cart: "sticky" } },
   ],

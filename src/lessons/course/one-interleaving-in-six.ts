@@ -19,11 +19,11 @@ export const oneInterleavingInSix: Lesson = {
         {
           says: "none",
           figure: 0,
-          rightIf: { design: { fill: "current" } },
+          rightIf: { design: { fill: "versioned" } },
           because: "if only a newer version is stored",
         },
         { says: "one", figure: 1, because: "the row must be read before the write, and stored after the delete" },
-        { says: "two", figure: 2, rightIf: { scenario: "cache/two-writers" }, because: "if two write to both" },
+        { says: "two", figure: 2, rightIf: { scenario: "cache/dual-write" }, because: "if two write to both" },
         {
           says: "four",
           figure: 4,
@@ -51,8 +51,8 @@ export const oneInterleavingInSix: Lesson = {
   },
   repairs: [
     { says: "delete the entry first", design: { update: "delete-before" } },
-    { says: "write to both", design: { update: "write-both" } },
-    { says: "versions: only what is newer is stored", design: { fill: "current", update: "follow" } },
+    { says: "write to both", design: { update: "dual-write" } },
+    { says: "versions: only what is newer is stored", design: { fill: "versioned", update: "change-feed" } },
   ],
   storms: [6, 12, 16],
   takeAway: "What you have read may be old by the time you store it. Compare versions.",

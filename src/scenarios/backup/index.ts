@@ -1,5 +1,5 @@
 import type { Scenario } from "#run"
-import { fourteenHours, missingSegment, overlappingDumps, untested } from "./stories.ts"
+import { missingSegment, overlappingDumps, slowBackup, untested } from "./stories.ts"
 import { backupStorm } from "./storm.ts"
 
-export const scenarios: readonly Scenario[] = [missingSegment, fourteenHours, overlappingDumps, untested, backupStorm]
+export const scenarios: readonly Scenario[] = [missingSegment, slowBackup, overlappingDumps, untested, backupStorm]

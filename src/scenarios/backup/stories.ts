@@ -15,7 +15,7 @@ const restore = (at: number, hoursAgo: number) => ({ at, client: 2, call: { _tag
 export const missingSegment = defineScenario({
   system: backup,
   name: "backup/missing-segment",
-  summary: "the archive is out of reach for two hours, and the primary deletes its log after one",
+  summary: "WAL gap: the archive is unreachable for 2 hours, and the primary deletes its log after 1 hour.",
   design: { retention: "fixed-time", verify: "none" },
   parameters: { days: 1 },
   topology: ordinaryTopology,
@@ -40,10 +40,11 @@ export const missingSegment = defineScenario({
 })
 
 /** "The dump is now taking fourteen hours" (000:65): more than half a day, and yet over before the next one begins. */
-export const fourteenHours = defineScenario({
+export const slowBackup = defineScenario({
   system: backup,
-  name: "backup/fourteen-hours",
-  summary: "a nightly backup takes 14 hours",
+  name: "backup/slow-backup",
+  aliases: ["backup/fourteen-hours"],
+  summary: "Slow backup: a nightly backup takes 14 hours, but still ends before the next one starts.",
   design: { overlap: "start", verify: "none" },
   parameters: { days: 1, hours: 14 },
   topology: ordinaryTopology,
@@ -62,7 +63,7 @@ export const fourteenHours = defineScenario({
 export const overlappingDumps = defineScenario({
   system: backup,
   name: "backup/overlapping-dumps",
-  summary: "a nightly backup takes 25 hours, and the next one begins before it is over",
+  summary: "Overlapping backups: a nightly backup takes 25 hours, and the next one starts before it ends.",
   design: { overlap: "start", verify: "none" },
   parameters: { days: 1, hours: 25 },
   topology: ordinaryTopology,
@@ -80,7 +81,7 @@ export const overlappingDumps = defineScenario({
 export const untested = defineScenario({
   system: backup,
   name: "backup/untested",
-  summary: "a bit flips in the archive on Tuesday, and the primary burns down on Thursday",
+  summary: "Untested backup: a bit flips in the archive on Tuesday, and the primary loses its disk on Thursday.",
   design: { verify: "none" },
   topology: ordinaryTopology,
   expects: "violated",

@@ -10,7 +10,7 @@ interface Call {
 export const backupStorm = defineStory(
   {
     name: "backup/storm",
-    summary: "two days of every family of faults against a ledger, its copy and its archive",
+    summary: "Random faults test the correct design of a database, its standby and its archive for 2 days.",
     // An hour takes a second: a slow disk would need minutes for a write.
     parts: partOf(backup)(),
     expects: "holds",

@@ -5,8 +5,8 @@ import { balancer } from "#systems"
 export const busyCarts = defineScenario({
   system: balancer,
   name: "balancer/busy-carts",
-  summary: "two tabs of a browser fill two carts, and once they add to the same one at once",
-  design: { cart: "last-wins" },
+  summary: "Rare race: two browser tabs fill two carts, and only once do they update the same cart concurrently.",
+  design: { cart: "last-write-wins" },
   parameters: { servers: 2, clients: 2 },
   expects: "violated",
   about: ["cart-changes-are-kept"],

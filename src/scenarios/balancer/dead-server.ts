@@ -11,7 +11,7 @@ const browsers = 40
 export const deadServer = defineScenario({
   system: balancer,
   name: "balancer/dead-server",
-  summary: "one of two servers dies, and the balancers find out by probes",
+  summary: "Slow health checks: one of two servers crashes, and it gets requests until 3 probes have failed.",
   design: { health: "probes" },
   parameters: { servers: 2, clients: browsers },
   expects: "violated",

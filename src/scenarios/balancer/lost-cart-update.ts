@@ -5,8 +5,8 @@ import { balancer } from "#systems"
 export const lostCartUpdate = defineScenario({
   system: balancer,
   name: "balancer/lost-cart-update",
-  summary: "two tabs of a browser add to one cart at once",
-  design: { cart: "last-wins" },
+  summary: "Lost update: two browser tabs add to one cart concurrently, and the last write wins.",
+  design: { cart: "last-write-wins" },
   expects: "violated",
   about: ["cart-changes-are-kept"],
   opening: { at: 90_000, question: "c1 and c2 add to one cart at once. Is everything in it?", selects: "c1" },

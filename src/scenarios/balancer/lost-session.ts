@@ -5,7 +5,7 @@ import { balancer } from "#systems"
 export const lostSession = defineScenario({
   system: balancer,
   name: "balancer/lost-session",
-  summary: "the cart is on one server, and the next page comes from another",
+  summary: "Lost session: the cart is in one server's memory, and the next request goes to another server.",
   design: { cart: "local" },
   parameters: { servers: 2 },
   expects: "violated",

@@ -5,7 +5,7 @@ import { cacheLoad } from "#systems"
 export const cacheLoadStorm = defineStory(
   {
     name: "cache-load/storm",
-    summary: "every family of faults against caches that carry a site",
+    summary: "Random faults test the correct design of caches that protect a database from heavy load.",
     parts: partOf(cacheLoad)(),
     expects: "holds",
     about: cacheLoad.invariants.map(({ name }) => name),

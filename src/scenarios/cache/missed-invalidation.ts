@@ -12,7 +12,7 @@ const read = { _tag: "read", player: 0 }
 export const missedInvalidation = defineScenario({
   system: cache,
   name: "cache/missed-invalidation",
-  summary: "ten servers have a row in memory, and two of them are not told that it has changed",
+  summary: "Missed invalidation: 10 servers cache a row locally, and 2 miss the broadcast that it has changed.",
   design: { near: "broadcast" },
   parameters: { players: 1, clients: players, servers: 10, ttl: 60_000 },
   expects: "violated",

@@ -22,8 +22,8 @@ const write = (at: number, nth: number) => {
 export const missedWhileDown = defineScenario({
   system: cache,
   name: "cache/missed-while-down",
-  summary: "a cache comes back with what it had, and has not heard of what has changed meanwhile",
-  design: { restart: "as-it-was" },
+  summary: "Stale snapshot: a cache restarts from its snapshot, and misses the changes made while it was down.",
+  design: { restart: "snapshot-only" },
   parameters: { players, clients, caches: 10 },
   expects: "violated",
   about: ["no-stale-entry-remains"],

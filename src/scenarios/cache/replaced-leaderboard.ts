@@ -10,7 +10,7 @@ const players = 8
 export const replacedLeaderboard = defineScenario({
   system: cache,
   name: "cache/replaced-leaderboard",
-  summary: "a leaderboard is computed anew while scores change, and put in place of the one that knows them",
+  summary: "Rebuild race: a rebuilt leaderboard replaces the live one, and loses the latest score changes.",
   design: { leaderboard: "replace" },
   parameters: { players },
   expects: "violated",

@@ -10,7 +10,7 @@ const second = 1000
 export const revokedPermission = defineScenario({
   system: cache,
   name: "cache/revoked-permission",
-  summary: "a permission is revoked right after it was cached, and its entry stays until its time to live is over",
+  summary: "Stale permission: a permission is revoked just after it is cached, and works until its TTL expires.",
   design: { update: "ttl" },
   parameters: { players: 2, caches: 1, servers: 1, ttl: 300 * second },
   expects: "violated",

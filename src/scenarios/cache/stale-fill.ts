@@ -19,8 +19,8 @@ const startOf = (player: number) => 500 * (player + 1)
 export const staleFill = defineScenario({
   system: cache,
   name: "cache/stale-fill",
-  summary: "a row is written while somebody reads it, in each order that the steps can have",
-  design: { fill: "anyone", update: "delete-after" },
+  summary: "Cache-aside race: a read and a write interleave in all 6 orders, and one leaves a stale entry.",
+  design: { fill: "unconditional", update: "delete-after" },
   parameters: { players: orders.length, caches: 1, servers: 1 },
   topology: { sync: [1000, 6000] },
   expects: "violated",

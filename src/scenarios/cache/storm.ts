@@ -12,7 +12,7 @@ const watch = (player: number, nth: number) =>
 
 export const cacheStorm = defineScenario({
   system: cache,
-  summary: "every family of faults against caches that follow their database",
+  summary: "Random faults test the correct design of caches that follow the database's change feed.",
   parameters: { players, ttl: 1500 },
   story: {
     lines: [

@@ -11,7 +11,7 @@ const about = ["recovers-after-faults"]
 export const coldRestart = defineStory(
   {
     name: "cache/cold-restart",
-    summary: "a cache restarts and is empty; its database has five times the queries, and never catches up",
+    summary: "Cold cache: a cache restarts empty, and the database gets 5× the queries and never catches up.",
     parts: part({ design: { overload: "queue", late: "discard" } }),
     expects: "violated",
     about,
@@ -29,7 +29,7 @@ export const coldRestart = defineStory(
 export const lostNode = defineStory(
   {
     name: "cache/lost-node",
-    summary: "one of ten caches is lost, and most keys move to another",
+    summary: "Modulo hashing: one of 10 cache nodes crashes, and most keys move to another node.",
     parts: part({ design: { placement: "modulo" }, parameters: { caches: 10 } }),
     expects: "violated",
     about: ["other-caches-keep-their-keys"],
@@ -43,7 +43,7 @@ export const lostNode = defineStory(
 export const stampede = defineStory(
   {
     name: "cache/stampede",
-    summary: "everybody asks for one key that is new, and one query answers all of them",
+    summary: "Cache stampede: all clients request one uncached key, and single flight lets them share a query.",
     parts: part(),
     expects: "holds",
     about,

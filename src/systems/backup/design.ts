@@ -1,11 +1,11 @@
 /** How a database can be backed up, and what each way costs. */
 export const designs = {
   method: {
-    description: "What is in the archive?",
+    description: "What does the archive contain?",
     values: {
-      "base-and-wal": "base backups, and the write-ahead log behind them",
+      "base-and-wal": "The archive holds base backups and the write-ahead log, for point-in-time recovery.",
       dump: {
-        description: "base backups alone",
+        description: "The archive holds only periodic base backups.",
         breaks: ["losses-stay-within-the-rpo"],
         // Nobody notices what the primary has lost, and a backup of the standby may still have it.
         unspecified: ["restores-are-exact", "latest-backup-is-restorable"],
@@ -13,43 +13,52 @@ export const designs = {
     },
   },
   retention: {
-    description: "When does the primary delete a segment of its log?",
+    description: "When does the primary delete a segment of its write-ahead log (WAL)?",
     values: {
-      "until-archived": "once the archive has it",
-      "fixed-time": { description: "after an hour", breaks: ["losses-stay-within-the-rpo"] },
+      "until-archived": "The primary keeps a WAL segment until the archive has it.",
+      "fixed-time": {
+        description: "The primary deletes a WAL segment after 1 hour, even if it is not archived.",
+        breaks: ["losses-stay-within-the-rpo"],
+      },
     },
   },
   target: {
     description: "Where does a restore stop?",
     values: {
-      transaction: "between two transactions",
-      byte: { description: "at a byte", breaks: ["restores-are-exact"] },
+      transaction: "A restore stops at a transaction boundary.",
+      byte: {
+        description: "A restore stops at any log position, even in the middle of a transaction.",
+        breaks: ["restores-are-exact"],
+      },
     },
   },
   source: {
-    description: "Which server is copied?",
+    description: "Which server makes the base backups?",
     values: {
-      standby: "the standby",
-      primary: { description: "the primary", breaks: ["backups-do-not-slow-writes"] },
+      standby: "The standby makes the base backups.",
+      primary: {
+        description: "The primary makes the base backups, which compete with writes for its disk.",
+        breaks: ["backups-do-not-slow-writes"],
+      },
     },
   },
   overlap: {
-    description: "What if the last backup still runs?",
+    description: "What happens when a backup is due while the previous one is still running?",
     values: {
-      skip: "the next one waits for its end",
+      skip: "A new backup does not start until the previous one has finished.",
       start: {
-        description: "the next one starts: they fight for the disk, and take ever longer",
+        description: "A new backup starts on schedule, and overlapping backups compete for the disk.",
         breaks: ["one-backup-at-a-time"],
         unspecified: ["latest-backup-is-restorable"],
       },
     },
   },
   verify: {
-    description: "Does anybody try whether the archive can be restored?",
+    description: "Are restores tested?",
     values: {
-      restore: "every hour; if not, a new base backup is made",
+      restore: "The scheduler tests a restore every hour, and starts a new base backup if it fails.",
       none: {
-        description: "no",
+        description: "Restores are never tested.",
         breaks: ["latest-backup-is-restorable"],
         // What has rotted in the archive unnoticed is lost when the primary burns down too.
         unspecified: ["losses-stay-within-the-rpo"],

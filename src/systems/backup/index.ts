@@ -29,10 +29,11 @@ const recovered = primaryLog
 
 export const backup = defineSystem({
   name: "backup",
-  description: "A database whose servers can burn down, and the archive from which it comes back.",
+  description:
+    "A database archives base backups and its write-ahead log, for point-in-time recovery after a disk is lost.",
   parameters: {
-    hours: { description: "how long a base backup takes, in hours; an hour takes a second", min: 1, max: 26 },
-    days: { description: "days from one base backup to the next", min: 1, max: 7, default: 7 },
+    hours: { description: "Duration of a base backup, in hours (1 hour is simulated as 1 s)", min: 1, max: 26 },
+    days: { description: "Interval between base backups, in days", min: 1, max: 7, default: 7 },
   },
   designs,
   nodes: {

@@ -50,7 +50,7 @@ const archivedUntil = (watch: Watch, isServing: () => boolean): (() => number) =
 
 export const invariants = {
   "restores-are-exact": always(
-    "A restore to an instant has every transaction committed by then, and no other.",
+    "A point-in-time restore contains every transaction committed by that time, and no other.",
     ({ on, check }) => {
       let known: readonly Entry[] = []
       on(primaryLog, ({ log }) => {
@@ -62,13 +62,13 @@ export const invariants = {
           .flatMap(({ change: { transaction } }) => [`${transaction} out`, `${transaction} in`])
         const missing = wanted.find((row) => !rows.includes(row))
         const extra = rows.find((row) => !wanted.includes(row))
-        check(missing === undefined, () => `it lacks ${missing}, which was committed by then`)
-        check(extra === undefined, () => `it has ${extra}, which was not committed by then`)
+        check(missing === undefined, () => `the restore lacks row "${missing}", which was committed by then`)
+        check(extra === undefined, () => `the restore contains row "${extra}", which was not committed by then`)
       })
     },
   ),
   "losses-stay-within-the-rpo": always(
-    "What was committed while the archive was in reach can be restored a quarter of an hour later.",
+    "A transaction committed while the archive is reachable can be restored 15 minutes later (the recovery point objective).",
     (watch) => {
       let isServing = false
       let known: readonly Entry[] = []
@@ -89,7 +89,7 @@ export const invariants = {
             steps: [
               [at, `transaction ${change.transaction} is committed`],
               fault,
-              [now, `what comes back lacks transaction ${change.transaction}`],
+              [now, `the restored database lacks transaction ${change.transaction}`],
             ],
           }))
         }
@@ -104,7 +104,7 @@ export const invariants = {
       })
     },
   ),
-  "backups-do-not-slow-writes": always("A write takes no longer while a backup runs.", (watch) => {
+  "backups-do-not-slow-writes": always("A running backup does not slow down writes.", (watch) => {
     const begun = new Map<string, number>()
     const peace = undisturbed(watch)
     watch.on(calls(Ledger, "transfer"), ({ id }, { time }) => void begun.set(id, time))
@@ -115,21 +115,21 @@ export const invariants = {
     watch.on(answers(Ledger, "transfer"), ({ id }, { time }) => {
       const took = time - (begun.get(id) ?? time)
       // What waited for the primary while something was wrong is written first.
-      if (peace() > took + hour) watch.check(took < slice, () => `it took ${Math.round(took / minute)} minutes`)
+      if (peace() > took + hour) watch.check(took < slice, () => `a write took ${Math.round(took / minute)} minutes`)
     })
   }),
   "one-backup-at-a-time": always("No two backups run at the same time.", ({ on, check }) => {
     const started = new Map<string, At>()
     on(starts, (_, at) => void started.set(at.node, at))
     const course = new Course<number>(
-      (running, node) => `${node} makes ${running === 1 ? "a backup" : `${running} at once`}`,
+      (running, node) => `${node} runs ${running === 1 ? "1 backup" : `${running} backups at once`}`,
     )
     on(baseBackups, ({ running }, at) => {
       const { node } = at
       course.add(running, at)
       check(running <= 1, () => ({
-        because: `${node} makes ${running} at once`,
-        steps: [[started.get(node), `${node} starts, and has no backup`], ...course.steps],
+        because: `${node} runs ${running} backups at once`,
+        steps: [[started.get(node), `${node} starts with no backup running`], ...course.steps],
       }))
     })
   }),

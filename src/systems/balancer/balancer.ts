@@ -36,7 +36,7 @@ interface NodeSelf {
     readonly health: "passive" | "probes" | "first-failure" | "requests"
     readonly failover: "next" | "never"
     readonly rejoin: "slow-start" | "at-once"
-    readonly cart: "versioned" | "last-wins" | "sticky" | "local"
+    readonly cart: "versioned" | "last-write-wins" | "sticky" | "local"
   }
 }
 

@@ -109,66 +109,86 @@ const anyDamage = ["wipe", "lie", "rot", "misdirect"] as const
 
 export const balancer = defineSystem({
   name: "balancer",
-  description:
-    "Two load balancers send each request to one of several web servers, and carts are kept in a session store.",
+  description: "Two load balancers spread requests over several web servers, which keep carts in a session store.",
   parameters: {
-    clients: { description: "browsers", min: 2, max: 40, default: 4 },
-    users: { description: "people with a cart", min: 1, max: 3 },
-    servers: { description: "web servers", min: 2, max: 4, default: 4 },
-    probe: { description: "milliseconds between two probes of a server", min: 500, max: 5000, default: 5000 },
+    clients: { description: "Number of browsers", min: 2, max: 40, default: 4 },
+    users: { description: "Number of users with a cart", min: 1, max: 3 },
+    servers: { description: "Number of web servers", min: 2, max: 4, default: 4 },
+    probe: {
+      description: "Interval between health probes of a server, in milliseconds",
+      min: 500,
+      max: 5000,
+      default: 5000,
+    },
   },
   clients: "clients",
   designs: {
     health: {
-      description: "How does a balancer find out that a server is dead?",
+      description: "How does a load balancer detect a dead server?",
       values: {
-        passive: "three requests or probes in a row get no answer",
+        passive: "The balancer ejects a server after 3 requests or probes in a row time out.",
         probes: {
-          description: "three probes in a row get no answer",
+          description: "The balancer ejects a server only after 3 health probes in a row time out.",
           breaks: ["silent-servers-are-spared"],
           unspecified: ["healthy-servers-are-kept"],
         },
         "first-failure": {
-          description: "one request gets no answer: soon all are out, and nobody knows which of them are dead",
+          description: "The balancer ejects a server after a single timeout, so it also ejects healthy ones.",
           breaks: ["healthy-servers-are-kept", "silent-servers-are-spared"],
         },
         requests: {
-          description: "three requests in a row get no answer; it never asks again",
+          description: "The balancer ejects a server after 3 requests in a row time out, and never probes it.",
           breaks: ["servers-come-back"],
         },
       },
     },
     failover: {
-      description: "What becomes of a request that its server does not answer?",
+      description: "What happens to a request when its server does not respond?",
       values: {
-        next: "it goes to the next server; those that are out come last, and not never",
-        never: { description: "it fails", breaks: ["pages-stay-available"] },
+        next: "The balancer retries on the next server, and tries ejected servers last.",
+        never: {
+          description: "The balancer fails the request without trying another server.",
+          breaks: ["pages-stay-available"],
+        },
       },
     },
     rejoin: {
-      description: "How many requests does a server get that was put back?",
+      description: "How much traffic does a server get when it returns to rotation?",
       values: {
-        "slow-start": "one at a time, until it has answered a hundred",
-        "at-once": { description: "as many as the others", breaks: ["returning-servers-start-slowly"] },
+        "slow-start": "A returning server gets one request at a time for its first 100 (slow start).",
+        "at-once": {
+          description: "A returning server gets its full share of requests at once.",
+          breaks: ["returning-servers-start-slowly"],
+        },
       },
     },
     orders: {
-      description: "What does the database do with an order that comes again?",
+      description: "What does the database do with a duplicate order?",
       values: {
-        keyed: "nothing: it knows its key",
-        plain: { description: "it carries it out again", breaks: ["orders-happen-once"] },
+        idempotent: {
+          description: "The database recognizes a duplicate order by its idempotency key and ignores it.",
+          aliases: ["keyed"],
+        },
+        plain: { description: "The database executes a duplicate order again.", breaks: ["orders-happen-once"] },
       },
     },
     cart: {
-      description: "Where is the cart?",
+      description: "Where is the cart stored?",
       values: {
-        versioned: "in a session store; each write names the version that it makes",
-        "last-wins": { description: "in a session store; the last write wins", breaks: ["cart-changes-are-kept"] },
-        sticky: {
-          description: "in the memory of the server to which its user is always sent",
+        versioned: "A session store holds the cart and rejects stale writes (optimistic locking).",
+        "last-write-wins": {
+          description: "A session store holds the cart, and the last write wins.",
+          aliases: ["last-wins"],
           breaks: ["cart-changes-are-kept"],
         },
-        local: { description: "in the memory of whichever server was asked", breaks: ["cart-changes-are-kept"] },
+        sticky: {
+          description: "Each user is routed to one server, which keeps the cart in memory (sticky sessions).",
+          breaks: ["cart-changes-are-kept"],
+        },
+        local: {
+          description: "Each server keeps its own carts in memory, and requests go to any server.",
+          breaks: ["cart-changes-are-kept"],
+        },
       },
     },
   },
@@ -181,13 +201,13 @@ export const balancer = defineSystem({
       damages: anyDamage,
     },
     sessions: ({ design }) => sessionStore(design.cart === "versioned"),
-    db: ({ design }) => database(design.orders === "keyed"),
+    db: ({ design }) => database(design.orders === "idempotent"),
   },
   calls: Site,
   client: ({ nodes }) => client(Site, nodes.balancer, { timeout: "1 second", deadline: "3 seconds" }),
   invariants: {
     "silent-servers-are-spared": always(
-      "A server that has left its last three requests unanswered gets none first, as long as there are others.",
+      "A server whose last 3 requests or probes timed out is not a balancer's first choice, unless that is true of all servers.",
       ({ on, check, parameters: { servers = 1 } }) =>
         on(choices, ({ fact: { server }, seen, all }, at) => {
           const silent = all.filter(isSilent).length
@@ -195,67 +215,71 @@ export const balancer = defineSystem({
           check(!isSilent(seen), () => ({
             because: `${at.node} still sends requests to ${server}`,
             steps: [
-              [seen.last.Heard, `${server} answers ${at.node} for the last time`],
-              [seen.last.TimedOut, `${server} has left ${seen.silent} in a row unanswered`],
-              [at, `${at.node} sends it the next one first`],
+              [seen.last.Heard, `${server} responds to ${at.node} for the last time`],
+              [seen.last.TimedOut, `${seen.silent} requests or probes in a row to ${server} time out`],
+              [at, `${at.node} still chooses ${server} first for the next request`],
             ],
           }))
         }),
     ),
     "healthy-servers-are-kept": always(
-      "A server is taken out only if it has left its last three requests unanswered.",
+      "A balancer ejects a server only if its last 3 requests or probes timed out.",
       ({ on, check }) =>
         on(observed, ({ fact, seen }, at) => {
           if (fact._tag !== "TakenOut") return
           check(isSilent(seen), () => ({
-            because: `${at.node} takes ${fact.server} out, which has left ${seen.silent} unanswered`,
+            because: `${at.node} ejects ${fact.server} after only ${seen.silent} of ${patience} timeouts`,
             steps: [
-              [seen.last.Heard, `${fact.server} answers ${at.node}`],
-              [at, `${at.node} takes it out`],
+              [seen.last.Heard, `${fact.server} responds to ${at.node}`],
+              [at, `${at.node} ejects ${fact.server}`],
             ],
           }))
         }),
     ),
-    "servers-come-back": eventually("Once the faults are over, no server is out.", facts(TakenOut), ({ on }) => {
-      const out = new Map<string, Map<string, At>>()
-      on(starts, (_, { node }) => void out.set(node, new Map()))
-      on(facts(TakenOut), ({ server }, at) => void out.get(at.node)?.set(server, at))
-      on(facts(PutBack), ({ server }, { node }) => void out.get(node)?.delete(server))
-      return () => {
-        const [first] = [...out.values()].flatMap((servers) => [...servers])
-        if (first === undefined) return undefined
-        const [server, at] = first
-        return { because: `${server} is still out`, steps: [[at, `${at.node} takes ${server} out`]] }
-      }
-    }),
+    "servers-come-back": eventually(
+      "After the faults end, every ejected server returns to rotation.",
+      facts(TakenOut),
+      ({ on }) => {
+        const out = new Map<string, Map<string, At>>()
+        on(starts, (_, { node }) => void out.set(node, new Map()))
+        on(facts(TakenOut), ({ server }, at) => void out.get(at.node)?.set(server, at))
+        on(facts(PutBack), ({ server }, { node }) => void out.get(node)?.delete(server))
+        return () => {
+          const [first] = [...out.values()].flatMap((servers) => [...servers])
+          if (first === undefined) return undefined
+          const [server, at] = first
+          return { because: `${server} is still out of rotation`, steps: [[at, `${at.node} ejects ${server}`]] }
+        }
+      },
+    ),
     "returning-servers-start-slowly": always(
-      "A server that was put back has one request at a time until it has answered a hundred, as long as there are others.",
+      "A server that returns to rotation gets one request at a time until it has served 100, as long as other servers are available.",
       ({ on, check, parameters: { servers = 1 } }) =>
         on(choices, ({ fact: { server }, seen, all }, at) => {
           const busy = all.filter(isWarmingUp).length
           if (busy === 0 || busy + all.filter(({ isOut }) => isOut).length === servers) return
           check(!isWarmingUp(seen), () => ({
-            because: `${server} is just back, and ${at.node} sends it ${seen.open + 1} requests at once`,
+            because: `${server} has just returned to rotation, and ${at.node} sends it ${seen.open + 1} requests at once`,
             steps: [
-              [seen.last.PutBack, `${at.node} puts ${server} back`],
-              [seen.last.Sent, `${at.node} sends it a request`],
-              [at, `${at.node} sends it another one`],
+              [seen.last.PutBack, `${at.node} returns ${server} to rotation`],
+              [seen.last.Sent, `${at.node} sends ${server} a request`],
+              [at, `${at.node} sends ${server} another request`],
             ],
           }))
         }),
     ),
     "pages-stay-available": always(
-      "A request fails only if no server answers it.",
+      "A balancer fails a request only after it has tried every server.",
       ({ on, check, parameters: { servers = 1 } }) =>
         on(facts(GaveUp), ({ asked }) =>
-          check(asked === servers, () => `${asked} of ${servers} servers were asked, and the others never`),
+          check(asked === servers, () => `the balancer gave up after trying ${asked} of ${servers} servers`),
         ),
     ),
-    "orders-happen-once": always("No order is carried out twice, however often it is sent.", ({ on, check }) =>
-      on(stored(Orders), ({ key, value }) => check(value === 1, () => `${key} is carried out ${value} times`)),
+    "orders-happen-once": always("No order is executed twice, however often it is sent.", ({ on, check }) =>
+      on(stored(Orders), ({ key, value }) => check(value === 1, () => `order ${key} is executed ${value} times`)),
     ),
     "cart-changes-are-kept": always(
-      "A cart has every item that its user was told is in it, whichever server answers.",
+      "A cart contains every item whose addition was acknowledged, whichever server responds.",
       ({ on, check }) => {
         const asked = new Map<string, At>()
         on(calls(Site, "cart"), (_, at) => void asked.set(at.node, at))
@@ -265,9 +289,9 @@ export const balancer = defineSystem({
             return {
               because: `the item of ${operationName(item)} is not in the cart`,
               steps: [
-                [since, `the user is told that the item of ${operationName(item)} is in the cart`],
-                [asked.get(at.node), "the user looks at the cart"],
-                [at, "the user is shown a cart without it"],
+                [since, `the site acknowledges that the item of ${operationName(item)} is in the cart`],
+                [asked.get(at.node), "the user requests the cart"],
+                [at, "the user receives a cart without that item"],
               ],
             }
           }),

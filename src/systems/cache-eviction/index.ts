@@ -66,25 +66,31 @@ const Filled = Schema.TaggedStruct("Filled", { entries: Schema.Int, room: Schema
 
 const designs = {
   evict: {
-    description: "Which entry of a full cache goes for a new one?",
+    description: "Which entry does a full cache evict?",
     values: {
-      tinylfu: "the least recently used, unless the new one is used no more frequently",
-      lfu: "the least frequently used",
-      lru: { description: "the least recently used", breaks: ["scans-do-not-flush-the-cache"] },
-      fifo: { description: "the one that came first", breaks: ["scans-do-not-flush-the-cache"] },
-      random: { description: "any", breaks: ["scans-do-not-flush-the-cache"] },
+      tinylfu: "The cache evicts the LRU entry only for a key that is used more often (TinyLFU).",
+      lfu: "The cache evicts the least frequently used entry (LFU).",
+      lru: {
+        description: "The cache evicts the least recently used entry (LRU).",
+        breaks: ["scans-do-not-flush-the-cache"],
+      },
+      fifo: { description: "The cache evicts the oldest entry (FIFO).", breaks: ["scans-do-not-flush-the-cache"] },
+      random: { description: "The cache evicts a random entry.", breaks: ["scans-do-not-flush-the-cache"] },
     },
   },
   pin: {
-    description: "What becomes of a group that is to be pinned?",
+    description: "How does the cache pin a group of keys?",
     values: {
-      bounded: "it stays; a group for which others would have less than half of the room is refused",
+      bounded: "Pinned keys are never evicted, and the cache refuses to pin over 50 % of its capacity.",
       unbounded: {
-        description: "it stays, however many there are",
+        description: "Pinned keys are never evicted, and their number has no limit.",
         breaks: ["entries-fit-into-the-room"],
         unspecified: ["scans-do-not-flush-the-cache"],
       },
-      touch: { description: "it is treated as if it had just been asked for", breaks: ["pinned-entries-stay"] },
+      touch: {
+        description: "Pinning only counts as an access, so pinned keys can still be evicted.",
+        breaks: ["pinned-entries-stay"],
+      },
     },
   },
 } as const
@@ -130,10 +136,10 @@ const batch = 100
 
 export const cacheEviction = defineSystem({
   name: "cache-eviction",
-  description: "A cache has room for some of the keys, and a crowd, a scan and pinned entries compete for it.",
+  description: "Popular keys, a full scan and pinned entries compete for a cache of limited capacity.",
   parameters: {
-    keys: { min: 100, max: 10_000, default: 5000 },
-    room: { description: "entries that fit into the cache", min: 100, max: 10_000, default: 1000 },
+    keys: { description: "Number of distinct keys", min: 100, max: 10_000, default: 5000 },
+    room: { description: "Capacity of the cache, in entries", min: 100, max: 10_000, default: 1000 },
   },
   designs,
   nodes: { cache },
@@ -163,11 +169,11 @@ export const cacheEviction = defineSystem({
   },
   invariants: {
     "entries-fit-into-the-room": bounded(
-      "There are never more entries than there is room for.",
+      "The cache never holds more entries than its capacity.",
       facts(Filled).map(({ entries }) => entries),
       ({ parameters: { room = 0 } }) => room,
     ),
-    "pinned-entries-stay": always("What is pinned is there.", ({ on, check }) => {
+    "pinned-entries-stay": always("A pinned entry is always in the cache.", ({ on, check }) => {
       const pinned = new Map<number, At>()
       const asked = new Map<string, At | undefined>()
       on(answers(Site, "pin"), ({ call: { group } }, at) => void pinned.set(group, at))
@@ -179,7 +185,7 @@ export const cacheEviction = defineSystem({
       })
     }),
     "scans-do-not-flush-the-cache": always(
-      "A client that reads every key once costs the others at most a tenth of their hits.",
+      "A single scan of all keys reduces the other clients' cache hits by at most 10 %.",
       ({ on, check }) => {
         /** The last crowd before there was a scan. Who reads every key again and again is a crowd too: only the first scan counts. */
         let before: { readonly hits: number; readonly at: At } | undefined
@@ -206,9 +212,9 @@ export const cacheEviction = defineSystem({
           check(hits >= 0.9 * usual.hits, () => ({
             because: `${hits} hits after a scan, and ${usual.hits} before`,
             steps: [
-              [usual.at, `the crowd finds ${usual.hits} of its keys in the cache`],
-              [scanned, `${scanned?.node} reads every key, one after the other`],
-              [at, `the crowd finds ${hits}`],
+              [usual.at, `requests for popular keys get ${usual.hits} hits`],
+              [scanned, `${scanned?.node} scans all keys`],
+              [at, `requests for popular keys get ${hits} hits`],
             ],
           }))
         })

@@ -32,34 +32,49 @@ const hits = (from: number, until = Number.POSITIVE_INFINITY) =>
 
 export const cacheLoad = defineSystem({
   name: "cache-load",
-  description: "A thousand requests a second, of which caches answer most, and a database that can answer 300.",
-  parameters: { caches: { min: 1, max: 10 }, requests: { min: 700, max: 1000, default: 1000 } },
+  description: "Caches absorb most of 1,000 requests per second, in front of a database that can serve 300.",
+  parameters: {
+    caches: { description: "Number of cache nodes", min: 1, max: 10 },
+    requests: { description: "Request rate, in requests per second", min: 700, max: 1000, default: 1000 },
+  },
   designs: {
     overload: {
-      description: "Who may wait for the database?",
+      description: "How long may a query wait for the database?",
       values: {
-        shed: "requests whose clients will still be waiting",
-        queue: { description: "all", breaks: ["database-queue-stays-short"] },
+        shed: "The database sheds load: it rejects a query that has waited half the client's timeout.",
+        queue: {
+          description: "Queries wait for the database in an unbounded queue.",
+          breaks: ["database-queue-stays-short"],
+        },
       },
     },
     late: {
-      description: "What happens to a result that no client waits for any more?",
-      values: { store: "it is cached", discard: "it is discarded" },
+      description: "What happens to a result that arrives after its clients have timed out?",
+      values: {
+        store: "The web server caches a result even if its clients have timed out.",
+        discard: "The web server discards a result if its clients have timed out.",
+      },
     },
     miss: {
-      description: "Who asks the database?",
-      values: { "single-flight": "one request for all that wait", each: "every request" },
+      description: "How many queries do concurrent misses for one key cause?",
+      values: {
+        "single-flight": "Concurrent misses for a key share one query (single flight).",
+        each: "Every cache miss sends its own query to the database.",
+      },
     },
     restart: {
-      description: "What does a cache begin with after a restart?",
-      values: { empty: "nxdomain", warm: "what it had a few seconds before: it saves that on its disk" },
+      description: "What does a cache contain after a restart?",
+      values: {
+        empty: "The cache restarts empty (a cold start).",
+        warm: "The cache restores a snapshot that it saves to disk every 5 s.",
+      },
     },
     placement: {
-      description: "Which cache has a key?",
+      description: "How are keys assigned to cache nodes?",
       values: {
-        rendezvous: "the one with the highest hash of key and cache",
+        rendezvous: "A key goes to the node with the highest hash of key and node (rendezvous hashing).",
         modulo: {
-          description: "by the key's hash modulo the number of caches",
+          description: "A key goes to the node given by its hash modulo the number of nodes.",
           breaks: ["other-caches-keep-their-keys"],
         },
       },
@@ -76,12 +91,12 @@ export const cacheLoad = defineSystem({
   client: client(Site, "web"),
   invariants: {
     "database-queue-stays-short": bounded(
-      "No request waits for the database longer than its client does.",
+      "No query waits for the database longer than the client's timeout.",
       facts(Waited).map(({ millis }) => millis),
       () => patience,
     ),
     "other-caches-keep-their-keys": always(
-      "A key moves only if its cache is lost, or to one that is back.",
+      "A key moves only away from a cache node that failed, or to one that has returned.",
       ({ on, check }) => {
         const all: { readonly placed: typeof Placed.Type; readonly at: At }[] = []
         let lost: At | undefined
@@ -95,11 +110,11 @@ export const cacheLoad = defineSystem({
               return owner !== other && now.alive.includes(owner) && one.alive.includes(other)
             })
             check(key < 0, () => ({
-              because: `${key} moves from ${one.owners[key]} to ${now.owners[key]}, and both are there`,
+              because: `key ${key} moves from ${one.owners[key]} to ${now.owners[key]}, although both are up`,
               steps: [
                 [before, `key ${key} is on ${one.owners[key]}`],
-                [lost, `${lost?.node} is lost`],
-                [at, `key ${key} is looked for on ${now.owners[key]}`],
+                [lost, `${lost?.node} goes down`],
+                [at, `key ${key} now maps to ${now.owners[key]}`],
               ],
             }))
           }

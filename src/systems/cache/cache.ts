@@ -12,16 +12,16 @@ export const cacheServer = ({ design: { fill, update, restart }, parameters }: N
   serve(
     Cache,
     Effect.gen(function* () {
-      const follows = update === "follow" || update === "write-through"
+      const follows = update === "change-feed" || update === "write-through"
       // Whoever does not hear of changes has to begin anew.
       const saved = follows && restart !== "empty" ? yield* durable("/snapshot", Snapshot, nothing) : undefined
       const { at, entries } = saved?.value ?? nothing
       const rows = yield* rowsInMemory({
         follows,
-        compares: fill === "current",
+        compares: fill === "versioned",
         ttl: update === "ttl" ? parameters.ttl : Number.POSITIVE_INFINITY,
         // Nothing is newer than the newest: what has changed until now is not told.
-        from: { at: restart === "as-it-was" ? Number.MAX_SAFE_INTEGER : at, entries },
+        from: { at: restart === "snapshot-only" ? Number.MAX_SAFE_INTEGER : at, entries },
       })
       if (saved !== undefined) {
         const save = Effect.suspend(() => {

@@ -9,74 +9,97 @@ const stale = {
 
 export const designs = {
   fill: {
-    description: "Who may store in a cache what was read from the database?",
+    description: "Which fills does a cache accept?",
     values: {
-      current: "who has read the newest version that the cache has heard of",
-      anyone: { description: "everybody", ...stale },
+      versioned: {
+        description: "The cache rejects a fill that is older than the newest version it knows.",
+        aliases: ["current"],
+      },
+      unconditional: {
+        description: "The cache accepts every fill, even one with an outdated row.",
+        aliases: ["anyone"],
+        ...stale,
+      },
     },
   },
   update: {
-    description: "What happens to a cached row that changes?",
+    description: "How is a cached row invalidated?",
     values: {
-      follow: "the cache asks the database what has changed, and deletes it; without an answer it has nothing",
-      "delete-after": { description: "the server deletes it after the write", ...stale },
-      "delete-before": { description: "the server deletes it before the write", ...stale },
-      "write-through":
-        "the server writes it to the cache, which keeps the newer one, and asks the database what it has missed",
-      "write-both": {
-        description: "the server writes it to the cache as well, which asks nobody what it has missed",
+      "change-feed": {
+        description: "The cache polls a change feed to invalidate rows, and serves nothing if polling fails.",
+        aliases: ["follow"],
+      },
+      "delete-after": {
+        description: "The web server deletes the cache entry after it writes to the database.",
         ...stale,
       },
-      ttl: { description: "nothing, until its time to live is over", breaks: ["revocations-take-effect"] },
+      "delete-before": {
+        description: "The web server deletes the cache entry before it writes to the database.",
+        ...stale,
+      },
+      "write-through": "The web server writes through to the cache, which also polls for missed changes.",
+      "dual-write": {
+        description: "The web server writes to the database and the cache, and nothing repairs a missed write.",
+        aliases: ["write-both"],
+        ...stale,
+      },
+      ttl: {
+        description: "A cached row is not invalidated, and stays until its TTL expires.",
+        breaks: ["revocations-take-effect"],
+      },
       keep: {
-        description: "nothing, and it stays",
+        description: "A cached row is never invalidated and never expires.",
         breaks: ["no-stale-entry-remains", "revocations-take-effect", "staleness-is-bounded"],
       },
     },
   },
   source: {
-    description: "What does a server ask for a row that no cache has?",
+    description: "Where does a web server read a row after a cache miss?",
     values: {
-      primary: "the database",
+      primary: "The web server reads a missing row from the primary database.",
       replica: {
-        description: "a copy of it, which may be behind",
+        description: "The web server reads a missing row from a replica, which may lag.",
         breaks: ["revocations-take-effect"],
         unspecified: ["staleness-is-bounded"],
       },
     },
   },
   miss: {
-    description: "Who asks the database, where several wait for the same row?",
+    description: "How many queries do concurrent misses for one row cause?",
     values: {
-      "single-flight": "the first of them, for all",
-      each: { description: "each of them", breaks: ["one-query-per-row"] },
+      "single-flight": "Concurrent misses for a row on one web server share one query (single flight).",
+      each: { description: "Every cache miss sends its own query to the database.", breaks: ["one-query-per-row"] },
     },
   },
   restart: {
-    description: "What does a cache begin with after a restart?",
+    description: "What does a cache contain after a restart?",
     values: {
-      "catch-up": "what it had, but for what has changed since",
-      empty: "nxdomain",
-      "as-it-was": { description: "what it had, and it hears of changes from now on", ...stale },
+      "catch-up": "The cache restores its snapshot and invalidates the rows that have changed since.",
+      empty: "The cache restarts empty.",
+      "snapshot-only": {
+        description: "The cache restores its snapshot and misses the changes made since.",
+        aliases: ["as-it-was"],
+        ...stale,
+      },
     },
   },
   near: {
-    description: "Does each server have a cache of its own?",
+    description: "Does each web server have a local (near) cache?",
     values: {
-      none: "no",
-      versioned: "yes, which asks the database what has changed, for clients that have seen nothing newer",
+      none: "Web servers have no local cache.",
+      versioned: "A local cache polls for changes, and is bypassed if the client has seen a newer version.",
       broadcast: {
-        description: "yes, and whoever changes a row tells the other servers",
+        description: "Each web server has a local cache, and broadcasts invalidations to the others.",
         breaks: ["monotonic-reads", "read-your-writes", "revocations-take-effect"],
       },
     },
   },
   leaderboard: {
-    description: "How is the leaderboard kept?",
+    description: "How is the leaderboard maintained?",
     values: {
-      incremental: "score by score, as they change",
+      incremental: "The leaderboard applies each score change incrementally.",
       replace: {
-        description: "so too, and every so often it is computed anew and put in place",
+        description: "The leaderboard applies each change, but a periodic rebuild overwrites it.",
         breaks: ["leaderboard-matches-scores"],
       },
     },

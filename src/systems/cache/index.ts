@@ -46,14 +46,14 @@ const written = ({ wrote }: { readonly wrote: number }) => `version ${wrote}`
 
 export const cache = defineSystem({
   name: "cache",
-  description: "Web servers ask caches first, and a database for what they lack.",
+  description: "Web servers read from caches first, and from the database on a miss (cache-aside).",
   parameters: {
-    players: { min: 1, max: 100, default: 3 },
-    clients: { min: 1, max: 100, default: 2 },
-    caches: { min: 1, max: 10, default: 3 },
-    servers: { min: 1, max: 10, default: 2 },
+    players: { description: "Number of players", min: 1, max: 100, default: 3 },
+    clients: { description: "Number of clients", min: 1, max: 100, default: 2 },
+    caches: { description: "Number of cache nodes", min: 1, max: 10, default: 3 },
+    servers: { description: "Number of web servers", min: 1, max: 10, default: 2 },
     ttl: {
-      description: "time to live of what nobody deletes, in milliseconds",
+      description: "TTL of cache entries in the designs that expire them, in milliseconds",
       min: 100,
       max: 3_600_000,
       default: 10_000,
@@ -97,7 +97,7 @@ export const cache = defineSystem({
   },
   invariants: {
     "no-stale-entry-remains": eventually(
-      "Once faults have stopped, a cache has what the database has, or nothing.",
+      "After the faults end, every cached row matches the database.",
       held(Held),
       ({ on }) => {
         let stale: StaleEntry | undefined
@@ -115,14 +115,14 @@ export const cache = defineSystem({
           const { node, key, held, row } = stale
           const client = asked.get(held.at.operation)
           return {
-            because: `${node} has version ${held.version} of ${key}, and the database ${row?.version}`,
+            because: `${node} has version ${held.version} of ${key}, but the database has version ${row?.version}`,
             steps: [
               client === undefined
-                ? [started.get(node), `${node} starts again`]
+                ? [started.get(node), `${node} restarts`]
                 : [client, `${client.node} sends a request for ${key}`],
-              [queried.get(held.at.operation), `the database is asked for ${key}`],
-              [row?.at, `it has version ${row?.version} now`],
-              [held.at, `${node} is given version ${held.version}, and nobody will delete it`],
+              [queried.get(held.at.operation), `a web server queries the database for ${key}`],
+              [row?.at, `the database now has version ${row?.version}`],
+              [held.at, `${node} stores version ${held.version}, which is never invalidated`],
             ],
           }
         }
@@ -130,17 +130,17 @@ export const cache = defineSystem({
     ),
     "revocations-take-effect": {
       ...boundedStaleness(Site, permissions, () => 1000),
-      description: "Once a revocation has been acknowledged for a second, nobody enters by that permission.",
+      description: "A revoked permission grants no access later than 1 s after the revocation is acknowledged.",
     },
     "staleness-is-bounded": {
       // Clocks differ by a fifth, and a fill takes no longer than a client waits.
       ...boundedStaleness(Site, accesses, ({ parameters }) => 1.25 * (parameters.ttl ?? 0) + patience),
-      description: "No row that is served is older than its time to live and the time that a fill may take.",
+      description: "No read returns a row that has been stale for longer than 1.25× the TTL plus 1 s for the fill.",
     },
     "monotonic-reads": monotonicReads(accesses),
     "read-your-writes": readYourWrites(accesses),
     "one-query-per-row": always(
-      "A server has at most one query for a row at a time. It cannot know of those of other servers.",
+      "Each web server has at most one query in flight per row. Different servers may query the same row.",
       ({ on, check }) => {
         const open = new Set<string>()
         on(starts, (_, { node }) => {
@@ -155,7 +155,7 @@ export const cache = defineSystem({
       },
     ),
     "leaderboard-matches-scores": always(
-      "The leaderboard has every player once, by score, and by name where scores are equal.",
+      "The leaderboard lists every player once, ordered by score and then by player number.",
       ({ on, check }) => {
         const changes: (Record<"player" | "score" | "version", number> & { readonly since: At })[] = []
         on(stored(Rows), ({ key, value: { value: score, version } }, since) => {
@@ -171,11 +171,14 @@ export const cache = defineSystem({
             const wrong = right.find((player, place) => players[place] !== player)
             const last = changes.findLast(({ player, version }) => player === wrong && version <= at)
             return {
-              because: `after change ${at} it is ${players}, not ${right}`,
+              because: `after change ${at} the leaderboard is ${players}, not ${right}`,
               steps: [
                 [last?.since, `player ${wrong} has ${last?.score} points`],
-                [changes.find(({ version }) => version === at)?.since, `change ${at} is the last that it has heard of`],
-                [answered, `it shows ${players}, and should show ${right}`],
+                [
+                  changes.find(({ version }) => version === at)?.since,
+                  `change ${at} is the last one that the leaderboard received`,
+                ],
+                [answered, `the leaderboard shows ${players}, but should show ${right}`],
               ],
             }
           })

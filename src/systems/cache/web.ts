@@ -69,7 +69,7 @@ export const webServer = (place: NodeSelf) =>
           if (design.update === "delete-before") yield* caches.delete(key, null)
           const row = yield* database.save({ key, value })
           if (design.update === "delete-after") yield* caches.delete(key, row.version)
-          if (design.update === "write-through" || design.update === "write-both") yield* caches.set(key, row)
+          if (design.update === "write-through" || design.update === "dual-write") yield* caches.set(key, row)
           if (isTold) {
             near?.forget(key, null)
             yield* Effect.forEach(others, ({ forget }) => Effect.ignore(forget({ key })), { concurrency: "unbounded" })

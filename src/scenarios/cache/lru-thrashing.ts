@@ -5,10 +5,11 @@
 import { defineScenario, every } from "#run"
 import { cacheEviction } from "#systems"
 
-export const loop = defineScenario({
+export const lruThrashing = defineScenario({
   system: cacheEviction,
-  name: "cache/loop",
-  summary: "a loop over slightly more keys than fit: what is evicted is what is needed next",
+  name: "cache/lru-thrashing",
+  aliases: ["cache/loop"],
+  summary: "LRU thrashing: a client loops over 110 keys, and a cache of 100 always evicts the next one needed.",
   design: { evict: "lru" },
   parameters: { keys: 110, room: 100 },
   about: ["entries-fit-into-the-room"],

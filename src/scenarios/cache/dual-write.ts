@@ -16,11 +16,12 @@ const orders = [
 ]
 const startOf = (player: number) => 500 * (player + 1)
 
-export const twoWriters = defineScenario({
+export const dualWrite = defineScenario({
   system: cache,
-  name: "cache/two-writers",
-  summary: "two clients write a row to the database and to the cache, in each order that the steps can have",
-  design: { fill: "anyone", update: "write-both" },
+  name: "cache/dual-write",
+  aliases: ["cache/two-writers"],
+  summary: "Dual write: two writes reach the database and the cache in all 6 orders, and 2 leave a stale entry.",
+  design: { fill: "unconditional", update: "dual-write" },
   parameters: { players: orders.length, caches: 1, servers: 1 },
   topology: { sync: [1000, 6000] },
   expects: "violated",

@@ -2,10 +2,11 @@
 import { defineScenario, every } from "#run"
 import { cacheEviction } from "#systems"
 
-export const scan = defineScenario({
+export const scanPollution = defineScenario({
   system: cacheEviction,
-  name: "cache/scan",
-  summary: "a scan makes half of all requests, and evicts what everybody else asks for",
+  name: "cache/scan-pollution",
+  aliases: ["cache/scan"],
+  summary: "Cache pollution: a scan makes up 50 % of requests, and evicts the popular keys from an LRU cache.",
   design: { evict: "lru" },
   // Both are as far from the cache, so that they ask as often.
   topology: { clients: ["east"] },

@@ -1,0 +1,21 @@
+import { expect, it } from "vitest"
+import { type Input, named, run } from "#run"
+import { scenarios } from "#scenarios"
+
+it.each([
+  ["cache/two-writers", "cache/dual-write"],
+  ["cache/loop", "cache/lru-thrashing"],
+  ["cache/scan", "cache/scan-pollution"],
+  ["backup/fourteen-hours", "backup/slow-backup"],
+])("finds the scenario %s under its new name %s", (alias, name) => {
+  expect(named(scenarios, alias)?.name).toBe(name)
+})
+
+it("gives the same run for the old and the new names of design values", () => {
+  const scenario = named(scenarios, "cache/dual-write")
+  if (scenario === undefined) throw new Error("cache/dual-write is missing")
+  const digest = (design: Input["design"]) => run(scenario, { ...scenario.story(1), design }).digest
+  const renamed = digest({ fill: "versioned", update: "change-feed" })
+  expect(digest({ fill: "current", update: "follow" })).toBe(renamed)
+  expect(digest({})).not.toBe(renamed)
+})
