@@ -35,14 +35,17 @@ const service = (isBounded: boolean) =>
 
 export const busy = defineSystem({
   name: "busy",
-  description: "A service, and nearly as many requests as it can answer.",
-  parameters: { load: { description: "requests a second", min: 50, max: 400, default: 350 } },
+  description: "A service runs close to its capacity, and its clients retry immediately.",
+  parameters: { load: { description: "Request rate, in requests per second", min: 50, max: 400, default: 350 } },
   designs: {
     overload: {
       description: "How long may a request wait for a worker?",
       values: {
-        shed: "half as long as its client does",
-        queue: { description: "without a limit: soon all are served, and each too late", breaks: ["recovers"] },
+        shed: "The service sheds load: it rejects a request that has waited half the client's timeout.",
+        queue: {
+          description: "Requests wait in an unbounded queue, so a backlog makes all of them time out.",
+          breaks: ["recovers"],
+        },
       },
     },
   },

@@ -61,14 +61,14 @@ const cacheFor = (fill: "leased" | "plain") =>
 
 export const cacheAside = defineSystem({
   name: "cache-aside",
-  description: "Reads ask a cache first, and a database for what it lacks.",
-  parameters: { keys: { min: 1, max: 2 } },
+  description: "Clients read from a cache first, and from the database on a miss (cache-aside).",
+  parameters: { keys: { description: "Number of keys", min: 1, max: 2 } },
   designs: {
     fill: {
-      description: "Who may fill in a row?",
+      description: "Which client may fill the cache after a miss?",
       values: {
-        leased: "who missed it last, unless it was deleted since",
-        plain: { description: "whoever missed it", breaks: ["no-stale-row-remains"] },
+        leased: "Only the client with the latest lease may fill a row, and a delete revokes the lease.",
+        plain: { description: "Any client that missed a row may fill it.", breaks: ["no-stale-row-remains"] },
       },
     },
   },
@@ -92,7 +92,7 @@ export const cacheAside = defineSystem({
   },
   invariants: {
     "no-stale-row-remains": eventually(
-      "In the end no cached row is older than the database's.",
+      "After the faults end, no cached row is older than the row in the database.",
       held(Cached),
       ({ on }) => {
         const cached = new Map<number, Row | undefined>()

@@ -79,20 +79,23 @@ const server = ({ id, nodes, design: { order, spread } }: Place) =>
 
 export const chat = defineSystem({
   name: "chat",
-  description: "A chat on three servers, each with readers of its own.",
+  description: "Three chat servers replicate messages, and each serves its own clients.",
   designs: {
     order: {
       description: "In which order does a reader see messages?",
       values: {
-        arrival: "as they came to its server",
-        time: { description: "by the time of day at which they were written", breaks: ["causal"] },
+        arrival: "A server shows messages in the order in which it received them.",
+        time: { description: "A server sorts messages by their wall-clock timestamps.", breaks: ["causal"] },
       },
     },
     spread: {
-      description: "How does a message come to the other servers?",
+      description: "How does a message reach the other servers?",
       values: {
-        follow: "each reads the logs of the others",
-        push: { description: "its server also sends it to each of them at once", breaks: ["causal"] },
+        follow: "Each server pulls the logs of the other servers in order.",
+        push: {
+          description: "A server also pushes each new message directly to the other servers.",
+          breaks: ["causal"],
+        },
       },
     },
   },
@@ -102,27 +105,30 @@ export const chat = defineSystem({
   calls: Chat,
   client: ({ index, nodes }) => client(Chat, nodes.server[index], { timeout: "1 second" }),
   invariants: {
-    causal: always("Whoever sees a message sees before it all that its author had seen.", ({ on, check }) => {
-      // What a client has seen, and when; and what the author of a message had seen.
-      const seen = new Map<string, ReadonlyMap<string, At>>()
-      const behind = new Map<string, ReadonlyMap<string, At>>()
-      const sees = (messages: readonly string[], at: At) =>
-        void seen.set(at.node, new Map([...messages.map((id) => [id, at] as const), ...(seen.get(at.node) ?? [])]))
-      on(calls(Chat, "post"), ({ id }, { node }) => void behind.set(id, seen.get(node) ?? new Map()))
-      on(answers(Chat, "post"), ({ id }, at) => sees([id], at))
-      on(answers(Chat, "read"), ({ answer }, at) => {
-        for (const [place, id] of answer.entries())
-          for (const [other, known] of behind.get(id) ?? [])
-            check(
-              answer.slice(0, place).includes(other),
-              () => `${at.node} sees ${id}, and not before it ${other}, which its author had seen`,
-              known,
-            )
-        sees(answer, at)
-      })
-    }),
+    causal: always(
+      "A reader sees each message after all the messages that its author had seen (causal order).",
+      ({ on, check }) => {
+        // What a client has seen, and when; and what the author of a message had seen.
+        const seen = new Map<string, ReadonlyMap<string, At>>()
+        const behind = new Map<string, ReadonlyMap<string, At>>()
+        const sees = (messages: readonly string[], at: At) =>
+          void seen.set(at.node, new Map([...messages.map((id) => [id, at] as const), ...(seen.get(at.node) ?? [])]))
+        on(calls(Chat, "post"), ({ id }, { node }) => void behind.set(id, seen.get(node) ?? new Map()))
+        on(answers(Chat, "post"), ({ id }, at) => sees([id], at))
+        on(answers(Chat, "read"), ({ answer }, at) => {
+          for (const [place, id] of answer.entries())
+            for (const [other, known] of behind.get(id) ?? [])
+              check(
+                answer.slice(0, place).includes(other),
+                () => `${at.node} sees message ${id} without ${other} before it, although the author had seen ${other}`,
+                known,
+              )
+          sees(answer, at)
+        })
+      },
+    ),
     complete: converges(
-      "Every message comes to every server.",
+      "Every message eventually reaches every server.",
       facts(Holds).map(({ messages }) => messages),
     ),
   },

@@ -107,24 +107,33 @@ const mailer = (isIdempotent: boolean) =>
 
 export const cron = defineSystem({
   name: "cron",
-  description: "Three schedulers, of which one leads, have invoices sent when they are due.",
+  description: "Three schedulers elect a leader, which sends invoices through a mailer when they are due.",
   designs: {
     mailer: {
-      description: "What does the mailer do that is asked for an invoice again?",
+      description: "What does the mailer do with a duplicate request?",
       values: {
-        idempotent: "nothing: it remembers which it has sent",
-        plain: { description: "it sends it again", breaks: ["never-twice"] },
+        idempotent: "The mailer remembers the invoices that it has sent, and ignores duplicates.",
+        plain: { description: "The mailer sends the invoice again for a duplicate request.", breaks: ["never-twice"] },
       },
     },
     mark: {
       description: "When is an invoice marked as sent?",
-      values: { after: "once it is", before: { description: "before it is", breaks: ["never-missed"] } },
+      values: {
+        after: "The leader marks an invoice after sending it (at-least-once).",
+        before: {
+          description: "The leader marks an invoice before sending it (at-most-once).",
+          breaks: ["never-missed"],
+        },
+      },
     },
     election: {
-      description: "Who leads?",
+      description: "How does a scheduler become the leader?",
       values: {
-        majority: "whom a majority follows",
-        silence: { description: "who hears of no leader", breaks: ["one-leader"] },
+        majority: "A scheduler becomes the leader when a majority votes for it.",
+        silence: {
+          description: "A scheduler declares itself the leader when heartbeats stop.",
+          breaks: ["one-leader"],
+        },
       },
     },
   },
@@ -145,7 +154,7 @@ export const cron = defineSystem({
   },
   invariants: {
     "never-twice": always("No invoice is sent twice.", ({ on, check }) =>
-      on(stored(Sent), ({ key, value }) => check(value === 1, () => `${key} is sent ${value} times`)),
+      on(stored(Sent), ({ key, value }) => check(value === 1, () => `invoice ${key} is sent ${value} times`)),
     ),
     "never-missed": leadsTo(
       "Every invoice that was scheduled is sent.",

@@ -24,13 +24,16 @@ const replica = serve(
 
 export const quorum = defineSystem({
   name: "quorum",
-  description: "A register on three nodes, of which a majority is asked.",
+  description: "Three replicas store a register, and clients use quorum reads and writes.",
   designs: {
     read: {
       description: "What does a reader do with the newest value that it finds?",
       values: {
-        "write-back": "tell a majority of it before it answers",
-        trust: { description: "answer with it", breaks: ["linearizable"] },
+        "write-back": "The reader writes the newest value back to a quorum before it returns.",
+        trust: {
+          description: "The reader returns the newest value without writing it back.",
+          breaks: ["linearizable"],
+        },
       },
     },
   },

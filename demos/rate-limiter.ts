@@ -19,35 +19,47 @@ const patience = 1.1 * second
 
 export const rateLimiter = defineSystem({
   name: "rate-limiter",
-  description: "Two gateways ask one limiter whom they may let through.",
-  parameters: { users: { min: 1, max: 3 }, limit: { min: 1, max: 4 } },
+  description: "Two gateways share one rate limiter, which admits or rejects each request.",
+  parameters: {
+    users: { description: "Number of users", min: 1, max: 3 },
+    limit: { description: "Requests allowed per user and second", min: 1, max: 4 },
+  },
   designs: {
     clock: {
-      description: "By which clock does the limiter measure a second?",
+      description: "Which clock does the limiter use?",
       values: {
-        steady: "the one that never jumps",
-        wall: { description: "the time of day", breaks: ["within-limit"] },
+        steady: "The limiter uses a monotonic clock, which never jumps.",
+        wall: { description: "The limiter uses the wall clock, which can jump.", breaks: ["within-limit"] },
       },
     },
     window: {
-      description: "Which second counts?",
+      description: "Over which window does the limiter count requests?",
       values: {
-        sliding: "the last one",
-        fixed: { description: "the one on the clock, so that two bursts can meet", breaks: ["within-limit"] },
+        sliding: "The limiter counts requests in a sliding window.",
+        fixed: {
+          description: "The limiter counts in fixed windows, so two bursts can meet at a boundary.",
+          breaks: ["within-limit"],
+        },
       },
     },
     restart: {
-      description: "Whom does a limiter let through that has just started?",
+      description: "What does the limiter do after a restart?",
       values: {
-        wait: "nobody, for a second",
-        fresh: { description: "everybody: it has counted nobody yet", breaks: ["within-limit"] },
+        wait: "After a restart, the limiter rejects all requests for one window.",
+        fresh: {
+          description: "After a restart, the limiter admits requests at once, with its counts at zero.",
+          breaks: ["within-limit"],
+        },
       },
     },
     outage: {
-      description: "Whom does a gateway let through that cannot reach the limiter?",
+      description: "What does a gateway do when it cannot reach the limiter?",
       values: {
-        closed: "nobody",
-        open: { description: "everybody", breaks: ["within-limit"] },
+        closed: "A gateway rejects requests when the limiter is unreachable (fail closed).",
+        open: {
+          description: "A gateway admits requests when the limiter is unreachable (fail open).",
+          breaks: ["within-limit"],
+        },
       },
     },
   },
@@ -98,7 +110,7 @@ export const rateLimiter = defineSystem({
   calls: Visits,
   client: ({ index, nodes }) => client(Visits, nodes.gateway[index % 2], { timeout: "1 second" }),
   invariants: {
-    "within-limit": always("No user is let through more often than allowed, in any second.", (watch) => {
+    "within-limit": always("No user is admitted more often than the limit in any 1 s window.", (watch) => {
       const admitted = new Map<string, { readonly user: number; readonly at: At }>()
       watch.on(facts(Admitted), ({ user }, at) => {
         if (admitted.has(at.operation)) return
@@ -108,7 +120,7 @@ export const rateLimiter = defineSystem({
         )
         watch.check(
           recent.length <= (watch.parameters.limit ?? 1),
-          () => `user ${user} is let through ${recent.length} times in a second, not ${watch.parameters.limit}`,
+          () => `user ${user} is admitted ${recent.length} times in 1 s, but the limit is ${watch.parameters.limit}`,
           ...recent,
         )
       })

@@ -28,9 +28,14 @@ const server = (sync: boolean) =>
 
 export const oneNode = defineSystem({
   name: "register",
-  description: "One value on one node.",
+  description: "One server stores one value.",
   designs: {
-    write: { values: { durable: "to disk", "in-memory": { description: "to memory", breaks: ["linearizable"] } } },
+    write: {
+      values: {
+        durable: "The server syncs each write to disk.",
+        "in-memory": { description: "The server does not sync writes.", breaks: ["linearizable"] },
+      },
+    },
   },
   nodes: { server: ({ design }) => server(design.write === "durable") },
   calls: Register,

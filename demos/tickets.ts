@@ -62,11 +62,17 @@ const office = (again: "known" | "new", seats: number) =>
 export const tickets = defineSystem({
   name: "tickets",
   description: "A box office sells seats, and a printer prints the tickets.",
-  parameters: { shows: { min: 1, max: 3 }, seats: { min: 2, max: 20 } },
+  parameters: {
+    shows: { description: "Number of shows", min: 1, max: 3 },
+    seats: { description: "Number of seats per show", min: 2, max: 20 },
+  },
   designs: {
     again: {
-      description: "What is an order that arrives again?",
-      values: { known: "the same order", new: { description: "another one", breaks: ["one-seat-each"] } },
+      description: "How does the box office treat a duplicate order?",
+      values: {
+        known: "The box office recognizes a duplicate order and ignores it.",
+        new: { description: "The box office treats a duplicate as a new order.", breaks: ["one-seat-each"] },
+      },
     },
   },
   nodes: {
@@ -76,18 +82,18 @@ export const tickets = defineSystem({
   calls: Office,
   client: client(Office, "office", { deadline: "2 seconds" }),
   invariants: {
-    "one-seat-each": always("An order is for one seat.", ({ on, check }) =>
+    "one-seat-each": always("Each order gets at most one seat.", ({ on, check }) =>
       on(stored(Orders), ({ value: orders }) =>
         check(new Set(orders).size === orders.length, () => `${orders.at(-1)} has two seats`),
       ),
     ),
     "seats-are-enough": bounded(
-      "No more seats are sold than there are.",
+      "The box office never sells more seats than a show has.",
       stored(Orders).map(({ value: orders }) => orders.length),
       ({ parameters }) => parameters.seats ?? 0,
     ),
     "tickets-are-printed": leadsTo(
-      "Who was sold a seat gets a ticket.",
+      "Every acknowledged order eventually gets a printed ticket.",
       answers(Office, "buy").map(({ id }) => id),
       stored(Tickets).map(({ key }) => key),
     ),
@@ -97,7 +103,7 @@ export const tickets = defineSystem({
 export const lateAnswer = defineScenario({
   system: tickets,
   name: "tickets/late-answer",
-  summary: "the box office sells a seat, its answer is lost, and the client asks again",
+  summary: "Duplicate order: the box office sells a seat, its response is lost, and the client retries.",
   design: { again: "new" },
   expects: "violated",
   about: ["one-seat-each"],

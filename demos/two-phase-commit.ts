@@ -91,14 +91,17 @@ const settled = stored(Days).map(({ value: { trip, state } }) =>
 
 export const twoPhaseCommit = defineSystem({
   name: "two-phase-commit",
-  description: "A trip is booked with an airline, a hotel and a car rental, or with none of them.",
-  parameters: { days: { min: 1, max: 8 } },
+  description: "Two-phase commit books a trip with an airline, a hotel and a car rental, or with none of them.",
+  parameters: { days: { description: "Number of days that can be booked", min: 1, max: 8 } },
   designs: {
     doubt: {
-      description: "What does a participant do that has promised, and hears no more?",
+      description: "What does a prepared participant do when no decision arrives?",
       values: {
-        ask: "ask the coordinator until it answers",
-        presume: { description: "commit after a second", breaks: ["all-or-nothing"] },
+        ask: "A prepared participant polls the coordinator until it learns the decision.",
+        presume: {
+          description: "A prepared participant commits on its own after 1 s without a decision.",
+          breaks: ["all-or-nothing"],
+        },
       },
     },
   },
@@ -107,12 +110,12 @@ export const twoPhaseCommit = defineSystem({
   client: client(Trips, "coordinator", { timeout: "3 seconds", deadline: "10 seconds" }),
   invariants: {
     "all-or-nothing": agreement(
-      "A trip is booked with everybody or with nobody.",
+      "The coordinator and all participants reach the same outcome for a trip: commit or abort.",
       merge(settled, stored(Outcomes)),
       (trip, outcome, node) => `${node} has ${outcome} for ${trip}`,
     ),
     "invariants-end": leadsTo(
-      "Nobody is left in doubt.",
+      "Every prepared participant eventually commits or aborts.",
       promised,
       settled.map(({ key }, { node }) => `${key} at ${node}`),
     ),

@@ -18,7 +18,7 @@ const Bank = RpcGroup.make(
 const bankOf = (name: string, client: typeof BankClient.layer) =>
   defineSystem({
     name,
-    description: "Transfers between accounts, over HTTP.",
+    description: "An HTTP service transfers money between accounts in a SQL database.",
     nodes: { bank: BankServer.pipe(Layer.provide([sqlite({ filename: "bank.db" }), httpServer({ port: 3000 })])) },
     calls: Bank,
     clientLayer: client.pipe(Layer.provide(httpClient)),
@@ -28,7 +28,7 @@ const bankOf = (name: string, client: typeof BankClient.layer) =>
     },
     invariants: {
       "money-is-conserved": conserved(
-        "Money is neither made nor lost.",
+        "The sum of all balances never changes.",
         answers(Bank, "list").map(({ answer }) => answer.reduce((sum, { balance }) => sum + balance, 0)),
       ),
       "charged-once": atEnd(

@@ -45,7 +45,7 @@ const changes = SqlSchema.findAll({
 const clusterOf = (name: string, counters: typeof CounterLive) => {
   const system = defineSystem({
     name,
-    description: "Counters that live on the runners of a cluster.",
+    description: "An Effect cluster shards counters across three runners.",
     nodes: {
       db: sqliteServer({ filename: "cluster.db", port: 5432 }),
       runner: {
@@ -101,7 +101,7 @@ const clusterOf = (name: string, counters: typeof CounterLive) => {
     frozenRunner: defineScenario({
       system,
       name: `${name}/frozen-runner`,
-      summary: "a runner freezes in the middle of an addition, and wakes up when its counter has moved",
+      summary: "Expired lease: a runner pauses during an addition, and resumes after its counter has moved.",
       story: {
         lines: [
           { at: 0, client: 1, call: { _tag: "add", counter: "b", amount: 1 } },
