@@ -32,6 +32,8 @@ export interface Kernel {
   /** Whether a program has waited for a promise. */
   awaitsPromises: boolean
   readonly uncaught: (error: unknown) => void
+  /** Called when a program reaches outside the sandbox. */
+  readonly escaped: () => void
   readonly hostname: (node: number) => string
   /** On whose behalf it runs just now. */
   runningProcess(): Owner | undefined
