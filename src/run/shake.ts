@@ -5,7 +5,7 @@
  * failure that is reported is that of the lowest i.
  */
 import type { Verdict } from "#consistency"
-import { traced } from "#sim"
+import { inBatch, traced } from "#sim"
 import type { EveryKind } from "./aim/every.ts"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
 import type { Input } from "./input.ts"
@@ -72,16 +72,12 @@ export const shrinkFound = (
   { run: nth, invariant, reason }: Break,
   onTry: () => void = () => {},
 ): ViolationFound => {
-  const limit = Error.stackTraceLimit
-  Error.stackTraceLimit = 0
-  try {
+  return inBatch(() => {
     const { input: drawnFrom, how } = runOfBatch(scenario, options, nth)
     const { input, steps, tried, otherwise } = shrink(scenario, drawnFrom, invariant, { onTry })
     const found = { invariant, reason, run: nth, input, drawnFrom, how, shrinks: steps, tried }
     return otherwise === undefined ? found : { ...found, otherwise }
-  } finally {
-    Error.stackTraceLimit = limit
-  }
+  })
 }
 
 /** A batch's result from what was swept: findings are taken in the order of the runs. */

@@ -5,7 +5,7 @@ export { below, between, chance, draw, exponential, hashText, join, mix, Stream,
 export { epochMillis, HardwareClock } from "./hardware-clock.ts"
 export { closed, closedGlobals } from "./node-builtins.ts"
 export { callingFile, placeDuring, placeIn, toldWithPlace, traced, withoutStack } from "./place.ts"
-export { numberRequests, outsideGlass, wrapPlatform } from "./platform.ts"
+export { inBatch, numberRequests, outsideGlass, wrapPlatform } from "./platform.ts"
 export { dicePerFiber, Process, type Strategy, strategies } from "./process.ts"
 export { mayWaitAgain, outsidePromises } from "./promises.ts"
 export { NodeRandom } from "./random.ts"

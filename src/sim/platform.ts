@@ -170,12 +170,19 @@ const wrapGlobals = (): void => {
 
 const requestIds = "generateRequestId"
 
-/** Defines the inherited option, or removes it. */
-const inheritRequestIds = (isInherited: boolean): void => {
-  if (!isInherited) Reflect.deleteProperty(Object.prototype, requestIds)
+let isInherited = false
+/** The number of calls of `inBatch` that are under way. */
+let batches = 0
+
+/** Defines the inherited option while the running simulation needs it, and removes it afterwards. */
+const updateRequestIds = (): void => {
+  const isNeeded = glass?.numbersRequests === true || (isInherited && batches > 0)
+  if (isNeeded === isInherited) return
+  isInherited = isNeeded
+  if (!isNeeded) Reflect.deleteProperty(Object.prototype, requestIds)
   else
     Object.defineProperty(Object.prototype, requestIds, {
-      get: () => glass?.numbering(),
+      get: () => (glass?.numbersRequests === true ? glass.numbering() : undefined),
       set(this: object, value: unknown) {
         Object.defineProperty(this, requestIds, { value, configurable: true, enumerable: true, writable: true })
       },
@@ -188,12 +195,29 @@ const inheritRequestIds = (isInherited: boolean): void => {
  * Makes each simulated process number its RPC requests from 0, as a real process does.
  *
  * Effect's RpcClient uses one counter for the whole JavaScript process unless its options have `generateRequestId`. The user's code
- * writes those options, so they inherit the function from `Object.prototype`, and only while this simulation takes a step.
+ * writes those options, so they inherit the function from `Object.prototype` while this simulation takes a step.
  */
 export const numberRequests = (): void => {
-  if (glass === undefined || glass.numbersRequests) return
+  if (glass === undefined) return
   glass.numbersRequests = true
-  inheritRequestIds(true)
+  updateRequestIds()
+}
+
+/**
+ * Makes many runs in a row faster. Errors get no stack traces, and `Object.prototype` is restored once, after the last run, because each
+ * change to it discards V8's optimized code.
+ */
+export const inBatch = <A>(runs: () => A): A => {
+  const limit = Error.stackTraceLimit
+  Error.stackTraceLimit = 0
+  batches++
+  try {
+    return runs()
+  } finally {
+    batches--
+    Error.stackTraceLimit = limit
+    updateRequestIds()
+  }
 }
 
 /** Calls the real platform from inside a simulation, for adapters that are built on it. */
@@ -226,7 +250,6 @@ export const putUnder = (next: Glass | undefined): Glass | undefined => {
   wrapPlatform()
   const previous = glass
   glass = next
-  const numbersRequests = next?.numbersRequests === true
-  if (numbersRequests !== (previous?.numbersRequests === true)) inheritRequestIds(numbersRequests)
+  updateRequestIds()
   return previous
 }
