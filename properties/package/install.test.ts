@@ -138,7 +138,8 @@ const expectToWork = async (folder: string): Promise<void> => {
 }
 
 describe.concurrent("an install", { timeout }, () => {
-  it("from a git URL has type declarations that check the README's code", async () => {
+  // npm installs all development dependencies to build the clone, which takes too long for the slow tier.
+  it.runIf(isThorough)("from a git URL has type declarations that check the README's code", async () => {
     const folder = project("from-git", { type: "module" })
     const others = ["effect", "fast-check", "vitest", "@types/node"].map((name) => `${name}@${locked[name]}`)
     await run(folder, "npm", "i", "-D", "--prefer-offline", `git+${pathToFileURL(clone)}`, ...others)
