@@ -65,7 +65,7 @@ describe("a system that somebody brings along", () => {
   it("is told where two runs part, if something outlives them", async () => {
     const { out } = await ask("run", "tally/storm", ...load)
     expect(squeezed(out)).toMatch(
-      /two runs of this input part at [\d.]+ ms, with .*: `answered` \(brought\.ts:\d+\) is outside of the nodes/,
+      /two runs of this input diverge at [\d.]+ ms, with .*: `answered` \(brought\.ts:\d+\) is outside of the nodes/,
     )
   })
 
@@ -74,13 +74,13 @@ describe("a system that somebody brings along", () => {
     expect(code).toBe(1)
     expect(out).toMatch(/^ FAULTS +① one-way cut first→second at 0 ms for 1 s/m)
     expect(out).toMatch(/─ cut: tell \d+ ─+╳①/)
-    expect(squeezed(out)).toContain("NEAREST it passes if fault ① is left out")
+    expect(squeezed(out)).toContain("NEAREST The run passes if fault ① is removed")
   })
 
   it("is told how to wait longer, where time was up", async () => {
     const { code, out } = await ask("run", "repair/storm", ...load)
     expect(code).toBe(1)
-    expect(squeezed(out)).toMatch(/It does come true by [\d.]+ ms: within: "59 seconds" gives it the time/)
+    expect(squeezed(out)).toMatch(/It becomes true by [\d.]+ ms: set within: "59 seconds" to allow for that/)
     expect(await askJson("run", "patient/storm", ...load)).toMatchObject({ code: 0, json: { verdict: "holds" } })
   })
 })

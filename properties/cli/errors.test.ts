@@ -11,7 +11,7 @@ import { ask, askJson } from "./ask.ts"
 const load = ["--load", fileURLToPath(new URL("../fixtures/errors.ts", import.meta.url))]
 
 it("matrix does not pass a system whose runs end in a deadlock", async () => {
-  await expect(async () => matrix(waiting, { numRuns: 3 })).rejects.toThrow("nothing can happen any more")
+  await expect(async () => matrix(waiting, { numRuns: 3 })).rejects.toThrow("the run is stuck with no events left")
 })
 
 it("replay gives no verdict if two runs of the input differ", async () => {

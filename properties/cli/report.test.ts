@@ -70,7 +70,7 @@ describe("a run that keeps its invariants", () => {
   it("has no report, in text or in JSON", async () => {
     const { out } = await ask(...kept)
     expect(out).not.toContain(" NEAREST ")
-    expect(out).toContain("closest call")
+    expect(out).toContain("closest to a violation")
     expect(JSON.parse((await ask(...kept, "--json")).out)).not.toHaveProperty("report")
   })
 })
@@ -83,16 +83,16 @@ describe("shake", () => {
     expect(lines.length).toBeLessThanOrEqual(60)
     expect(lines[0]).toMatch(/^✗ recovers-the-durable-prefix/)
     expect(out).toMatch(
-      / FOUND {4}in run (\d+) of \1, [^(]+\([\d.]+ m?s\),\s+shrunk\s+in\s+\d+\s+steps\s+to\s+\d\s+operations?,\s+1\s+fault/,
+      / FOUND {4}in run (\d+) of \1 \([^.]+\)\s+after\s+[\d.]+\s+m?s,\s+shrunk\s+in\s+\d+\s+steps\s+to\s+\d\s+operations?,\s+1\s+fault/,
     )
-    expect(out).toMatch(/ COVERAGE of \d+ runs?, checked in: /)
+    expect(out).toMatch(/ COVERAGE runs \(of \d+\) that checked each invariant: /)
   })
 
   it("prints the evidence of a pass, and what is missing where it proves nothing", async () => {
     const { code, out } = await ask("shake", "replication/storm", "--runs", "3", "--jobs", "1")
     expect(code).toBe(2)
     expect(out).toMatch(/^\? replication\/storm is unknown in 3 runs, seed 1/)
-    expect(out).toMatch(/\d runs? {2}[a-z-]+ {3}unknown: 3 are needed/)
+    expect(out).toMatch(/\d runs? {2}[a-z-]+ {3}unknown: needs 3/)
     expect(out).toContain(" FAULTS ")
     for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(80)
   })
@@ -103,11 +103,11 @@ describe("diff", () => {
     const [a, b] = [await tokenOf(...lost), await tokenOf(...kept)]
     const same = await ask("diff", a, a)
     expect(same).toMatchObject({ code: 0, err: [] })
-    expect(same.out).toContain("The runs are the same")
+    expect(same.out).toContain("The runs are identical (")
     const other = await ask("diff", a, b)
     expect(other).toMatchObject({ code: 1, err: [] })
     expect(other.out).toContain("inputs  design ack: ")
-    expect(other.out).toMatch(/The runs are the same for \d+ entries, and part at [\d.]+ ms\./)
+    expect(other.out).toMatch(/The runs are identical for \d+ events, and diverge at [\d.]+ ms\./)
     const { code, out } = await ask("diff", a, b, "--json")
     expect(code).toBe(1)
     const json = JSON.parse(out)

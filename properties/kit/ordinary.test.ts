@@ -239,6 +239,6 @@ describe("a program in a node", () => {
     expect(flawOf(answering(Config.String("PORT")))).toMatch(/^server: ConfigError: .*Expected string at \["PORT"\]/)
     expect(
       flawOf(answering(Effect.flatMap(KeyValueStore.KeyValueStore, Effect.succeed) as Effect.Effect<unknown>)),
-    ).toMatch(/Service not found: \S+KeyValueStore; provide it to the program of the node/)
+    ).toMatch(/Service not found: \S+KeyValueStore; provide it to the node's program/)
   })
 })

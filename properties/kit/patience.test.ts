@@ -61,16 +61,14 @@ const page = (result: RunResult): string => {
 describe("what has not come true by the end of a run", () => {
   it("is told with how long it takes, and holds if it may take that long", () => {
     const report = page(storyOf(gossip("1 minute")))
-    const needed = /It does come true by [\d.]+ ms: within: "(\d+ seconds)" gives it the time/.exec(report)?.[1]
+    const needed = /It becomes true by [\d.]+ ms: set within: "(\d+ seconds)" to allow for that/.exec(report)?.[1]
     expect(needed).toBe("59 seconds")
     expect(storyOf(gossip("1 minute", { within: needed as "59 seconds" })).verdict).toBe("holds")
   })
 
   it("is told to be so much later, too, where that is so", () => {
-    expect(page(storyOf(gossip("never")))).toMatch(
-      /It has not come true by \d+ ms either; if it takes longer still, say so/,
-    )
-    expect(page(storyOf(gossip("never", { within: "50 seconds" })))).toContain("judged at its deadline, 52000 ms")
+    expect(page(storyOf(gossip("never")))).toMatch(/It is still false at \d+ ms; if it needs longer, set its within/)
+    expect(page(storyOf(gossip("never", { within: "50 seconds" })))).toContain("checked at its deadline, 52000 ms")
   })
 
   it("is unknown where the run ended before it had to", () => {
@@ -78,7 +76,7 @@ describe("what has not come true by the end of a run", () => {
     const [heard] = run(scenario, { ...scenario.story(1), until: 30_000_000 }).invariants
     expect(heard).toMatchObject({
       verdict: "unknown",
-      waits: expect.stringContaining("ended before it had to come true"),
+      waits: expect.stringContaining("ended before the invariant's deadline"),
     })
   })
 
@@ -97,6 +95,6 @@ it("answers that nobody waited for are no lost messages", () => {
     invariants: { heard: told(facts(Heard)) },
   })
   const lines = formatRun(run(scenarioOf(slow), scenarioOf(slow).story(1)))
-  expect(lines.join("\n")).toMatch(/· 11 without an answer, 11 answers too late\n/)
-  expect(lines).toContain("      never checked: 11 answers came too late; give client() a longer timeout")
+  expect(lines.join("\n")).toMatch(/· 11 with unknown outcome, 11 responses too late\n/)
+  expect(lines).toContain("      never checked: 11 responses arrived too late; give client() a longer timeout")
 })

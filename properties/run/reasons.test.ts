@@ -68,7 +68,7 @@ describe("two mistakes behind one invariant", () => {
 
   it("are both in the report of a test", async () => {
     await expect(holds(desk, { seed: 2 })).rejects.toThrow(
-      /was told "too many since \d".* ALSO {5}it breaks for another reason: \w+ was told "nought"\n +npx snowglobe replay sg1\./s,
+      /was told "too many since \d".* ALSO {5}Another run violates it differently: \w+ was told "nought"\n +npx snowglobe replay sg1\./s,
     )
   })
 })

@@ -146,14 +146,14 @@ describe("a run that is told", () => {
       const at = lines.findIndex((line) => line.includes(` ${name} `))
       if (exercised > 0) expect(lines[at]).toContain(` ${exercised}× `)
       if (closest !== undefined)
-        expect(lines[at + 1]?.trim()).toMatch(new RegExp(`^closest call at .*: ${closest.what}$`))
+        expect(lines[at + 1]?.trim()).toMatch(new RegExp(`^closest to a violation at .*: ${closest.what}$`))
     }
     expect(held.invariants.some(({ closest }) => closest !== undefined)).toBe(true)
     expect(lines).toContain("  faults: crash 1")
   })
 
   it("tells a mistake as one", () => {
-    expect(formatRun({ ...held, defect: "n1: boom" })).toContain("no verdict, but an error: n1: boom")
+    expect(formatRun({ ...held, defect: "n1: boom" })).toContain("no verdict because of an error: n1: boom")
   })
 })
 

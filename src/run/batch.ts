@@ -77,12 +77,16 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
   const under = (drawn: Input) => underBatch(scenario, drawn, design)
   if (every !== undefined) {
     const faults = (nth === 0 ? undefined : plannedFaults(scenario, options, every)[nth - 1]?.()) ?? []
-    const how = nth === 0 ? "in the story without its own faults" : `with every single ${nameOfFault(every)} in turn`
+    const how = nth === 0 ? "the scenario without its scripted faults" : `every single ${nameOfFault(every)} in turn`
     return { input: { ...calmStory(scenario, options), faults }, how }
   }
-  if (nth < 0) return { input: under({ ...(corpus[corpus.length + nth] as Input), design: {} }), how: "in the corpus" }
-  if (nth === 0) return { input: under(scenario.story(seed)), how: "in the story itself" }
-  if (nth % 2 === 1) return { input: under(keptInputOfRun(scenario, seed, nth)), how: "in a storm" }
+  if (nth < 0)
+    return {
+      input: under({ ...(corpus[corpus.length + nth] as Input), design: {} }),
+      how: "a saved input from the corpus",
+    }
+  if (nth === 0) return { input: under(scenario.story(seed)), how: "the scenario's scripted faults" }
+  if (nth % 2 === 1) return { input: under(keptInputOfRun(scenario, seed, nth)), how: "random faults" }
   const aimed = (nth - firstAimed) / 2
   const name = JSON.stringify(design)
   return aimedRun(scenario, under, name, seed, Math.floor(aimed / perRecording), aimed)

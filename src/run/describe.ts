@@ -9,11 +9,22 @@ import type { Input } from "./input.ts"
 import { few, plural } from "./page.ts"
 import { resolve } from "./resolve.ts"
 import type { RunResult } from "./result.ts"
-import { sayFault } from "./say-fault.ts"
+import { nameOfFault, sayFault } from "./say-fault.ts"
+
+const reasonWords: Readonly<Record<string, string>> = {
+  "answer too late": "response too late",
+  clogged: "link stalled",
+  "region cut": "region partitioned",
+} satisfies Partial<Record<Reason, string>>
+
+/** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
+export const sayReason = (reason = "none"): string => reasonWords[reason] ?? reason
 
 /** Why a message is late: it waits somewhere, or the connection that lost it sends it again. */
 const waits = (reason: Reason | undefined): string =>
-  reason === "clogged" || reason === "receiver paused" ? `held, ${reason}` : `${reason}, to be sent again`
+  reason === "clogged" || reason === "receiver paused"
+    ? `held, ${sayReason(reason)}`
+    : `${sayReason(reason)}, will be retransmitted`
 
 /** What must be known of a run to say what happened in it. It is asked anew each time, for a run under way may change. */
 export type Describable = Pick<RunResult, "scenario" | "input" | "world" | "trace">
@@ -105,9 +116,9 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
       case Kind.stopped:
         return "has stopped"
       case Kind.damage:
-        return `disk damaged: ${(value as { readonly how?: string }).how ?? "rot"}`
+        return `disk damaged: ${nameOfFault((value as { readonly how?: string }).how ?? "rot")}`
       case Kind.drop:
-        return `${say(result.trace.entry(entry.cause))}: ${reasons[entry.detail]}`
+        return `${say(result.trace.entry(entry.cause))}: ${sayReason(reasons[entry.detail])}`
       case Kind.hold:
         return `${say(result.trace.entry(entry.cause))}: ${waits(reasons[entry.detail])}`
       case Kind.duplicate:

@@ -57,10 +57,10 @@ class Tally {
   /** One line, and a new start. */
   take(): string | undefined {
     const parts = [
-      this.#ok > 0 ? `${plural(this.#ok, "call")} answered` : "",
+      this.#ok > 0 ? `${plural(this.#ok, "call")} succeeded` : "",
       this.#refused > 0 ? `${this.#refused} refused` : "",
-      this.#unknown > 0 ? `${this.#unknown} without an answer` : "",
-      this.#late > 0 ? `${plural(this.#late, "answer")} too late` : "",
+      this.#unknown > 0 ? `${this.#unknown} with unknown outcome` : "",
+      this.#late > 0 ? `${plural(this.#late, "response")} too late` : "",
       this.#lost > 0 ? `${plural(this.#lost, "message")} lost` : "",
     ].filter((part) => part !== "")
     this.#ok = 0
@@ -124,18 +124,18 @@ const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): reado
 const invariantLines = ({ invariants, trace }: RunResult, reported: string | undefined): readonly string[] => {
   let late = 0
   for (const entry of trace) if (isLateAnswer(entry)) late++
-  const untested = late === 0 ? "" : `: ${plural(late, "answer")} came too late; give client() a longer timeout`
+  const untested = late === 0 ? "" : `: ${plural(late, "response")} arrived too late; give client() a longer timeout`
   return invariants.flatMap(({ verdict, name, part, description, violation, exercised, waits, closest }) => {
     const times = exercised === 0 ? "" : `${exercised}×`
     const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
     if (inPart(part, name) === reported) return [head]
     if (violation !== undefined)
-      return [head, `      broken at ${formatInstant(violation.at)} ms: ${violation.because}`]
+      return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`]
     if (verdict === "unknown")
       return [head, `      ${waits ?? (exercised === 0 ? `never checked${untested}` : "unknown")}`]
     return closest === undefined
       ? [head]
-      : [head, `      closest call at ${formatInstant(closest.at)} ms: ${closest.what}`]
+      : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
   })
 }
 
@@ -160,7 +160,7 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     ...(fired.length === 0
       ? []
       : [`  faults: ${fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")}`, ""]),
-    ...(result.defect === undefined ? [] : [`no verdict, but an error: ${result.defect}`]),
+    ...(result.defect === undefined ? [] : [`no verdict because of an error: ${result.defect}`]),
     `${signs[result.verdict]} ${result.verdict} after ${formatInstant(result.virtualMicros)} ms, digest ${result.digest}`,
     ...(options.reported === undefined ? [replayLine(result, options.load ?? [])] : []),
   ].map(printable)

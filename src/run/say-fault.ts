@@ -11,7 +11,7 @@ const names: Readonly<Record<string, string>> = {
   swizzle: "random stalls",
   drop: "lost message",
   late: "late message",
-  twice: "doubled message",
+  twice: "duplicated message",
   bounce: "restart",
   stop: "graceful stop",
   upgrade: "rolling restart",
@@ -27,7 +27,7 @@ const names: Readonly<Record<string, string>> = {
   drift: "clock drift",
   jump: "clock jump",
   power: "power loss",
-  sever: "region cut off",
+  sever: "region partition",
   degrade: "slow region",
 } satisfies Partial<Record<FaultKind, string>>
 

@@ -37,13 +37,13 @@ describe("aimed runs", () => {
 
   it("leave every other run a storm, and say what they are aimed at", () => {
     const ways = Array.from({ length: 30 }, (_, nth) => runOfBatch(usual, { seed: 1 }, nth).how)
-    expect(ways[0]).toBe("in the story itself")
+    expect(ways[0]).toBe("the scenario's scripted faults")
     for (const [nth, way] of ways.slice(1).entries()) {
       expect(way).toMatch(
-        nth % 2 === 0 ? /^in a storm$/ : /^without any fault$|^aimed at (whoever leads|n\d \(.+\)|the answer to \w+)/,
+        nth % 2 === 0 ? /^random faults$/ : /^no faults$|^faults aimed at (the leader|n\d \(.+\)|the response to \w+)/,
       )
     }
-    expect(ways.filter((way) => way === "without any fault")).toHaveLength(2)
+    expect(ways.filter((way) => way === "no faults")).toHaveLength(2)
     const { steps } = sweep(usual, { seed: 1 }, 0, 30).tally
     expect(Object.values(steps).some((times) => times > 0)).toBe(true)
     expect(Object.values(steps)).toContain(0)
@@ -80,7 +80,7 @@ describe("aimed runs", () => {
     const scenario = scenarioOf(bank)
     const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
     const pursued = seeds.map((seed) => runOfBatch(scenario, { seed }, 4))
-    expect(new Set(pursued.map(({ how }) => how))).toEqual(new Set(["aimed at whoever is asked"]))
+    expect(new Set(pursued.map(({ how }) => how))).toEqual(new Set(["faults aimed at nodes that receive requests"]))
     const verdicts = pursued.map(({ input }) => run(scenario, input, { keep: "nothing" }).verdict)
     expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThan(2)
   })
@@ -92,7 +92,7 @@ describe("aimed runs", () => {
     const scenario = scenarios.find((each) => each.name === name) as Scenario
     const outages = Array.from({ length: 12 }, (_, nth) => runOfBatch(scenario, { seed: 1, design }, 40 * (nth + 1)))
     for (const { how, input } of outages) {
-      expect(how).toBe("in the story with one long outage")
+      expect(how).toBe("the scenario's workload with one long outage")
       expect(input.faults[0]).toSatisfy(({ at, for: lasts }) => at + lasts === input.calmAt)
     }
     const found = outages.find((each) => firstViolated(playOfBatch(scenario, each))?.name === invariant)
@@ -107,6 +107,6 @@ describe("aimed runs", () => {
   ] as const
   it.runIf(isThorough).each(hard)("find in 500 runs what took people years: %o", (design, invariant) => {
     const { violation } = shake(usual, { seed: 1, runs: 500, design, invariant })
-    expect(violation).toMatchObject({ invariant, how: expect.stringMatching(/^aimed at /) })
+    expect(violation).toMatchObject({ invariant, how: expect.stringMatching(/^faults aimed at /) })
   })
 })

@@ -47,9 +47,7 @@ describe("the nearest pass", () => {
       ...operations.filter((each) => !asked.some((other) => JSON.stringify(other) === JSON.stringify(each))),
     ]
     expect(differing.map(({ id }) => id)).toEqual([change.id])
-    expect(theirs.length + asked.length).toBe(
-      faults.length + operations.length - (change.how === "is left out" ? 1 : 0),
-    )
+    expect(theirs.length + asked.length).toBe(faults.length + operations.length - (change.how === "is removed" ? 1 : 0))
   })
 
   it.each(searched)("cannot be had a millisecond nearer, where it was moved: %s", (_, { finding, found }) => {

@@ -30,8 +30,8 @@ describe("the report of a pass", () => {
     expect(lines[0]).toBe("✔ replication/storm holds in 400 runs, seed 7")
     for (const name of scenario.about) expect(lines).toContain(`    200 runs  ${name}`)
     const text = lines.join(" ").replace(/\s+/g, " ")
-    expect(text).toContain("FAULTS crash 31, isolate 4 never: latency,")
-    expect(text).toContain("in 123 runs all of them were judged")
+    expect(text).toContain("FAULTS crash 31, isolate 4 never injected: latency,")
+    expect(text).toContain("in 123 runs no check was skipped")
     expect(text).toContain("CLOSEST acknowledged-writes-survive: w3 was on 1 other disk when n1 crashed (1234 ms)")
   })
 
@@ -40,11 +40,11 @@ describe("the report of a pass", () => {
     const exercised = { ...held.exercised, [thin]: 3 }
     const lines = formatPass({ ...held, verdict: "unknown", exercised })
     expect(lines[0]).toBe("? replication/storm is unknown in 400 runs, seed 7")
-    expect(lines).toContain(`      3 runs  ${thin}   unknown: 4 are needed`)
+    expect(lines).toContain(`      3 runs  ${thin}   unknown: needs 4`)
     for (const name of rest) expect(lines).toContain(`    200 runs  ${name}`)
     expect(formatPass({ ...held, exercised: { ...exercised, [thin]: 4 } })).toContain(`      4 runs  ${thin}`)
-    expect(lines.join(" ").replace(/\s+/g, " ")).toContain("that proves nothing")
-    expect(formatPass({ ...held, exercised: {} })).toContain(`      0 runs  ${thin}   unknown: 4 are needed`)
+    expect(lines.join(" ").replace(/\s+/g, " ")).toContain("the result is inconclusive")
+    expect(formatPass({ ...held, exercised: {} })).toContain(`      0 runs  ${thin}   unknown: needs 4`)
   })
 
   it("tells of one invariant alone, on a slide, and counts the others", () => {
@@ -52,14 +52,14 @@ describe("the report of a pass", () => {
     const lines = formatPass(held, { invariant })
     expect(lines.length).toBeLessThanOrEqual(22)
     expect(lines).toContain(`    200 runs  ${invariant}`)
-    expect(lines).toContain(`    200 runs  or more: each of the other ${others.length}`)
+    expect(lines).toContain(`    200 runs  or more: ${others.length} other invariants`)
     for (const name of others) expect(lines.join("\n")).not.toContain(name)
   })
 
   it("leaves out what it does not know", () => {
     const { closest: _, ...unmeasured } = held
     const lines = formatPass({ ...unmeasured, faultsFired: {}, design: {} })
-    expect(lines.join("\n")).not.toMatch(/CLOSEST|DESIGN|never:/)
+    expect(lines.join("\n")).not.toMatch(/CLOSEST|DESIGN|never (injected|aimed at):/)
     expect(lines).toContain(" FAULTS   none")
   })
 

@@ -71,7 +71,7 @@ describe("the picture of a report", () => {
     const { lines } = reported(election)
     const votes = lines.filter((line) => /■ votes: 1 = (first|second)/.test(line))
     expect(votes).toHaveLength(2)
-    expect(lines.join()).not.toMatch(/nothing to see at [^)]*voter/)
+    expect(lines.join()).not.toMatch(/no events shown for [^)]*voter/)
   })
 
   it("has the same instant for a call as the list of what was asked", () => {
@@ -83,7 +83,7 @@ describe("the picture of a report", () => {
   })
 
   it("has a heading for operations of which it shows none", () => {
-    expect(reported(mute).lines.join("\n")).toMatch(/^ WORKLOAD 12 operations, none of them in the picture$/m)
+    expect(reported(mute).lines.join("\n")).toMatch(/^ WORKLOAD 12 operations, none of them in the diagram$/m)
   })
 })
 

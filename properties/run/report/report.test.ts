@@ -41,7 +41,7 @@ describe("the report of the smallest counterexample", () => {
       const workload = section(lines, "WORKLOAD")
       for (const { id, client, call, answer } of report.workload.slice(-3)) {
         expect(workload).toContain(`${id} ${client} at `)
-        expect(workload).toContain(`: ${call} → ${answer ?? "not answered yet"}`)
+        expect(workload).toContain(`: ${call} → ${answer ?? "no response yet"}`)
       }
       if (input.operations.length <= 8) expect(report.workload).toHaveLength(input.operations.length)
       expect(report.faults.map(({ number }) => number)).toEqual(input.faults.map((_, nth) => nth + 1))
@@ -57,7 +57,7 @@ describe("the report of the smallest counterexample", () => {
     const head = lines.findIndex((line) => line.includes("t (ms)"))
     const ids = lines[head]?.trim().split(/\s+/).slice(2) ?? []
     const columns = ids.map((id) => lines[head]?.indexOf(` ${id}`) ?? -1).map((at) => at + 1)
-    const end = lines.findIndex((line) => line.includes("● called"))
+    const end = lines.findIndex((line) => line.includes("● call "))
     const drawn = lines.slice(head + 1, end)
     expect(drawn.length).toBeGreaterThan(8)
     expect(drawn.length).toBeLessThanOrEqual(33)
@@ -85,18 +85,18 @@ describe("the report of the smallest counterexample", () => {
     const lines = formatReport(report, { version: "9.9.9" })
     expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
     expect(lines.at(-2)).toContain(`--tui --at ${Math.ceil(report.rule.at / 1000)}ms`)
-    expect(lines.at(-1)).toMatch(
-      /^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · played twice, one trace$/,
-    )
+    expect(lines.at(-1)).toMatch(/^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · run twice, same trace$/)
     expect(lines.filter(isToPaste)).toHaveLength(2)
   })
 
   it("names a lag only where the invariant was false before that showed", () => {
     const [early, late] = [reportOn("ack=local"), reportOn("read=any")]
     expect(early.rule.since).toBeLessThan(early.rule.at)
-    expect(section(formatReport(early), "RULE")).toMatch(/first false at [\d.]+ ms, seen at [\d.]+ ms: [\d.]+ ms later/)
+    expect(section(formatReport(early), "RULE")).toMatch(
+      /violated at [\d.]+ ms, detected at [\d.]+ ms \([\d.]+ ms later\)/,
+    )
     expect(late.rule.since).toBeUndefined()
-    expect(section(formatReport(late), "RULE")).toContain("in what the client was told")
+    expect(section(formatReport(late), "RULE")).toContain("in a response to a client")
   })
 
   it("draws what did not arrive with its reason and the number of the fault behind it", () => {
@@ -133,13 +133,13 @@ describe("a report", () => {
   it("of a batch says how it was found, what was shrunk away, and what was never exercised", () => {
     const lines = formatReport(reportOf({ ...lost, batch }))
     expect(section(lines, "FOUND")).toBe(
-      "FOUND in run 14 of 400 (1.9 s), shrunk in 408 steps to 1 operation, 1 fault; leaving out any of it makes it pass. " +
-        "Shrunk away: 1 operation, 1 fault and every crash. Seen in 37 of 400 runs",
+      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault; each is needed to fail. " +
+        "Removed 1 operation and 1 fault (not needed: crash). Seen in 37 of 400 runs",
     )
     const coverage = section(lines, "COVERAGE")
     expect(coverage).toContain("acknowledged-writes-survive 390")
     expect(coverage).toContain("faults: crash 12, isolate 3 ")
-    expect(coverage).toContain("never happened: converges, latency")
+    expect(coverage).toContain("never checked or injected: converges, latency")
     expect(lines.length).toBeLessThanOrEqual(60)
   })
 
@@ -165,7 +165,7 @@ describe("a report", () => {
     }
     const report = reportOf(findingOf(run(lost.scenario, needless)))
     expect(report.minimal).toBe(false)
-    expect(formatReport(report).join("\n")).not.toContain("leaving out any")
+    expect(formatReport(report).join("\n")).not.toContain("each is needed")
     const story = scenarioOf("replication/lost-write")
     const crash = [{ id: "f1", kind: "crash" as const, target: "n1", at: 3_000_000 }]
     expect(reportOf(findingOf(run(story, { ...story.story(1), faults: crash }))).minimal).toBeUndefined()

@@ -42,7 +42,7 @@ export interface Aim {
 /** A run of a batch, and how it was come by. */
 export interface BatchRun {
   readonly input: Input
-  /** In words, after "found". */
+  /** Where its faults came from, as a noun phrase: "random faults". */
   readonly how: string
   readonly aim?: Aim
   /** Where it had to be played up to its calm to find its faults: that run, which keeps nothing. */
@@ -150,7 +150,7 @@ const behindAnswer = ({ supports, cast }: Recording, dice: Dice, name: string): 
   const classes = [...supports.values()]
   const failure = ({ operation }: Support, faults: readonly Fault[]): Failure => ({
     faults,
-    words: `the answer to ${operation}`,
+    words: `the response to ${operation}`,
     struck: [],
   })
   const disksOf = ([one]: readonly Support[]) => one?.synced.length ?? 0
@@ -212,13 +212,13 @@ export const aimedRun = (
 ): BatchRun => {
   if (nth % perCalm === 0) {
     const input = under(workloadOf(scenario, new Dice(seed, streams.calm).below(2 ** 32), nth + 1, true))
-    return { input, how: "without any fault" }
+    return { input, how: "no faults" }
   }
   const dice = new Dice(seed, streams.aimed, nth)
   if ((nth + 1) % perOutage === 0 && isLed(scenario)) {
     const story = { ...under(scenario.story(dice.below(2 ** 32))), faults: [] }
     const played = pursue(scenario, story, "safety-only", "nothing", dice, longOutage)
-    return { input: played.input, how: "in the story with one long outage", begun: played }
+    return { input: played.input, how: "the scenario's workload with one long outage", begun: played }
   }
   const way = ways[nth % ways.length]
   // Of several nodes that fail together, hardly any system survives as many as are struck.
@@ -226,13 +226,13 @@ export const aimedRun = (
   if (way === "pursuit") {
     const drawn = workloadOf(scenario, new Dice(seed, streams.pursuit).below(2 ** 32), nth + 1)
     const played = pursue(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)
-    const how = `aimed at ${isLed(scenario) ? "whoever leads" : "whoever is asked"}`
+    const how = `faults aimed at ${isLed(scenario) ? "the leader" : "nodes that receive requests"}`
     return { input: played.input, how, begun: played }
   }
   const recording = recordingOf(scenario, under, batch, seed, recorded)
   const { input, classes, supports } = recording
   const known = [...classes.keys()]
-  if (known.length === 0) return { input, how: "aimed at nobody" }
+  if (known.length === 0) return { input, how: "no step to aim a fault at" }
   const strike = way === "answer" && supports.size > 0 ? behindAnswer : atStep
   const failures = ["a", "b"].slice(dice.below(2)).map((name) => strike(recording, dice, name))
   const whole = normalise(scenario, {
@@ -241,7 +241,7 @@ export const aimedRun = (
   })
   return {
     input: { ...whole, faults: withinBudget(resolve(scenario, whole), whole, mode) },
-    how: `aimed at ${failures.map(({ words }) => words).join(" and ")}`,
+    how: `faults aimed at ${[...new Set(failures.map(({ words }) => words))].join(" and ")}`,
     aim: { struck: failures.flatMap(({ struck }) => struck), known },
   }
 }

@@ -148,10 +148,10 @@ const afterAnyStep = "right after any step of a node"
 
 /** What none of them is, and where they were tried. */
 const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>> = {
-  crash: [`single crash of ${length}`, "at any instant of this story"],
+  crash: [`single crash of ${length}`, "at any time in this scenario"],
   pause: [`single pause of ${length}`, afterAnyStep],
   isolate: [`single isolation of ${length}`, afterAnyStep],
-  drop: ["single lost message", "anywhere in this story"],
+  drop: ["single lost message", "anywhere in this scenario"],
   blackout: ["blackout", afterAnyStep],
   burst: ["burst of as many faults as the design tolerates", afterAnyStep],
 }
@@ -159,25 +159,25 @@ const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>>
 /** What is true where no run of them breaks an invariant, which is to be named after it. */
 export const claimOf = (kind: EveryKind, after?: string): string => {
   const [what, where] = tried[kind]
-  return `no ${what}, ${after === undefined ? where : `at a step that reads “${after}”`}, breaks`
+  return `no ${what}, ${after === undefined ? where : `at a step that matches “${after}”`}, violates`
 }
 
 const struck: Readonly<Record<EveryKind, string>> = {
   crash:
-    `a node loses power, and all that is not synced, between two of its steps, and is back ${length} after the first. ` +
-    "A crash that begins elsewhere between the two, and ends then, is the same run",
-  pause: `a node freezes right after one of its steps, for ${length}. No other instant was tried`,
-  isolate: `a node is cut off right after one of its steps, for ${length}. No other instant was tried`,
-  drop: "a message is lost that a node or a client has sent before faults stop",
+    `a node crashes between two of its steps, loses unsynced data, and restarts ${length} after the first step. ` +
+    "Any other crash time between the two steps, with the same restart time, gives the same run",
+  pause: `a node pauses for ${length} right after one of its steps. No other times were tried`,
+  isolate: `a node is isolated for ${length} right after one of its steps. No other times were tried`,
+  drop: "the network drops one message that a node or client sent before the recovery phase",
   blackout:
-    "all nodes lose power right after a step of one of them, and all that is not synced, and start again at once. " +
-    "No other instant was tried",
+    "right after a step of one node, all nodes crash, lose unsynced data, and restart at once. " +
+    "No other times were tried",
   burst:
-    `right after a step a node loses its power, or its disk, for ${length}; as many others as the design tolerates lose ` +
-    "their power with it, and clocks are as wrong as they may be. No other instant was tried",
+    `right after a step, a node crashes for ${length} and may lose its disk; as many other nodes as the design tolerates ` +
+    "crash with it, and clock errors are at their allowed maximum. No other times were tried",
 }
 
 /** What was played, as exactly as it can be said. */
 export const coveredBy = (kind: EveryKind, runs: number, planned: number): string =>
-  `the story without its own faults, and ${runs < planned ? `${runs - 1} of ` : ""}${plural(planned - 1, "run")} ` +
-  `with one more: ${struck[kind]}`
+  `the scenario without its scripted faults, and ${runs < planned ? `${runs - 1} of ` : ""}${plural(planned - 1, "run")} ` +
+  `in which ${struck[kind]}`

@@ -1,7 +1,7 @@
 /** Two runs side by side, as text: what they share, where they part, and what only one of them has after that. */
 
 import { cellsOf, padEnd, printable } from "#text"
-import { asciiOnly } from "../describe.ts"
+import { asciiOnly, sayReason } from "../describe.ts"
 import { formatInstant } from "../notation.ts"
 import { beside, cut, plural } from "../page.ts"
 import type { Difference, Side } from "./diff.ts"
@@ -20,9 +20,9 @@ const rowsLater = 12
 /** What happened, in a few words: who, and what, or which message and what became of it. */
 export const sayTold = ({ kind, node, peer, words, reason }: SharedEntry): string => {
   if (kind === "deliver") return `${peer}→${node} ${words}`
-  if (kind === "drop") return `${node}╳${peer} ${reason}: ${words}`
-  if (kind === "hold") return `${node}→${peer} held, ${reason}: ${words}`
-  if (kind === "duplicate") return `${node}→${peer} copied: ${words}`
+  if (kind === "drop") return `${node}╳${peer} ${sayReason(reason)}: ${words}`
+  if (kind === "hold") return `${node}→${peer} held, ${sayReason(reason)}: ${words}`
+  if (kind === "duplicate") return `${node}→${peer} duplicated: ${words}`
   return `${node} ${words}`.trimStart()
 }
 
@@ -73,7 +73,7 @@ const condensed = (rows: readonly DiffRow[]): readonly string[] => {
   const lines: string[] = []
   let skipped = 0
   const skip = () => {
-    if (skipped > 0) lines.push(`  ${`⋮ ${skipped} the same`.padEnd(cell)} │ ⋮`)
+    if (skipped > 0) lines.push(`  ${`⋮ ${skipped} identical`.padEnd(cell)} │ ⋮`)
     skipped = 0
   }
   for (const [at, row] of rows.entries()) {
@@ -107,24 +107,24 @@ export const formatDiff = (difference: Difference, options: { readonly ascii?: b
   const lines = [
     ...sideLines("A", a),
     ...sideLines("B", b),
-    ...beside("inputs", inputs.length === 0 ? "the same" : inputs.join(" · "), width, 8, 6),
+    ...beside("inputs", inputs.length === 0 ? "identical" : inputs.join(" · "), width, 8, 6),
     "",
     ...(same
-      ? [`The runs are the same, all ${plural(common, "entry").replace("entrys", "entries")}.`]
+      ? [`The runs are identical (${plural(common, "event")}).`]
       : [
-          `The runs are the same for ${common} entries, and part at ${formatInstant(partedAt)} ms.`,
+          `The runs are identical for ${plural(common, "event")}, and diverge at ${formatInstant(partedAt)} ms.`,
           "",
           `  ${"A".padEnd(cell)} │ B`,
           ...shown.map(line),
           ...condensed(near),
-          ...(later.length === 0 ? [] : ["", "  turning points after that, of one of them alone"]),
+          ...(later.length === 0 ? [] : ["", "  later key events that occur in only one run"]),
           ...later.slice(0, rowsLater).map(line),
           ...(later.length > rowsLater ? [`  and ${later.length - rowsLater} more`] : []),
           "",
-          `After they part both have ${counts.together} entries at one instant and ${counts.moved} otherwise;`,
-          `${counts.onlyA} are only in A, ${counts.onlyB} only in B.`,
-          "= both  ~ both, at another instant or in another order  < only A  > only B",
-          "≠ something else becomes of a message or a call",
+          `After that, they share ${counts.together} events at the same time and ${counts.moved} moved events;`,
+          `${counts.onlyA} are only in A, and ${counts.onlyB} are only in B.`,
+          "= identical  ~ different time or order  < only in A  > only in B",
+          "≠ a message or call has a different outcome",
         ]),
   ].map(printable)
   return options.ascii === true ? asciiOnly(lines) : lines

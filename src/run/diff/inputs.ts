@@ -12,7 +12,7 @@ const records = (
   [...new Set([...Object.keys(a), ...Object.keys(b)])]
     .sort()
     .filter((key) => a[key] !== b[key])
-    .map((key) => `${noun} ${key}: ${a[key] ?? "as usual"} → ${b[key] ?? "as usual"}`)
+    .map((key) => `${noun} ${key}: ${a[key] ?? "default"} → ${b[key] ?? "default"}`)
 
 /** What differs between two lists of things that bear ids; told one by one while they are few. */
 const lists = <A extends { readonly id: string }>(
@@ -52,7 +52,7 @@ export const inputDifferences = (a: Input, b: Input): readonly string[] => [
   ...lists("operation", a.operations, b.operations, sayOperation),
   // As they are typed: exact, where words are rounded.
   ...lists("fault", a.faults, b.faults, formatFault),
-  ...(a.calmAt === b.calmAt ? [] : [`calm ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
-  ...(a.core.join() === b.core.join() ? [] : [`core ${a.core.join(" ")} → ${b.core.join(" ")}`]),
+  ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
+  ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),
   ...(a.until === b.until ? [] : [`end ${formatTime(a.until)} → ${formatTime(b.until)}`]),
 ]

@@ -14,6 +14,6 @@ export const partingOf = (result: RunResult): string | undefined => {
   const where = first === undefined ? "" : ` at ${formatInstant(first.at)} ms, with ${sayTold(first)}`
   const why =
     formatOutside(scenario) ??
-    "something outlives a run, such as a variable at the top of a module, or is not simulated"
-  return `two runs of this input part${where}: ${why}`
+    "some state outlives a run (such as a module-level variable), or something is not simulated"
+  return `two runs of this input diverge${where}: ${why}`
 }

@@ -25,7 +25,7 @@ const actionOf = (entry: Entry, who: string, say: (entry: Entry) => string): str
     case Kind.refuse:
       return `${who}'s disk rejects writes`
     case Kind.sync:
-      return `${who} ${say(entry)}, though it is not`
+      return `${who} ${say(entry)}, but it is not`
     default:
       return undefined
   }
@@ -60,7 +60,7 @@ export const effectsOf = (result: RunResult, cone: Cone, last: number): Readonly
       ...(latest === undefined || dead.length === 1
         ? []
         : [`${dead.length} messages are lost, the last one ${message(latest)}`]),
-      ...(held === 0 ? [] : [held === 1 ? "1 message is held back" : `${held} messages are held back`]),
+      ...(held === 0 ? [] : [held === 1 ? "1 message is stalled" : `${held} messages are stalled`]),
       ...(copied === 0 ? [] : [copied === 1 ? "1 message arrives twice" : `${copied} messages arrive twice`]),
     ].join("; ")
   }

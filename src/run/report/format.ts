@@ -85,7 +85,7 @@ export class Teller {
         .flatMap(({ choice, value, question, description: does, sound, soundSentence }, nth) =>
           this.section(
             nth === 0 ? "DESIGN" : "",
-            `${choice}=${value}: ${question} ${does} (sound is ${choice}=${sound}: ${soundSentence})`,
+            `${choice}=${value}: ${question} ${does} (fix with ${choice}=${sound}: ${soundSentence})`,
           ),
         ),
       ...(design.length > choices ? this.section("", `and ${plural(design.length - choices, "other choice")}`) : []),
@@ -95,22 +95,20 @@ export class Teller {
   found(): Lines {
     const { found, minimal, operations, faults } = this.#report
     const small = `${plural(operations, "operation")}, ${plural(faults.length, "fault")}`
-    const needed = minimal === true ? "; leaving out any of it makes it pass" : ""
-    if (found === undefined) return this.section("FOUND", `in the run that was asked for: ${small}${needed}`, 2)
+    const needed = minimal === true ? "; each is needed to fail" : ""
+    if (found === undefined) return this.section("FOUND", `in the given run: ${small}${needed}`, 2)
     const { run, runs, how, millis, steps, shrunkAway: away, seenIn } = found
-    const where =
-      run === 0
-        ? `${how ?? "in the story itself"}, the first run`
-        : `in run ${run + 1} of ${runs}${how === undefined ? "" : `, ${how}`}`
+    const where = `in run ${run + 1}${run === 0 ? "" : ` of ${runs}`}${how === undefined ? "" : ` (${how})`}`
     const gone = [
       ...(away !== undefined && away.operations > 0 ? [plural(away.operations, "operation")] : []),
       ...(away !== undefined && away.faults > 0 ? [plural(away.faults, "fault")] : []),
-      ...(away !== undefined && away.families.length > 0 ? [`every ${listed(away.families.slice(0, 6))}`] : []),
     ]
+    const kinds = away?.families.slice(0, 6).map(nameOfFault) ?? []
     return this.section(
       "FOUND",
-      `${where} (${seconds(millis)}), shrunk in ${plural(steps, "step")} to ${small}${needed}` +
-        `${gone.length === 0 ? "" : `. Shrunk away: ${listed(gone)}`}` +
+      `${where} after ${seconds(millis)}, shrunk in ${plural(steps, "step")} to ${small}${needed}` +
+        `${gone.length === 0 ? "" : `. Removed ${listed(gone)}`}` +
+        `${gone.length === 0 || kinds.length === 0 ? "" : ` (not needed: ${kinds.join(", ")})`}` +
         `${seenIn === undefined ? "" : `. Seen in ${seenIn} of ${runs} runs`}`,
       3,
     )
@@ -118,11 +116,10 @@ export class Teller {
 
   workload(): Lines {
     const { workload, operations } = this.#report
-    if (operations === 0) return this.section("WORKLOAD", "none: no client asks for anything")
+    if (operations === 0) return this.section("WORKLOAD", "none: no client sends a request")
     const told = workload.slice(-this.#detail.asked)
     const lines = told.flatMap(({ id, client, at, call, answer, returnedAt }, nth) => {
-      const end =
-        answer === undefined || returnedAt === undefined ? "not answered yet" : `${answer} (${ms(returnedAt)})`
+      const end = answer === undefined || returnedAt === undefined ? "no response yet" : `${answer} (${ms(returnedAt)})`
       return this.section(
         nth === 0 ? "WORKLOAD" : "",
         `${operationName(id)}  ${client} at ${ms(at)}: ${call} → ${end}`,
@@ -131,7 +128,7 @@ export class Teller {
     })
     const others = operations - told.length
     if (told.length === 0)
-      return this.section("WORKLOAD", `${plural(operations, "operation")}, none of them in the picture`)
+      return this.section("WORKLOAD", `${plural(operations, "operation")}, none of them in the diagram`)
     return others === 0 ? lines : [...lines, ...this.section("", `and ${others} more`)]
   }
 
@@ -155,8 +152,8 @@ export class Teller {
     const quiet = cast.filter((id) => !lanes.includes(id))
     const out = diagram.past - rows.filter(({ drawn }) => drawn !== "broken").length
     const notes = [
-      ...(out > 0 ? [`${out} other entries of its past are left out`] : []),
-      ...(quiet.length > 0 ? [`nothing to see at ${listed(quiet.slice(0, 6))}`] : []),
+      ...(out > 0 ? [`${plural(out, "related event")} omitted`] : []),
+      ...(quiet.length > 0 ? [`no events shown for ${listed(quiet.slice(0, 6))}`] : []),
     ]
     return [
       ...drawRows(cast, rows, this.#width),
@@ -169,10 +166,10 @@ export class Teller {
     const { required, seen, at, since, told, calmAt, patience } = this.#report.rule
     const when =
       calmAt !== undefined
-        ? `judged ${endings[patience?.ended ?? "time"]} ${ms(at)}; faults stopped at ${ms(calmAt)}${waiting(calmAt, patience)}`
+        ? `checked ${endings[patience?.ended ?? "time"]} ${ms(at)}; faults stopped at ${ms(calmAt)}${waiting(calmAt, patience)}`
         : since !== undefined && since < at
-          ? `first false at ${ms(since)}, seen at ${ms(at)}: ${ms(at - since)} later`
-          : `first false at ${ms(at)}${told ? ", in what the client was told" : ""}`
+          ? `violated at ${ms(since)}, detected at ${ms(at)} (${ms(at - since)} later)`
+          : `violated at ${ms(at)}${told ? ", in a response to a client" : ""}`
     return [
       ...(required === undefined ? [] : this.#ruling(" RULE     required", required)),
       ...(seen === undefined ? [] : this.#ruling("          seen", seen)),
@@ -203,21 +200,24 @@ export class Teller {
   nearest(): Lines {
     const { nearest, repaired, searched, isGivenUp } = this.#report
     const repair =
-      repaired === undefined ? undefined : `under ${formatDesign(repaired.design)} ${underSound[repaired.verdict]}`
+      repaired === undefined
+        ? []
+        : this.section("", `${underSound[repaired.verdict]} \`${formatDesign(repaired.design)}\`.`, 2)
     if (searched === 0) return []
     if (nearest === undefined) {
-      const none = `no run that passes was found near it in ${searched}${isGivenUp ? ", and more would take too long" : ""}`
-      return this.section("NEAREST", `${none}${repair === undefined ? "" : `; ${repair}`}`, 2)
+      const none = `No similar run that passes was found (${searched} tried${isGivenUp ? "; out of time" : ""}).`
+      return [...this.section("NEAREST", none, 2), ...repair]
     }
     const { here, there } = nearest.first ?? {}
     const first = [
-      ...(here === undefined ? [] : [`here at ${ms(here.at)} ${here.what}`]),
-      ...(there === undefined ? [] : [`there at ${ms(there.at)} ${there.what}`]),
+      ...(here === undefined ? [] : [`failing run, ${ms(here.at)}: ${here.what}`]),
+      ...(there === undefined ? [] : [`passing run, ${ms(there.at)}: ${there.what}`]),
     ]
     return [
-      ...this.section("NEAREST", `it passes if ${nearest.change}${repair === undefined ? "" : `; and ${repair}`}`, 2),
-      ...(first.length === 0 ? [] : this.section("", `first difference: ${first.join("; ")}`, 2)),
+      ...this.section("NEAREST", `The run passes if ${nearest.change}.`, 2),
+      ...(first.length === 0 ? [] : this.section("", `First difference: ${first.join("; ")}`, 2)),
       ...this.#command(nearest),
+      ...repair,
     ]
   }
 
@@ -225,7 +225,7 @@ export class Teller {
     const { otherwise } = this.#report
     if (otherwise === undefined) return []
     const { because } = otherwise
-    return [...this.section("ALSO", `it breaks for another reason: ${because}`, 2), ...this.#command(otherwise)]
+    return [...this.section("ALSO", `Another run violates it differently: ${because}`, 2), ...this.#command(otherwise)]
   }
 
   #command({ replay }: { readonly replay?: string }): Lines {
@@ -240,11 +240,11 @@ export class Teller {
       all.map(([name, times]) => `${name} ${times}`).join(", ")
     const never = [...neverExercised, ...neverFired.map(nameOfFault)]
     return [
-      ...this.section("COVERAGE", `of ${plural(runs, "run")}, checked in: ${counted(exercised)}`, 3),
+      ...this.section("COVERAGE", `runs (of ${runs}) that checked each invariant: ${counted(exercised)}`, 3),
       ...(fired.length === 0
         ? []
         : this.section("", `faults: ${counted(fired.map(([kind, times]) => [nameOfFault(kind), times]))}`, 2)),
-      ...(never.length === 0 ? [] : this.section("", `never happened: ${never.join(", ")}`, 2)),
+      ...(never.length === 0 ? [] : this.section("", `never checked or injected: ${never.join(", ")}`, 2)),
     ]
   }
 
@@ -253,13 +253,13 @@ export class Teller {
     const at = `${Math.ceil(rule.at / 1000)}ms`
     const screen = replay === undefined ? [] : replay.includes(" replay ") ? [`--tui --at ${at}`] : ["--tui"]
     const again =
-      build.same === undefined ? "played once" : build.same ? "played twice, one trace" : "played twice, two traces"
+      build.same === undefined ? "run once" : build.same ? "run twice, same trace" : "run twice, traces differ"
     const name = version === undefined ? [] : [`snowglobe ${version}`]
     const built = [...name, `format ${build.format}`, `digest ${build.digest.slice(0, 8)}`, again]
     return [
       `replay  ${replay ?? "too long for a token: --save FILE, then snowglobe replay FILE"}`,
       ...screen.map(
-        (flags) => `        and with ${flags} on the screen${flags.includes("at") ? ", where it breaks" : ""}`,
+        (flags) => `        add ${flags} to open the terminal UI${flags.includes("at") ? " at the violation" : ""}`,
       ),
       cut(`build   ${built.join(" · ")}`, this.#width),
       ...(build.parting === undefined ? [] : beside("", `${build.parting}.`, this.#width, left - 2, 4)),
@@ -270,7 +270,7 @@ export class Teller {
 /** When something had not come true. */
 const endings: Readonly<Record<Patience["ended"], string>> = {
   deadline: "at its deadline,",
-  silence: "when nothing could happen any more, at",
+  silence: "when no events were left, at",
   time: "when the run ended, at",
 }
 
@@ -279,15 +279,15 @@ const waiting = (calmAt: number, patience: Patience | undefined): string => {
   const { later } = patience ?? {}
   if (later === undefined) return ""
   return later.isTrue
-    ? `. It does come true by ${ms(later.at)}: within: "${Math.ceil((later.at - calmAt) / 1_000_000)} seconds" gives it the time`
-    : `. It has not come true by ${ms(later.at)} either; if it takes longer still, say so by within`
+    ? `. It becomes true by ${ms(later.at)}: set within: "${Math.ceil((later.at - calmAt) / 1_000_000)} seconds" to allow for that`
+    : `. It is still false at ${ms(later.at)}; if it needs longer, set its within option`
 }
 
 /** What the sound design makes of the same input. */
 const underSound: Readonly<Record<Verdict, string>> = {
-  holds: "the same input holds",
-  violated: "the same input breaks it too",
-  unknown: "the same input does not check it",
+  holds: "Fix: the same run passes with",
+  violated: "The same run also fails with",
+  unknown: "The same run gives no verdict with",
 }
 
 const formatDesign = (design: Readonly<Record<string, string>>): string =>

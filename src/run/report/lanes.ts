@@ -6,6 +6,7 @@
  * that is down has a broken lane.
  */
 import { padEnd, widthOf, writeCells } from "#text"
+import { sayReason } from "../describe.ts"
 import { formatInstant } from "../notation.ts"
 import { cut } from "../page.ts"
 import type { ReportRow } from "./rows.ts"
@@ -42,7 +43,7 @@ const glyphs: Partial<Record<ReportRow["drawn"], string>> = {
 }
 
 /** What the glyphs mean. */
-export const legend = "● called  ◆ returned  ■ did  ╳ lost  ✝ down  ↑ up  ! fault  ×n times"
+export const legend = "● call  ◆ return  ■ event  ╳ lost  ✝ down  ↑ up  ! fault  ×n repeats"
 
 class Page {
   readonly #lanes: readonly string[]
@@ -117,7 +118,8 @@ class Page {
   #label({ words, reason }: ReportRow, room: number): string {
     const fits = (said: string) => (widthOf(said) + 4 <= room ? ` ${said} ` : widthOf(said) <= room ? said : undefined)
     if (reason === undefined) return fits(words) ?? ""
-    return fits(`${reason}: ${words}`) ?? fits(reason) ?? cut(reason, room)
+    const why = sayReason(reason)
+    return fits(`${why}: ${words}`) ?? fits(why) ?? cut(why, room)
   }
 }
 

@@ -204,7 +204,7 @@ export const search = (finding: Finding, cone: Cone, trail: ReadonlySet<number>)
       if (there !== undefined) return { input: there, change: { id: move.id, of: move.of, how: move.how(delta) } }
     }
     const left = needless && all?.find((each) => !needless.includes(each))
-    return left && { input: left.input, change: { id: left.id, of: left.of, how: "is left out" } }
+    return left && { input: left.input, change: { id: left.id, of: left.of, how: "is removed" } }
   })()
   const counted = {
     ...(needless && {

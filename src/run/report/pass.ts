@@ -59,17 +59,17 @@ const verdictOf = (
   { scenario, verdict, runs, survivable, exercised, every, after, planned = runs }: Held,
   invariant?: string,
 ) => {
-  if (runs < planned) return `nothing broke in ${runs} of ${planned} runs, and the others were not played`
+  if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
   if (verdict === "unknown") {
-    return `nothing broke, and that proves nothing: ${formatOutside(scenario) ?? "something was hardly checked"}`
+    return `no violation, but the result is inconclusive: ${formatOutside(scenario) ?? "an invariant was checked too rarely"}`
   }
   if (every !== undefined) {
     const judged = Object.keys(exercised)
     return `${claimOf(every, after)} ${judged.length === 1 ? judged[0] : "an invariant"}`
   }
   return (
-    `nothing broke, and ${invariant ?? "every invariant"} was checked; ` +
-    `in ${plural(survivable, "run")} all ${invariant === undefined ? "of them" : "invariants"} were judged`
+    `no violation, and ${invariant ?? "every invariant"} was checked; ` +
+    `in ${plural(survivable, "run")} no check was skipped`
   )
 }
 
@@ -80,8 +80,8 @@ const aimedAt = ({ steps = {} }: Held): readonly string[] => {
   if (never.length === all.length) return []
   const most = all.slice(0, Math.min(3, all.length - never.length)).map(([step, times]) => `${step} ${times}`)
   return [
-    `at ${all.length - never.length} of ${plural(all.length, "kind")} of steps; most often: ${most.join("; ")}`,
-    ...(never.length === 0 ? [] : [`never: ${never.join("; ")}`]),
+    `at ${all.length - never.length} of ${plural(all.length, "kind")} of step; most often: ${most.join("; ")}`,
+    ...(never.length === 0 ? [] : [`never aimed at: ${never.join("; ")}`]),
   ]
 }
 
@@ -100,7 +100,7 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     const times = exercised[name] ?? 0
     const least = leastExercised(scenario, name, runs)
     const isThin = every === undefined && scenario.about.includes(name) && times < least
-    const thin = isThin ? `   unknown: ${least} are needed` : ""
+    const thin = isThin ? `   unknown: needs ${least}` : ""
     return `${plural(times, "run").padStart(12)}  ${name}${thin}`
   })
   const fired = Object.entries(faultsFired)
@@ -121,7 +121,7 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     ...evidence,
     ...(others.length === 0
       ? []
-      : [`${plural(fewest, "run").padStart(12)}  or more: each of the other ${others.length}`]),
+      : [`${plural(fewest, "run").padStart(12)}  or more: ${plural(others.length, "other invariant")}`]),
     "",
     ...(every === undefined
       ? section(
@@ -132,7 +132,7 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
       : []),
     ...(every !== undefined || fired.length === 0 || never.length === 0 || invariant !== undefined
       ? []
-      : section("", `never: ${never.map(nameOfFault).join(", ")}`)),
+      : section("", `never injected: ${never.map(nameOfFault).join(", ")}`)),
     ...(invariant === undefined ? aimedAt(held) : []).flatMap((words, nth) =>
       section(nth === 0 ? "AIMED" : "", words, 4),
     ),

@@ -20,7 +20,7 @@ export const formatSlide = (report: Report, options: Omit<ReportOptions, "versio
   const { nearest, diagram } = report
   const slides = detailLevels.map((detail) => {
     const teller = new Teller(report, width, detail)
-    const passes = nearest === undefined ? [] : teller.section("NEAREST", `it passes if ${nearest.change}`, 1)
+    const passes = nearest === undefined ? [] : teller.section("NEAREST", `The run passes if ${nearest.change}.`, 1)
     const below = ["", ...teller.why(), ...passes]
     const room = height - around - below.length
     return { room, lines: () => [...teller.diagram(room), ...below] }
