@@ -46,7 +46,7 @@ describe("without anybody to ask", () => {
   it("judges anew what somebody gave", async () => {
     const { code, out } = await ask("8", "--answers", "b", "--faults", "isolate:n1@146+500", "--repair", "c")
     expect(code).toBe(0)
-    expect(out).toContain("Wrong, it is: all three")
+    expect(out).toContain("Wrong. The answer: all three")
     expect(out).toContain("“two” is right if only n1 is cut off")
     expect(out).toContain("Par: 1 fault, 465 ms")
     expect(out).toContain("c  ✔ ✔ ✔")
@@ -139,7 +139,7 @@ describe("on the screen", () => {
       terminal.press("9\r")
       await terminal.until("Does c1 always see its")
       terminal.press("a ")
-      await terminal.until("✗  Wrong, it is: not always")
+      await terminal.until("✗  Wrong. The answer: not always")
       terminal.press(" ")
       await terminal.until("Goal")
       terminal.press("q")

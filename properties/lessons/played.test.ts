@@ -51,7 +51,7 @@ describe.concurrent("in a terminal", () => {
     const wrong = letterOf(question.answers.findIndex(({ rightIf }) => rightIf !== undefined))
     // Whoever does not want to wait is told at once.
     terminal.press(`${wrong} `)
-    await until("✗  Wrong, it is: ")
+    await until("✗  Wrong. The answer: ")
     terminal.press("y")
     await until("This is that run.")
 

@@ -30,7 +30,7 @@ const save = async (name: string, ...run: readonly string[]): Promise<string> =>
 describe("a diagram", () => {
   it("tells in order who sent what, and what broke", async () => {
     const text = await save("lost-write.mmd", ...crashed)
-    const told = ["actor p3 as c1", "p3->>p0: w10", "c1 gets an ack for w10", "n1: loses power", "is lost"]
+    const told = ["actor p3 as c1", "p3->>p0: w10", "c1 gets an ack for w10", "n1: power fails", "is lost"]
     const places = told.map((words) => text.indexOf(words))
     expect(places).not.toContain(-1)
     expect(places).toEqual(places.toSorted((a, b) => a - b))
@@ -47,7 +47,10 @@ describe("a diagram", () => {
   it("is refused of a run in which nothing broke", async () => {
     const file = join(folder, "whole.mmd")
     const { code, err } = await ask("run", "replication/lost-write", "--save", file)
-    expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("is not written: nothing broke")] })
+    expect({ code, err }).toEqual({
+      code: 3,
+      err: [expect.stringContaining("is not written: a diagram needs a violation")],
+    })
   })
 })
 
@@ -116,7 +119,7 @@ describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one
     const other = await played(page, first.digest)
     expect(other.line).toContain("--design ack=quorum")
     expect(await digestOf(other.line)).toBe(other.digest)
-    expect(await page.ask(`document.getElementById("verdict").textContent`)).toContain("Nothing is broken")
+    expect(await page.ask(`document.getElementById("verdict").textContent`)).toContain("No violation")
     expect(await page.ask(`document.querySelectorAll("figure").length`)).toBe(2)
     expect(await barriersOf(page)).toEqual([])
 
@@ -173,7 +176,7 @@ describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one
     await page.until(`document.body.classList.contains("alive")`)
     expect(await page.ask(`document.getElementById("steps").childElementCount`)).toBe(0)
     await press(`${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
-    await says("Wrong, it is: ")
+    await says("Wrong. The answer: ")
     expect(await barriersOf(page)).toEqual([])
     await press("y")
     await says("This is that run.")

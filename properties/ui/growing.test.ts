@@ -110,21 +110,21 @@ describe("its screen", () => {
   }
 
   it("names the symptom, and never the remedy", () => {
-    expect(seen(80, 24)).toContain("How far will it get?")
+    expect(seen(80, 24)).toContain("How many days will the site last?")
     goOn(player.game)
     for (const [columns, rows] of [
       [80, 24],
       [120, 40],
     ] as const)
       expect(seen(columns, rows)).toMatch(
-        /✗ Day 3, \d+:00: \d+ requests slow or failed\.\n A page is made in \d+ ms\. A search takes/,
+        /✗ Day 3, \d+:00: \d+ requests slow or failed\.\n A page renders in \d+ ms\. A search takes/,
       )
   })
 
   it("says what a remedy has done that did not help", () => {
     player.press("j")
     goOn(player.game)
-    expect(seen(80, 24)).toMatch(/% of the pages were in the cache\. And a search still takes \d+ ms\./)
+    expect(seen(80, 24)).toMatch(/% of the pages were cache hits\. A search still takes \d+ ms\./)
   })
 
   it("leads to the scenario that has the symptom for real", () => {

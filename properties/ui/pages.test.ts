@@ -15,19 +15,19 @@ describe("e", () => {
   it("tells all about a node, and what befell it", () => {
     const about = told(press(sit("replication/lost-write"), "space", "s", "e"))
     expect(about).toContain("n1: replica in east")
-    expect(about).toContain("slow disk n1 ×20 since 1.900 s: the disk is many times slower")
+    expect(about).toContain("slow disk n1 ×20 since 1.900 s: disk I/O takes longer")
   })
 
   it("follows what a client asked for last", () => {
     const about = told(press(wait(sit("replication/lost-write"), 20), "space", "left", "up", "e"))
-    expect(about).toMatch(/everything that w16 caused, until c1 got the answer after 5\.1 ms\n/)
+    expect(about).toMatch(/events caused by w16: c1 received the response after 5\.1 ms\n/)
     expect(about).toMatch(/ 1\.900 +\+0\.0 +c1 +w16: write b\n/)
   })
 
   it("tells of the selected event what caused it, and follows its operation to the end", () => {
     const controller = press(sit("replication/lost-write"), "space", "2", "/", ..."applies", "enter", "up", "e")
     const about = told(controller)
-    expect(about).toMatch(/^Entry \d+ of \d+\n.* applies .*\n\ncaused by\n/)
+    expect(about).toMatch(/^Event \d+ of \d+\n.* applies .*\n\ncaused by\n/)
     expect(about).toMatch(/▸ .* applies entry \d+\n/)
     const selected = controller.scene().rows(1)[0]
     expect(about).toContain(`${selected?.words}\n`)
@@ -37,11 +37,13 @@ describe("e", () => {
     const controller = press(scenes["just broken"](), "space", "space", "3", "e")
     const about = told(controller)
     expect(about).toMatch(/^An acknowledged write is in the log/)
-    expect(about).toMatch(/ \d\.\d+ {2}✔ checked, \d+ times so far\n +\d\.\d+ {2}✗ broken\n +c1 got an acknowledgement/)
-    expect(about).toContain("the report\n✗ acknowledged-writes-survive")
+    expect(about).toMatch(
+      / \d\.\d+ {2}✔ first checked \(\d+× so far\)\n +\d\.\d+ {2}✗ violated\n +c1 got an acknowledgement/,
+    )
+    expect(about).toContain("failure report\n✗ acknowledged-writes-survive")
     expect(about).toMatch(/ WHY +\d+/)
     const other = press(scenes["another design survived"](), "3", "e")
-    expect(told(other)).toMatch(/ack=local {2}✗ broken at \d.*\n {2}ack=quorum {2}✔ holds/)
+    expect(told(other)).toMatch(/ack=local {2}✗ violated at \d.*\n {2}ack=quorum {2}✔ holds/)
   })
 
   it("tells what every panel shows and what to try there, in the columns of a small screen", { tags: "slow" }, () => {

@@ -42,12 +42,12 @@ it("an order is followed, a link of its way cut, and another design chosen", { t
   await screen.until("PAUSED")
   await pressUntil(keys.up, /▸.*: placed in/)
   screen.press("e")
-  await screen.until("everything that o")
+  await screen.until("events caused by o")
   for (const stage of ["names", "store", "orders", "events"]) {
     await pressUntil(keys.down, new RegExp(`(c|web)\\d→${stage}\\.proxy\\d`))
   }
   screen.press("q")
-  await screen.until(() => !screen.text().includes("everything that o"))
+  await screen.until(() => !screen.text().includes("events caused by o"))
 
   // The view no longer hears of what happens.
   screen.press("1")

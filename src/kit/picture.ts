@@ -248,7 +248,7 @@ class HeldPicture implements Picture {
     // Where the system has a view of its own, nobody needs what the files tell.
     const said = all.filter(({ name }) => Object.hasOwn(this.#says.views, name))
     return {
-      role: term === undefined ? "" : "leads",
+      role: term === undefined ? "" : "leader",
       isLeader: term !== undefined,
       term: term ?? "",
       holds: (said.length > 0 ? said : all).map(({ shown }) => shown),

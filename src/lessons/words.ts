@@ -7,7 +7,7 @@ import { atPeace, type Fate, isPassed, type Played } from "./played.ts"
 
 /** Whether an answer is right, and why. */
 export const sayReply = ({ isRight, right, reading }: Reply): string => {
-  const verdict = isRight === undefined ? "" : isRight ? "Right: " : "Wrong, it is: "
+  const verdict = isRight === undefined ? "" : isRight ? "Right: " : "Wrong. The answer: "
   return `${verdict}${right.says} (${reading.says}). The reason: ${right.because}.`
 }
 
@@ -23,8 +23,8 @@ export const costOf = (played: Played, lesson: Lesson, repair: Repair): Reading 
 export const trialWords = ({ flaws }: Lesson) =>
   flaws === undefined
     ? {
-        asks: "Three storms are coming. Which repair survives them all?",
-        waits: "The storms are on their way …",
+        asks: "Which repair survives three runs with random faults?",
+        waits: "The three runs are in progress …",
         fails: "does not survive",
         passes: "survives all three",
       }
@@ -49,7 +49,7 @@ export const failureIn = (
   const flaw = lesson.flaws?.[nth]
   return {
     nth,
-    says: flaw === undefined ? `a storm breaks ${fates[nth]?.broken?.invariant}` : `it passes where ${flaw.says}`,
+    says: flaw === undefined ? `a run violates ${fates[nth]?.broken?.invariant}` : `it passes where ${flaw.says}`,
   }
 }
 

@@ -19,7 +19,7 @@ type Form = (told: Told) => Result.Result<string, string> | Promise<Result.Resul
 const forms: Readonly<Record<string, Form>> = {
   ".mmd": ({ film }) =>
     film.playback === undefined
-      ? Result.fail("nothing broke, and a diagram tells how something does; .svg and .html show any run")
+      ? Result.fail("a diagram needs a violation, and this run has none; use .svg or .html")
       : Result.succeed(diagramOf(film)),
   ".svg": (told) => Result.succeed(movingPicture(told)),
   ".html": async (told) => Result.map(await scriptFor(told.result.scenario), (script) => pageOf(told, script)),
@@ -31,9 +31,9 @@ export const isForm = (ending: string): boolean => Object.hasOwn(forms, ending)
 export const tellIn = async (ending: string, shared: Shared): Promise<Result.Result<string, string>> => {
   const { result, broken } = shared
   const { scenario, input, outcome } = result
-  if (outcome === "stopped") return Result.fail("the run was stopped before its end")
+  if (outcome === "stopped") return Result.fail("the run was stopped before it finished")
   const film = Film.whole(scenario, input, broken === undefined ? {} : { about: [broken.invariant] })
-  return forms[ending]?.({ ...shared, film }) ?? Result.fail(`there is no form ${ending}`)
+  return forms[ending]?.({ ...shared, film }) ?? Result.fail(`there is no file format ${ending}`)
 }
 
 /** The page of a lesson, or one line that says why there is none. */

@@ -211,7 +211,7 @@ export class Controller implements Commands {
     const { next } = this.session
     if (next === undefined) return
     this.#enter(next)
-    this.say(`the story has been told: it begins again with seed ${next.run.input.seed}`)
+    this.say(`the scenario has ended and restarts with seed ${next.run.input.seed}`)
   }
 
   /** Lets time go by; where a message waits for a decision meanwhile, time stops and it is asked for. */
@@ -353,7 +353,7 @@ export class Controller implements Commands {
   toggle(): void {
     const { session } = this
     if (session.run.ended && session.mode === "paused") {
-      this.say("the run is over: look back, or pick a scenario with p", "warn")
+      this.say("the run has ended: rewind, or press p for another scenario", "warn")
       return
     }
     session.toggle()
@@ -387,7 +387,10 @@ export class Controller implements Commands {
 
   jump(direction: 1 | -1): void {
     if (!this.session.jump(direction))
-      this.say(direction > 0 ? "nothing befell it after this" : "nothing befell it before this", "warn")
+      this.say(
+        direction > 0 ? "there is no later fault or violation" : "there is no earlier fault or violation",
+        "warn",
+      )
     this.browse.scroll = 0
   }
 
@@ -402,18 +405,18 @@ export class Controller implements Commands {
   }
 
   reverse(): void {
-    if (this.session.at === 0) this.say("this is where the run begins", "warn")
+    if (this.session.at === 0) this.say("this is the start of the run", "warn")
     else this.session.reverse()
   }
 
   forget(): void {
-    if (this.session.forget()) this.say("the run before is forgotten")
-    else this.say("there is no other run to compare with: do something else in the past", "warn")
+    if (this.session.forget()) this.say("stopped comparing with the previous run")
+    else this.say("there is no previous run: rewind and inject a fault to get one", "warn")
   }
 
   steady(): void {
     this.#isSteady = !this.#isSteady
-    this.say(this.#isSteady ? "time goes steadily" : "time slows down for what is new")
+    this.say(this.#isSteady ? "the speed is now constant" : "playback now slows down for new kinds of events")
   }
 
   faster(direction: 1 | -1): void {
@@ -508,14 +511,14 @@ export class Controller implements Commands {
       direction < 0
         ? listing.rows(index - 1, 1, 0, nothing)[0]?.entry.index
         : listing.after(index, session.run.trace.length)
-    if (entry === undefined) this.say("no other entry is shown there", "warn")
+    if (entry === undefined) this.say("there are no more matches in that direction", "warn")
     else this.step(entry + 1 - index)
   }
 
   changeMouse(): void {
     this.#hasMouse = !this.#hasMouse
     this.#options.mouse?.(this.#hasMouse)
-    this.say(this.#hasMouse ? "the mouse selects nodes, links and instants" : "the mouse selects text")
+    this.say(this.#hasMouse ? "the mouse selects nodes, links and times" : "the mouse selects text")
   }
 
   changeTheme(): void {
@@ -554,7 +557,7 @@ export class Controller implements Commands {
 
   /** Tells what was measured so far. */
   measure(): void {
-    this.#overlays.tell({ title: "measured", lines: measuredIn(this.session.run) })
+    this.#overlays.tell({ title: "measurements", lines: measuredIn(this.session.run) })
   }
 
   #matter(): Matter {
@@ -587,7 +590,7 @@ export class Controller implements Commands {
   #redesign(design: Design): void {
     const now = this.session.design
     if (Object.entries(design).every(([choice, value]) => now[choice] === value))
-      this.say("that is the design now", "warn")
+      this.say("that is already the current design", "warn")
     else {
       this.session.redesign(design)
       // What broke is told once more, beside the design that may survive it.
@@ -640,18 +643,16 @@ export class Controller implements Commands {
     const { session } = this
     if (session.progress !== undefined) return ""
     if (!this.faultActions.struck) return session.open ? this.#opening.question : ""
-    if (session.breaks.length > 0 && session.designRuns.length === 1)
-      return "Press d: the same faults under another design."
+    if (session.breaks.length > 0 && session.designRuns.length === 1) return "Press d to replay with another design."
     return ""
   }
 
   #hints(): readonly Hint[] {
-    if (this.browse.typing)
-      return [hint("enter", "keep"), hint("esc", "clear"), hint("!", "in front: what does not match")]
+    if (this.browse.typing) return [hint("enter", "apply"), hint("esc", "clear"), hint("!text", "exclude matches")]
     if (this.#overlays.isOpen) return [hint("esc", "close")]
     if (this.#playing !== undefined)
       return playbackHints.filter(({ keys }) => keys !== "e" || this.#broken !== undefined)
-    if (this.session.mode === "working") return [hint("esc", "give up"), hint("q", "quit")]
+    if (this.session.mode === "working") return [hint("esc", "cancel"), hint("q", "quit")]
     return hinted.flatMap(([binding, told]) =>
       binding.idle?.(this) !== undefined ? [] : told.keys === "space" && !this.session.playing ? goesOn : told,
     )
@@ -714,16 +715,16 @@ const nothing: ReadonlySet<number> = new Set()
 
 /** What one can do where an invariant has broken. */
 const playbackHints: readonly Hint[] = [
-  { keys: "r", label: "once more" },
-  { keys: "d", label: "the same under another design" },
-  { keys: "e", label: "the report" },
-  { keys: "← →", label: "step by step" },
-  { keys: "any key", label: "goes on" },
+  { keys: "r", label: "replay" },
+  { keys: "d", label: "try another design" },
+  { keys: "e", label: "report" },
+  { keys: "← →", label: "step" },
+  { keys: "any key", label: "continue" },
 ]
 
 const hint = (keys: string, label: string): Hint => ({ keys, label })
 
-const goesOn = hint("space", "go on")
+const goesOn = hint("space", "play")
 
 /** The keys that the last row tells of, each with what it says: the very same in each frame. */
 const hinted = bindings.flatMap((binding) =>

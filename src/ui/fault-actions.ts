@@ -54,7 +54,7 @@ export class FaultActions {
     const row = palette(target, this.#controller.session, new Map()).find(({ value }) => value.kind === kind)
     if (row !== undefined) this.strike(row.value)
     else if (target._tag === "node" && target.client)
-      this.#controller.say(`${target.id} is a client: it has no disk, no clock and no power of its own`, "warn")
+      this.#controller.say(`${target.id} is a client: only network faults apply to it`, "warn")
   }
 
   /** Ends what keeps a node down, if anything does. */
@@ -65,7 +65,7 @@ export class FaultActions {
       ({ kind, target }) => (kind === "crash" || kind === "stop" || kind === "wipe") && target === id,
     )
     if (down.length === 0) {
-      this.#controller.say(`${id} is down because of another fault: H ends all faults`, "warn")
+      this.#controller.say(`${id} is down because of another fault: H heals all faults`, "warn")
       return true
     }
     this.#controller.session.heal(down.map((fault) => fault.id))
@@ -83,7 +83,7 @@ export class FaultActions {
       this.#controller.session.strike(request)
       const { description, instant } = faultShape(request.kind)
       this.#controller.say(
-        `${sayFault(request)}: ${description}${instant ? "" : request.kind === "crash" ? " (x restarts it)" : " (H ends all faults)"}`,
+        `${sayFault(request)}: ${description}${instant ? "" : request.kind === "crash" ? " (x restarts it)" : " (H heals all faults)"}`,
         "bad",
       )
     }
@@ -98,20 +98,20 @@ export class FaultActions {
     else {
       const target = this.target
       if (target?._tag !== "link") {
-        this.#controller.say("select a link first: shift and an arrow", "warn")
+        this.#controller.say("select a link first: press shift and an arrow key", "warn")
         return
       }
       this.struck = true
       session.intercept(target.from, target.to)
       session.playing = true
-      this.#controller.say(`you decide what happens to each message from ${target.from} to ${target.to}`, "bad")
+      this.#controller.say(`intercepting each message from ${target.from} to ${target.to}`, "bad")
     }
   }
 
   #letGo(): void {
     this.#controller.session.letGo()
     this.#controller.session.playing = true
-    this.#controller.say("messages are delivered again")
+    this.#controller.say("stopped intercepting messages")
   }
 
   decide(delivery: FaultRequest | "let go"): void {
@@ -138,7 +138,7 @@ export class FaultActions {
   healAll(): void {
     const ids = this.#inForce().map(({ id }) => id)
     this.#controller.session.heal(ids)
-    this.#controller.say(`${ids.length} ${ids.length === 1 ? "fault ends" : "faults end"}`)
+    this.#controller.say(`${ids.length} ${ids.length === 1 ? "fault healed" : "faults healed"}`)
     this.#controller.notice()
   }
 }

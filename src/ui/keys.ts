@@ -23,7 +23,7 @@ export interface Binding {
 }
 
 const storm = (controller: Commands): string | undefined =>
-  controller.session.view.calm ? "faults have stopped; go back in time, or pick a scenario with p" : undefined
+  controller.session.view.calm ? "faults have stopped: rewind, or press p for another scenario" : undefined
 
 const past = (controller: Commands): string | undefined =>
   controller.session.index <= 1 ? "this is the start of the run" : undefined
@@ -45,16 +45,16 @@ export const bindings: readonly Binding[] = [
     keys: ["space"],
     shown: "space",
     hint: "pause",
-    words: "pause, and go on",
+    words: "play or pause",
     act: (controller) => controller.toggle(),
   },
-  { ...striking("crash", "crash the selected node, or start it again"), hint: "crash" },
+  { ...striking("crash", "crash or restart the selected node"), hint: "crash" },
   {
     group: "actions",
     keys: ["d"],
     shown: "d",
     hint: "designs",
-    words: "play the same input under another design",
+    words: "replay the same input with another design",
     act: (controller) => controller.open("designs"),
   },
   {
@@ -62,7 +62,7 @@ export const bindings: readonly Binding[] = [
     keys: ["f"],
     shown: "f",
     hint: "faults",
-    words: "every fault that the selected node or link can have",
+    words: "open the fault menu for the selected node or link",
     idle: storm,
     act: (controller) => controller.open("palette"),
   },
@@ -71,7 +71,7 @@ export const bindings: readonly Binding[] = [
     keys: ["H"],
     shown: "H",
     hint: "heal",
-    words: "end all faults",
+    words: "heal all faults",
     idle: (controller) =>
       storm(controller) ?? (controller.session.view.troubles.length === 0 ? "no fault is active" : undefined),
     act: (controller) => controller.faultActions.healAll(),
@@ -80,7 +80,7 @@ export const bindings: readonly Binding[] = [
     group: "actions",
     keys: ["J"],
     shown: "J",
-    words: "stop the faults, and judge what must hold only after them",
+    words: "stop all faults, run to the end, and check liveness",
     idle: storm,
     act: (controller) => controller.session.judge(),
   },
@@ -89,7 +89,7 @@ export const bindings: readonly Binding[] = [
     keys: [",", "."],
     shown: ", .",
     hint: "step",
-    words: "one entry of the trace back or forward",
+    words: "step 1 event back or forward",
     idle: past,
     act: (controller, key) => controller.step(key === "," ? -1 : 1),
   },
@@ -97,7 +97,7 @@ export const bindings: readonly Binding[] = [
     group: "time",
     keys: ["<", ">"],
     shown: "< >",
-    words: "ten entries back or forward",
+    words: "step 10 events back or forward",
     idle: past,
     act: (controller, key) => controller.step(key === "<" ? -10 : 10),
   },
@@ -106,7 +106,7 @@ export const bindings: readonly Binding[] = [
     keys: ["[", "]"],
     shown: "[ ]",
     hint: "±1 s",
-    words: "one second back or forward",
+    words: "jump 1 s back or forward",
     act: (controller, key) => controller.shift(key === "[" ? -1_000_000 : 1_000_000),
   },
   {
@@ -114,7 +114,7 @@ export const bindings: readonly Binding[] = [
     keys: ["{", "}"],
     shown: "{ }",
     hint: "fault",
-    words: "to the last or next fault, end of one, or broken invariant",
+    words: "jump to the previous or next fault, heal or violation",
     act: (controller, key) => controller.jump(key === "{" ? -1 : 1),
   },
   {
@@ -122,14 +122,14 @@ export const bindings: readonly Binding[] = [
     keys: ["home", "end"],
     shown: "home end",
     hint: "live",
-    words: "to the start, and back to the latest moment",
+    words: "jump to the start or to the latest event",
     act: (controller, key) => (key === "home" ? controller.seek(0) : controller.live()),
   },
   {
     group: "time",
     keys: ["(", ")"],
     shown: "( )",
-    words: "a twentieth of the run back or forward",
+    words: "jump 5 % of the run back or forward",
     act: (controller, key) => controller.scrub(key === "(" ? -1 : 1),
   },
   {
@@ -137,59 +137,59 @@ export const bindings: readonly Binding[] = [
     keys: ["-", "+", "="],
     shown: "- +",
     hint: "speed",
-    words: "half as fast, twice as fast",
+    words: "halve or double the speed",
     act: (controller, key) => controller.faster(key === "-" ? -1 : 1),
   },
   {
     group: "time",
     keys: ["w"],
     shown: "w",
-    words: "steady time, or time that slows down for what is new",
+    words: "switch between constant speed and automatic slow motion",
     act: (controller) => controller.steady(),
   },
   {
     group: "time",
     keys: ["r"],
     shown: "r",
-    words: "play back what broke, the selected operation, or a second",
+    words: "replay the violation, selected operation or last second",
     act: (controller) => controller.again(),
   },
   {
     group: "time",
     keys: ["b"],
     shown: "b",
-    words: "play backwards, until space or the start",
+    words: "play backwards (space stops)",
     act: (controller) => controller.reverse(),
   },
   {
     group: "time",
     keys: ["G"],
     shown: "G",
-    words: "stop comparing with the run before (≠ where they differ)",
+    words: "stop comparing with the previous run (≠ marks differences)",
     act: (controller) => controller.forget(),
   },
-  striking("isolate", "cut the selected node off from all others, or let it rejoin"),
-  striking("latency", "delay what the selected node or link sends, or stop that", "strikeLinks"),
-  striking("loss", "lose some of what the selected node or link sends, or stop", "strikeLinks"),
+  striking("isolate", "isolate or reconnect the selected node"),
+  striking("latency", "toggle latency on the selected node or link", "strikeLinks"),
+  striking("loss", "toggle message loss on the selected node or link", "strikeLinks"),
   {
     group: "actions",
     keys: ["m"],
     shown: "m",
-    words: "deliver, delay, double or drop each message of the link",
+    words: "intercept the link: deliver, delay, duplicate or drop",
     idle: storm,
     act: (controller) => controller.faultActions.intercept(),
   },
-  striking("skew", "set the selected node's clock wrong, or right again"),
-  striking("slow", "slow down the selected node's disk, or stop that"),
-  striking("power", "cut the power of the selected node's region, or restore it"),
-  striking("sever", "cut its region off from all others, or end that"),
-  striking("degrade", "slow down all messages to and from its region, or stop that"),
+  striking("skew", "toggle clock skew on the selected node"),
+  striking("slow", "toggle a slow disk on the selected node"),
+  striking("power", "toggle a power loss in the selected node's region"),
+  striking("sever", "toggle a partition of the selected node's region"),
+  striking("degrade", "toggle latency to and from the selected node's region"),
   {
     group: "look",
     keys: ["tab", "shift+tab", ..."1234567890"],
     shown: "tab 1-9",
     hint: "panel",
-    words: "the next panel; or one by its number, 0 being the tenth",
+    words: "focus the next panel, or a panel by number (0 is 10)",
     act: (controller, key) => controller.turn(key === "tab" ? 1 : key === "shift+tab" ? -1 : key),
   },
   {
@@ -197,7 +197,7 @@ export const bindings: readonly Binding[] = [
     keys: ["z", "enter"],
     shown: "z",
     hint: "zoom",
-    words: "the panel alone on the screen, and back (also enter)",
+    words: "maximize or restore the focused panel (also enter)",
     act: (controller) => controller.zoom(),
   },
   {
@@ -212,21 +212,21 @@ export const bindings: readonly Binding[] = [
     group: "look",
     keys: ["left", "right"],
     shown: "←→",
-    words: "another node, to the left or to the right",
+    words: "select the node to the left or right",
     act: (controller, key) => controller.go(key === "left" ? "left" : "right", "node"),
   },
   {
     group: "look",
     keys: ["shift+left", "shift+right", "shift+up", "shift+down"],
     shown: "shift ←→↑↓",
-    words: "the link from the selected node to the one that lies there",
+    words: "select the link to the node in that direction",
     act: (controller, key) => controller.go(key.slice("shift+".length) as Direction, "link"),
   },
   {
     group: "look",
     keys: ["pageup", "pagedown"],
     shown: "page up/down",
-    words: "ten at a time; for nodes, to the next system",
+    words: "move 10 rows, or to the previous or next system",
     act: (controller, key) => controller.move(key === "pageup" ? -10 : 10),
   },
   {
@@ -234,21 +234,21 @@ export const bindings: readonly Binding[] = [
     keys: ["/"],
     shown: "/",
     hint: "filter",
-    words: "show only rows that have a text; with ! those without it",
+    words: "filter the trace by text (a leading ! excludes matches)",
     act: (controller) => controller.type(),
   },
   {
     group: "look",
     keys: ["n", "N"],
     shown: "n N",
-    words: "to the previous or next row that the filter shows",
+    words: "jump to the previous or next match of the filter",
     act: (controller, key) => controller.nextMatch(key === "n" ? -1 : 1),
   },
   {
     group: "look",
     keys: ["a"],
     shown: "a",
-    words: "all entries of the trace, or only the important ones",
+    words: "show all events in the trace, or only the key events",
     act: (controller) => controller.showEvery(),
   },
   {
@@ -256,28 +256,28 @@ export const bindings: readonly Binding[] = [
     keys: ["e"],
     shown: "e",
     hint: "explain",
-    words: "explain what is selected: a panel, an event, an invariant",
+    words: "explain the selected node, link, event, invariant or panel",
     act: (controller) => controller.explain(),
   },
   {
     group: "look",
     keys: ["v"],
     shown: "v",
-    words: "all measurements so far",
+    words: "show all measurements so far",
     act: (controller) => controller.measure(),
   },
   {
     group: "look",
     keys: ["M"],
     shown: "M",
-    words: "let the mouse select here, or leave text to be selected",
+    words: "toggle mouse support (turn it off to select text)",
     act: (controller) => controller.changeMouse(),
   },
   {
     group: "look",
     keys: ["t"],
     shown: "t",
-    words: "dark or light colours",
+    words: "switch between the dark and light themes",
     act: (controller) => controller.changeTheme(),
   },
   {
@@ -285,7 +285,7 @@ export const bindings: readonly Binding[] = [
     keys: [":"],
     shown: ":",
     hint: "find",
-    words: "find anything: a scenario, a design, a fault, a key",
+    words: "search scenarios, designs, faults and keys",
     act: (controller) => controller.open("everything"),
   },
   {
@@ -293,7 +293,7 @@ export const bindings: readonly Binding[] = [
     keys: ["p"],
     shown: "p",
     hint: "scenarios",
-    words: "pick another scenario",
+    words: "open another scenario",
     act: (controller) => controller.open("picker"),
   },
   {
@@ -307,7 +307,7 @@ export const bindings: readonly Binding[] = [
     group: "session",
     keys: ["escape"],
     shown: "esc",
-    words: "back, or close",
+    words: "go back or close",
     act: (controller) => controller.escape(),
   },
   {
@@ -315,7 +315,7 @@ export const bindings: readonly Binding[] = [
     keys: ["?"],
     shown: "?",
     hint: "help",
-    words: "this page",
+    words: "show this help",
     act: (controller) => controller.open("help"),
   },
   {
@@ -323,14 +323,14 @@ export const bindings: readonly Binding[] = [
     keys: ["q", "ctrl+c"],
     shown: "q",
     hint: "quit",
-    words: "quit, and print the verdict and a line to replay it",
+    words: "quit, and print the verdict and the replay command",
     act: (controller) => controller.quit(),
   },
   {
     group: "session",
     keys: ["Q"],
     shown: "Q",
-    words: "the same, and leave the last frame on the terminal",
+    words: "quit like q, and leave the last frame in the terminal",
     act: (controller) => controller.quit(true),
   },
 ]
@@ -339,7 +339,7 @@ const byKey = new Map(bindings.flatMap((binding) => binding.keys.map((key) => [k
 
 export const bindingOf = (key: string): Binding | undefined => byKey.get(key)
 
-const groups = { time: "TIME", actions: "ACTIONS", look: "LOOKING", session: "SESSION" } as const
+const groups = { time: "TIME", actions: "ACTIONS", look: "VIEW", session: "SESSION" } as const
 
 /** The help, as lines. */
 export const helpLines = (): readonly string[] =>

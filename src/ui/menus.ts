@@ -110,7 +110,7 @@ export const palette = (
       {
         label: nameOfFault(kind),
         key: faultKeys[kind],
-        words: same === undefined ? description : `end it: ${description}`,
+        words: same === undefined ? description : `heal: ${description}`,
         note: `${sayAim(request)}${same === undefined ? "" : " on"}`,
         value: { ...request, healed: same?.id },
       },
@@ -123,17 +123,17 @@ export const deliveries = (target: string, nth: number): readonly Choice<FaultRe
   const delays = doses.micros
   const delay = delays[((nth % delays.length) + delays.length) % delays.length] ?? 0
   return [
-    { label: "deliver", key: "a", words: "it arrives as usual", value: { kind: "late", target, value: 0 } },
+    { label: "deliver", key: "a", words: "the message arrives normally", value: { kind: "late", target, value: 0 } },
     {
       label: "delay",
       key: faultKeys.late,
-      words: "it arrives later",
+      words: "the message arrives late",
       note: sayTime(delay),
       value: { kind: "late", target, value: delay },
     },
-    { label: "duplicate", key: faultKeys.twice, words: "it arrives twice", value: { kind: "twice", target } },
-    { label: "drop", key: faultKeys.drop, words: "it never arrives", value: { kind: "drop", target } },
-    { label: "stop", key: "e", words: "deliver all messages that wait, and decide no more", value: "let go" },
+    { label: "duplicate", key: faultKeys.twice, words: "the message arrives twice", value: { kind: "twice", target } },
+    { label: "drop", key: faultKeys.drop, words: "the message is lost", value: { kind: "drop", target } },
+    { label: "stop", key: "e", words: "deliver all and stop intercepting", value: "let go" },
   ]
 }
 
@@ -155,7 +155,7 @@ export const designs = (session: Session): readonly Choice<Design>[] => {
       const choice = inPart(as, name)
       return Object.entries(values).map(([value, { description, breaks }]) => {
         const tried = verdictOf(designRuns, choice, value)
-        const marks = [tried, now[choice] === value ? "now" : breaks.length > 0 ? "unsound" : "sound"]
+        const marks = [tried, now[choice] === value ? "current" : breaks.length > 0 ? "flawed" : "correct"]
         return {
           label: `${choice}=${value}`,
           words: description,

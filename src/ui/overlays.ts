@@ -43,11 +43,11 @@ export interface Detail {
 const steps: Readonly<Record<string, number>> = { up: -1, k: -1, down: 1, j: 1, pageup: -10, pagedown: 10 }
 
 const hints: Readonly<Record<Menu, string>> = {
-  palette: "↑↓ choose · ←→ how strong · enter strike · esc close",
-  designs: "↑↓ choose · / filter · enter play the same input under it · esc close",
-  picker: "↑↓ choose · / filter · enter start it · esc close",
-  delivery: "what becomes of it? · ←→ how late · esc look first",
-  everything: "type what you are looking for · ↑↓ choose · enter do it · esc close",
+  palette: "↑↓ select · ←→ strength · enter inject · esc close",
+  designs: "↑↓ select · / filter · enter replay with this design · esc close",
+  picker: "↑↓ select · / filter · enter start · esc close",
+  delivery: "choose an action · ←→ delay · esc decide later",
+  everything: "type to search · ↑↓ select · enter run · esc close",
 }
 
 const isMenu = (what: Menu | Page): what is Menu => what !== "help" && what !== "detail"
@@ -161,7 +161,8 @@ export class Overlays {
       return { _tag: "page", ...this.#page(what), scroll: this.#chosen, hint: "↑↓ scroll · any key closes" }
     }
     const { target } = matter
-    const whom = target === undefined ? "nobody" : target._tag === "link" ? `${target.from}→${target.to}` : target.id
+    const whom =
+      target === undefined ? "no selection" : target._tag === "link" ? `${target.from}→${target.to}` : target.id
     const titles: Readonly<Record<Menu, string>> = {
       palette: `faults for ${whom}`,
       designs: "designs",

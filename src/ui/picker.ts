@@ -23,7 +23,7 @@ const descriptionOf = (family: string, scenarios: readonly Scenario[]): string =
   scenarios
     .flatMap(({ parts }) => Object.values(parts))
     .map(({ system }) => system)
-    .find(({ name }) => name === family)?.description ?? "several systems in one world"
+    .find(({ name }) => name === family)?.description ?? "Several systems run together."
 
 /** What a token plays, where its scenario is known and its format read. */
 const startOf = (token: string, scenarios: readonly Scenario[]): Start | undefined => {
@@ -58,6 +58,6 @@ export const picker = (
         value: { scenario },
       })),
     ]),
-    ...(before.length === 0 ? [] : [headingOf("recent", "sessions that ended, to be played again"), ...before]),
+    ...(before.length === 0 ? [] : [headingOf("recent", "Replay an earlier session."), ...before]),
   ]
 }

@@ -79,7 +79,7 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
   })
 
   it("each reader has its caret under the event that is next, and a bar as long as its backlog", () => {
-    expect(row("p1")).toMatch(/^p1 +──────↑ +has all$/)
+    expect(row("p1")).toMatch(/^p1 +──────↑ +caught up$/)
     expect(row("p2")).toMatch(/^p2 +──↑━━━ +-4 41 ms$/)
     expect(row("p1").indexOf("↑")).toBe(row("log").indexOf("▸"))
     expect(tokenOfWords(canvas, "-4 41")).toBe("warn")
@@ -98,7 +98,7 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
   })
 
   it("a queue for a row is as long as it is, and a circle is seen", () => {
-    expect(row("day/0")).toMatch(/^day\/0 ← a1 ← a2 ← a3 +2 wait$/)
+    expect(row("day/0")).toMatch(/^day\/0 ← a1 ← a2 ← a3 +2 waiting$/)
     expect(row("user/0")).toMatch(/deadlocked$/)
     expect(tokenOfWords(canvas, "user/0 ←")).toBe("bad")
   })
@@ -123,7 +123,7 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
 })
 
 it("before anything has happened, it says so", () => {
-  expect(rowsOf(paint(empty, 46, 10))[0]).toBe("nothing has happened")
+  expect(rowsOf(paint(empty, 46, 10))[0]).toBe("no events yet")
 })
 
 describe("the picture of a run", () => {

@@ -182,7 +182,7 @@ describe("the panel", () => {
   })
 
   it("shows which shard has too much to do, and which one has a celebrity", () => {
-    expect(said("ring/hot-key", {}, 950)).toMatch(/s4 .*, too busy/)
+    expect(said("ring/hot-key", {}, 950)).toMatch(/s4 .*, overloaded/)
     const design = { route: "move-first" }
     expect(said("ring/celebrity-list", design, 1250)).toMatch(/k000 changes its shard, copying in epoch 2\./)
     expect(said("ring/celebrity-list", design, 1500)).toMatch(/s5 .* 1 key, for k000/)

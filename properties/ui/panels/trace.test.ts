@@ -23,7 +23,7 @@ describe("the trace", () => {
   it("marks the selected row, the last one, while it is scrolled back, and says how far", () => {
     const canvas = paint(trace, { ...opening, scroll: 12 }, 80, 8)
     expect(canvas.toString()).toMatch(/▸.*│\n╰/)
-    expect(rowsOf(canvas)[0]).toContain("↑12  / filter: story")
+    expect(rowsOf(canvas)[0]).toContain("↑12  / filter: key events")
   })
 
   it("begins at the top while there is little to tell", () => {
@@ -40,7 +40,7 @@ describe("the trace", () => {
     expect(lit.join("\n")).toContain("w13: saved as entry 14")
     expect(tokenOfWords(canvas, "w13: saved")).toBe("strong")
     expect(tokenOfWords(canvas, "crash n1")).toBe("bad")
-    expect(rowsOf(canvas)[0]).toContain("◆ what led to it")
+    expect(rowsOf(canvas)[0]).toContain("◆ causal chain")
   })
 
   it("names nodes in their hues, and both ends of a message", () => {
@@ -59,14 +59,14 @@ describe("the trace", () => {
 
   it("says what it is filtered by, how much matches, and where the next letter goes", () => {
     const border = (scene: Scene) => rowsOf(paint(trace, scene, 80, 8))[0]
-    expect(border(opening)).toContain("/ filter: story ╮")
+    expect(border(opening)).toContain("/ filter: key events ╮")
     expect(border({ ...opening, every: true })).toContain("/ filter: all ╮")
     expect(border({ ...opening, filter: "append", matches: 1284 })).toContain("/ filter: append  1 284 found ╮")
     expect(border({ ...opening, filter: "append", matches: 3, typing: true })).toContain("/ filter: append█  3 found ╮")
   })
 
   it("says so where there is nothing to show", () => {
-    expect(linesOf({ ...opening, rows: () => [] }).join("")).toContain("nothing has happened yet")
-    expect(linesOf({ ...opening, rows: () => [], filter: "x" }).join("")).toContain("no row says that")
+    expect(linesOf({ ...opening, rows: () => [] }).join("")).toContain("no events yet")
+    expect(linesOf({ ...opening, rows: () => [], filter: "x" }).join("")).toContain("no events match the filter")
   })
 })

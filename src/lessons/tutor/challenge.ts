@@ -208,10 +208,10 @@ export class ChallengeAct implements Act {
 
   get hints(): readonly Hint[] {
     return [
-      this.#isMet ? hint("space", "go on") : hint("enter", "go on"),
+      this.#isMet ? hint("space", "continue") : hint("enter", "continue"),
       ...this.#strikes.hints.filter(({ keys }) => !(this.#isMet && keys === "space")),
       hint("u", "undo"),
-      hint("h", this.#hinted < 2 ? "hint" : "show me"),
+      hint("h", this.#hinted < 2 ? "hint" : "solution"),
     ]
   }
 }

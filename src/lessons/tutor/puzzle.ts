@@ -100,10 +100,10 @@ export class PuzzleAct implements Act {
 
   get hints(): readonly Hint[] {
     return [
-      this.#attempt?.isMet === true ? hint("space", "go on") : hint("enter", "go on"),
+      this.#attempt?.isMet === true ? hint("space", "continue") : hint("enter", "continue"),
       hint(lettersOf(this.#puzzle.pieces).join(" "), "choose"),
       hint("u", "undo"),
-      hint(this.#asks, this.#hinted < 2 ? "hint" : "show me"),
+      hint(this.#asks, this.#hinted < 2 ? "hint" : "solution"),
     ]
   }
 }

@@ -104,7 +104,7 @@ export class QuestionAct implements Act {
       ]
     const said = answers[placeOf(this.#given)]?.says
     if (this.#reply === undefined)
-      return [{ words: said === undefined ? asks : `You said “${said}”. Watch.`, look: "strong" }]
+      return [{ words: said === undefined ? asks : `You predicted “${said}”. Watch the run.`, look: "strong" }]
     const refuted = sayRefuted(this.#reply)
     const { isRight } = this.#reply
     return [
@@ -123,15 +123,15 @@ export class QuestionAct implements Act {
     if (this.#given === undefined)
       return [
         hint(lettersOf(this.#question.answers).join(" "), "answer"),
-        hint("space", "a little more of the run"),
+        hint("space", "run a little further"),
         hint(", .", "step"),
       ]
-    if (this.#reply === undefined) return [hint("space", "tell me now")]
+    if (this.#reply === undefined) return [hint("space", "skip to the answer")]
     const canBeRight = this.#reply.refuted !== undefined && !this.#isElsewhere
     return [
-      hint("space", "go on"),
-      ...(canBeRight ? [hint("y", "play the run in which you are right")] : []),
-      hint("r", "once more"),
+      hint("space", "continue"),
+      ...(canBeRight ? [hint("y", "show a run where you are right")] : []),
+      hint("r", "replay"),
     ]
   }
 }

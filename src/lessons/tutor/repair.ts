@@ -98,6 +98,6 @@ export class RepairAct implements Act {
       lettersOf(this.#course.lesson.repairs).join(" "),
       this.#chosen === undefined ? "choose" : "another",
     )
-    return this.#chosen === undefined ? [choose] : [hint("space", "go on"), hint("r", "once more"), choose]
+    return this.#chosen === undefined ? [choose] : [hint("space", "continue"), hint("r", "replay"), choose]
   }
 }

@@ -138,7 +138,7 @@ export class Tutor {
 
   /** The keys that mean something now. In a talk, one key goes on whatever is shown. */
   get hints(): readonly Hint[] {
-    const hints = this.#act?.hints ?? [hint("space", "the next lesson")]
+    const hints = this.#act?.hints ?? [hint("space", "next lesson")]
     return this.#options.share === undefined ? hints.filter(({ keys }) => keys !== "space" && keys !== "enter") : hints
   }
 }

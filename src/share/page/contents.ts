@@ -44,7 +44,7 @@ export const contentsOf = (all: readonly Written[], abouts: Readonly<Record<stri
 <title>Snowglobe: what goes wrong in distributed systems</title>
 <style>${pageStyle}${rules.replaceAll("\n", "")}</style></head><body><main>
 <h1>What goes wrong in distributed systems</h1>
-<p>Each of these is a run of a simulated cluster that plays in your browser. Crash a node, or choose another design, and see it anew.</p>
+<p>Each page runs a simulated cluster in your browser. Crash a node or choose another design, and the simulation runs again.</p>
 <nav aria-label="Lessons and systems">${links.join("")}</nav>
 ${sections.join("\n")}
 </main></body></html>

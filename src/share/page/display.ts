@@ -9,9 +9,9 @@ const before = 250_000
 
 /** How faults are made below the picture. */
 const strikes = (family: Family | undefined): string => {
-  if (family === "network") return "Cut off a node, or write what happens to a link, like latency:n1->n2=100ms@1s+2s."
-  if (family === "node") return "Crash or freeze a node, or write when, like crash:n1@1s+500."
-  return "Crash, freeze or cut off a node, or write what happens and when, like isolate:n1@1s+500."
+  if (family === "network") return "Isolate a node, or type a link fault such as latency:n1->n2=100ms@1s+2s."
+  if (family === "node") return "Crash or pause a node, or type a fault such as crash:n1@1s+500."
+  return "Crash, pause or isolate a node, or type a fault such as isolate:n1@1s+500."
 }
 
 export class PageStage implements Display {

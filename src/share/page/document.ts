@@ -41,20 +41,20 @@ export const written = (page: Contents): string => `<!doctype html>
 ${page.lesson === undefined ? "" : `<section id="lesson" aria-label="Lesson" tabindex="-1">${page.lesson}</section>`}
 <div id="stages"><figure><figcaption class="${page.look}">${page.caption}</figcaption>${page.picture}</figure></div>
 <div id="desk">
-<div class="bar" role="group" aria-label="Play"><button id="play">▶ Play</button><button id="back" aria-label="Step back">←</button><button id="next" aria-label="Step on">→</button><div class="scrub"><input id="at" type="range" min="0" value="0" aria-label="Time"><div id="marks" aria-hidden="true"></div></div><output id="time" aria-live="off"></output></div>
-<p class="small">● is safe, ○ would be lost with its node, ✗ is lost or wrong. A heavy frame leads.</p>
+<div class="bar" role="group" aria-label="Play"><button id="play">▶ Play</button><button id="back" aria-label="Step back">←</button><button id="next" aria-label="Step forward">→</button><div class="scrub"><input id="at" type="range" min="0" value="0" aria-label="Time"><div id="marks" aria-hidden="true"></div></div><output id="time" aria-live="off"></output></div>
+<p class="small">Data marked ● is safe, ○ would be lost with its node, and ✗ is lost or wrong. The leader has a bold border.</p>
 </div>
 <div id="change">
-<h2>Change it, and see</h2>
-<div class="bar"><button id="crash" aria-keyshortcuts="x">✗ Crash <kbd aria-hidden="true">x</kbd></button><button id="freeze">Freeze</button><button id="isolate" aria-keyshortcuts="i">Cut off <kbd aria-hidden="true">i</kbd></button><label>whom <select id="victims"></select></label><form id="written"><label>or write it <input id="faults" type="text" placeholder="crash:n1@2s+500" autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="wrong"></label> <button>Play it</button></form><button id="undo" hidden>Undo all</button></div>
+<h2>Inject a fault or change the design</h2>
+<div class="bar"><button id="crash" aria-keyshortcuts="x">✗ Crash <kbd aria-hidden="true">x</kbd></button><button id="freeze">Pause node</button><button id="isolate" aria-keyshortcuts="i">Isolate <kbd aria-hidden="true">i</kbd></button><label>Target <select id="victims"></select></label><form id="written"><label>or type a fault <input id="faults" type="text" placeholder="crash:n1@2s+500" autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="wrong"></label> <button>Inject</button></form><button id="undo" hidden>Undo all</button></div>
 <p id="wrong" class="bad" role="status"></p>
 <div id="designs"></div>
-<div class="bar" id="whole"><label><input type="checkbox" id="beside" checked> side by side with the first design</label><button id="save">Save as a file</button></div>
+<div class="bar" id="whole"><label><input type="checkbox" id="beside" checked> Compare with the original design</label><button id="save">Save as a file</button></div>
 </div>
 <h2 id="happened">What happened</h2><ol id="steps">${page.steps}</ol>
-<h2>Play it in a terminal</h2><pre id="replay" tabindex="0">${escaped(page.command)}</pre>
+<h2>Replay in a terminal</h2><pre id="replay" tabindex="0">${escaped(page.command)}</pre>
 ${page.more}
-<p class="small">This file plays a simulated cluster in your browser. It loads nothing, and sends nothing.</p>
+<p class="small">This file runs a simulated cluster in your browser. It makes no network requests.</p>
 </main>
 <script type="application/json" id="story">${inScript(page.sent)}</script>
 ${packed(page.script)}

@@ -9,7 +9,7 @@ import { inputOf, type Sent } from "./story.ts"
 const opened = (scenarios: readonly Scenario[]) => {
   const sent: Sent = JSON.parse(element("story").textContent ?? "")
   const scenario = scenarios.find(({ name }) => name === sent.input.scenario)
-  if (scenario === undefined) throw new Error(`the page has lost ${sent.input.scenario}`)
+  if (scenario === undefined) throw new Error(`the page does not include the scenario ${sent.input.scenario}`)
   const line = element("replay").textContent ?? undefined
   const reader = new Reader({ ...sent, scenario, input: inputOf(scenario, sent), line }, sent.load)
   return { sent, reader }

@@ -132,7 +132,7 @@ export const Buffer = {
 // What reaches outside: a page has no files, no modules, and nothing to close.
 
 const refused = (): never => {
-  throw new Error("a page has no files, and no cryptography that answers at once")
+  throw new Error("a saved page has no file system and no synchronous cryptography")
 }
 export const [inflateRawSync, readFileSync, writeFileSync, openSync, closeSync, fstatSync, mkdirSync, readdirSync] =
   Array<typeof refused>(8).fill(refused)

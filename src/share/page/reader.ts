@@ -136,7 +136,7 @@ export class Reader {
 
   #draw(): void {
     const { films, shot, lead, waits } = this.#player
-    const getsReady = waits === undefined ? "" : `gets ready: ${Math.round(100 * waits)} %`
+    const getsReady = waits === undefined ? "" : `loading: ${Math.round(100 * waits)} %`
     if (lead === undefined) {
       element("time").textContent = getsReady
       return
@@ -174,11 +174,10 @@ export class Reader {
     slider.max = String(last)
     slider.value = String(frame)
     const slowed = Math.round(1_000_000 / shot.rate)
-    const how =
-      shot.playing !== undefined ? " · played back" : slowed > 1 && !isAtEnd ? ` · ${slowed} times slower` : ""
+    const how = shot.playing !== undefined ? " · replay" : slowed > 1 && !isAtEnd ? ` · ${slowed}× slower` : ""
     element("time").textContent = `${sayInstant(shot.at)}${how}`
     if (!isPlaying) slider.setAttribute("aria-valuetext", element("time").textContent ?? "")
-    element("play").textContent = isPlaying ? "❚❚ Pause" : isAtEnd ? "↺ Play again" : "▶ Play"
+    element("play").textContent = isPlaying ? "❚❚ Pause" : isAtEnd ? "↺ Replay" : "▶ Play"
     const playing = shot.playing
     const steps = playing?.playback.after(playing.millis).told
     for (const [nth, item] of [...element("steps").children].entries())
@@ -212,9 +211,9 @@ export class Reader {
         caption.textContent = `${mark} ${this.#designOf(film)}`
         caption.className = looks[nth] ?? ""
       }
-      figure?.querySelector("svg")?.setAttribute("aria-label", verdicts[nth] || "A run, as far as it has come")
+      figure?.querySelector("svg")?.setAttribute("aria-label", verdicts[nth] || "The run so far")
     }
-    element("verdict").textContent = verdicts.at(-1) ?? "Nothing is broken so far."
+    element("verdict").textContent = verdicts.at(-1) ?? "No invariant is violated so far."
     element("verdict").className = looks.at(-1) ?? ""
     element("steps").innerHTML = isSecret ? "" : stepsOf(lead)
     this.#tellNodes(own)
@@ -231,7 +230,9 @@ export class Reader {
   #commandFor({ result }: Film): string {
     if (result === undefined) return "…"
     const command = replayCommand(result)
-    return command === undefined ? "Too long for a line: save the page instead." : withLoaded(command, this.#load)
+    return command === undefined
+      ? "This run is too long for a replay command. Save the page instead."
+      : withLoaded(command, this.#load)
   }
 
   /** Whom faults may befall. */
@@ -242,7 +243,7 @@ export class Reader {
     elementOf(HTMLSelectElement, "victims").innerHTML = names
       .map((id) => {
         const chosen = id === this.#victim ? " selected" : ""
-        return `<option value="${escaped(id)}"${chosen}>${id === "" ? "who leads" : escaped(id)}</option>`
+        return `<option value="${escaped(id)}"${chosen}>${id === "" ? "the leader" : escaped(id)}</option>`
       })
       .join("")
   }
@@ -276,7 +277,7 @@ export class Reader {
         .join(""),
     )
     const isOpen = designs.querySelector("details")?.open === true || chosen === ""
-    designs.innerHTML = `${chosen}${others === "" ? "" : `<details${isOpen ? " open" : ""}><summary>${chosen === "" ? "Choices of its design" : "Other choices"}</summary>${others}</details>`}`
+    designs.innerHTML = `${chosen}${others === "" ? "" : `<details${isOpen ? " open" : ""}><summary>${chosen === "" ? "Design choices" : "Other choices"}</summary>${others}</details>`}`
     // Who works with the keys stays where they were.
     if (focus.choice !== undefined)
       for (const button of designs.querySelectorAll("button"))

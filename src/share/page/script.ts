@@ -91,7 +91,7 @@ const whyNot = (error: unknown): string => {
     message,
   } = error as NodeJS.ErrnoException & { readonly errors?: readonly Error[] }
   if (code === "ERR_MODULE_NOT_FOUND")
-    return "a system of your own takes rolldown, which vitest brings: npm i -D rolldown"
+    return "a page for your own system needs rolldown (vitest includes it): npm i -D rolldown"
   const [line = ""] = stripVTControlCharacters(first?.message ?? message).split("\n")
   return line
 }
@@ -103,7 +103,7 @@ const broughtScript = async (
   page: string,
 ): Promise<Result.Result<string, string>> => {
   if (files.some((file) => ofTests.test(file)))
-    return Result.fail("its system is in a test; put that into a file of its own")
+    return Result.fail("the system is defined in a test file; move it to its own file")
   const program = [
     `import { teach } from ${quoted(page)}`,
     `import { scenariosIn } from ${quoted(behind("#run"))}`,

@@ -24,8 +24,8 @@ export const pageOf = ({ film, result, load, home, broken: shared }: Told, scrip
     caption: escaped(`${mark} ${designOf(scenario, input)}`),
     picture: drawing(film, film.shot(film.frames.count - 1), verdict),
     steps: stepsOf(film),
-    command: command === undefined ? "Too long for a line." : withLoaded(command, load),
-    more: shared === undefined ? "" : details("The whole report", shared.report),
+    command: command === undefined ? "This run is too long for a replay command." : withLoaded(command, load),
+    more: shared === undefined ? "" : details("Full report", shared.report),
     sent: {
       input: shortened(scenario, input),
       from: film.opening,

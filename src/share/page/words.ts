@@ -7,13 +7,13 @@ export const sayInstant = (micros: number): string => `${(micros / 1_000_000).to
 
 /** What came of it, in one sentence; undefined while nobody knows. */
 export const verdictOf = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
-  if (broken !== undefined) return `Broken: ${broken.because}.`
+  if (broken !== undefined) return `Violated: ${broken.because}.`
   if (result === undefined) return undefined
   const { verdict, invariants } = result
   const held = invariants.filter((each) => each.verdict === "holds").length
   return verdict === "unknown"
-    ? `Nobody can say: ${invariants.find((each) => each.verdict === "unknown")?.waits ?? "nothing was put to the test"}.`
-    : `Nothing is broken: ${held} of ${invariants.length} invariants were put to the test, and hold.`
+    ? `No verdict: ${invariants.find((each) => each.verdict === "unknown")?.waits ?? "no invariant was checked"}.`
+    : `No violation: ${held} of ${invariants.length} invariants were checked and hold.`
 }
 
 /** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */

@@ -81,7 +81,7 @@ const told = (game: Game, day: DayTold | undefined): Told | undefined =>
 
 const paintDays = (canvas: Canvas, screen: Screen, { game, isPlain }: Sight): void => {
   for (const hour of [0, 6, 12, 18]) canvas.text(screen.left + hour * screen.hour, screen.top - 1, `${hour}:00`, "dim")
-  canvas.right(screen.left - 1, screen.top - 1, "a second", "dim")
+  canvas.right(screen.left - 1, screen.top - 1, "req/s", "dim")
   const isEnd = game.step === "end"
   for (let nth = 1; nth <= lastDay; nth++) {
     const y = screen.top + (nth - 1) * screen.line
@@ -132,7 +132,7 @@ const paintRemedies = (canvas: Canvas, screen: Screen, { game, view }: Sight): v
   }
   const isChoosing = game.step === "choose"
   const shown = remedies.filter((each) => isChoosing || game.built.includes(each))
-  if (isChoosing) canvas.text(screen.list, screen.top - 1, "what do you build?", style("accent", "bold"))
+  if (isChoosing) canvas.text(screen.list, screen.top - 1, "choose an upgrade", style("accent", "bold"))
   else if (shown.length > 0) canvas.text(screen.list, screen.top - 1, "built", "dim")
   for (const [nth, remedy] of shown.entries()) {
     const y = screen.top + nth * screen.line
@@ -163,7 +163,7 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
   const named = (count: number, one: string): string => (count === 1 ? one : `${grouped(count)} ${one}s`)
   const servers = plan.serversAt(day?.day ?? 1, at)
   const parts: readonly Part[] = [
-    { place: "line", name: named(plan.regions.length, "line"), is: "1 Gbit/s" },
+    { place: "line", name: named(plan.regions.length, "uplink"), is: "1 Gbit/s" },
     {
       place: "servers",
       name: named(plan.regions.length * servers, "server"),
@@ -177,7 +177,7 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
         : "",
     },
     { place: "disk", name: named(databases, "disk"), is: `orders ${grouped(hour?.orders ?? 0)}` },
-    { place: "mail", name: "mail", is: "not ours" },
+    { place: "mail", name: "email", is: "third party" },
   ]
   const width = screen.isWide ? 22 : 14
   const y = screen.site
@@ -195,7 +195,7 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
     canvas.text(x + 1, y, name.length + 2 > inner ? name : ` ${name} `, isBad ? style("bad", "bold") : "plain", inner)
     canvas.text(x + 1, y + 2, is, isBad ? "bad" : "dim", inner)
     if (isBad && cause === "power") {
-      canvas.text(x + 1, y + 1, "no power", "bad")
+      canvas.text(x + 1, y + 1, "down", "bad")
       continue
     }
     const busy = hour?.busy[place] ?? 0
@@ -223,13 +223,13 @@ const failureIn = (game: Game, day: Told): readonly [headline: string, why: stri
       `${capital(built.name)} lasted ${lasted === 1 ? "a day" : plural(lasted, "day")}. ${is}`,
     ]
   return [
-    `${when} still ${plural(lost, "request")} slow or failed. Before, ${grouped(before.worst.lost)}.`,
+    `${when} still ${plural(lost, "request")} slow or failed (was ${grouped(before.worst.lost)}).`,
     `${built.did(day)} ${symptom.still(day)}`,
   ]
 }
 
 const stages =
-  "The letters are the stages of growth in article 000: A one server, B copies and a pooler, C workers, D services, E shards, queues and caches, F regions."
+  "The letters are the growth stages of article 000: A one server, B replicas and a pooler, C workers, D services, E shards, queues and caches, F regions."
 
 const paintWords = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
   const y = screen.words
@@ -239,12 +239,16 @@ const paintWords = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
     for (const [nth, line] of wrap(words, canvas.width - 2).entries()) canvas.text(1, y + 1 + nth, line, then)
   }
   if (game.step === "begin")
-    say(`One server, and ${rateOf(1)} requests a second. Twice as many every day.`, "strong", "How far will it get?")
+    say(
+      `One server handles ${rateOf(1)} requests/s. Traffic doubles every day.`,
+      "strong",
+      "How many days will the site last?",
+    )
   else if (game.step === "end") {
     const { built, inVain } = game
-    const par = built.length > fewest ? ` (${fewest} would do)` : ""
-    const score = inVain === 0 ? "each gained a day" : `${inVain} gained no day`
-    const all = `${grouped(rateOf(lastDay))} a second, all served. ${built.length} remedies${par}, ${score}.`
+    const par = built.length > fewest ? ` (minimum ${fewest})` : ""
+    const score = inVain === 0 ? "all helped" : `${inVain} did not help`
+    const all = `You serve ${grouped(rateOf(lastDay))} requests/s with ${built.length} upgrades${par}, ${score}.`
     say(`✔ ${all}`, style("ok", "bold"), stages, "dim")
   } else if (game.step === "choose" && day !== undefined) {
     const [headline, why] = failureIn(game, day)
@@ -257,7 +261,7 @@ const paintWords = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
     if (relief !== undefined && after !== undefined) {
       const { name, did } = remedyWords[relief.remedy]
       const [now, before] = [after.worst.lost, relief.before.worst.lost].map(grouped)
-      say(`✔ ${capital(name)}: ${now} slow or failed, not ${before}.`, style("ok", "bold"), did(after))
+      say(`✔ ${capital(name)}: ${now} slow or failed (was ${before}).`, style("ok", "bold"), did(after))
     }
     if (day === undefined) return
     const hours = day.hours.slice(0, Math.floor(game.hours))
@@ -270,13 +274,13 @@ const paintWords = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
 
 const sayChange = (change: PlanChange | undefined): string => {
   if (change === undefined) return "one server"
-  if (change.is === "healed") return "no faults any more"
+  if (change.is === "healed") return "all faults healed"
   if (change.is === "struck") return `${glyphs.fault} day ${change.moment.day}: ${change.by}`
   return `${change.is === "built" ? "+" : "−"} ${remedyWords[change.remedy].name}`
 }
 
 const paintAttempts = (canvas: Canvas, { top }: Screen, attempts: readonly Attempt[]): void => {
-  canvas.text(1, top - 1, "how far each attempt came", style("accent", "bold"))
+  canvas.text(1, top - 1, "days survived per attempt", style("accent", "bold"))
   for (let day = 1; day <= lastDay; day++) canvas.right(28 + 3 * day, top - 1, String(day), "dim")
   for (const [line, { change, end }] of attempts.slice(top + 2 - canvas.height).entries()) {
     const y = top + line
@@ -288,10 +292,10 @@ const paintAttempts = (canvas: Canvas, { top }: Screen, attempts: readonly Attem
 }
 
 const simplified =
-  "One second of every hour is played, at its true rate: what takes hours takes seconds here, and a restart takes 0.3 s. Copies never lag. Other scenarios show what that leaves out."
+  "This is a cost model. It simulates 1 s of each hour at the true request rate, so hours pass in seconds and a restart takes 0.3 s. Replicas never lag. Other scenarios cover what the model omits."
 
 const paintExplained = (canvas: Canvas, { top }: Screen, { built }: Game): void => {
-  canvas.text(1, top - 1, "what can be built", style("accent", "bold"))
+  canvas.text(1, top - 1, "available upgrades", style("accent", "bold"))
   for (const [line, remedy] of remedies.entries()) {
     const { key, name, is } = remedyWords[remedy]
     const isOpen = canBuild(built, remedy)

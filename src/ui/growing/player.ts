@@ -78,19 +78,19 @@ export class Player {
     const leave = hint("q", "quit")
     if (this.#view === "faults")
       return [
-        hint("←→↑↓", "when"),
-        hint(strikes.map(({ fault }) => faultKeys[fault.kind]).join(" "), "what"),
-        ...(this.game.struck.length > 0 ? [hint("H", "end all faults")] : []),
+        hint("←→↑↓", "time"),
+        hint(strikes.map(({ fault }) => faultKeys[fault.kind]).join(" "), "inject"),
+        ...(this.game.struck.length > 0 ? [hint("H", "heal all")] : []),
         hint("f", "back"),
         leave,
       ]
     if (this.#view !== "site") return [hint(this.#view === "attempts" ? "v" : "?", "back"), leave]
-    if (step === "begin") return [hint("space", "begin"), leave]
+    if (step === "begin") return [hint("space", "start"), leave]
     if (step === "play") return [hint("space", "skip"), leave]
     return [
       ...(step === "choose" ? [hint("a…n", "build"), hint("h", "hint")] : []),
-      ...(this.#real === undefined ? [] : [hint("e", "see it for real")]),
-      ...(built.length > 0 ? [hint("u", "take back")] : []),
+      ...(this.#real === undefined ? [] : [hint("e", "open scenario")]),
+      ...(built.length > 0 ? [hint("u", "undo")] : []),
       hint("f", "faults"),
       hint("v", "attempts"),
       ...(step === "choose" ? [hint("?", "help")] : []),

@@ -17,10 +17,10 @@ interface Strike {
 }
 
 export const strikes: readonly Strike[] = [
-  { name: "no power in the east", fault: { kind: "power", target: "east" }, hours: 6 },
-  { name: "the east is cut off", fault: { kind: "isolate", target: "east" }, hours: 6 },
-  { name: "the east is five times slower", fault: { kind: "slow-cpu", target: "east", value: 5 }, hours: 3 },
-  { name: "nobody sends mails", fault: { kind: "crash", target: "mail" }, hours: 3 },
+  { name: "power loss in the east", fault: { kind: "power", target: "east" }, hours: 6 },
+  { name: "the east is isolated", fault: { kind: "isolate", target: "east" }, hours: 6 },
+  { name: "the east is 5× slower", fault: { kind: "slow-cpu", target: "east", value: 5 }, hours: 3 },
+  { name: "email is down", fault: { kind: "crash", target: "mail" }, hours: 3 },
 ]
 
 /** A second is an hour. */

@@ -7,9 +7,9 @@ import { Session } from "../session/session.ts"
 
 /** The keys that strike the selected node, and what they do. */
 const strikes = (family: Family | undefined): { readonly keys: string; readonly says: string } => {
-  if (family === "network") return { keys: "i f", says: "i cuts off the selected node" }
+  if (family === "network") return { keys: "i f", says: "i isolates the selected node" }
   if (family === "node") return { keys: "x f", says: "x crashes the selected node" }
-  return { keys: "x i f", says: "x crashes the selected node, i cuts it off" }
+  return { keys: "x i f", says: "x crashes the selected node, i isolates it" }
 }
 
 export class LessonStage implements Display {
@@ -65,8 +65,8 @@ export class LessonStage implements Display {
   strikes(family: Family | undefined) {
     const { keys, says } = strikes(family)
     return {
-      says: `${says}; the same key ends it. f has all faults.`,
-      hints: [hint("←→↑↓", "select"), hint(keys, "strike"), hint("H", "end it"), hint("space", "pause")],
+      says: `${says}; the same key undoes it. f lists all faults.`,
+      hints: [hint("←→↑↓", "select"), hint(keys, "inject"), hint("H", "heal"), hint("space", "pause")],
     }
   }
 }

@@ -69,7 +69,7 @@ export class Guide {
       step,
       title: `Lesson ${this.#number} ${glyphs.between} ${this.#lesson.title}`,
       lines,
-      hints: [...(this.#isTold ? [hint("space", "go on")] : []), ...hints, hint("q", "leave")],
+      hints: [...(this.#isTold ? [hint("space", "continue")] : []), ...hints, hint("q", "quit")],
       scene: this.#stage.controller.scene(),
     }
   }

@@ -49,7 +49,7 @@ export class LessonList {
       title: "lessons",
       items,
       chosen: this.#chosen,
-      hint: "↑↓ or its number, enter begins, q leaves",
+      hint: "↑↓ or a number select · enter start · q quit",
     }
   }
 }

@@ -37,7 +37,7 @@ export const detailOf = (controller: Commands): Detail => {
   if (focus === "metrics" || focus === "timeline" || node === undefined) {
     const { beside } = session
     const lines = focus === "timeline" && beside !== undefined ? aboutBeside(session, beside) : []
-    return { title: focus, lines: [...lines, ...legendOf(sayable, focus, own)] }
+    return { title: focus === "stage" ? "cluster" : focus, lines: [...lines, ...legendOf(sayable, focus, own)] }
   }
   return { title: node.id, lines: [...aboutNode(sayable, say, node, view), ...legend] }
 }

@@ -53,14 +53,14 @@ export const journeyLines = (
   const others = steps.filter(({ awaited }) => !awaited)
   const until =
     answer === undefined
-      ? `${client} still waits for the answer`
-      : `until ${client} got the answer after ${millis(answer.at - call.at)} ms`
+      ? `${client} is still waiting for the response`
+      : `${client} received the response after ${millis(answer.at - call.at)} ms`
   return [
-    heading(`everything that ${operationName(id)} caused, ${until}`),
+    heading(`events caused by ${operationName(id)}: ${until}`),
     ...(answer === undefined ? others : chain).map((step) => line(step, "plain")),
     ...(answer === undefined || others.length === 0
       ? []
-      : ["", heading("also caused"), ...others.map((step) => line(step, "dim"))]),
+      : ["", heading("other events that it caused"), ...others.map((step) => line(step, "dim"))]),
   ]
 }
 
@@ -77,11 +77,11 @@ export const aboutEvent = (
   const journey = traceOperation(trace, index, end)
   const value = JSON.stringify(event.value)
   return [
-    `Entry ${event.index + 1} of ${trace.length}`,
+    `Event ${event.index + 1} of ${trace.length}`,
     { words: told(run, event, say, width), look: "strong" },
     "",
     ...(causes.length === 0
-      ? ["Nothing in the trace caused it."]
+      ? ["No earlier event caused this one."]
       : [heading("caused by"), ...causes.map((cause) => told(run, cause, say, width))]),
     "",
     ...(journey === undefined ? [] : [...journeyLines(run, journey, say, index), ""]),

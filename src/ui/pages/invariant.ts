@@ -10,9 +10,9 @@ import { glyphs } from "../terminal/glyphs.ts"
 import { heading, pageWidth, prose } from "./line.ts"
 
 const kinds: Readonly<Record<InvariantKind, string>> = {
-  always: "It is checked at every step. Once broken, it stays broken.",
-  eventually: "It is checked once faults have stopped: then it must come true.",
-  sometimes: "It must come true at least once, else the run proves nothing.",
+  always: "Safety: this invariant is checked at every step, and a violation is final.",
+  eventually: "Liveness: this invariant must become true after faults stop.",
+  sometimes: "Coverage: this must be true at least once, or the run is inconclusive.",
 }
 
 /** What became of it, moment by moment. */
@@ -26,8 +26,8 @@ const historyOf = ({
   const row = (at: number, glyph: string, what: string) => `  ${inSeconds(at).padStart(8)}  ${glyph} ${what}`
   return [
     row(0, glyphs.unknown, "not checked yet"),
-    ...(testedAt === undefined ? [] : [row(testedAt, glyphs.holds, `checked, ${grouped(exercised)} times so far`)]),
-    ...(state === "broken" ? [{ words: row(brokeAt ?? 0, glyphs.violated, "broken"), look: "bad" as const }] : []),
+    ...(testedAt === undefined ? [] : [row(testedAt, glyphs.holds, `first checked (${grouped(exercised)}× so far)`)]),
+    ...(state === "broken" ? [{ words: row(brokeAt ?? 0, glyphs.violated, "violated"), look: "bad" as const }] : []),
     ...(words === undefined ? [] : prose(words, 12)),
   ]
 }
@@ -35,7 +35,7 @@ const historyOf = ({
 /** What came of it under a design. */
 const conditionOf = ({ results }: DesignRun, invariant: string): string => {
   const result = results.find(({ part, name }) => inPart(part, name) === invariant)
-  if (result?.violation !== undefined) return `${glyphs.violated} broken at ${inSeconds(result.violation.at)} s`
+  if (result?.violation !== undefined) return `${glyphs.violated} violated at ${inSeconds(result.violation.at)} s`
   if (result?.tested !== undefined) return `${glyphs.holds} holds`
   return `${glyphs.unknown} ${result === undefined || result.exercised === 0 ? "never checked" : "no verdict"}`
 }
@@ -58,9 +58,9 @@ export const aboutInvariant = (session: Session, standing: InvariantStatus): rea
     ...prose(description).map((words): StyledLine => ({ words, look: "strong" })),
     ...prose(kinds[kind]),
     "",
-    heading("its verdict"),
+    heading("verdict history"),
     ...historyOf(standing),
-    ...(conditions.length < 2 ? [] : ["", heading("the same input under each design"), ...conditions]),
-    ...(state === "broken" ? ["", heading("the report"), ...reportLines(session, name)] : []),
+    ...(conditions.length < 2 ? [] : ["", heading("the same input with each design"), ...conditions]),
+    ...(state === "broken" ? ["", heading("failure report"), ...reportLines(session, name)] : []),
   ]
 }

@@ -11,41 +11,45 @@ interface Legend {
 const legends: Readonly<Record<(typeof panelNames)[number], Legend>> = {
   stage: {
     shows:
-      "Nodes with what they hold, clients with what they wait for, and the messages between them. ● is safe, ○ would be lost with its node, ✗ is wrong or lost, ≠ is older than on another node. A heavy frame marks the leader.",
+      "The cluster view shows nodes with their data, clients with their pending requests, and messages in flight. Data marked ● is safe, ○ would be lost with its node, ✗ is wrong or lost, and ≠ is stale. The leader has a bold border.",
     tries: [
       "x crashes the selected node: did it acknowledge anything that no other node has?",
-      "i isolates it: it keeps running, but no message reaches or leaves it",
-      "shift and an arrow select a link: o loses some of its messages, and m lets you decide for each of them",
-      "e on a client follows its latest request",
+      "i isolates the node: it keeps running, but all its links are down",
+      "shift+arrow selects a link: o drops some of its messages, and m intercepts each message",
+      "e on a client traces its latest request",
     ],
   },
   invariants: {
     shows:
-      "What must always be true: ✔ holds so far, and was checked so many times; … not checked yet; ✗ broken. An invariant that was never checked proves nothing: something must happen that could break it.",
+      "Invariants are the properties that the system must satisfy: ✔ holds so far (with the number of checks), … is not checked yet, and ✗ is violated. An invariant is checked only when something happens that could violate it.",
     tries: [
-      "↑↓ select an invariant, e shows its history and, if it broke, the report",
-      "d plays the same input under another design",
+      "↑↓ select an invariant, and e shows its history and any failure report",
+      "d replays the same input with another design",
     ],
   },
   metrics: {
     shows:
-      "What clients see, each over the last minute: calls answered, calls failed, how long answers took, and how far the slowest replica is behind.",
-    tries: ["l delays the messages of a node: p99 rises first", "d with a stricter design: see what safety costs"],
+      "The charts cover the last 60 s: successful and failed calls per second, latency percentiles (p50, p95, p99), and the lag of the slowest replica.",
+    tries: [
+      "l delays the messages of a node: p99 rises first",
+      "d switches the design: see what a safer one costs in latency",
+    ],
   },
   trace: {
-    shows: "Everything that happened, the latest at the bottom. All other panels are made from it.",
+    shows:
+      "The trace lists the events of the run, with the latest at the bottom. All other panels are computed from it.",
     tries: [
-      "↑↓ select an event, e shows what caused it and follows its operation to the end",
-      "/ filters by text, a shows all entries, n and N go from match to match",
+      "↑↓ select an event, and e shows its causes and traces its operation",
+      "/ filters by text, a shows all events, and n and N jump between matches",
     ],
   },
   timeline: {
     shows:
-      "The whole run: how busy it was, where faults began ▲ and ended ◆, where invariants broke ✗, and the moment that is shown ┃.",
+      "The timeline shows activity over the whole run. ▲ marks the start of a fault, ◆ its end, ✗ a violation, and ┃ the current position.",
     tries: [
-      "↑↓ and the wheel enlarge what is around that moment, and show all again",
-      "{ } go from fault to fault, ( ) go a twentieth back or forward, b plays backwards, home and end go to the start and to now",
-      "go back and do something else: ≠ marks where this run differs from the previous one, and e here says how",
+      "↑↓ and the mouse wheel zoom in and out around the current position",
+      "{ } jump between faults, ( ) jump by 5 % of the run, b plays backwards, and home and end jump to the start and the latest event",
+      "rewind and inject a different fault: ≠ marks where this run diverges from the previous one, and e on this panel lists the differences",
     ],
   },
 }
@@ -53,11 +57,12 @@ const legends: Readonly<Record<(typeof panelNames)[number], Legend>> = {
 /** How to read the picture of a system, where that needs to be said. */
 const readings: Readonly<Record<string, string>> = {
   geodns:
-    "Lines go from cities to the regions that their users ask, with a dot for each user while they are few; a region that is down is red, with the lines to it. Beside the map are the regions with their load, and the cities: which region they are sent to, and for how long their resolver caches that.",
+    "Lines connect each city to the regions that its users send requests to, with a dot per user if there are few. A region that is down is red, as are the lines to it. The table shows each region's load, the region that DNS returns for each city, and the remaining TTL of that cached record.",
   replication:
     "Each node has its log, with a mark for each entry: ○ in memory, ● on disk, ◆ committed, ■ visible to readers.",
-  ring: "Each part of the ring has the colour of its shard, with a dot where a key moves. Beside it are the shards: their share of the ring, their load and their keys; and the routers with the epoch of their map (✗ an old one).",
-  queue: "Each group has its messages by state, with a mark for each that is not done: how often it was tried.",
+  ring: "Each arc of the hash ring has the colour of its shard, and a dot marks a key that is moving. The table shows each shard's share of the ring, load and keys, and the epoch of each router's shard map (✗ is stale).",
+  queue:
+    "Each consumer group shows its messages by state. Each unfinished message has a mark that shows its number of delivery attempts.",
 }
 
 /** What a part's own picture is about, and the questions that its designs answer. */

@@ -1,5 +1,5 @@
 /** All about a link: what it is like, what is under way on it, and what is wrong with it. */
-import { sayFault } from "#run"
+import { sayFault, sayReason } from "#run"
 import { faultShape } from "#world"
 import { inSeconds, millis } from "../panels/figures.ts"
 import { troublesBetween, troublesEverywhere } from "../panels/troubles.ts"
@@ -20,17 +20,17 @@ export const aboutLink = (
   const faults = [...troublesEverywhere(view), ...troublesBetween(sender.id, receiver.id, view)]
   return [
     { words: `from ${sender.id} in ${sender.region} to ${receiver.id} in ${receiver.region}`, look: "strong" },
-    usual === undefined ? "  nothing has arrived on it yet" : `  the latest message took ${millis(usual)} ms`,
+    usual === undefined ? "  no message has been delivered yet" : `  the latest message took ${millis(usual)} ms`,
     ...faults.map((fault) => `  ${sayFault(fault)}: ${faultShape(fault.kind).description}`),
     "",
-    ...(flights.length === 0 ? ["  nothing is under way"] : []),
+    ...(flights.length === 0 ? ["  no messages are in flight"] : []),
     ...flights.map(
       ({ sentAt, entry, held }) =>
-        `  ${inSeconds(sentAt)}  ${say(entry)}${held === undefined ? "" : `: held, ${held}`}`,
+        `  ${inSeconds(sentAt)}  ${say(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
     ),
     ...dead.map(
       ({ lostAt, entry, reason }): StyledLine => ({
-        words: `  ${inSeconds(lostAt)}  ${say(entry)}: ${reason}`,
+        words: `  ${inSeconds(lostAt)}  ${say(entry)}: ${sayReason(reason)}`,
         look: "bad",
       }),
     ),

@@ -7,7 +7,7 @@ import { heading } from "./line.ts"
 export const measuredIn = ({ figures, now }: Run): readonly (string | StyledLine)[] => {
   const width = Math.max(...figures.map(({ name }) => name.length))
   return [
-    heading(`MEASURED IN ${inSeconds(now, 1)} s`),
+    heading(`MEASURED OVER ${inSeconds(now, 1)} s`),
     "",
     ...figures.map(({ name, value, unit }) => `  ${name.padEnd(width)}  ${value} ${unit}`.trimEnd()),
   ]

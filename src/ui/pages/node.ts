@@ -37,14 +37,14 @@ export const aboutNode = (
       ? []
       : [
           "",
-          `  ${String(log.last).padStart(7)}  last entry of the log in memory`,
+          `  ${String(log.last).padStart(7)}  last: the newest log entry in memory`,
           `  ${String(log.durable).padStart(7)}  durable: on disk, survives a crash`,
-          `  ${String(log.commit).padStart(7)}  committed: held by as many as the design asks for`,
-          `  ${String(log.applied).padStart(7)}  applied: what readers are shown`,
+          `  ${String(log.commit).padStart(7)}  committed: stored on as many nodes as the design requires`,
+          `  ${String(log.applied).padStart(7)}  applied: visible to reads`,
         ]),
     "",
     ...(hurt.length === 0
-      ? ["  no fault on it"]
+      ? ["  no active faults"]
       : hurt.map(
           (fault) => `  ${sayFault(fault)} since ${inSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
         )),

@@ -32,7 +32,7 @@ export const aboutBeside = (
   session: Session,
   { since, run, view, broken }: Beside,
 ): readonly (string | StyledLine)[] => {
-  if (since === undefined) return ["So far this run is the same as the one before it, entry for entry.", ""]
+  if (since === undefined) return ["So far this run is identical to the previous run.", ""]
   const here = session.view
   const there = { scenario: session.scenario, input: run.input, world: { nodes: run.cast }, trace: run.trace }
   const nodes = here.nodes.flatMap((node) => {
@@ -42,26 +42,26 @@ export const aboutBeside = (
   const lines = run.parts.flatMap(({ as, system }) =>
     system.invariants.flatMap(({ name }) => {
       const at = broken.get(inPart(as, name))
-      return at === undefined ? [] : [`  ${inPart(as, name)} broke at ${inSeconds(at)} s`]
+      return at === undefined ? [] : [`  ${inPart(as, name)} was violated at ${inSeconds(at)} s`]
     }),
   )
   return [
-    { words: `This run and the one before it part at ${inSeconds(since)} s.`, look: "strong" },
-    `  faults here: ${faultsOf(session.run)}`,
-    `  faults then: ${faultsOf(run)}`,
+    { words: `This run diverges from the previous run at ${inSeconds(since)} s.`, look: "strong" },
+    `  faults in this run: ${faultsOf(session.run)}`,
+    `  faults in the previous run: ${faultsOf(run)}`,
     "",
-    heading(`at ${inSeconds(here.at)} s it is another way with`),
+    heading(`nodes that differ at ${inSeconds(here.at)} s`),
     ...(view === undefined
-      ? ["  nobody can say: the run before had not come so far"]
+      ? ["  unknown: the previous run did not get this far"]
       : nodes.length === 0
-        ? ["  no node"]
+        ? ["  none"]
         : nodes),
-    ...(lines.length === 0 ? [] : ["", heading("in the run before"), ...lines]),
+    ...(lines.length === 0 ? [] : ["", heading("violations in the previous run"), ...lines]),
     "",
-    heading("what happened here from then on"),
+    heading("next events in this run"),
     ...next(session.sayable, since),
     "",
-    heading("and in the run before"),
+    heading("next events in the previous run"),
     ...next(there, since),
     "",
   ]

@@ -32,7 +32,7 @@ export const pace = (speed: number): string => (speed < 1 ? `1/${Math.round(1 / 
 export const tempo = (speed: number): string => {
   const times = speed < 1 ? 1 / speed : speed
   const rounded = times < 10 ? Math.round(times) : Number(times.toPrecision(1))
-  return rounded <= 1 ? "as it is" : `${speed < 1 ? "slowed" : "hurried"} ${rounded}×`
+  return rounded <= 1 ? "real time" : `${rounded}× ${speed < 1 ? "slower" : "faster"}`
 }
 
 export const plural = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? "" : "s"}`

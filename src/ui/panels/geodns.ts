@@ -142,7 +142,7 @@ class WorldMap {
       labels.keep(x, y)
     }
     for (const { region, x, y } of marks) {
-      const state = !region.up ? " DOWN" : !region.trusted ? " given up" : region.full ? " full" : ""
+      const state = !region.up ? " DOWN" : !region.trusted ? " unhealthy" : region.full ? " full" : ""
       const token = region.full && isWell(region) ? "warn" : lookOf(region)
       const look = region.name === selected ? style(token, "bold", "underline") : style(token, "bold")
       const label = { x, y, look }
@@ -225,7 +225,7 @@ const paintFigures = (canvas: Canvas, viewModel: GeodnsViewModel): void => {
   if (heads > 0) {
     y++
     canvas.text(0, y, "users", "dim")
-    canvas.right(canvas.width, y++, "cached for", "dim")
+    canvas.right(canvas.width, y++, "TTL left", "dim")
   }
   for (const city of cities) if (y < canvas.height) paintCity(canvas, y++, city, viewModel)
   const active = regions.find((region) => region.active)

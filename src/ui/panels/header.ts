@@ -42,8 +42,8 @@ const modes: Readonly<Record<Scene["mode"], { readonly words: (scene: Scene) => 
       `${glyphs.unknown} WORKING ${String(Math.floor((progress?.share ?? 0) * 100)).padStart(2)} %`,
     style: "accent",
   },
-  broken: { words: () => `${glyphs.violated} BROKEN`, style: "bad" },
-  over: { words: () => `${glyphs.square} OVER`, style: "dim" },
+  broken: { words: () => `${glyphs.violated} VIOLATED`, style: "bad" },
+  over: { words: () => `${glyphs.square} ENDED`, style: "dim" },
 }
 
 const verdicts = {
@@ -120,7 +120,7 @@ const paintRow = (canvas: Canvas, told: Told): void => {
 
 /** How fast time goes by; where it stands still, only what somebody has changed of that. */
 const rateOf = ({ mode, playing, isSteady, speed, factor }: Scene): string => {
-  if (playing !== undefined) return "played back"
+  if (playing !== undefined) return "replay"
   if (isSteady) return pace(speed)
   const stands = mode === "paused" || mode === "past" || mode === "over"
   return stands ? (factor === 1 ? "" : pace(factor)) : tempo(speed)

@@ -13,7 +13,7 @@ const most = 60
 export const headline: Panel = (canvas, scene) => {
   const { view, broken, playing } = scene
   if (scene.against !== undefined) {
-    canvas.text(1, 0, "The same input and the same faults, under two designs.", "strong")
+    canvas.text(1, 0, "Both designs run the same workload and the same faults.", "strong")
     return
   }
   if (playing !== undefined) {
@@ -37,7 +37,7 @@ export const headline: Panel = (canvas, scene) => {
     : faults.length > 0
       ? [
           `${glyphs.fault} ${faults.join(` ${glyphs.between} `)}`,
-          `${glyphs.fault} ${plural(faults.length, "fault")} in force`,
+          `${glyphs.fault} ${plural(faults.length, "active fault")}`,
           `${glyphs.fault} ${faults.length}`,
         ]
       : []

@@ -42,7 +42,7 @@ const measured = (title: string, style: Token, of: (beat: Sample) => number | un
 })
 
 const table: readonly Metric[] = [
-  counted("answered", "ok", ({ answered }) => answered),
+  counted("succeeded", "ok", ({ answered }) => answered),
   counted("failed", "bad", ({ failed }) => failed),
   measured("p50", "accent", ({ p50 }) => p50),
   measured("p95", "accent", ({ p95 }) => p95),

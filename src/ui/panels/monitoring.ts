@@ -18,11 +18,11 @@ const took = (millis: number, { requests }: DashboardRow): string =>
 /** What says least comes last, and is left out where there is no room. */
 const columns: readonly Column[] = [
   { title: "p99", width: 9, of: (row) => took(row.p99, row) },
-  { title: "processor", width: 11, of: ({ is, processor }) => (is === "silent" ? is : `${processor} %`) },
-  { title: "its own", width: 9, of: (row) => took(row.own, row) },
+  { title: "CPU", width: 9, of: ({ is, processor }) => (is === "silent" ? is : `${processor} %`) },
+  { title: "self time", width: 11, of: (row) => took(row.own, row) },
   { title: "requests", width: 10, of: ({ requests }) => grouped(requests) },
   { title: "failed", width: 8, of: ({ failed }) => grouped(failed) },
-  { title: "up", width: 8, of: ({ up }) => `${grouped(up)} s` },
+  { title: "uptime", width: 8, of: ({ up }) => `${grouped(up)} s` },
 ]
 
 const lookOf = (share: number): Token => (share > 0.9 ? "bad" : share > 0.7 ? "warn" : "ok")

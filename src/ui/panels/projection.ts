@@ -54,7 +54,7 @@ const paintLog = (canvas: Canvas, y: number, log: Log): void => {
 }
 
 const sayBehind = (behind: number, lag: number): readonly string[] =>
-  behind === 0 ? ["has all"] : [`-${behind} ${Math.round(lag / 1000)} ms`, `-${behind}`]
+  behind === 0 ? ["caught up"] : [`-${behind} ${Math.round(lag / 1000)} ms`, `-${behind}`]
 
 /** The caret stands under the event that a reader will take next; from there on a bar shows its backlog. */
 const paintReader = (canvas: Canvas, y: number, reader: Reader, log: Log): void => {
@@ -106,7 +106,7 @@ const paintShape = (canvas: Canvas, y: number, table: Table, shape: "old" | "new
 }
 
 const paintWait = (canvas: Canvas, y: number, { row, holder, waiting, circle }: Wait): void => {
-  const tail = circle ? "deadlocked" : `${waiting.length} ${waiting.length === 1 ? "waits" : "wait"}`
+  const tail = circle ? "deadlocked" : `${waiting.length} waiting`
   const room = canvas.width - columnsOf(tail) - 1
   const words = `${row} ${glyphs.back} ${holder} ${waiting.map((id) => `${glyphs.back} ${id}`).join(" ")}`
   canvas.text(0, y, words, circle ? "bad" : "plain", room)
@@ -148,8 +148,10 @@ const linesOf = ({ log, products, table, waits, counted, summaries }: Projection
     : [
         (canvas: Canvas, y: number) => {
           canvas.text(0, y, "locks", "strong")
-          canvas.text(named, y, waits.length === 0 ? "nobody waits" : "row, holder, and who waits", "dim")
-          canvas.right(canvas.width, y, `${counted} counted`, "dim")
+          const tail = `${counted} counted`
+          const ways = waits.length === 0 ? ["no waiters", ""] : ["row, holder, waiters", "row, holder", ""]
+          canvas.text(named, y, fitting(ways, canvas.width - named - columnsOf(tail) - 1), "dim")
+          canvas.right(canvas.width, y, tail, "dim")
         },
       ]),
   ...waits.map((wait) => (canvas: Canvas, y: number) => paintWait(canvas, y, wait)),
@@ -160,7 +162,7 @@ const linesOf = ({ log, products, table, waits, counted, summaries }: Projection
 /** Paints everything as it was at an instant, in microseconds. */
 export const projectionPanel = (canvas: Canvas, picture: Pick<ProjectionPicture, "viewModel">, at: number): void => {
   const lines = linesOf(picture.viewModel(at))
-  if (lines.length === 0) canvas.text(0, 0, "nothing has happened", "dim")
+  if (lines.length === 0) canvas.text(0, 0, "no events yet", "dim")
   for (const [y, line] of lines.slice(0, canvas.height).entries()) line(canvas, y)
   const more = lines.length - canvas.height
   if (more > 0) canvas.right(canvas.width, canvas.height - 1, ` +${more} rows`, "dim")

@@ -115,7 +115,7 @@ const paintShards = (
   const isBehind = (member: ShardViewModel): boolean => member.format < format || member.left > 0
   const remark = (member: ShardViewModel): string => {
     const { late, left, celebrities } = member
-    if (late) return ", too busy"
+    if (late) return ", overloaded"
     if (isBehind(member)) return left > 0 ? `, ${left} to migrate` : `, format ${member.format}`
     return celebrities.length > 0 ? `, for ${celebrities.join(" ")}` : ""
   }

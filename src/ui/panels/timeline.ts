@@ -109,7 +109,7 @@ const badgesOf = ({ view, head, beside }: Scene): readonly string[] => {
   const back = head - view.at
   const now = back === 0 ? clock(head) : `${clock(view.at)} / ${clock(head)}  −${inSeconds(back, 1)}s`
   if (beside?.since === undefined) return [now]
-  return [`${glyphs.differs} the run before, since ${inSeconds(beside.since)} s  ${now}`, now]
+  return [`${glyphs.differs} previous run, diverged at ${inSeconds(beside.since)} s  ${now}`, now]
 }
 
 /** How long the line is where the time stands beside it. */

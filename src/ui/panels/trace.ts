@@ -20,8 +20,8 @@ const tones: Readonly<Record<TraceRow["tone"], Style>> = {
 const badgeOf = (scene: Scene): string => {
   const { filter, typing, scroll, every, broken, matches } = scene
   const back = scroll > 0 ? `${glyphs.up}${scroll}  ` : ""
-  if (broken !== undefined) return `${glyphs.cure} what led to it`
-  const words = typing ? `${filter}█` : filter === "" ? (every ? "all" : "story") : filter
+  if (broken !== undefined) return `${glyphs.cure} causal chain`
+  const words = typing ? `${filter}█` : filter === "" ? (every ? "all" : "key events") : filter
   const found = matches === undefined ? "" : `  ${grouped(matches)} found`
   return `${back}/ filter: ${words}${found}`
 }
@@ -77,7 +77,7 @@ export const trace: Panel = (canvas, scene) => {
   const { cast } = scene.view
   inside.print(paintRows, { rows, cast, time: timeWidth(scene), focused: scene.focus === "trace" })
   if (rows.length === 0) {
-    const words = scene.filter === "" ? "nothing has happened yet" : "no row says that"
+    const words = scene.filter === "" ? "no events yet" : "no events match the filter"
     inside.text(Math.floor((inside.width - columnsOf(words)) / 2), Math.floor(inside.height / 2), words, "faint")
   }
 }

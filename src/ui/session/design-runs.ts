@@ -47,7 +47,7 @@ const toldOf = memoized(({ designs, scenario }: { readonly designs: readonly Des
 export const labelRuns = (designRuns: readonly DesignRun[], scenario: Scenario): readonly DesignRunLabel[] => {
   const told = toldOf({ designs: designRuns.map(({ design }) => design), scenario })
   return designRuns.map(({ design, verdict, brokeAt }, nth) => ({
-    label: told.map((choice) => `${choice}=${design[choice]}`).join(" ") || "sound defaults",
+    label: told.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
     brief: told.length === 1 ? "1 choice" : `${told.length} choices`,
     verdict,
     brokeAt,

@@ -8,7 +8,8 @@ const before = 100_000
 export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Opening =>
   opening ?? {
     at: faults.length === 0 ? 0 : Math.max(0, Math.min(...faults.map(({ at }) => at)) - before),
-    question: faults.length === 0 ? "Press x. Does every invariant hold?" : "Faults begin. Does every invariant hold?",
+    question:
+      faults.length === 0 ? "Press x. Does every invariant hold?" : "Faults are coming. Does every invariant hold?",
   }
 
 /** Whether nothing breaks until the user does as the question says. */

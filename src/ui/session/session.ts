@@ -375,7 +375,7 @@ export class Session {
     }
     this.#task = {
       ...missing,
-      why: "what happened so long ago",
+      why: "rebuilding an earlier part of the run",
       afterwards: () => {
         this.#task = undefined
         this.#once(at, look, index)
@@ -465,7 +465,7 @@ export class Session {
 
   /** Lets a fault befall the moment that is looked at. */
   strike(request: FaultRequest): void {
-    this.#from("struck", () => {
+    this.#from("inject the fault", () => {
       const at = this.head + 1
       const fault = planned({ ...request, id: `f${nextOrdinal(this.#run.input.faults)}`, at })
       this.#actions = [...this.#actions, { _tag: "struck", at, fault }]
@@ -499,7 +499,7 @@ export class Session {
 
   /** Ends faults that are in force at the moment that is looked at. One whose plan depends on its end cannot be ended early. */
   heal(ids: readonly string[]): void {
-    this.#from("healed", () => {
+    this.#from("heal the fault", () => {
       const at = this.head + 1
       const { faults } = this.#run.input
       for (const id of ids) {
@@ -516,7 +516,7 @@ export class Session {
   redesign(design: Design): void {
     const before = this.#designRun()
     const origin = { ...this.#origin, design: { ...this.#origin.design, ...design } }
-    this.#play(origin, this.#actions, this.head, "the same faults under another design", () => {
+    this.#play(origin, this.#actions, this.head, "running the same faults with another design", () => {
       this.#changed = true
       this.playing = true
       this.#notice()
@@ -536,7 +536,7 @@ export class Session {
       { _tag: "calmed", at: calmAt },
     ]
     const { until } = inputOf(this.#origin, actions)
-    this.#play(this.#origin, actions, until, "the faults have stopped, and all is judged", () => {
+    this.#play(this.#origin, actions, until, "running to the end without faults", () => {
       this.#previous = undefined
       this.playing = false
       this.#news = this.breaks.find(({ name }) => !known.has(name))
@@ -558,7 +558,7 @@ export class Session {
     }
     const { at } = this.#glance
     const actions = this.#actions.filter((action) => action.at <= at)
-    this.#play(this.#origin, actions, at, `what was ${why} in the past`, () => {
+    this.#play(this.#origin, actions, at, `rewinding to ${why}`, () => {
       this.#noticed = this.breaks.length
       // What other designs made of another past says nothing of this one.
       this.#designRuns = []

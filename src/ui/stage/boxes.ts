@@ -139,18 +139,18 @@ const frameOf = (
       line: "faint",
       title: `${glyphs.down} ${name}`,
       look: style("bad", "bold"),
-      badge: fitting(["no power", ""], width - columnsOf(name) - 9),
+      badge: fitting(["down", ""], width - columnsOf(name) - 9),
     }
-  if (health === "paused") return { line: "warn", title: `${glyphs.paused} ${name}`, look: "warn", badge: "frozen" }
+  if (health === "paused") return { line: "warn", title: `${glyphs.paused} ${name}`, look: "warn", badge: "paused" }
   if (health === "stopping") return { line: "warn", title: `${glyphs.idle} ${name}`, look: "warn", badge: "stopping" }
   const leads = picture?.isLeader === true
-  const words = [leads ? "leads" : "", picture?.term ?? ""].filter((each) => each !== "").join(" ")
+  const words = [leads ? "leader" : "", picture?.term ?? ""].filter((each) => each !== "").join(", ")
   const room = width - columnsOf(name) - 8
   return {
     line: leads ? "leader" : "border",
     title: name,
     look: leads ? style("leader", "bold") : "strong",
-    badge: words === "" && name !== role ? role : columnsOf(words) > room && leads ? "leads" : words,
+    badge: words === "" && name !== role ? role : columnsOf(words) > room && leads ? "leader" : words,
   }
 }
 

@@ -18,10 +18,9 @@ const fallsAt = 0.5
 const waitsAt = 0.85
 
 const reasons: Partial<Readonly<Record<Reason, string>>> = {
-  partitioned: "cut off",
-  "receiver down": "nobody there",
+  "receiver down": "node down",
   "answer too late": "too late",
-  "region cut": "cut off",
+  "region cut": "partitioned",
 }
 
 interface Spot {

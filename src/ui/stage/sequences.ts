@@ -73,7 +73,7 @@ const captionOf = ({ cast }: Run, { at, value }: Entry): Caption => {
   if (kind === "partition") {
     const side = cutOff(target)
     const who = side.length > 3 ? `${side.length} nodes` : side.join(", ")
-    return { at, node: indexOf(side[0] ?? ""), words: `no messages between ${who} and the others`, isBad: true }
+    return { at, node: indexOf(side[0] ?? ""), words: `a partition separates ${who} from the rest`, isBad: true }
   }
   const [words = ""] = faultShape(kind).description.split(/,| until /)
   return { at, node: from, ...(to >= 0 && { peer: to }), words: `${who}${words}`, isBad: true }
@@ -145,11 +145,11 @@ export const sequenceOfOperation = (
   }
   const end = answer ?? steps.at(-1)?.entry ?? call
   if (answer !== undefined)
-    stations.push({ at: answer.at, node: answer.node, words: since(answer.at, "answered"), isBad: false })
+    stations.push({ at: answer.at, node: answer.node, words: since(answer.at, "response"), isBad: false })
   return {
     title: id,
     description:
-      answer === undefined ? "everything it has caused so far" : "everything it caused, until its client was answered",
+      answer === undefined ? "These are the request's steps so far." : "These are the steps from request to response.",
     subject: new Set([id]),
     captions: shortened(stations, mostStations),
     legs,

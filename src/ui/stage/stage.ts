@@ -238,7 +238,7 @@ export class Stage {
   #paintOthers(canvas: Canvas, { others }: Plan, { view, selected }: Moment): void {
     if (others.length === 0) return
     const y = canvas.height - 1
-    let x = canvas.text(0, y, "also there", "faint") + 2
+    let x = canvas.text(0, y, "other nodes", "faint") + 2
     for (const index of others) {
       const node = view.nodes[index]
       if (node === undefined) continue

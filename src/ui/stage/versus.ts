@@ -38,7 +38,7 @@ const priceOf = ({ stage, view }: Side, width: number): string => {
   const { samples } = view.clientMetrics
   const answered = samples.reduce((sum, sample) => sum + sample.answered, 0)
   const slowest = Math.max(0, ...samples.map(({ p50 = 0 }) => p50))
-  const counted = acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${grouped(answered)} answered`
+  const counted = acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${grouped(answered)} succeeded`
   return fitting([`${counted} ${glyphs.between} p50 up to ${millis(slowest)} ms`, counted], width)
 }
 
