@@ -65,7 +65,7 @@ export const breaks = <Subject extends Scenario | AnySystem>(
 
 export interface MatrixOptions {
   readonly seed?: number
-  /** In how many runs each design is judged; in ten times as many at most where a flaw hides. Without it, 120. */
+  /** The number of runs per design value, 80 by default. A flaw that is hard to find gets up to 10× as many. */
   readonly numRuns?: number
 }
 

@@ -84,7 +84,15 @@ const reduce = (reduction: Reduction, most: number, input: Input): void => {
   giveTime(reduction, input)
 }
 
-/** The input must break the invariant, named `part.name` where there are several parts. */
+/**
+ * Shrinks an input that violates an invariant to a minimal counterexample.
+ *
+ * @param input An input whose run violates `invariant`.
+ * @param invariant The invariant's name, or `part.name` in a scenario with several systems.
+ * @returns The smallest input that was found, with the numbers of accepted (`steps`) and tried candidates.
+ * @example
+ * const { input } = shrink(scenario, counterexample, "linearizable")
+ */
 export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
   const { most = mostCandidates, onTry = () => {}, anyReason = false } = options
   const patience = { most, onTry }
