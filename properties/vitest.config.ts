@@ -6,7 +6,7 @@ export default defineConfig({
   root: import.meta.dirname,
   ssr: { resolve: { conditions: ["snowglobe-source"] } }, // the doors open on src, here and in worker threads
   test: {
-    include: ["**/*.test.{ts,tsx}", "../demos/*.test.ts"],
+    include: ["**/*.test.{ts,tsx}", "../demos/*.test.ts", "../demos/{tutorial/final,property-based}/*.test.ts"],
     tags: [{ name: "slow", description: "Runs in `npm run test:slow`, and not in `npm test`." }],
     globalSetup: "build.ts",
     setupFiles: "setup.ts",

@@ -7,6 +7,14 @@ const codeOf = (file: string): string => readFileSync(new URL(`../../demos/${fil
 
 export const example = (file: string): string => fenced(codeOf(file))
 
+/** The import statements of a file. */
+export const imports = (file: string): string =>
+  fenced(
+    codeOf(file)
+      .match(/^import .*?"$/gms)
+      ?.join("\n") ?? "",
+  )
+
 /** A constant up to the next empty line. */
 export const declaration = (file: string, name: string): string => {
   const [code] = new RegExp(`^(export )?const ${name} = .*?(?=\\n\\n|$(?![^]))`, "ms").exec(codeOf(file)) ?? []

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs"
 import { catalogue, systemsTable } from "./catalogue.ts"
-import { declaration, example } from "./example.ts"
+import { declaration, example, imports } from "./example.ts"
 
 /** What makes each part, by page and name. */
 const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
@@ -18,6 +18,29 @@ const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
     orders: () => declaration("tickets", "Orders"),
     "late-answer": () => declaration("tickets", "lateAnswer"),
   },
+  "demos/guide/writing-a-system.md": {
+    imports: () => imports("tutorial/first/invoices"),
+    calls: () => declaration("tutorial/first/invoices", "Invoices"),
+    disk: () => declaration("tutorial/first/invoices", "Issued"),
+    server: () => declaration("tutorial/first/invoices", "server"),
+    invariant: () => declaration("tutorial/first/invoices", "unique"),
+    system: () => declaration("tutorial/first/invoices", "invoices"),
+    test: () => example("tutorial/first/invoices.test"),
+    "final-server": () => declaration("tutorial/final/invoices", "server"),
+    "final-system": () => declaration("tutorial/final/invoices", "invoices"),
+    "final-test": () => example("tutorial/final/invoices.test"),
+  },
+  "demos/guide/property-based-testing.md": {
+    calls: () => declaration("property-based/stock", "Warehouse"),
+    stock: () => declaration("property-based/stock", "stock"),
+    imports: () => imports("property-based/properties"),
+    scenario: () => declaration("property-based/properties", "scenario"),
+    "no-violation": () => declaration("property-based/properties", "noViolation"),
+    "one-crash": () => declaration("property-based/properties", "oneCrash"),
+    "survives-one-crash": () => declaration("property-based/properties", "survivesOneCrash"),
+    test: () => example("property-based/properties.test"),
+    "find-and-shrink": () => declaration("property-based/properties", "findAndShrink"),
+  },
   "src/systems/README.md": { catalogue },
 }
 
@@ -28,11 +51,14 @@ export const placeOf = (page: string): URL => new URL(`../../${page}`, import.me
 
 export const read = (page: string): string => readFileSync(placeOf(page), "utf8")
 
-/** A page with its parts made anew. */
+/** Replaces what stands between the marks of one part in the text of a page. */
+export const withPart = (page: string, text: string, name: string, content: string): string => {
+  const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
+  const [from, to] = [text.indexOf(begin), text.indexOf(end)]
+  if (from < 0 || to < from) throw new Error(`${page} has no ${begin} … ${end}.`)
+  return `${text.slice(0, from + begin.length)}\n${content}\n${text.slice(to)}`
+}
+
+/** A page with its parts regenerated. */
 export const renewed = (page: string): string =>
-  Object.entries(parts[page] ?? {}).reduce((text, [name, make]) => {
-    const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
-    const [from, to] = [text.indexOf(begin), text.indexOf(end)]
-    if (from < 0 || to < from) throw new Error(`${page} has no ${begin} … ${end}.`)
-    return `${text.slice(0, from + begin.length)}\n${make()}\n${text.slice(to)}`
-  }, read(page))
+  Object.entries(parts[page] ?? {}).reduce((text, [name, make]) => withPart(page, text, name, make()), read(page))

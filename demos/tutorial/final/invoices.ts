@@ -1,0 +1,49 @@
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { always, answers, client, defineSystem, durable, serve } from "snowglobe"
+
+const Invoices = RpcGroup.make(Rpc.make("next", { success: Schema.Int }))
+
+const Issued = durable("/issued", Schema.Int, 0)
+
+const server = (index: number, sync: boolean) =>
+  serve(
+    Invoices,
+    Effect.gen(function* () {
+      const issued = yield* Issued
+      return {
+        next: Effect.fn(function* () {
+          const count = issued.value
+          yield* issued.set(count + 1, { sync })
+          return 2 * count + index + 1
+        }),
+      }
+    }),
+    { concurrency: 1 },
+  )
+
+const unique = always("No invoice number is issued twice.", ({ on, check }) => {
+  const seen = new Set<number>()
+  on(answers(Invoices, "next"), ({ answer }) => {
+    check(!seen.has(answer), () => `invoice number ${answer} was issued twice`)
+    seen.add(answer)
+  })
+})
+
+export const invoices = defineSystem({
+  name: "invoices",
+  description: "Two servers issue invoice numbers.",
+  designs: {
+    write: {
+      description: "Does a server sync its counter before it responds?",
+      values: {
+        synced: "The server syncs the counter to disk.",
+        unsynced: { description: "The server does not sync the counter.", breaks: ["unique"] },
+      },
+    },
+  },
+  nodes: { server: { count: 2, program: ({ index, design }) => server(index, design.write === "synced") } },
+  calls: Invoices,
+  client: ({ nodes }) => client(Invoices, nodes.server),
+  invariants: { unique },
+})
