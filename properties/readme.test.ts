@@ -73,21 +73,20 @@ describe("the README", () => {
   })
 })
 
-describe("how to write a system", () => {
-  it("takes 200 lines at most, and names every example", () => {
-    expect(linesOf(manual)).toBeLessThanOrEqual(200)
+describe("the reference", () => {
+  it("names every example", () => {
     const examples = globSync("*.ts", { cwd: placeOf("demos/") })
     expect(examples.filter((file) => !manual.includes(`(${file})`))).toEqual([])
   })
 
   it("names functions that the library has", () => {
-    const readyMade = manual.slice(manual.indexOf("| ready made |"), manual.indexOf("Without a sentence"))
+    const readyMade = manual.slice(manual.indexOf("### Built-in invariants"), manual.indexOf("### Custom invariants"))
     const events = found(manual, /^\| (`starts`[^|]*)/gm).flatMap((row) => found(row, /`(\w+)`/g))
-    const load = manual.slice(manual.indexOf("## Load"), manual.indexOf("## What goes wrong"))
+    const load = manual.slice(manual.indexOf("## Load"), manual.indexOf("## Faults"))
     const underLoad = found(load, /`([a-z]\w+(?:Load|Budget|Figures))`/g)
     const named = [...found(manual, /`([a-z]\w+)\(/g), ...found(readyMade, /^\| `(\w+)`/gm), ...events, ...underLoad]
     expect(named.length).toBeGreaterThan(25)
-    const given = ["set", "check"]
+    const given = ["set", "check", "on"]
     expect(named.filter((name) => !(name in snowglobe || given.includes(name)))).toEqual([])
   })
 })

@@ -20,9 +20,9 @@ const commandOf = ({ scenario, every, after, without }: (typeof instants)[number
 export const catalogue = (): string => {
   const lines: string[] = []
   for (const system of systems) {
-    lines.push(`## ${system.name}`, "", system.description, "", "| invariant | |", "|---|---|")
+    lines.push(`## ${system.name}`, "", system.description, "", "| Invariant | Description |", "|---|---|")
     for (const { name, description } of system.invariants) lines.push(`| \`${name}\` | ${description} |`)
-    lines.push("", "| choice | value | what it does | breaks |", "|---|---|---|---|")
+    lines.push("", "| Design | Value | Description | Violates |", "|---|---|---|---|")
     for (const [choice, { default: usual, values }] of Object.entries(system.designs)) {
       for (const [value, { description, breaks }] of Object.entries(values)) {
         const name = value === usual ? `**${value}**` : value
@@ -31,23 +31,23 @@ export const catalogue = (): string => {
     }
     lines.push("")
   }
-  lines.push("## Scenarios", "", "| scenario | what goes wrong | verdict of `shake` |", "|---|---|---|")
+  lines.push("## Scenarios", "", "| Scenario | Description | Verdict of `shake` |", "|---|---|---|")
   for (const { name, summary, expects, about } of scenarios) {
-    const some = about.length > 3 ? "all of them" : list(about)
+    const some = about.length > 3 ? `${about.length} invariants` : list(about)
     lines.push(`| \`${name}\` | ${summary} | ${expects}: ${some} |`)
   }
   lines.push(
     "",
-    "## One instant",
+    "## Targeted faults",
     "",
-    "Some mechanisms are there because of a single instant: without them all goes well, unless something strikes right after a certain step.",
-    "This line finds the step in a recorded run, and strikes there:",
+    "Some mechanisms matter only if a fault occurs right after one particular step, which random faults rarely hit.",
+    "This command finds that step in a recorded run, and injects the fault there:",
     "",
     "```",
     ...instants.slice(0, 1).map(commandOf),
     "```",
   )
-  lines.push("", "| a sound design | strike | without it | breaks |", "|---|---|---|---|")
+  lines.push("", "| Mechanism | Fault | Scenario and design without the mechanism | Violates |", "|---|---|---|---|")
   for (const { mechanism, scenario, every, after, without, breaks } of instants) {
     const strike = `${every}, right after “${after}”`
     lines.push(`| ${mechanism} | ${strike} | \`${scenario}\` ${without.join("=")} | \`${breaks}\` |`)
