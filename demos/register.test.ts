@@ -2,10 +2,10 @@ import { breaks, holds, matrix } from "snowglobe"
 import { test } from "vitest"
 import { oneNode } from "./register.ts"
 
-const patience = { timeout: 60_000 }
+const options = { timeout: 60_000 }
 
-test("what was written is read", patience, () => holds(oneNode))
-test("in memory it is lost", patience, async () => {
+test("the register is linearizable under random faults", options, () => holds(oneNode))
+test("a crash loses a write that is only in memory", options, async () => {
   await breaks(oneNode, { design: { write: "in-memory" }, invariant: "linearizable" })
 })
-test("every design is as it declares", patience, () => matrix(oneNode))
+test("each design violates the invariants that it declares", options, () => matrix(oneNode))
