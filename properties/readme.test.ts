@@ -1,13 +1,19 @@
-/** The documentation is true: what it says that code says too is made from the code, and what it names exists. */
+/** The documentation is accurate: generated parts are up to date, links work, and the names and commands in it exist. */
+import { execFileSync } from "node:child_process"
 import { existsSync, globSync } from "node:fs"
 import { posix } from "node:path"
+import { fileURLToPath } from "node:url"
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { parseFaults, scenarioOf } from "#run"
+import { lessons } from "#lessons"
+import { applyDesign, run, type Scenario, scenarioOf, withFaults } from "#run"
 import { scenarios } from "#scenarios"
-import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
+import { systems } from "#systems"
+import { faultKinds } from "#world"
 import { oneNode } from "../demos/register.ts"
 import * as snowglobe from "../src/index.ts"
 import { pages, placeOf, read, renewed } from "../src/tools/parts.ts"
+import { ask } from "./cli/ask.ts"
 
 const { scripts } = JSON.parse(read("package.json"))
 const readme = read("README.md")
@@ -17,59 +23,174 @@ const linesOf = (text: string): number => text.trimEnd().split("\n").length
 const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, each = ""]) => each)
 
+const root = fileURLToPath(placeOf(""))
+const allPages = globSync(["*.md", "{.github,demos,properties,src}/**/*.md"], { cwd: root }).toSorted()
+const guide = allPages.filter((page) => page.startsWith("demos/guide/"))
+
 /** The headings of a page, as links spell them. */
 const anchorsOf = (page: string): readonly string[] =>
-  found(read(page), /^#+ (.+)$/gm).map((heading) =>
+  found(read(page).replace(/^```.*?^```/gms, ""), /^#+ (.+)$/gm).map((heading) =>
     heading
       .toLowerCase()
       .replace(/[^\w -]/g, "")
       .replaceAll(" ", "-"),
   )
 
-const known = [...scenarios, scenarioOf(oneNode)].map(({ name }) => name)
+/** The relative links of a page. `file` is relative to the repository. */
+const linksOf = (page: string) =>
+  found(read(page), /\]\((?!https?:)([^)]+)\)/g).map((link) => {
+    const [path = "", anchor] = link.split("#")
+    return { file: path === "" ? page : posix.join(posix.dirname(page), path), anchor }
+  })
 
-describe.each([
-  ...pages,
-  "src/README.md",
-  "src/cli/queue/README.md",
-  ".github/CONTRIBUTING.md",
-  ".github/CHANGELOG.md",
-])("%s", (page) => {
+const known = [...scenarios, scenarioOf(oneNode)]
+
+const scenarioNamed = (name: string): Scenario => {
+  const scenario = known.find((each) => each.name === name)
+  if (scenario === undefined) throw new Error(`There is no scenario named ${name}.`)
+  return scenario
+}
+
+/** The arguments of each `npx snowglobe` command in a text. Commands that load a system other than the register are left out. */
+const commandsIn = (text: string): readonly string[] =>
+  found(text, /npx snowglobe ([a-z][^`\n]*)/g)
+    .map((line) => line.replace(/ +# .*/, "").replaceAll("'", ""))
+    .filter((line) => !/^(run|shake) (?!register\/).*--load/.test(line))
+
+const helpOf = async (...command: readonly string[]): Promise<string> => (await ask(...command, "--help")).out
+const flagsIn = (text: string): readonly string[] => found(text, /(?<![\w-])(--[a-z][a-z-]*)/g)
+const commandNames = async (): Promise<readonly string[]> =>
+  found((await helpOf()).split("SUBCOMMANDS")[1]?.split("\n\n")[0] ?? "", /^ {2}([a-z]+) /gm)
+
+describe.each(pages)("%s", (page) => {
+  // A report takes a search and shrinking to generate.
+  const tags = /<!-- (short-)?report -->/.test(read(page)) ? ["slow"] : []
+
+  it("is what `npm run readme` generates", { tags }, () => {
+    expect(renewed(page)).toBe(read(page))
+  })
+})
+
+describe.each(allPages)("%s", (page) => {
   const text = read(page)
 
-  it("is what `npm run readme` makes of it", () => {
-    expect(renewed(page)).toBe(text)
+  it("links to files and headings that exist", () => {
+    const dead = linksOf(page).filter(
+      ({ file, anchor }) => !existsSync(placeOf(file)) || (anchor !== undefined && !anchorsOf(file).includes(anchor)),
+    )
+    expect(dead).toEqual([])
   })
 
-  it("links to files and headings that there are", () => {
-    const links = found(text, /\]\((?!https?:)([^)]+)\)/g)
-    const broken = links.filter((link) => {
-      const [file = "", anchor] = link.split("#")
-      const to = file === "" ? page : posix.join(posix.dirname(page), file)
-      return !existsSync(placeOf(to)) || (anchor !== undefined && !anchorsOf(to).includes(anchor))
-    })
-    expect(broken).toEqual([])
+  it("runs npm scripts that exist", () => {
+    expect(found(text, /npm run ([a-z:]+)/g).filter((name) => !(name in scripts))).toEqual([])
   })
 
-  it("names scenarios and npm scripts that there are", () => {
-    expect(known).toEqual(expect.arrayContaining([...found(text, /npx snowglobe (?:run|shake) ([a-z][\w/-]*)/g)]))
-    expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...found(text, /npm run ([a-z:]+)/g)]))
+  it("runs scenarios with designs and faults that they accept", () => {
+    for (const line of commandsIn(text)) {
+      const [name] = found(line, /^(?:run|shake) ([a-z][\w/-]*)/g)
+      if (name === undefined) continue
+      const scenario = scenarioNamed(name)
+      const design = Object.fromEntries(found(line, /--design (\S+)/g).map((pair) => pair.split("=")))
+      expect(applyDesign(scenario, scenario.story(1), design), line).toMatchObject({ _tag: "ok" })
+      for (const faults of found(line, /--faults (\S+)/g))
+        expect(withFaults(scenario, scenario.story(1), faults), line).toMatchObject({ _tag: "Success" })
+    }
+  })
+})
+
+describe.each(["README.md", ...guide])("%s", (page) => {
+  const text = read(page)
+
+  it("names scenarios and design values that exist", () => {
+    const prefixes = new Set(known.map(({ name }) => name.split("/")[0]))
+    for (const name of found(text, /`([a-z-]+\/[a-z-]+)`/g)) if (prefixes.has(name.split("/")[0])) scenarioNamed(name)
+
+    const designs = [...systems, oneNode].flatMap((system) => Object.entries(system.designs))
+    const pairs = designs.flatMap(([choice, { values }]) => Object.keys(values).map((value) => `${choice}=${value}`))
+    const named = found(text, /(?:`|--design )([a-z-]+=[a-z][\w-]*)/g)
+    const builtIn = named.filter((pair) => designs.some(([choice]) => pair.startsWith(`${choice}=`)))
+    expect(builtIn.filter((pair) => !pairs.includes(pair))).toEqual([])
+  })
+
+  it("uses commands and options that exist", async () => {
+    const commands = await commandNames()
+    for (const line of commandsIn(text)) {
+      const [command = ""] = line.split(" ")
+      expect(commands).toContain(command)
+      const flags = flagsIn(await helpOf(command))
+      expect(flags, line).toEqual(expect.arrayContaining([...flagsIn(line)]))
+    }
+  })
+})
+
+describe("the package", () => {
+  it("contains the guide, and every file that its pages link to", { tags: "slow" }, () => {
+    const args = ["pack", "--dry-run", "--ignore-scripts", "--json"]
+    const output = execFileSync("npm", args, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 26 })
+    const tarballs = Object.values<{ files: { path: string }[] }>(JSON.parse(output))
+    const packed = tarballs.flatMap(({ files }) => files.map(({ path }) => path))
+    expect(["README.md", ...guide].filter((page) => !packed.includes(page))).toEqual([])
+    const dead = allPages
+      .filter((page) => packed.includes(page))
+      .flatMap((page) => linksOf(page).flatMap(({ file }) => (packed.includes(file) ? [] : [`${page}: ${file}`])))
+    expect(dead).toEqual([])
   })
 })
 
 describe("the README", () => {
-  it("is a page that one reads: 300 lines at most, and its example 40", () => {
-    expect(linesOf(readme)).toBeLessThanOrEqual(300)
-    expect(linesOf(read("demos/register.ts"))).toBeLessThanOrEqual(40)
+  it("has at most 160 lines, and its example system fewer than 50", () => {
+    expect(linesOf(readme)).toBeLessThanOrEqual(160)
+    expect(linesOf(read("demos/register.ts"))).toBeLessThan(50)
   })
 
-  it("names every kind of fault, and what it spells can be parsed", () => {
-    const table = readme.slice(readme.indexOf("| network |"), readme.indexOf("## Read a failure"))
-    const kinds = (Object.keys(faultKinds) as FaultKind[]).filter((kind) => !strikesOneMessage(kind))
-    expect(kinds.filter((kind) => !table.includes(`\`${kind}`))).toEqual([])
-    const spelled = found(table, /`(\w+:[^`]+@[^`]+)`/g).map((fault) => fault.replace("\\|", "|"))
-    expect(spelled.length).toBeGreaterThan(15)
-    for (const fault of spelled) expect(parseFaults(fault), fault).toMatchObject({ _tag: "Success" })
+  it("uses the standard terms on its first screen", () => {
+    const firstScreen = readme.split("\n").slice(0, 24).join(" ")
+    const topics = ["WAL", "consistent hashing", "message queue", "CQRS", "GeoDNS", "failover"]
+    for (const term of ["deterministic", "counterexample", "property-based", ...topics])
+      expect(firstScreen).toContain(term)
+  })
+
+  it("lists each lesson under one topic, and counts the lessons", () => {
+    const listed = found(readme, /\| (\d[\d, ]*) \|/g).flatMap((cell) => cell.split(",").map(Number))
+    expect(listed.toSorted((a, b) => a - b)).toEqual(lessons.map((_, index) => index + 1))
+    expect(readme).toContain(`${lessons.length} interactive lessons`)
+  })
+})
+
+describe("the guide", () => {
+  it("has an index that links to every page", () => {
+    const index = "demos/guide/README.md"
+    const linked = [index, ...linksOf(index).map(({ file }) => file)]
+    expect(guide.filter((page) => !linked.includes(page))).toEqual([])
+  })
+
+  it("lists every command, and only options that exist", async () => {
+    const page = read("demos/guide/commands.md")
+    const commands = await commandNames()
+    expect(found(page, /^\| `([a-z]+)` \|/gm).toSorted()).toEqual(commands.toSorted())
+    const flags = flagsIn((await Promise.all(commands.map((command) => helpOf(command)))).join("\n"))
+    expect(flagsIn(page).filter((flag) => !flags.includes(flag))).toEqual([])
+  })
+})
+
+describe("the page on faults", () => {
+  const page = read("demos/guide/faults.md")
+  const examples = [...page.matchAll(/[`']([a-z-]+):([^`',\s]+@[^`',\s]+)[`'](?: in `([\w/-]+)`)?/g)].map(
+    ([, kind = "", rest = "", name = "replication/lost-write"]) => {
+      const scenario = scenarioNamed(name)
+      const fault = `${kind}:${rest.replace("\\|", "|")}`
+      return { kind, fault, scenario, input: withFaults(scenario, { ...scenario.story(1), faults: [] }, fault) }
+    },
+  )
+
+  it("has a valid example of every kind of fault", () => {
+    expect(new Set(examples.map(({ kind }) => kind))).toEqual(new Set(Object.keys(faultKinds)))
+    for (const { fault, input } of examples) expect(input, fault).toMatchObject({ _tag: "Success" })
+  })
+
+  it("has examples that take effect", { tags: "slow" }, () => {
+    for (const { kind, fault, scenario, input } of examples)
+      expect(run(scenario, Result.getOrThrow(input)).faultsFired, fault).toEqual({ [kind]: 1 })
   })
 })
 

@@ -61,12 +61,15 @@ const snippet = (name: string): string => {
   return code
 }
 
+/** The system that the README tells the reader to copy. */
+const register = readFileSync(join(root, "demos/register.ts"), "utf8")
+
 /** A new project with the README's system and tests. */
 const project = (name: string, manifest: object): string => {
   const folder = join(scratch, name)
   mkdirSync(folder)
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name, private: true, ...manifest }))
-  writeFileSync(join(folder, "register.ts"), snippet("register"))
+  writeFileSync(join(folder, "register.ts"), register)
   writeFileSync(join(folder, "register.test.ts"), snippet("test"))
   return folder
 }
@@ -113,6 +116,7 @@ const readmeTests = async (folder: string, ...flags: readonly string[]): Promise
 
 const expectToWork = async (folder: string): Promise<void> => {
   expect(effectCopies(folder)).toHaveLength(1)
+  expect(readFileSync(join(folder, "node_modules/snowglobe/demos/register.ts"), "utf8")).toBe(register)
   const tests = await readmeTests(folder)
   expect(tests).toMatchObject(Array(3).fill({ status: "passed" }))
 
@@ -122,7 +126,7 @@ const expectToWork = async (folder: string): Promise<void> => {
   expect(digest).toMatch(/^[0-9a-f]+$/)
   expect(await played("--load", "register.ts")).toMatchObject({ digest })
 
-  const flawed = snippet("register").replace('design.write === "durable"', "false")
+  const flawed = register.replace('design.write === "durable"', "false")
   writeFileSync(join(folder, "register.ts"), flawed)
   // Only the first test runs, because each failure takes seconds to shrink.
   const [holds] = await readmeTests(folder, "-t", tests[0]?.title ?? "")

@@ -4,14 +4,6 @@ import { systems } from "#systems"
 
 const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
 
-/** The systems in a line each, with the way to all that must hold. */
-export const systemsTable = (): string =>
-  [
-    "| | |",
-    "|---|---|",
-    ...systems.map(({ name, description }) => `| [${name}](src/systems/README.md#${name}) | ${description} |`),
-  ].join("\n")
-
 /** How somebody sees a design fall to the strike for which it lacks the mechanism. */
 const commandOf = ({ scenario, every, after, without }: (typeof instants)[number]): string =>
   `npx snowglobe shake ${scenario} --every ${every} --after "${after}" --design ${without.join("=")}`

@@ -3,16 +3,24 @@
  * `<!-- /catalogue -->`, and is made anew by `npm run readme`.
  */
 import { readFileSync } from "node:fs"
-import { catalogue, systemsTable } from "./catalogue.ts"
+import { articles } from "#lessons"
+import { catalogue } from "./catalogue.ts"
 import { declaration, example, imports } from "./example.ts"
+import { fullReport, keyList, lessonTable, messageFaults, scenariosOfArticle, shortReport } from "./guide.ts"
 
 /** What makes each part, by page and name. */
 const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   "README.md": {
-    register: () => example("register"),
+    "short-report": shortReport,
     test: () => example("register.test"),
-    systems: systemsTable,
   },
+  "demos/guide/articles.md": Object.fromEntries(
+    articles.map(({ number }) => [`article-${number}`, () => scenariosOfArticle(number)]),
+  ),
+  "demos/guide/faults.md": { "message-faults": messageFaults },
+  "demos/guide/reports.md": { report: fullReport },
+  "demos/guide/teaching.md": { lessons: lessonTable },
+  "demos/guide/terminal.md": { keys: keyList },
   "demos/README.md": {
     office: () => declaration("tickets", "office"),
     orders: () => declaration("tickets", "Orders"),

@@ -10,6 +10,7 @@ import { Canvas } from "../terminal/canvas.ts"
 export { Controller } from "../controller.ts"
 export { Game } from "../growing/game.ts"
 export { Player } from "../growing/player.ts"
+export { helpLines } from "../keys.ts"
 export { Guide } from "../lesson/guide.ts"
 export { Presenter } from "../lesson/presenter.ts"
 /** How the land of a map is written down, for whoever writes it anew. */
