@@ -136,7 +136,11 @@ export const loadOf = ({ file }: Scenario): readonly string[] =>
 
 /** Plays an input, and says whenever it is asked whether it still goes as it did: after other runs, in the same process. */
 export const repeating = (scenario: Scenario, input: Input): (() => boolean) => {
-  const play = () => run(scenario, input, { keep: "nothing" }).digest
+  const play = () => {
+    const { digest, invariants } = run(scenario, input, { keep: "nothing" })
+    // State that an invariant keeps between runs changes its verdict, but not the trace.
+    return [digest, ...invariants.map(({ verdict }) => verdict)].join()
+  }
   const first = play()
   return () => play() === first
 }

@@ -28,7 +28,7 @@ describe("the report of the smallest counterexample", () => {
     expect(text).toContain(report.description)
     expect(text).toContain(report.because)
     expect(report.design.map(({ choice, value }) => `${choice}=${value}`)).toEqual([design])
-    expect(section(lines, "DESIGN")).toContain(`${design}: `)
+    expect(section(lines, "DESIGN")).toContain(`${design} (instead of `)
     expect(report.repaired?.verdict).toBe("holds")
   })
 

@@ -82,11 +82,8 @@ export class Teller {
       ...beside("", `${because}.`, this.#width, 2, lines + 1),
       ...design
         .slice(0, choices)
-        .flatMap(({ choice, value, question, description: does, sound, soundSentence }, nth) =>
-          this.section(
-            nth === 0 ? "DESIGN" : "",
-            `${choice}=${value}: ${question} ${does} (fix with ${choice}=${sound}: ${soundSentence})`,
-          ),
+        .flatMap(({ choice, value, description: does, sound }, nth) =>
+          this.section(nth === 0 ? "DESIGN" : "", `${choice}=${value} (instead of ${sound}): ${does}`),
         ),
       ...(design.length > choices ? this.section("", `and ${plural(design.length - choices, "other choice")}`) : []),
     ]
