@@ -123,10 +123,26 @@ interface Temporal {
 
 type Replace = (owner: object, key: string, inside: (real: Method, self: unknown, args: Args) => unknown) => void
 
-/** Makes `Temporal.Now` read the node's clock, in UTC. */
+/** Makes `Temporal.Now` read the node's clock, and gives `Temporal` the fixed defaults. */
 const wrapTemporal = (replace: Replace): void => {
   const temporal = Reflect.get(globalThis, "Temporal") as Temporal | undefined
   if (temporal === undefined) return
+  for (const name of [
+    "Instant",
+    "PlainDate",
+    "PlainDateTime",
+    "PlainTime",
+    "PlainMonthDay",
+    "PlainYearMonth",
+    "Duration",
+    "ZonedDateTime",
+  ]) {
+    replace(Reflect.get(temporal, name).prototype, "toLocaleString", (real, self, args) => {
+      const [locales, options] = withDefaults(args)
+      // Only an instant has no time zone or wall-clock time of its own.
+      return Reflect.apply(real, self, [locales, name === "Instant" ? options : args[1]])
+    })
+  }
   const instant = () => temporal.Instant.fromEpochMilliseconds(Date.now())
   const now = ([zone = timeZone]: Args) => instant().toZonedDateTimeISO(zone) as Record<string, () => unknown>
   replace(temporal.Now, "instant", instant)
