@@ -36,7 +36,6 @@ describe("control characters", () => {
     ["doctor", ["doctor", controls]],
     ["claims", ["claims", controls]],
     ["--load", ["list", "--load", controls]],
-    ["class", ["class", file(`class${controls}`, "snowglobe lesson 999")]],
     ["present", ["present", file(`talk${controls}`, controls), "--rehearse"]],
   ])("%s prints none", async (_, args) => {
     const { out, err } = await ask(...args)
@@ -92,7 +91,7 @@ describe("control characters", () => {
 })
 
 describe("a directory in place of a file", () => {
-  it.each([["class"], ["present"], ["replay"], ["merge"], ["diff", folder], ["list", "--load"], ["doctor"]])(
+  it.each([["present"], ["replay"], ["merge"], ["diff", folder], ["list", "--load"], ["doctor"]])(
     "%s refuses it in one line",
     async (...args) => {
       const { code, err } = await ask(...args, folder)

@@ -69,24 +69,6 @@ describe("without anybody to ask", () => {
   })
 })
 
-describe("a class", () => {
-  it("is counted, and its scores are judged anew", async () => {
-    const file = join(folder, "class.txt")
-    const lines = [
-      "--answers b --faults isolate:n1@146+500  # Ada",
-      "--answers c --faults isolate:n1@146+465 # Grace",
-      "--answers z",
-    ]
-    writeFileSync(file, ["hello", ...lines.map((line) => `npx snowglobe lesson 8 ${line}`)].join("\n"))
-    const { code, out, err } = await invoked("class", file)
-    expect(code).toBe(0)
-    expect(out).toContain("Split brain: 2 learners")
-    expect(out).toMatch(/b +1 +█ two/)
-    expect(out).toMatch(/1\. Grace: 1 fault, 465 ms[\s\S]*2\. Ada: 1 fault, 500 ms/)
-    expect(err).toEqual([expect.stringContaining("line 4 does not count: --answers z must be")])
-  })
-})
-
 describe("a talk", () => {
   const rehearse = (...lines: readonly string[]) => {
     const file = join(folder, "talk.txt")

@@ -7,7 +7,6 @@ import { diff } from "./diff.ts"
 import { doctor } from "./doctor.ts"
 import { spareMemory } from "./heap.ts"
 import { invocationOf } from "./invocation.ts"
-import { classroom } from "./lesson/class.ts"
 import { lesson } from "./lesson/command.ts"
 import { list } from "./list.ts"
 import { matrix } from "./matrix.ts"
@@ -36,7 +35,6 @@ export const invoke = invocationOf(
       doctor,
       lesson,
       present,
-      classroom,
       claims,
     ]),
   ),

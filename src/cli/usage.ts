@@ -102,7 +102,7 @@ const commands = [
   "check",
   "lesson",
   "present",
-  "class",
+  "doctor",
   "claims",
   "merge",
   "work",

@@ -1,10 +1,9 @@
 /** Teaching: lessons as data, and what is said and judged in one. Each figure is measured by a run. */
-export { type Reply, replyTo, rightOf } from "./answers.ts"
+export { type Reply, replyTo } from "./answers.ts"
 export { lessonsIn } from "./brought.ts"
 export {
   type Attempt,
   attempt,
-  isLess,
   isPuzzle,
   parOf,
   sayTrouble,

@@ -27,7 +27,7 @@ export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Re
 }
 
 /** What is wrong with what somebody says they gave. */
-export const wrongWith = (lesson: Lesson, given: Given): string | undefined => {
+const wrongWith = (lesson: Lesson, given: Given): string | undefined => {
   const { questions, repairs } = lesson
   if (isGiven(lesson, given)) return undefined
   if (!isGiven(lesson, { answers: given.answers ?? "" }))
