@@ -95,7 +95,8 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     [["replay", folder], "it is a directory"],
     [["replay", oversized], "it has 1048577 bytes, at most 1048576 are read"],
     [["replay", text], "it is not JSON"],
-    [["list", "all"], "unexpected argument 'all'"],
+    [["list", "replicaton"], "unknown system 'replicaton'; did you mean replication?"],
+    [["list", "ring", "all"], "unexpected argument 'all'"],
   ])("%j", async (args, says) => {
     const { code, out, err } = await ask(...args)
     expect(err).toHaveLength(1)
@@ -250,7 +251,16 @@ describe("list", () => {
     expect(json.scenarios.map(({ name }: { name: string }) => name)).toEqual(scenarios.map(({ name }) => name))
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(systems.map(({ name }) => name))
     for (const scenario of json.scenarios) {
-      expect(Object.keys(scenario)).toEqual(["name", "aliases", "system", "summary", "design", "expects", "about"])
+      expect(Object.keys(scenario)).toEqual([
+        "name",
+        "aliases",
+        "system",
+        "summary",
+        "design",
+        "expects",
+        "about",
+        "needsFault",
+      ])
     }
     for (const system of json.systems) {
       for (const { default: sound, values } of system.designs) {

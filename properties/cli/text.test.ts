@@ -33,6 +33,7 @@ describe("control characters", () => {
     ["run --json", ["run", ...rude, "--json"]],
     ["diff", ["diff", tokenOf(noisy, "polite"), tokenOf(noisy, controls), ...load]],
     ["list", ["list", ...load]],
+    ["list SYSTEM", ["list", "noisy", ...load]],
     ["doctor", ["doctor", controls]],
     ["claims", ["claims", controls]],
     ["--load", ["list", "--load", controls]],
@@ -142,8 +143,8 @@ describe("wide characters", () => {
   })
 
   it("list aligns the kinds of invariants", async () => {
-    const lines = narrowed((await ask("list", ...load)).out)
-    expect(columnsOf(lines.slice(lines.findIndex((line) => line.startsWith("SYSTEM wide"))), "always").size).toBe(1)
+    const lines = narrowed((await ask("list", "wide", ...load)).out)
+    expect(columnsOf(lines, "(always)").size).toBe(1)
   })
 
   it("check aligns the operations of processes with wide names", async () => {

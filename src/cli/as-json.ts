@@ -47,6 +47,7 @@ export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySy
     design: designOf(scenario, {}),
     expects: scenario.expects,
     about: scenario.about,
+    needsFault: scenario.needsFault === true,
   })),
   systems: systems.map((system) => ({
     name: system.name,
@@ -64,6 +65,14 @@ export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySy
       })),
     })),
     invariants: system.invariants.map(({ name, kind, description }) => ({ name, kind, description })),
+    pairs: (system.pairs ?? []).map(({ values, breaks }) => ({ values, breaks })),
+    parameters: Object.entries(system.parameters).map(([name, { description, min, max, default: usual }]) => ({
+      name,
+      description,
+      min,
+      max,
+      default: usual,
+    })),
   })),
 })
 

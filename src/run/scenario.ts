@@ -41,6 +41,8 @@ export interface Scenario {
   readonly parts: Readonly<Record<string, Part>>
   /** The verdict of `shake` at the scenario's own design. */
   readonly expects: "holds" | "violated"
+  /** Set if the scripted run violates nothing by itself: the violation needs a fault that the user or `shake` injects. */
+  readonly needsFault?: true
   /** The invariants it is about; `part.name` where there are several parts. */
   readonly about: readonly string[]
   /**

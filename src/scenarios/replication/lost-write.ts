@@ -16,6 +16,7 @@ export const lostWrite = defineStory(
       topology: { remote: [5000, 15_000], clients: ["east"] },
     }),
     expects: "violated",
+    needsFault: true,
     about: ["acknowledged-writes-survive"],
     opening: { at: 1_900_000, question: "Press x. Are they all still there?" },
   },
