@@ -19,6 +19,10 @@ export const seed = text("seed", "N", "Which dice are thrown, 0 to 4294967295 (d
 
 export const design = valued("design", "CHOICE=VALUE", "Chooses another design; repeatable").pipe(Flag.atLeast(0))
 
+export const param = valued("param", "NAME=N", "Set a parameter, such as nodes=5 (repeatable; see `list SYSTEM`)").pipe(
+  Flag.atLeast(0),
+)
+
 export const tui = Flag.Boolean("tui").pipe(
   Flag.withoutNegation,
   Flag.withDefault(false),

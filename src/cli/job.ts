@@ -8,6 +8,8 @@ import { BatchOptions, type Break, type Input, type Judged, type Swept, type Var
 export const Batch = Schema.Struct({
   ...BatchOptions.fields,
   scenario: Schema.String,
+  /** The values of `--param`. */
+  parameters: Schema.optionalKey(Schema.Record(Schema.String, Schema.Int)),
   keepGoing: Schema.Boolean,
 })
 export type Batch = typeof Batch.Type

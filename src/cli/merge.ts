@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { listed, quote, Sum } from "#run"
+import { listed, quote, Sum, withParameters } from "#run"
 import { knownScenarios } from "./catalogue.ts"
 import { codeOf } from "./code.ts"
 import * as flags from "./flags.ts"
@@ -36,7 +36,8 @@ export const merge = Command.make(
     const shards = yield* Effect.forEach(typed.files, (file) => accept(readShard(file)))
     const [first] = shards as [Shard, ...Shard[]]
     const { batch, runs, of } = first
-    const scenario = yield* accept(find("scenario", batch.scenario, scenarios))
+    const original = yield* accept(find("scenario", batch.scenario, scenarios))
+    const scenario = yield* accept(withParameters(original, batch.parameters))
     const code = codeOf(load)
     for (const [nth, shard] of shards.entries()) {
       const file = quote(typed.files[nth] ?? "")

@@ -16,7 +16,7 @@ import { root } from "./root.ts"
 import { save } from "./save.ts"
 import { screenOnly } from "./screen.ts"
 import { exitAfter } from "./status.ts"
-import { accept, find } from "./usage.ts"
+import { accept, find, parseParameters } from "./usage.ts"
 
 export const run = Command.make(
   "run",
@@ -26,6 +26,7 @@ export const run = Command.make(
     ),
     seed: flags.seed,
     design: flags.design,
+    param: flags.param,
     faults: flags.text("faults", "SPEC|none", "Adds faults, like crash:n1@2s+1s,loss:n1->n2=30%@0; none removes all"),
     until: flags.text("until", "TIME", "Ends the run then, like 60s"),
     save: flags.save,
@@ -38,7 +39,8 @@ export const run = Command.make(
   Effect.fnUntraced(function* (typed) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
-    const scenario = yield* accept(find("scenario", typed.scenario, scenarios))
+    const original = yield* accept(find("scenario", typed.scenario, scenarios))
+    const scenario = yield* accept(parseParameters(original, typed.param))
     const seed = yield* seedOf(typed.seed)
     const designed = yield* underDesign(scenario, scenario.story(seed), typed.design)
     const ended = yield* withUntil(designed, typed.until)

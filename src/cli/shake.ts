@@ -19,7 +19,7 @@ import { tellProgress, terminalLine } from "./progress.ts"
 import { root } from "./root.ts"
 import { tellShaken } from "./shaken.ts"
 import { parseShard, playShard } from "./shard.ts"
-import { accept, find, note, parsePairs, parseSpan, parseWhole, refuse } from "./usage.ts"
+import { accept, find, note, parsePairs, parseParameters, parseSpan, parseWhole, refuse } from "./usage.ts"
 
 const ordinaryRuns = 1000
 const mostRuns = 1_000_000_000
@@ -72,6 +72,7 @@ export const shake = Command.make(
     time: flags.text("time", "TIME", "How long at most, like 60s"),
     jobs: flags.text("jobs", "N", "In how many processes (default: as many as there are cores)"),
     design: flags.design,
+    param: flags.param,
     invariant: flags.text("invariant", "NAME", "Looks for a violation of this invariant only"),
     keepGoing: Flag.Boolean("keep-going").pipe(
       Flag.withoutNegation,
@@ -94,7 +95,8 @@ export const shake = Command.make(
   },
   Effect.fnUntraced(function* (typed) {
     const { ascii, load } = yield* root
-    const scenario = yield* accept(find("scenario", typed.scenario, yield* knownScenarios(load)))
+    const original = yield* accept(find("scenario", typed.scenario, yield* knownScenarios(load)))
+    const scenario = yield* accept(parseParameters(original, typed.param))
     const seed = yield* seedOf(typed.seed)
     const every = yield* orElse(typed.every, undefined, (text) => accept(parseEvery(text)))
     if (every !== undefined && Option.isSome(typed.corpus)) {
@@ -124,6 +126,7 @@ export const shake = Command.make(
       scenario: scenario.name,
       seed,
       design,
+      ...(scenario.fixed && { parameters: scenario.fixed }),
       keepGoing: typed.keepGoing,
       corpus: yield* corpusOf(typed.corpus, scenario),
       ...(invariant !== undefined && { invariant }),

@@ -8,7 +8,19 @@ import type * as CliError from "effect/cli/CliError"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { formatTime, instead, latest, named, nearest, parseTime, quote, trouble } from "#run"
+import {
+  describeRanges,
+  formatTime,
+  instead,
+  latest,
+  named,
+  nearest,
+  parseTime,
+  quote,
+  type Scenario,
+  trouble,
+  withParameters,
+} from "#run"
 import { clearProgress } from "./progress.ts"
 
 export class UsageError extends Data.TaggedError("UsageError")<{ readonly line: string }> {}
@@ -72,6 +84,20 @@ export const parsePairs = (pairs: readonly string[]): Result.Result<Readonly<Rec
     design[pair.slice(0, equals)] = pair.slice(equals + 1)
   }
   return Result.succeed({ ...design })
+}
+
+/** The scenario with the `name=number` pairs of `--param`; of two pairs with the same name, the last counts. */
+export const parseParameters = (scenario: Scenario, pairs: readonly string[]): Result.Result<Scenario, string> => {
+  const values: [string, number][] = []
+  for (const pair of pairs) {
+    const [, name, text = ""] = /^([^=]+)=(.*)$/.exec(pair) ?? []
+    const value = wholeNumber(text)
+    if (name === undefined || Number.isNaN(value)) {
+      return Result.fail(`--param ${quote(pair)} must be a name and a whole number; ${describeRanges(scenario)}`)
+    }
+    values.push([name, value])
+  }
+  return Result.mapError(withParameters(scenario, Object.fromEntries(values)), (line) => `--param: ${line}`)
 }
 
 /** So many names still fit into a line. */

@@ -2,8 +2,19 @@
  * A job: a process that plays runs and tells how far it is. A run cannot be interrupted, a process can be killed, so the
  * one that the person talks to stays free to listen.
  */
+import * as Result from "effect/Result"
 import { Mistake } from "#kit"
-import { inputOfBatch, judgeVariant, repeating, run, type Scenario, shrinkFound, storiesOf, sweep } from "#run"
+import {
+  inputOfBatch,
+  judgeVariant,
+  repeating,
+  run,
+  type Scenario,
+  shrinkFound,
+  storiesOf,
+  sweep,
+  withParameters,
+} from "#run"
 import { catalogue } from "./catalogue.ts"
 import type { Batch, FromJob, Task, ToJob } from "./job.ts"
 import { watchLoops } from "./watch.ts"
@@ -73,11 +84,14 @@ process.once("message", async (first: ToJob) => {
   })
   if (load.length > 0) watchLoops()
   const scenarios = await catalogue(load)
-  const named = (name: string | undefined): Scenario => {
+  const original = (name: string | undefined): Scenario => {
     const scenario = scenarios.find((each) => each.name === name)
     if (scenario === undefined) throw new Error(`There is no scenario ${name}.`)
     return scenario
   }
+  // Built once, because recordings and planned faults are cached per scenario.
+  const shaken = batch && Result.getOrThrow(withParameters(original(batch.scenario), batch.parameters))
+  const named = (name: string | undefined): Scenario => (shaken && name === shaken.name ? shaken : original(name))
   const alive = (run: number): boolean => {
     if (process.ppid !== parent) process.exit(1)
     tell({ _tag: "alive", run })

@@ -8,6 +8,7 @@ import { aimedRun, type BatchRun } from "./aim/aimed.ts"
 import { type EveryKind, everyFault, everyKinds } from "./aim/every.ts"
 import { keptInputOfRun } from "./draw.ts"
 import { Input } from "./input.ts"
+import { resized } from "./parameters.ts"
 import { applyDesign } from "./resolve.ts"
 import type { RunResult } from "./result.ts"
 import { type RunOptions, run } from "./run.ts"
@@ -80,11 +81,10 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
     const how = nth === 0 ? "the scenario without its scripted faults" : `every single ${nameOfFault(every)} in turn`
     return { input: { ...calmStory(scenario, options), faults }, how }
   }
-  if (nth < 0)
-    return {
-      input: under({ ...(corpus[corpus.length + nth] as Input), design: {} }),
-      how: "a saved input from the corpus",
-    }
+  if (nth < 0) {
+    const saved = resized(scenario, corpus[corpus.length + nth] as Input)
+    return { input: under({ ...saved, design: {} }), how: "a saved input from the corpus" }
+  }
   if (nth === 0) return { input: under(scenario.story(seed)), how: "the scenario's scripted faults" }
   if (nth % 2 === 1) return { input: under(keptInputOfRun(scenario, seed, nth)), how: "random faults" }
   const aimed = (nth - firstAimed) / 2

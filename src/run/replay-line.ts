@@ -3,11 +3,18 @@ import { isDeepStrictEqual } from "node:util"
 import * as Result from "effect/Result"
 import { formatFaults, parseFaults } from "./notation.ts"
 import type { RunResult } from "./result.ts"
+import type { Scenario } from "./scenario.ts"
 import { tokenOfRun } from "./token.ts"
 
 /** A word as a shell takes it. */
 export const shellWord = (text: string): string =>
   /^[\w:@=+.,%/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
+
+/** The `--param` flags of a scenario with fixed parameters, each after a space. */
+export const parameterFlags = ({ fixed = {} }: Pick<Scenario, "fixed">): string =>
+  Object.entries(fixed)
+    .map(([name, value]) => ` --param ${name}=${value}`)
+    .join("")
 
 /** The story's own name while that says it all, else a token; nothing where it is too long for one. */
 export const replayCommand = (result: RunResult, invariant?: string): string | undefined => {
@@ -16,7 +23,7 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
   const { node: _, ...asked } = input
   if (isDeepStrictEqual({ ...story, design: input.design, faults: input.faults }, asked)) {
     const design = Object.entries(input.design).map(([choice, value]) => ` --design ${choice}=${value}`)
-    const run = `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}`
+    const run = `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}`
     if (input.faults.length === 0 && story.faults.length > 0) return `${run} --faults none`
     const added = input.faults.slice(story.faults.length)
     // An id names dice: whoever spells the faults again must get the same ones.

@@ -43,6 +43,8 @@ export interface Scenario {
   readonly expects: "holds" | "violated"
   /** Set if the scripted run violates nothing by itself: the violation needs a fault that the user or `shake` injects. */
   readonly needsFault?: true
+  /** The parameters that `withParameters` has fixed. Random runs and shrinking keep these values. */
+  readonly fixed?: Size
   /** The invariants it is about; `part.name` where there are several parts. */
   readonly about: readonly string[]
   /**

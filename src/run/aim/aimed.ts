@@ -6,7 +6,7 @@
 import { hashText } from "#sim"
 import type { Fault } from "#world"
 import { type StormMode, withinBudget } from "../budget.ts"
-import { inputOfRun } from "../draw.ts"
+import { inputOfRun, variedIn } from "../draw.ts"
 import type { Input } from "../input.ts"
 import { inPart, resolve } from "../resolve.ts"
 import { Run } from "../run.ts"
@@ -59,7 +59,7 @@ type Under = (drawn: Input) => Input
 const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = false): Input => {
   const drawn = inputOfRun(scenario, seed, nth)
   const dice = new Dice(seed, streams.size, nth)
-  const names = Object.keys(drawn.size)
+  const names = variedIn(scenario, drawn)
   const extreme = (dice.below(3) === 0 || isExtreme) && names.length > 0 ? dice.pick(names) : undefined
   const size = Object.fromEntries(
     Object.entries(scenario.parts).flatMap(([as, { system, parameters }]) =>
@@ -73,7 +73,7 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
   return {
     ...drawn,
     strategy: "fifo",
-    size: Object.fromEntries(names.map((name) => [name, size[name] ?? 0])),
+    size: { ...Object.fromEntries(names.map((name) => [name, size[name] ?? 0])), ...scenario.fixed },
     operations: isExtreme ? drawn.operations : drawn.operations.slice(0, mostOperations),
     faults: [],
   }

@@ -1,6 +1,6 @@
 /** A reduction under way: the smallest input found so far that still breaks the same invariant, and what was tried. */
 import { traced } from "#sim"
-import { inputOfRun } from "../draw.ts"
+import { inputOfRun, variedIn } from "../draw.ts"
 import type { Input } from "../input.ts"
 import { reasonOf } from "../reason.ts"
 import { inPart } from "../resolve.ts"
@@ -48,7 +48,7 @@ export class Reduction {
   constructor(scenario: Scenario, input: Input, invariant: string, { most, onTry }: Patience, isStrict = false) {
     this.scenario = scenario
     this.invariant = invariant
-    this.parameters = new Set(Object.keys(inputOfRun(scenario, 0, 1).size))
+    this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
     this.#smallest = input
     this.#faithful = input
     this.#isStrict = isStrict
