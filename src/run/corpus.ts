@@ -37,8 +37,9 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     const path = join(folder, name)
     const read = readSaved(path)
     if (Result.isFailure(read)) return Result.fail(read.failure)
-    const input = { ...read.success.input, design: {} }
-    if (named([scenario], input.scenario) !== undefined) all.push({ path, input, wrong: wrongInput(scenario, input) })
+    if (named([scenario], read.success.input.scenario) === undefined) continue
+    const input = { ...read.success.input, scenario: scenario.name, design: {} }
+    all.push({ path, input, wrong: wrongInput(scenario, input) })
   }
   return Result.succeed(all)
 }

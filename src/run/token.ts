@@ -20,7 +20,7 @@ import { Input, inputFormat } from "./input.ts"
 import { formatFault, formatTime, parseFaults, parseTime, quote } from "./notation.ts"
 import { inPart } from "./resolve.ts"
 import { firstViolated, type RunResult } from "./result.ts"
-import type { Scenario } from "./scenario.ts"
+import { named, type Scenario } from "./scenario.ts"
 import { type Versions, versions } from "./versions.ts"
 
 /** An input, and the first eight digits of the digest that its run had. */
@@ -232,16 +232,12 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     ...(node ? { node } : {}),
   })
   return Result.flatMap(input, (whole) => {
-    const operations = asTold
-      ? heldOpen(
-          scenarios.find(({ name }) => name === whole.scenario),
-          whole,
-        )
-      : whole.operations
+    const known = named(scenarios, whole.scenario)
+    const operations = asTold ? heldOpen(known, whole) : whole.operations
     return operations === undefined
       ? Result.fail(`no story of ${quote(whole.scenario)} until ${formatTime(whole.calmAt)} is known here`)
       : Result.succeed({
-          input: { ...whole, operations },
+          input: { ...whole, scenario: known?.name ?? whole.scenario, operations },
           digest: bytes.subarray(4).toString("hex"),
           ...origin.success,
         })

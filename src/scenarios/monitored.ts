@@ -34,7 +34,7 @@ export const monitored = (scenario: Scenario): Scenario => {
   return {
     ...scenario,
     name,
-    aliases: [],
+    aliases: (scenario.aliases ?? []).map((alias) => `${alias}+${as}`),
     isListed: false,
     get parts() {
       const interval = pause(scenario.story(1)) / soonest

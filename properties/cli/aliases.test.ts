@@ -1,0 +1,82 @@
+/** Earlier names of scenarios and design values still work wherever a name is read. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import * as Result from "effect/Result"
+import { afterAll, describe, expect, it } from "vitest"
+import { applyDesign, encodeToken, inPart, named, readCorpus, run, type Scenario, saveInput } from "#run"
+import { scenarios } from "#scenarios"
+import { catalogue } from "../../src/cli/catalogue.ts"
+import { parseTalk } from "../../src/cli/lesson/talk.ts"
+import { playable } from "../../src/ui/picker.ts"
+import { askJson } from "./ask.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-aliases-"))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+const [before, now] = ["replication/promise", "replication/lost-write"]
+const scenario = named(scenarios, now) as Scenario
+/** A session of the terminal UI from before the renaming. Its token leaves the scripted operations out. */
+const old = { ...scenario.story(1, 1_000_000), scenario: before }
+const { digest } = run(scenario, old)
+const token = encodeToken(old, digest, scenario) ?? ""
+
+describe("an earlier name of a scenario", () => {
+  it("names one scenario, with and without +monitoring", async () => {
+    const known = await catalogue([])
+    for (const { name, aliases = [] } of scenarios) {
+      for (const alias of aliases) {
+        expect([named(known, alias)?.name, named(known, `${alias}+monitoring`)?.name]).toEqual([
+          name,
+          `${name}+monitoring`,
+        ])
+      }
+    }
+  })
+
+  it("works in a command and in a talk", async () => {
+    expect((await askJson("run", before, "--until", "1s")).json.scenario).toBe(now)
+    expect(Result.getOrThrow(parseTalk(`run ${before}`, [], scenarios))).toMatchObject([{ scenario: { name: now } }])
+  })
+
+  it("works in a token, also among the recent sessions", async () => {
+    expect((await askJson("replay", token)).json).toMatchObject({ scenario: now, changed: false })
+    expect(playable([{ token, words: "" }], scenarios)).toMatchObject([{ value: { input: { scenario: now } } }])
+  })
+
+  it("works in a saved file and in a corpus", async () => {
+    const file = join(folder, "old.json")
+    Result.getOrThrow(saveInput(file, old, digest))
+    expect((await askJson("replay", file)).json).toMatchObject({ scenario: now, changed: false })
+    expect(Result.getOrThrow(readCorpus(folder, scenario))).toMatchObject([
+      { input: { scenario: now }, wrong: undefined },
+    ])
+  })
+})
+
+describe("an earlier name of a design value", () => {
+  const renamed = scenarios.flatMap((each) =>
+    Object.entries(each.parts).flatMap(([as, { system }]) =>
+      Object.entries(system.designs).flatMap(([choice, { values }]) =>
+        Object.entries(values).flatMap(([value, { aliases = [] }]) =>
+          aliases.map((alias) => ({ each, choice: inPart(as, choice), value, alias })),
+        ),
+      ),
+    ),
+  )
+
+  it("selects the renamed value", () => {
+    expect(renamed.length).toBeGreaterThan(0)
+    for (const { each, choice, value, alias } of renamed) {
+      expect(applyDesign(each, old, { [choice]: alias })).toMatchObject({ input: { design: { [choice]: value } } })
+    }
+  })
+
+  it("works in a command and in a token", async () => {
+    const { each, choice, value, alias } = renamed[0] as (typeof renamed)[number]
+    const { json } = await askJson("run", each.name, "--design", `${choice}=${alias}`, "--until", "1s")
+    expect(json.design[choice]).toBe(value)
+    const input = { ...each.story(1), design: { [choice]: alias }, until: 1_000_000, calmAt: 1_000_000 }
+    expect((await askJson("replay", encodeToken(input, json.digest) ?? "")).json.token).toBe(json.token)
+  })
+})
