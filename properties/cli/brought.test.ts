@@ -36,7 +36,7 @@ describe("a system that somebody brings along", () => {
     expect(input.node).toBe(Number.parseInt(process.versions.node, 10))
     const token = encodeToken({ ...input, node: 22 }, "00000000", scenario) ?? ""
     const { code, err } = await ask("replay", token, ...load)
-    expect({ code, err }).toEqual({ code: 0, err: [expect.stringContaining("in the order of Node 22 then")] })
+    expect({ code, err }).toEqual({ code: 0, err: [expect.stringContaining("this was recorded on Node 22, and")] })
   })
 
   it("is played again by the line that a test prints", async () => {
@@ -48,24 +48,24 @@ describe("a system that somebody brings along", () => {
     // Every message is told.
     expect(again.out).toMatch(/ → server$/m)
     const unknown = await ask(...line.replace(/ --load.*/, "").split(" "))
-    expect(unknown).toEqual({ code: 3, out: "", err: [expect.stringContaining("--load FILE brings your own")] })
+    expect(unknown).toEqual({ code: 3, out: "", err: [expect.stringContaining("add your own with --load FILE")] })
   })
 
   it("may have no designs to choose from", async () => {
     const { code, err } = await ask("run", "log/storm", "--design", "foo=bar", ...load)
-    expect({ code, err }).toEqual({ code: 3, err: [expect.stringMatching(/foo.*there is none$/)] })
+    expect({ code, err }).toEqual({ code: 3, err: [expect.stringMatching(/foo.*none is defined$/)] })
   })
 
   it("may draw no call that cannot be kept", async () => {
     const { code, err } = await ask("shake", "missing/storm", "--jobs", "1", ...load)
-    const line = 'missing: the payload of "ask" does not fit its Schema: expected an integer at n, not NaN'
+    const line = 'missing: the payload of "ask" does not match its Schema: expected an integer at n, not NaN'
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${line}; use Schema.Number`] })
   })
 
   it("is told where two runs part, if something outlives them", async () => {
     const { out } = await ask("run", "tally/storm", ...load)
     expect(squeezed(out)).toMatch(
-      /two runs of this input diverge at [\d.]+ ms, with .*: `answered` \(brought\.ts:\d+\) is outside of the nodes/,
+      /two runs of this input diverge at [\d.]+ ms, with .*: `answered` \(brought\.ts:\d+\) is defined outside the nodes/,
     )
   })
 

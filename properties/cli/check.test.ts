@@ -102,10 +102,10 @@ describe("what is wrong is said in one line, with exit code 3", () => {
   mkdirSync(emptyFolder)
 
   it.each<readonly [args: readonly string[], says: string]>([
-    [["check"], "file is missing"],
+    [["check"], "missing argument <file>"],
     [["check", join(folder, "missing")], "there is no such file"],
-    [["check", emptyFolder], "it is a folder without a history"],
-    [["check", join(fileOf(stale), "below")], "its folder is a file"],
+    [["check", emptyFolder], "the directory contains no history"],
+    [["check", join(fileOf(stale), "below")], "part of its path is not a directory"],
     [["check", big], "line 1: this line has more than 67108864 characters, and no more are read"],
     [["check", fileOf("")], "there is nothing in it"],
     [["check", fileOf(new Uint8Array([0xff, 0xfe, 0x5b, 0x00]))], "it is not text in UTF-8"],
@@ -125,7 +125,7 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     [["check", fileOf(stale), "--model", ""], "unknown model ''; there are register"],
     [
       ["check", fileOf(stale), "--level", "serializable"],
-      "--level is for transactions, and this is a history of register",
+      "--level applies only to transactions, but this is a register history",
     ],
     [["check", fileOf(skewed), "--level", "serialisable"], "unknown level 'serialisable'; did you mean serializable?"],
     [["chek", fileOf(stale)], "unknown command 'chek'; did you mean check?"],
@@ -241,7 +241,7 @@ describe("the text", () => {
     [
       "a violation",
       stale,
-      `4 operations of register, at first nil
+      `4 operations of register, initial value nil
 
 NOT LINEARIZABLE   stale read                       3 of 4 operations are enough
 
@@ -263,7 +263,7 @@ read your writes ✔ · bounded staleness ✔ (1 line)`,
     [
       "a history that holds",
       fresh,
-      `4 operations of register, at first nil
+      `4 operations of register, initial value nil
 
 LINEARIZABLE
 
@@ -388,7 +388,7 @@ describe("what people have", () => {
     const packed = gzipSync(broken)
     expect((await ask("check", fileOf(packed))).code).toBe(1)
     const { code, err } = await ask("check", fileOf(packed.subarray(0, packed.length - 12)))
-    expect([code, err]).toEqual([3, [expect.stringMatching(/it is packed, and cut short$/)]])
+    expect([code, err]).toEqual([3, [expect.stringMatching(/the gzip data is truncated$/)]])
   })
 
   it("is several files, of which the gravest verdict counts, and one that cannot be read keeps none from being judged", async () => {
@@ -447,7 +447,7 @@ describe("the built binary", () => {
     stdin.end(stale)
     const { code, out, err } = await ended
     expect({ code, err }).toEqual({ code: 1, err: "" })
-    expect(out).toContain("standard input, JSON Lines\n4 operations of register, at first nil\n")
+    expect(out).toContain("standard input, JSON Lines\n4 operations of register, initial value nil\n")
   })
 
   it("waits for whoever writes into a pipe", async () => {

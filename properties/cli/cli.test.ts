@@ -33,11 +33,11 @@ describe("what is wrong is said in one line, with exit code 3", () => {
   writeFileSync(text, "not JSON")
 
   it.each<readonly [args: readonly string[], says: string]>([
-    [["stake"], "unknown command 'stake'; did you mean shake? there are run, shake, replay, diff, matrix, list"],
+    [["stake"], "unknown command 'stake'; did you mean shake? valid values: run, shake, replay, diff, matrix, list"],
     [["--tui"], "unknown flag '--tui'"],
-    [["run"], "scenario is missing"],
-    [["run", storm, "--tui", "--json"], "--tui and --json cannot both be had: the screen is for people"],
-    [["run", storm, "--tui"], "--tui needs a terminal; without it the run is told as text"],
+    [["run"], "missing argument <scenario>"],
+    [["run", storm, "--tui", "--json"], "--tui and --json cannot be combined; pass only one of them"],
+    [["run", storm, "--tui"], "--tui needs an interactive terminal; omit it to print the run as text"],
     [["run", "replication/strom"], "unknown scenario 'replication/strom'; did you mean replication/storm?"],
     [["run", "zebra\u001b[31m\n"], "unknown scenario 'zebra [31m '"],
     [["run", storm, "--sed", "1"], "unknown flag '--sed'; did you mean --seed?"],
@@ -49,29 +49,29 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     [["run", storm, "--seed", "0x10"], "--seed '0x10' must be"],
     [["run", storm, "--seed", "1e3"], "--seed '1e3' must be"],
     [["run", storm, "--seed", ""], "--seed"],
-    [["run", storm, "--until", "-5s"], "--until '-5s' is negative; it must be a time like 60s, 1500ms or 250us"],
+    [["run", storm, "--until", "-5s"], "--until '-5s' is negative; it must be a time such as 60s, 1500ms or 250us"],
     [["run", storm, "--until", "0"], "--until '0' must be from 1us"],
-    [["run", storm, "--until", "soon"], "--until 'soon' must be a time like"],
+    [["run", storm, "--until", "soon"], "--until 'soon' must be a time such as"],
     [["run", storm, "--until", "100000m"], "--until '100000m' must be from 1us to 1440m"],
-    [["run", storm, "--design", "ack"], "--design 'ack' must be a choice and its value, like ack=quorum"],
-    [["run", storm, "--design", "=x"], "--design '=x' must be a choice and its value"],
+    [["run", storm, "--design", "ack"], "--design 'ack' must be CHOICE=VALUE, such as ack=quorum"],
+    [["run", storm, "--design", "=x"], "--design '=x' must be CHOICE=VALUE"],
     [["run", storm, "--design", "akc=quorum"], "unknown choice 'akc'; did you mean ack?"],
     [["run", storm, "--design", "ack=quorom"], "unknown value of ack 'quorom'; did you mean quorum?"],
     [["run", storm, "--design", "__proto__=quorum"], "unknown choice '__proto__'"],
     [["run", storm, "--faults", "crsh:n1@2s"], "unknown fault kind 'crsh' in 'crsh:n1@2s'; did you mean crash?"],
-    [["run", storm, "--faults", "crash:n1"], "no start in 'crash:n1'; write it like crash:n1@2s+1s"],
+    [["run", storm, "--faults", "crash:n1"], "missing start time in 'crash:n1'; write it like crash:n1@2s+1s"],
     [["run", storm, "--faults", "crash:n9@2s"], "unknown node 'n9' in 'crash:n9@2s'; did you mean n1?"],
-    [["run", storm, "--faults", "crash:c1@2s"], "c1 is a client, and crash strikes nodes"],
+    [["run", storm, "--faults", "crash:c1@2s"], "c1 is a client, but crash applies only to nodes"],
     [["run", storm, "--faults", "power:mars@2s"], "unknown region 'mars'"],
     [
       ["run", storm, "--faults", "crash:n1@9s", "--until", "5s"],
       "crash at 9s would come after the end of the run at 5s",
     ],
-    [["run", storm, "--faults", "crash:n1@9000m"], "crash at 9000m is later than any run lasts"],
-    [["run", storm, "--faults", ""], "no faults in ''; write them like crash:n1@2s+1s, or none"],
+    [["run", storm, "--faults", "crash:n1@9000m"], "crash at 9000m is too late; a run lasts at most 24 hours"],
+    [["run", storm, "--faults", ""], "the list of faults is empty; write it like crash:n1@2s+1s, or none"],
     [["run", storm, "--save", join(folder, "no", "such")], "cannot write"],
     [["run", storm, "--jobs", "2"], "unknown flag '--jobs'"],
-    [["run", storm, "--json=maybe"], "--json 'maybe' is no good"],
+    [["run", storm, "--json=maybe"], "--json 'maybe' is invalid"],
     [["run", storm, "extra"], "unexpected argument 'extra'"],
     [["shake", "zebra"], "unknown scenario 'zebra'"],
     [["shake", storm, "--runs", "0"], "--runs '0' must be a whole number from 1"],
@@ -84,16 +84,19 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     [["shake", storm, "--design", "ack=never"], "unknown value of ack 'never'"],
     [
       ["shake", storm, "--every", "crahs"],
-      "--every: unknown fault 'crahs'; did you mean crash? there are crash, pause,",
+      "--every: unknown fault 'crahs'; did you mean crash? valid values: crash, pause,",
     ],
-    [["shake", storm, "--every", "crash", "--corpus", folder], "--every plays one story, and --corpus others"],
+    [
+      ["shake", storm, "--every", "crash", "--corpus", folder],
+      "--every uses only the scenario's script, so it cannot use --corpus",
+    ],
     [["shake", storm, "--faults", "none"], "unknown flag '--faults'"],
-    [["replay"], "token-or-file is missing"],
-    [["replay", "sg2.abcdefgh"], "token of format sg2, this version reads sg1"],
-    [["replay", "sg1.abcdefgh"], "token is damaged or cut short"],
+    [["replay"], "missing argument <token-or-file>"],
+    [["replay", "sg2.abcdefgh"], "token has format sg2, but this version reads sg1"],
+    [["replay", "sg1.abcdefgh"], "token is corrupt or truncated"],
     [["replay", join(folder, "missing")], "there is no such file"],
     [["replay", folder], "it is a directory"],
-    [["replay", oversized], "it has 1048577 bytes, at most 1048576 are read"],
+    [["replay", oversized], "it has 1048577 bytes, but the limit is 1048576"],
     [["replay", text], "it is not JSON"],
     [["list", "replicaton"], "unknown system 'replicaton'; did you mean replication?"],
     [["list", "ring", "all"], "unexpected argument 'all'"],
@@ -217,11 +220,11 @@ describe("replay", () => {
       [{ scenario: "zebra" }, "unknown scenario 'zebra'"],
       [{ design: { ack: "never" } }, "unknown value of ack 'never'"],
       [{ size: { nodes: 1_000_000 } }, "size nodes is 1000000"],
-      [{ core: ["n9"] }, "unknown node 'n9' in the core"],
+      [{ core: ["n9"] }, "unknown node 'n9' in the input's core"],
       [{ faults: [{ id: "f1", kind: "crash", target: "n9", at: 0 }] }, "unknown node 'n9'"],
       [{ operations: [{ ...operation, client: "c9" }] }, "unknown client 'c9' in operation"],
-      [{ operations: [{ ...operation, call: { _tag: "explode" } }] }, "holds no call of replication/storm"],
-      [{ until: 9_000_000_000_000 }, "later than any run lasts"],
+      [{ operations: [{ ...operation, call: { _tag: "explode" } }] }, "is not a valid call for replication/storm"],
+      [{ until: 9_000_000_000_000 }, "but a run lasts at most 24 hours"],
     ] as const
     for (const [change, says] of strangers) {
       writeFileSync(saved, JSON.stringify({ ...input, ...change }))
@@ -239,7 +242,7 @@ describe("replay", () => {
     expect(at.json.eventsUntilThen).toBeGreaterThan(0)
     const beyond = await ask("replay", json.token, "--at", "1000s")
     expect(beyond.code).toBe(3)
-    expect(beyond.err[0]).toContain("--at 1000s is beyond the end of the run at ")
+    expect(beyond.err[0]).toContain("--at 1000s is after the end of the run at ")
     expect((await ask("replay", json.token, "--at", "-1s")).err[0]).toContain("--at '-1s' is negative")
   })
 })
@@ -326,7 +329,7 @@ describe("the built binary", () => {
     const line = lines.findIndex((each) => each.includes("for (; forEver")) + 1
     const { code, out, errText } = await start(["run", "hermit/for-ever", "--load", file]).ended
     expect({ code, out }).toEqual({ code: 1, out: "" })
-    expect(errText).toMatch(/^snowglobe: hermit is in a loop that never ends at \S+\n$/)
+    expect(errText).toMatch(/^snowglobe: hermit is stuck in an infinite loop at \S+\n$/)
     expect(errText).toContain(`stuck.ts:${line}:`)
   })
 
@@ -334,7 +337,7 @@ describe("the built binary", () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const { code, errText } = await start(["run", "restless/storm", "--load", file]).ended
     expect(code).toBe(1)
-    expect(errText).toMatch(/^snowglobe: restless is in a loop that never ends at \S+stuck\.ts:\d+:\d+\n$/)
+    expect(errText).toMatch(/^snowglobe: restless is stuck in an infinite loop at \S+stuck\.ts:\d+:\d+\n$/)
   })
 
   it("is quiet when the reader of its pipe is gone", async () => {
@@ -360,12 +363,12 @@ describe("a run that a collector is told of", () => {
     const { code, err } = await run(port)
     expect({ code, err }).toEqual({
       code: 0,
-      err: [expect.stringMatching(/^snowglobe: [1-9]\d+ spans and the metrics of \d+ services are at http/)],
+      err: [expect.stringMatching(/^snowglobe: sent [1-9]\d+ spans and the metrics of \d+ services to http/)],
     })
     expect([...bodies.keys()]).toEqual(["/v1/traces", "/v1/metrics"])
     expect(Math.min(...bodies.values())).toBeGreaterThan(1000)
     server.close()
     await once(server, "close")
-    expect(await run(port)).toEqual({ code: 3, out: "", err: [expect.stringContaining("cannot be reached")] })
+    expect(await run(port)).toEqual({ code: 3, out: "", err: [expect.stringContaining("is unreachable")] })
   })
 })

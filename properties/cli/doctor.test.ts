@@ -53,7 +53,7 @@ describe("doctor", () => {
       code: 1,
       found: ["9 fetch", "9 readFileSync of node:fs", "3 fs of node:fs"],
     })
-    expect((await ask("doctor", file)).out).toMatch(/service\.ts:9:16 {2}fetch: ask another node, by httpClient/)
+    expect((await ask("doctor", file)).out).toMatch(/service\.ts:9:16 {2}fetch: call another node with httpClient/)
   })
 
   const f = "const f = () =>"
@@ -95,7 +95,7 @@ describe("doctor", () => {
     expect(await ask("doctor", "nowhere.ts")).toEqual({
       code: 3,
       out: "",
-      err: ["snowglobe: there is no file nowhere.ts"],
+      err: ["snowglobe: cannot read nowhere.ts: there is no such file"],
     })
   })
 })

@@ -43,7 +43,7 @@ describe("Bun", () => {
     expect(await node("--import", asBun, join(root, "src/bin/snowglobe"), "list")).toEqual({
       code: 3,
       out: "",
-      err: "snowglobe: needs Node 22.19 or newer, this is Bun 1.5.0\n",
+      err: "snowglobe: needs Node 22.19 or newer, but this is Bun 1.5.0\n",
     })
   })
 

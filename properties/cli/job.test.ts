@@ -22,5 +22,5 @@ it("a job is given up after a minute of silence, and not after a day in which th
   for (let second = 1; second < 60; second++) watchAfter(1)
   expect(lost).not.toHaveBeenCalled()
   watchAfter(2)
-  expect(lost).toHaveBeenCalledWith(job, "it had not ended after 60 s")
+  expect(lost).toHaveBeenCalledWith(job, "it timed out after 60 s")
 })

@@ -27,7 +27,7 @@ describe("list", () => {
   })
 
   it("shows a loaded system", async () => {
-    const { out } = await ask("list", "--load", fileURLToPath(new URL("../fixtures/text.ts", import.meta.url)))
+    const { out } = await ask("list", "--load", fileURLToPath(new URL("../fixtures/foreign-text.ts", import.meta.url)))
     expect(out).toMatch(/LOADED SYSTEMS[\s\S]*✔ wide\/storm/)
   })
 

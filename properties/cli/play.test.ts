@@ -20,8 +20,14 @@ const start = (...limits: readonly string[]) => {
 
 describe("a run that goes on for too long", () => {
   it.each([
-    [["--max-events", "20000"], /^snowglobe: stopped at [\d:]+ of 24:00:00, after 20000 events; --max-events allows/],
-    [["--max-time", "50ms"], /^snowglobe: stopped at .* of 24:00:00, for it takes longer than 50ms; --max-time allows/],
+    [
+      ["--max-events", "20000"],
+      /^snowglobe: stopped at [\d:]+ of 24:00:00 after 20000 events; raise the limit with --max-events/,
+    ],
+    [
+      ["--max-time", "50ms"],
+      /^snowglobe: stopped at .* of 24:00:00: the run needs more than 50ms of CPU time; raise the limit with --max-time/,
+    ],
   ])("is stopped, and is unknown: %s", async (limit, why) => {
     const { code, err, json } = await askJson("replay", quietDay, ...limit)
     expect({ code, verdict: json.verdict, outcome: json.outcome }).toEqual({
@@ -36,7 +42,7 @@ describe("a run that goes on for too long", () => {
     expect(await start("--max-memory", "1MB").ended).toMatchObject({
       code: 2,
       err: expect.stringMatching(
-        /^snowglobe: stopped at .* of 24:00:00, for it needs more than 1 MB; --max-memory allows/,
+        /^snowglobe: stopped at .* of 24:00:00: the run needs more than 1 MB; raise the limit with --max-memory/,
       ),
     })
   })
@@ -55,7 +61,7 @@ describe("a run that goes on for too long", () => {
 
   it.each([
     ["--max-events", "0", "must be a whole number from 1 to 1000000000"],
-    ["--max-memory", "lots", "must be a size like 400MB or 2GB"],
+    ["--max-memory", "lots", "must be a size such as 400MB or 2GB"],
   ])("has limits that make sense: %s %s", async (flag, value, right) => {
     const { code, err } = await ask("run", "replication/lost-write", flag, value)
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })

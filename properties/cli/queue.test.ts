@@ -68,11 +68,11 @@ describe.skipIf(lacks !== undefined)("a queue", () => {
   it.each(batches)("says of a batch that $which what one process says, whoever is killed", async ({ options }) => {
     const asking = start(...shake, ...options)
     const lost = work()
-    await lost.says(/plays replication\/storm/)
+    await lost.says(/running replication\/storm/)
     await Promise.all([lost.kill(), asking.kill()])
     const again = start(...shake, ...options)
     const worker = work()
-    await worker.says(/plays replication\/storm/)
+    await worker.says(/running replication\/storm/)
     server.restart()
     const { code } = await again.ended
     worker.end()
@@ -96,15 +96,18 @@ describe.skipIf(lacks !== undefined)("a queue", () => {
     worker.end()
     const stranger = start("work", "--jobs", "1")
     const asking = start("shake", "register/storm", ...load)
-    await stranger.says(/register\/storm is not played here: it needs snowglobe work --load \S+register\.ts/)
-    await asking.says(/no worker yet, and 1 with other code or another --load/)
+    await stranger.says(/skipping register\/storm: it needs snowglobe work --load \S+register\.ts/)
+    await asking.says(/no worker yet, and 1 with different code or --load files/)
   })
 
   it("says in one line what is wrong with it", async () => {
     const url = server.url.replace("snowglobe", "nobody")
     for (const [queue, line] of [
-      ["mysql://root:secret@db/x", "snowglobe: --queue 'mysql:…' must be like postgres://user:password@host/database"],
-      [url, 'snowglobe: the queue refuses: role "nobody" does not exist'],
+      [
+        "mysql://root:secret@db/x",
+        "snowglobe: --queue 'mysql:…' must be a URL such as postgres://user:password@host/database",
+      ],
+      [url, 'snowglobe: the queue\'s database returned an error: role "nobody" does not exist'],
     ] as const) {
       expect(await ask("work", "--queue", queue)).toEqual({ code: 3, out: "", err: [line] })
     }

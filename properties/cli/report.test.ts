@@ -128,10 +128,10 @@ describe("diff", () => {
     const text = join(folder, "text.json")
     writeFileSync(text, "not JSON")
     for (const [args, says] of [
-      [[], "a is missing"],
-      [[token], "b is missing"],
-      [[token, "sg1.abcdefgh"], "token is damaged or cut short"],
-      [["sg2.abcdefgh", token], "token of format sg2"],
+      [[], "missing argument <a>"],
+      [[token], "missing argument <b>"],
+      [[token, "sg1.abcdefgh"], "token is corrupt or truncated"],
+      [["sg2.abcdefgh", token], "token has format sg2"],
       [[token, join(folder, "missing")], "there is no such file"],
       [[text, token], "it is not JSON"],
     ] as const) {

@@ -80,7 +80,7 @@ describe("shake", () => {
     const { code, json, err } = await askJson(...args, "--runs", "200", "--jobs", "2")
     expect(code).toBe(1)
     expect(json.verdict).toBe("violated")
-    expect(json.defect).toMatch(/^run \d+ never came back: it had not ended after 2 s$/)
+    expect(json.defect).toMatch(/^run \d+ did not finish: it timed out after 2 s$/)
     const run = Number(/\d+/.exec(json.defect)?.[0])
     // Every run before it was played, and none after it counts.
     expect(json.runs).toBe(run)
@@ -90,8 +90,10 @@ describe("shake", () => {
   it("plays what it finds in a fresh process, and says so where something outlives a run", async () => {
     const { code, out, err } = await ask("shake", "guest/storm", "--load", fixture("../fixtures/guest.ts"), ...alone)
     expect(code).toBe(1)
-    expect(out).toContain("whole in a fresh process")
-    expect(err.join()).toMatch(/run \d+ breaks once only after other runs.*`known` \(guest\.ts:7\) is outside/)
+    expect(out).toContain("and not in a fresh process")
+    expect(err.join()).toMatch(
+      /run \d+ violates once only after other runs.*`known` \(guest\.ts:7\) is defined outside/,
+    )
   })
 
   it("keeps going where it is told to, and tells of each invariant that broke", async () => {
@@ -126,7 +128,9 @@ describe("shake", () => {
     const operations = input.operations.map((each: object) => ({ ...each, call: { _tag: "rename" } }))
     writeFileSync(kept, JSON.stringify({ ...input, operations }))
     const { err } = await ask(...args, "--runs", "5")
-    expect(err).toEqual([expect.stringMatching(/register-storm\S+\.json is left out: operation .* holds no call of/)])
+    expect(err).toEqual([
+      expect.stringMatching(/skipping \S+register-storm\S+\.json: operation .* is not a valid call for/),
+    ])
   })
 
   it("refuses a corpus that is none, in one line", async () => {
@@ -134,7 +138,7 @@ describe("shake", () => {
     writeFileSync(file, "")
     expect(await ask("shake", storm, "--corpus", file)).toMatchObject({
       code: 3,
-      err: [expect.stringContaining("its folder is a file")],
+      err: [expect.stringContaining("part of its path is not a directory")],
     })
     const odd = mkdtempSync(join(folder, "odd-"))
     writeFileSync(join(odd, "x.json"), "{")
@@ -148,7 +152,7 @@ describe("shake", () => {
     const load = ["--load", fixture("../fixtures/imports.ts")]
     const { json } = await askJson("list", ...load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(expect.arrayContaining(["guest", "hermit"]))
-    expect((await ask("shake", "guest/storm", ...load, ...alone)).out).toContain("whole in a fresh process")
+    expect((await ask("shake", "guest/storm", ...load, ...alone)).out).toContain("and not in a fresh process")
   })
 
   it("plays scenarios of the user's own, and refuses what brings none", async () => {
@@ -173,8 +177,8 @@ describe("shake", () => {
     const path = join(folder, "path.mjs")
     writeFileSync(path, 'import "./lost.mjs"\n')
     for (const [file, line] of [
-      [none, "exports neither a system nor a scenario"],
-      [missing, "cannot be loaded: there is no such file"],
+      [none, "exports no system, scenario or lesson"],
+      [missing, `cannot load ${missing}: there is no such file`],
       [path, `missing.js' imported from ${lost}`],
     ] as const) {
       const { code, err } = await ask("list", "--load", file)
@@ -196,11 +200,11 @@ describe("the line of progress", () => {
     const aim = { about: ["a", "b"], runs: 1000, millis: undefined }
     const progress = { tally, findings: 0, shrinks: 0 }
     expect(tellProgress(aim, progress, 60_000)).toBe(
-      "120 of 1000 runs · 2/s · 7:20 left · 118 hold, 2 unknown · least checked: b 3",
+      "120 of 1000 runs · 2/s · 7:20 left · 118 hold, 2 unknown · least checked: b (3 runs)",
     )
     expect(tellProgress({ ...aim, about: ["a", "c"], millis: 90_000 }, progress, 60_000)).toBe(
       "120 of 1000 runs · 2/s · 0:30 left · 118 hold, 2 unknown · not checked yet: c",
     )
-    expect(tellProgress(aim, { tally, findings: 1, shrinks: 7 }, 1000)).toContain("shrinking, 7 smaller inputs")
+    expect(tellProgress(aim, { tally, findings: 1, shrinks: 7 }, 1000)).toContain("shrinking, at least 7 inputs tried")
   })
 })

@@ -21,7 +21,7 @@ const fileOf = (name: string): string => join(folder, `${name}.json`)
 
 const play = async (nth: number, of: number, args: readonly string[], name = `${nth}`): Promise<string> => {
   const { code, out } = await ask(...args, "--shard", `${nth}/${of}`, "--out", fileOf(name))
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/kept in .* for snowglobe merge$/) })
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/saved to .* for snowglobe merge$/) })
   return fileOf(name)
 }
 
@@ -46,14 +46,14 @@ describe("shards", () => {
     const older = changed("older", (text) => text.replace(/"code":"\w+"/, '"code":"0123"'))
     const other = changed("other", (text) => text.replace('"seed":1', '"seed":3'))
     for (const [args, line] of [
-      [["merge", fileOf("1")], /missing: shard 2\/2$/],
-      [["merge", fileOf("2")], /missing: shard 1\/2$/],
-      [["merge", cut], /cannot read .*cut.json.*: it is not JSON, or not whole/],
-      [["merge", older], /older.json.* was played by other code \(0123, and this is \w{12}\)/],
-      [["merge", fileOf("1"), other], /other.json.* is of another batch than .*1.json/],
-      [["merge", changed("none", () => "{}")], /it is not what shake --shard writes/],
+      [["merge", fileOf("1")], /missing shard 2\/2; pass/],
+      [["merge", fileOf("2")], /missing shard 1\/2; pass/],
+      [["merge", cut], /cannot read .*cut.json.*: it is not valid JSON, and may be truncated/],
+      [["merge", older], /older.json.* comes from different code \(0123, not \w{12}\)/],
+      [["merge", fileOf("1"), other], /other.json.* comes from a different shake command than .*1.json/],
+      [["merge", changed("none", () => "{}")], /it is not a file from shake --shard/],
       [["merge", fileOf("nowhere")], /there is no such file/],
-      [[...batch, "--shard", "4/3", "--out", cut], /--shard .4\/3. must be one of so many, like 3\/8/],
+      [[...batch, "--shard", "4/3", "--out", cut], /--shard .4\/3. must be N\/M with N from 1 to M, such as 3\/8/],
       [[...batch, "--shard", "1/3"], /--shard needs --out FILE/],
     ] as const) {
       expect(await ask(...args)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })

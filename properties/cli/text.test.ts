@@ -144,7 +144,7 @@ describe("wide characters", () => {
 
   it("list aligns the kinds of invariants", async () => {
     const lines = narrowed((await ask("list", "wide", ...load)).out)
-    expect(columnsOf(lines, "(always)").size).toBe(1)
+    expect(columnsOf(lines, /\(always\)/).size).toBe(1)
   })
 
   it("check aligns the operations of processes with wide names", async () => {

@@ -56,7 +56,7 @@ describe("a cyclic value", () => {
   it.each([
     ["a request", () => peer.flat(cyclic), `server: Error: the payload of "flat" ${path}`],
     ["a request with a recursive Schema", () => peer.tree(cyclic), `server: Error: the payload of "tree" ${path}`],
-    ["a response", () => peer.get(), `peer: Error: the answer to "get" ${path}`],
+    ["a response", () => peer.get(), `peer: Error: the response to "get" ${path}`],
     [
       "a fact",
       () => record(Seen, { tree: cyclic }),

@@ -190,8 +190,12 @@ describe("a handler that is not as it should be", () => {
   }
 
   it.each<readonly [what: string, ask: unknown, line: string]>([
-    ["is missing", undefined, 'nobody handles "ask", there is only other: add a function "ask"'],
-    ["returns nothing", () => {}, 'what handles "ask" must return an Effect, and returns nothing: return Effect.void'],
+    ["is missing", undefined, 'no handler for "ask" (handlers: other); add a function "ask"'],
+    [
+      "returns nothing",
+      () => {},
+      'the handler for "ask" must return an Effect, but it returned nothing: return Effect.void',
+    ],
     ["is async", async () => 1, "returns a promise: write it with Effect.fn(function* () { … }), without async"],
     ["returns a value", () => 1, "returns a plain value: wrap it in Effect.succeed"],
   ])("is named, and what to do: one that %s", (_, ask, line) => {

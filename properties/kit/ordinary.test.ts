@@ -191,7 +191,7 @@ describe("a program in a node", () => {
     [
       "queues from the top of a module",
       Effect.andThen(Effect.forkChild(Effect.delay(Queue.offer(Hidden, 1), 1)), Queue.take(Hidden)),
-      /a queue of another runtime, after “ask”: make it where the node starts/,
+      /a queue from another Effect runtime, after “ask”: create it when the node starts/,
     ],
   ])("may not have %s", (_, program, line) => {
     expect(answering(program)).toMatchObject({ outcome: "escape", defect: expect.stringMatching(line) })

@@ -39,8 +39,8 @@ describe("the command", () => {
   })
 
   it.each([
-    ["003:79", /^snowglobe: nothing is known of 003:79; there are 003:12, /],
-    ["005", /^snowglobe: nothing is known of 005; there are 000, 001, 002, 003, 004$/],
+    ["003:79", /^snowglobe: no claim is recorded for 003:79; choose from 003:12, /],
+    ["005", /^snowglobe: no claim is recorded for 005; choose from 000, 001, 002, 003, 004$/],
   ])("says what there is instead of %s", async (place, line) => {
     expect(await ask("claims", place)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })
   })

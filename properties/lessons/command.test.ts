@@ -53,13 +53,13 @@ describe("without anybody to ask", () => {
   })
 
   it.each([
-    [["77"], "there is no lesson '77'; they have the numbers 1 to"],
+    [["77"], "there is no lesson '77'; choose a number from 1 to"],
     [["two"], "there is no lesson 'two'"],
-    [["2", "--answers", "x"], "--answers x must be a letter for each question: a, b, c, d"],
+    [["2", "--answers", "x"], "--answers x must have one letter per question: a, b, c, d"],
     [["2", "--repair", "z"], "--repair z must be one of a, b, c"],
     [["2", "--faults", "crsh:n1@2s"], "unknown fault kind 'crsh'"],
     [["2", "--faults", "crash:n1@2s"], "crash is no fault of the network"],
-    [["--answers", "b"], "a lesson is missing"],
+    [["--answers", "b"], "checking answers needs a lesson number"],
     [["--answer", "b"], "unknown flag '--answer'; did you mean --answers?"],
   ])("refuses %j in one line", async (args, says) => {
     const { code, out, err } = await ask(...args)
@@ -77,10 +77,10 @@ describe("a talk", () => {
   }
 
   it.each([
-    [["9 predict", "8 wach"], "line 2: 'wach' is no step: there are predict, watch"],
+    [["9 predict", "8 wach"], "line 2: 'wach' is not a lesson step; choose from predict, watch"],
     [["run replication/promse"], "line 1: unknown scenario 'replication/promse'; did you mean"],
     [["run replication/lost-write --desing ack=quorum"], "'--desing' must be --faults or --design"],
-    [["# nothing"], "it has no beat"],
+    [["# nothing"], "the talk is empty"],
   ])("refuses %j in one line", async (lines, says) => {
     const { code, err } = await rehearse(...lines)
     expect([code, err.length]).toEqual([3, 1])
@@ -147,19 +147,19 @@ describe("for those who have the screen read to them", () => {
   it("answers a slip of the fingers, keeps what was given, and goes on there", { tags: "slow" }, async () => {
     {
       using terminal = open()
-      await terminal.until("Which one? Enter is 1")
+      await terminal.until("Which lesson? (Enter starts 1)")
       // All at once: nothing that is typed ahead is lost.
       terminal.press("77\r8\rx\rb\r")
-      await terminal.until("Enter goes on")
+      await terminal.until("Press Enter to continue")
       expect(terminal.output()).toContain("there is no lesson '77'")
-      expect(terminal.output()).toContain("'x' is none of them: type a, b or c")
+      expect(terminal.output()).toContain("'x' is not an option; type a, b or c")
       expect(terminal.output()).toContain("“two” is right if only n1 is cut off")
       terminal.press("\r")
-      await terminal.until("? is a hint")
+      await terminal.until("Type ? for a hint")
       terminal.press("?\rcrash:n1@2s\risolate:n1@146+500\r")
       await terminal.until("4 REPAIR IT")
       terminal.press("\u0003")
-      await terminal.until("Lesson 8 was left at 4 REPAIR IT")
+      await terminal.until("You left lesson 8 at 4 REPAIR IT")
       expect(await terminal.ended).toMatchObject({ code: 0, sane: true, cursor: true })
     }
     const kept = JSON.parse(readFileSync(join(folder, ".snowglobe/lessons.json"), "utf8"))

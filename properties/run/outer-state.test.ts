@@ -49,7 +49,7 @@ describe("state outside of the nodes", () => {
 
   it("makes a pass unknown, though no run can tell", { tags: "slow" }, async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
-    const told = /`badges` \(badge\.ts:10\) is outside of the nodes: it survives their crashes/
+    const told = /`badges` \(badge\.ts:10\) is defined outside the nodes: it survives crashes/
     const { code, out } = await ask("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)
     expect({ code, out: out.replace(/\s+/g, " ") }).toEqual({ code: 2, out: expect.stringMatching(told) })
     await expect(holds(badge, { numRuns: 20 })).rejects.toThrow(told)
@@ -57,10 +57,10 @@ describe("state outside of the nodes", () => {
     expect(scenarioOf(badge).file).toMatch(/badge\.ts$/)
   })
 
-  it("is no pass where the story goes otherwise after others", async () => {
+  it("is no pass where the story gives a different result after others", async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
     const { code, json, err } = await askJson("shake", "visits/storm", "--runs", "20", "--jobs", "2", ...load)
     expect({ code, verdict: json.verdict }).toEqual({ code: 4, verdict: "unknown" })
-    expect(err.join()).toMatch(/the same input goes otherwise after other runs.*`visits` \(badge\.ts:11\)/)
+    expect(err.join()).toMatch(/the same input gives a different result after other runs.*`visits` \(badge\.ts:11\)/)
   })
 })

@@ -49,7 +49,7 @@ describe("a diagram", () => {
     const { code, err } = await ask("run", "replication/lost-write", "--save", file)
     expect({ code, err }).toEqual({
       code: 3,
-      err: [expect.stringContaining("is not written: a diagram needs a violation")],
+      err: [expect.stringContaining("': a diagram needs a violation")],
     })
   })
 })

@@ -14,6 +14,6 @@ export const tellTally = (
 ): readonly string[] => {
   const { verdict, runs } = tally
   // Nothing broke, and a run did not end by itself: what it was is told beside.
-  if (verdict === "violated") return [`${scenario.name}, seed ${seed}: no verdict, after ${runs} runs that held`]
+  if (verdict === "violated") return [`${scenario.name}, seed ${seed}: no verdict after ${runs} passing runs`]
   return formatPass({ ...tally, verdict, scenario, seed, design: designOf(scenario, design) }, { ascii })
 }

@@ -47,7 +47,7 @@ const heading = (file: string, { notation, recording }: Reading, judgement: Judg
   `${nameOf(file)}, ${notation}`,
   `${count(judgement.operations, "operation")} of ${judgement.model}${
     recording.model === "register" || recording.model === "cas-register"
-      ? `, at first ${recording.initial ?? "nil"}`
+      ? `, initial value ${recording.initial ?? "nil"}`
       : ""
   }`,
   "",
@@ -102,11 +102,11 @@ const checkFile = Effect.fnUntraced(function* (file: string, asked: Asked, isJso
   const reading = yield* accept(read)
   const { recording, unit } = reading
   if (asked.level !== undefined && recording.model !== "transactions" && recording.model !== "rw-register") {
-    return yield* refuse(`--level is for transactions, and this is a history of ${recording.model}`)
+    return yield* refuse(`--level applies only to transactions, but this is a ${recording.model} history; omit it`)
   }
   const options = { unit, ladder: asked.ladder, ...(asked.level === undefined ? {} : { level: asked.level }) }
   const during = <A>(what: string, act: () => A): A => {
-    if (recording.history.length > many) terminalLine()?.write(`judging ${what}`)
+    if (recording.history.length > many) terminalLine()?.write(`checking ${what}`)
     const result = act()
     terminal?.wipe()
     return result
@@ -144,26 +144,26 @@ export const check = Command.make(
   {
     files: Argument.String("file").pipe(
       Argument.withDescription(
-        "Recorded histories, packed with gzip or not: Jepsen's EDN, history.txt or jepsen.log, JSON, Porcupine's operations or logs; the folder of a run; - is standard input",
+        "History files (Jepsen EDN, history.txt, jepsen.log, JSON or Porcupine, optionally gzipped), a test's directory, or - for standard input",
       ),
       Argument.variadic({ min: 1 }),
     ),
     model: flags.text(
       "model",
       "MODEL[:INITIAL]",
-      `What it is a history of, if not what its operations say: ${modelNames.join(", ")}; registers may hold something at first, like cas-register:0 (default nil), and a bank has a sum, like bank:100`,
+      `The data model: ${modelNames.join(", ")} (default: inferred from the operations). A register takes an initial value (cas-register:0, default nil), and a bank takes a total (bank:100)`,
     ),
     level: flags.text(
       "level",
       "LEVEL",
-      "How isolated transactions (list-append, rw-register) should be, like serializable (default strict-serializable)",
+      "The isolation level to check for list-append and rw-register, such as serializable (default strict-serializable)",
     ),
     ladder: Flag.Boolean("ladder").pipe(
       Flag.withoutNegation,
       Flag.withDefault(false),
-      Flag.withDescription("Judges weaker guarantees too, whatever the verdict is"),
+      Flag.withDescription("Always check the weaker consistency models too"),
     ),
-    svg: flags.text("svg", "FILE", "Draws the evidence into a picture"),
+    svg: flags.text("svg", "FILE", "Save a diagram of the evidence as an SVG file"),
     json: flags.json,
   },
   Effect.fnUntraced(function* (typed) {
@@ -172,7 +172,7 @@ export const check = Command.make(
     const files = (yield* Effect.forEach(typed.files, (path) => accept(filesOf(path)))).flat()
     const [first] = files
     const svg = Option.getOrUndefined(typed.svg)
-    if (svg !== undefined && files.length > 1) return yield* refuse("--svg draws one history, and these are more")
+    if (svg !== undefined && files.length > 1) return yield* refuse("--svg draws a single history; pass only one file")
     const asked: Asked = { model, level, ladder: typed.ladder, svg }
     if (files.length === 1 && first !== undefined) {
       return yield* exitWith(yield* checkFile(first, asked, typed.json, false))
@@ -190,4 +190,12 @@ export const check = Command.make(
     }
     yield* exitWith(gravest(codes))
   }),
-).pipe(Command.withDescription("The verdict on recorded histories"))
+).pipe(
+  Command.withDescription("Check recorded histories for linearizability or transaction isolation"),
+  Command.withExamples([
+    {
+      description: "Check a Jepsen history of a register whose initial value is 0",
+      command: "npx snowglobe check history.edn --model cas-register:0",
+    },
+  ]),
+)

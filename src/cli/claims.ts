@@ -44,7 +44,7 @@ export const claims = Command.make(
   "claims",
   {
     place: Argument.String("article").pipe(
-      Argument.withDescription("Which article (003), or which of its lines (003:78); without it, all"),
+      Argument.withDescription("An article (003) or one of its lines (003:78) (default: all articles)"),
       Argument.optional,
     ),
     tui: flags.tui,
@@ -58,7 +58,7 @@ export const claims = Command.make(
       const [number = ""] = (asked ?? "").split(":")
       const article = articles.find((each) => each.number === number)
       const known = article === undefined ? articles.map((each) => each.number) : article.claims.map(({ at }) => at)
-      return yield* refuse(`nothing is known of ${asked}; there are ${[...new Set(known)].join(", ")}`)
+      return yield* refuse(`no claim is recorded for ${asked}; choose from ${[...new Set(known)].join(", ")}`)
     }
     const played = new Played(scenarios)
     const say = (lines: readonly string[]) => {
@@ -66,7 +66,7 @@ export const claims = Command.make(
       return json ? Effect.void : printPainted(drawn, painted)
     }
     const isOne = asked?.includes(":") === true
-    if (tui && !isOne) return yield* refuse("--tui needs a line, like 003:60")
+    if (tui && !isOne) return yield* refuse("--tui needs one line of an article, such as 003:60")
     const judged: JudgedClaim[] = []
     for (const article of chosen) {
       yield* say(tellArticle(article))
@@ -98,4 +98,7 @@ export const claims = Command.make(
       : say(tellSummary(chosen, judged))
     yield* exitWith(judged.every(({ claim, verdict }) => verdict === claim.verdict) ? 0 : 1)
   }),
-).pipe(Command.withDescription("What the articles claim, and what is measured"))
+).pipe(
+  Command.withDescription("Compare the claims of the source articles with simulated measurements"),
+  Command.withExamples([{ description: "Measure the claims of article 003", command: "npx snowglobe claims 003" }]),
+)

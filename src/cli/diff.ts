@@ -24,7 +24,7 @@ export const diff = Command.make(
   "diff",
   {
     a: Argument.String("a").pipe(Argument.withDescription("A token, or a file that --save wrote")),
-    b: Argument.String("b").pipe(Argument.withDescription("Another one")),
+    b: Argument.String("b").pipe(Argument.withDescription("The token or file to compare it with")),
     ...flags.limits,
     json: flags.json,
   },
@@ -40,4 +40,9 @@ export const diff = Command.make(
     const isWhole = first.outcome !== "stopped" && second.outcome !== "stopped"
     yield* exitWith(!difference.same ? 1 : isWhole ? 0 : 2)
   }),
-).pipe(Command.withDescription("Two runs side by side"))
+).pipe(
+  Command.withDescription("Compare two runs and show where they diverge"),
+  Command.withExamples([
+    { description: "Compare two files that --save wrote", command: "npx snowglobe diff before.json after.json" },
+  ]),
+)

@@ -18,21 +18,28 @@ export const doctor = Command.make(
   "doctor",
   {
     file: Argument.String("file").pipe(
-      Argument.withDescription("What a simulation would import, such as simulation.ts"),
+      Argument.withDescription("The module that the simulation imports, such as simulation.ts"),
     ),
     json: flags.json,
   },
   Effect.fnUntraced(function* ({ file, json }) {
     const path = fileMeant(resolve(file))
     if (path === undefined)
-      return yield* refuse(existsSync(file) ? `${file} cannot be read: it is a directory` : `there is no file ${file}`)
+      return yield* refuse(
+        existsSync(file) ? `cannot read ${file}: it is a directory` : `cannot read ${file}: there is no such file`,
+      )
     const { files, found } = escapesFrom(path)
     const read = plural(files, "file")
     const said =
       found.length === 0
-        ? [`✔ nothing leaves the simulation in ${read}`]
-        : [...found.map(tell), "", `✗ ${found.length} in ${read}`]
+        ? [`✔ no problems in ${read}`]
+        : [...found.map(tell), "", `✗ ${plural(found.length, "problem")} in ${read}`]
     yield* Console.log(json ? JSON.stringify({ files, found }) : said.join("\n"))
     if (found.length > 0) yield* exitWith(1)
   }),
-).pipe(Command.withDescription("What of a service would leave a simulation, line by line"))
+).pipe(
+  Command.withDescription("List the lines of a service that use I/O or native code that cannot be simulated"),
+  Command.withExamples([
+    { description: "Check a module and everything that it imports", command: "npx snowglobe doctor simulation.ts" },
+  ]),
+)

@@ -32,15 +32,15 @@ export const tellEnding = ({ result, designRuns, otherwise }: Ending, load: read
     ...(broken?.violation === undefined
       ? []
       : [
-          `✗ ${inPart(broken.part, broken.name)}, broken at ${seconds(broken.violation.at)}`,
+          `✗ ${inPart(broken.part, broken.name)}, violated at ${seconds(broken.violation.at)}`,
           `  ${legible(input)(broken.violation.because)}`,
         ]),
     ...(input.faults.length === 0 ? [] : [`  faults: ${input.faults.map(sayFaultAt).join(", ")}`]),
     ...(designRuns.length < 2 ? [] : [`  designs: ${designRuns.map(sayTrial).join(" │ ")}`]),
     "",
     token === undefined
-      ? "too long for a token: start with --save FILE next time"
+      ? "This run is too long for a token. Pass --save FILE next time to record it."
       : `replay  ${withLoaded(`npx snowglobe replay ${token}`, load)}`,
-    ...(others.length === 0 ? [] : [`        and the same under the other design with${others.join("")}`]),
+    ...(others.length === 0 ? [] : [`        to replay it under the other design, add${others.join("")}`]),
   ]
 }

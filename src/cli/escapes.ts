@@ -32,20 +32,17 @@ export const fileMeant = (path: string): string | undefined =>
     (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,
   )
 
-const provided = (layer: string) => `in a simulation ${layer}: provide this one in a file that only production loads`
+const provided = (layer: string) => `in a simulation ${layer}; move this layer to a file that only production loads`
 
 /** Layers for production, by the names under which Effect exports them. */
 const layers: readonly (readonly [name: RegExp, instead: string])[] = [
-  [/^(Node|Bun)HttpServer$/, provided("it is httpServer({ port })")],
-  [/^((Node|Bun)HttpClient|FetchHttpClient)$/, provided("it is httpClient")],
-  [/^(Node|Bun)Socket$/, provided("it is socket")],
-  [/^(Node|Bun)SocketServer$/, provided("it is socketServer")],
-  [/^(Sqlite|Libsql|Pg|Mysql|Mssql)Client$/, provided("it is sqlite({ filename })")],
+  [/^(Node|Bun)HttpServer$/, provided("use httpServer({ port })")],
+  [/^((Node|Bun)HttpClient|FetchHttpClient)$/, provided("use httpClient")],
+  [/^(Node|Bun)Socket$/, provided("use socket")],
+  [/^(Node|Bun)SocketServer$/, provided("use socketServer")],
+  [/^(Sqlite|Libsql|Pg|Mysql|Mssql)Client$/, provided("use sqlite({ filename })")],
   [/^(Node|Bun)(FileSystem|Services)$/, provided("every node has its own disk")],
-  [
-    /^(Node|Bun)Runtime$/,
-    "it starts the service for whoever imports this file: do that in one of its own, like main.ts",
-  ],
+  [/^(Node|Bun)Runtime$/, "importing this file starts the service; move the start to a separate file, such as main.ts"],
 ]
 
 /** How a module is imported, in code: with names or without. */
@@ -126,7 +123,8 @@ const escapesIn = (file: string, text: string, code: string, imported: readonly 
         uses(local).map(({ index }) => at(index, `${exported} of node:${module}`, instead)),
       )
     if (/^[.#/]/.test(from)) return []
-    if (isNative(file, from)) return [at(place, from, "it is native code, in which time and chance are real")]
+    if (isNative(file, from))
+      return [at(place, from, "native code uses the real clock and real randomness; use a JavaScript implementation")]
     return names.flatMap(([exported, local]) =>
       matches(local, "(?:\\.([\\w$]+))?\\s*\\.").flatMap(({ index, 1: member = "" }) =>
         [exported, member]

@@ -6,7 +6,7 @@ import * as Result from "effect/Result"
 export const json = Flag.Boolean("json").pipe(
   Flag.withoutNegation,
   Flag.withDefault(false),
-  Flag.withDescription("Print one line of JSON"),
+  Flag.withDescription("Print the result as one line of JSON"),
 )
 
 const valued = (name: string, metavar: string, description: string) =>
@@ -15,9 +15,13 @@ const valued = (name: string, metavar: string, description: string) =>
 export const text = (name: string, metavar: string, description: string) =>
   valued(name, metavar, description).pipe(Flag.optional)
 
-export const seed = text("seed", "N", "Which dice are thrown, 0 to 4294967295 (default 1)")
+export const seed = text("seed", "N", "Random seed, from 0 to 4294967295 (default 1)")
 
-export const design = valued("design", "CHOICE=VALUE", "Chooses another design; repeatable").pipe(Flag.atLeast(0))
+export const design = valued(
+  "design",
+  "CHOICE=VALUE",
+  "Choose a design, such as ack=quorum (repeatable; see `list SYSTEM`)",
+).pipe(Flag.atLeast(0))
 
 export const param = valued("param", "NAME=N", "Set a parameter, such as nodes=5 (repeatable; see `list SYSTEM`)").pipe(
   Flag.atLeast(0),
@@ -26,30 +30,34 @@ export const param = valued("param", "NAME=N", "Set a parameter, such as nodes=5
 export const tui = Flag.Boolean("tui").pipe(
   Flag.withoutNegation,
   Flag.withDefault(false),
-  Flag.withDescription("Opens the screen on it"),
+  Flag.withDescription("Open the run in the terminal UI"),
 )
 
 export const trace = Flag.Boolean("trace").pipe(
   Flag.withoutNegation,
   Flag.withDefault(false),
-  Flag.withDescription("Tells everything that happened: messages, disks, facts and logs"),
+  Flag.withDescription("Print every event: messages, disk operations, recorded facts and logs"),
 )
 
 /** How far a run may go. */
 export const limits = {
-  maxEvents: text("max-events", "N", "Stops a run after so many events (default 1500000)"),
-  maxMemory: text("max-memory", "SIZE", "Stops a run that needs more, like 2GB (default 250MB)"),
+  maxEvents: text("max-events", "N", "Stop the run after N events (default 1500000)"),
+  maxMemory: text("max-memory", "SIZE", "Stop the run if it needs more memory than this, such as 2GB (default 200MB)"),
   maxTime: text(
     "max-time",
     "TIME",
-    "Stops a run that takes more of the processor, like 60s (default for what was recorded: 5s)",
+    "Stop the run after this much CPU time, such as 60s (default: 5s for a token or file, otherwise no limit)",
   ),
 }
 
 /** Where the URL of the queue may be, too: it holds a password, and others can read a command line. */
 export const queueVariable = "SNOWGLOBE_QUEUE"
 
-export const queue = text("queue", "URL", `A Postgres by which machines share runs (default: $${queueVariable})`)
+export const queue = text(
+  "queue",
+  "URL",
+  `Share runs between machines through this Postgres database (default: $${queueVariable})`,
+)
 
 export const queueOf = (typed: { readonly queue: Option.Option<string> }): string | undefined =>
   Option.getOrUndefined(typed.queue) ?? (process.env[queueVariable] || undefined)
@@ -62,10 +70,10 @@ export const othersOf = (typed: {
   if (Option.isNone(typed.jobs)) return Result.succeed(queueOf(typed))
   return Option.isNone(typed.queue)
     ? Result.succeed(undefined)
-    : Result.fail("--queue has others play, and --jobs plays here; take one of the two")
+    : Result.fail("--queue uses remote workers and --jobs uses local processes; pass only one of them")
 }
 export const save = text(
   "save",
   "FILE",
-  "Writes a page that plays it (.html), a moving picture (.svg), a diagram (.mmd), or else the input",
+  "Save the run as an interactive page (.html), an animation (.svg), a Mermaid diagram (.mmd) or a file for `replay` (.json)",
 )

@@ -22,8 +22,7 @@ export const breaksAfresh = (
       hear: (job: Job, message: FromJob) => {
         if (message._tag === "played") end(job, Effect.succeed(message.isBroken))
       },
-      lost: (job: Job, why: string) =>
-        end(job, Effect.die(new Error(`A process that was to play a run is gone: ${why}.`))),
+      lost: (job: Job, why: string) => end(job, Effect.die(new Error(`A worker process was lost: ${why}.`))),
     }
     const job = new Job({ load }, listener)
     job.ask({ _tag: "play", scenario, input, invariant })

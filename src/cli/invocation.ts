@@ -26,7 +26,7 @@ const usageCode = 3
 const presenter = (terminal: Console.Console): CliOutput.Presenter => ({
   present: (event) =>
     event._tag === "InvalidInvocation"
-      ? complain(`${event.errors[0] === undefined ? "that is no command" : sayCliError(event.errors[0])} (try --help)`)
+      ? complain(`${event.errors[0] === undefined ? "invalid command" : sayCliError(event.errors[0])} (try --help)`)
       : Effect.provideService(CliOutput.defaultPresenter.present(event), Console.Console, terminal),
 })
 
@@ -64,7 +64,7 @@ export const invocationOf = <Name extends string, Input, Shared>(
             const error = Cause.squash(cause)
             return error instanceof Mistake
               ? Effect.as(complain(error.message), usageCode)
-              : Effect.as(note(`this is our defect: ${Cause.pretty(cause)}`), defectCode)
+              : Effect.as(note(`internal error: ${Cause.pretty(cause)}`), defectCode)
           }),
         )
         return ended ?? status.code

@@ -91,7 +91,7 @@ export class Job {
       else listener.hear(this, message)
     })
     this.#child.on("error", (error) => this.#lose(error.message))
-    this.#child.on("exit", (code, signal) => this.#lose(`its process ended with ${signal ?? `code ${code}`}`))
+    this.#child.on("exit", (code, signal) => this.#lose(`its process exited with ${signal ?? `code ${code}`}`))
     this.#child.send({ _tag: "start", parent: process.pid, ...setting } satisfies ToJob)
   }
 
@@ -108,7 +108,7 @@ export class Job {
     this.#watchedAt = now
     if (this.task === undefined || this.at === undefined) return
     if (now - this.#heardAt < patienceMillis) return
-    this.#lose(`it had not ended after ${Math.round(patienceMillis / 100) / 10} s`)
+    this.#lose(`it timed out after ${Math.round(patienceMillis / 100) / 10} s`)
   }
 
   #lose(why: string): void {

@@ -193,7 +193,7 @@ class Pool {
     const { task } = job
     this.#jobs.delete(job)
     if (task === undefined || job.at === undefined) {
-      this.#onEnd(new Error(`A process that was to play runs is gone: ${why}.`))
+      this.#onEnd(new Error(`A worker process was lost: ${why}.`))
       return
     }
     if (task._tag === "sweep") {

@@ -38,4 +38,10 @@ export const list = Command.make(
     const own = [...scenariosOf(all.scenarios, system.name)]
     yield* print({ scenarios: own, systems: [system] }, formatSystem(system, own, width))
   }),
-).pipe(Command.withDescription("List the scenarios by topic, or describe one system"))
+).pipe(
+  Command.withDescription("List the scenarios by topic, or describe one system"),
+  Command.withExamples([
+    { description: "List all scenarios", command: "npx snowglobe list" },
+    { description: "Describe the replicated log", command: "npx snowglobe list replication" },
+  ]),
+)

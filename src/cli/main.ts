@@ -19,26 +19,25 @@ import { shake } from "./shake.ts"
 import { watchLoops } from "./watch.ts"
 import { work } from "./work.ts"
 
+/** The commands, in the order of `--help`. */
+export const commands = [
+  list,
+  run,
+  shake,
+  replay,
+  diff,
+  matrix,
+  lesson,
+  present,
+  claims,
+  check,
+  doctor,
+  merge,
+  work,
+] as const
+
 /** Runs a command line and succeeds with its exit code. */
-export const invoke = invocationOf(
-  root.pipe(
-    Command.withSubcommands([
-      run,
-      shake,
-      merge,
-      work,
-      replay,
-      diff,
-      matrix,
-      list,
-      check,
-      doctor,
-      lesson,
-      present,
-      claims,
-    ]),
-  ),
-)
+export const invoke = invocationOf(root.pipe(Command.withSubcommands(commands)))
 
 export const main = async (args: readonly string[]): Promise<void> => {
   // Systems of our own are known to let go.

@@ -60,7 +60,7 @@ export const tellMatrix = (
   const odd = cells.filter(({ cell }) => !cell.agrees)
   const asDeclared = cells.filter(({ cell }) => cell.agrees).length
   return [
-    `MATRIX ${system}: ${count(runs, "run")} a design, more where a flaw hides, seed ${seed}`,
+    `MATRIX ${system}: ${count(runs, "run")} per design (more for rare flaws), seed ${seed}`,
     ...invariants.map((name, nth) => `  ${letter(nth).padStart(2)}  ${name}`),
     "",
     `  ${"".padEnd(widest)}  ${invariants.map((_, nth) => letter(nth).padStart(2).padEnd(3)).join("")}`.trimEnd(),

@@ -69,21 +69,21 @@ export const matrix = Command.make(
   "matrix",
   {
     system: Argument.String("system").pipe(
-      Argument.withDescription("Which system; without it, all"),
+      Argument.withDescription("The system to test (default: all systems)"),
       Argument.optional,
     ),
     runs: flags.text(
       "runs",
       "N",
-      `In how many runs each design is judged (default ${usualMatrixRuns}); more where a flaw hides`,
+      `Test each design in N runs (default ${usualMatrixRuns}), or in more if a declared flaw has not appeared yet`,
     ),
     seed: flags.seed,
     keepGoing: Flag.Boolean("keep-going").pipe(
       Flag.withoutNegation,
       Flag.withDefault(false),
-      Flag.withDescription("Plays all runs of unsound designs too, to see what else they break"),
+      Flag.withDescription("Finish all runs of flawed designs too, to see which other invariants they violate"),
     ),
-    jobs: flags.text("jobs", "N", "In how many processes (default: as many as there are cores)"),
+    jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
     queue: flags.queue,
     json: flags.json,
   },
@@ -92,7 +92,7 @@ export const matrix = Command.make(
     const storms = stormsOf(yield* knownScenarios(load))
     const systems = storms.map((storm) => ({ name: systemOf(storm).name, storm }))
     const chosen = Option.isNone(typed.system) ? systems : [yield* accept(find("system", typed.system.value, systems))]
-    if (chosen.length === 0) return yield* refuse("there is no system with a storm")
+    if (chosen.length === 0) return yield* refuse("no system has a scenario named SYSTEM/storm, which matrix needs")
     const seed = yield* seedOf(typed.seed)
     const runs = Option.isNone(typed.runs)
       ? usualMatrixRuns
@@ -161,7 +161,15 @@ export const matrix = Command.make(
       const outside = formatOutside(storm)
       if (outside !== undefined) yield* note(outside)
     }
-    if (cut) yield* note(`cut short after ${rows.size} of ${tasks.length} designs`)
+    if (cut) yield* note(`interrupted after ${rows.size} of ${tasks.length} designs`)
     yield* exitWith(mistakes.length > 0 ? defectCode : !agrees ? 1 : cut ? 2 : 0)
   }),
-).pipe(Command.withDescription("Every design against every invariant"))
+).pipe(
+  Command.withDescription("Test every design of a system against every invariant"),
+  Command.withExamples([
+    {
+      description: "Show which replication designs violate which invariants",
+      command: "npx snowglobe matrix replication",
+    },
+  ]),
+)

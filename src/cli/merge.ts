@@ -22,11 +22,11 @@ export const merge = Command.make(
   "merge",
   {
     files: Argument.String("file").pipe(
-      Argument.withDescription("What `shake --shard` has written, in any order"),
+      Argument.withDescription("The files that `shake --shard` wrote, in any order"),
       Argument.atLeast(1),
     ),
     save: flags.save,
-    corpus: flags.text("corpus", "DIR", "Keeps what was found in a folder"),
+    corpus: flags.text("corpus", "DIR", "Save counterexamples in this directory"),
     json: flags.json,
   },
   Effect.fnUntraced(function* (typed) {
@@ -42,10 +42,14 @@ export const merge = Command.make(
     for (const [nth, shard] of shards.entries()) {
       const file = quote(typed.files[nth] ?? "")
       if (shard.code !== code) {
-        return yield* refuse(`${file} was played by other code (${shard.code}, and this is ${code}), or another --load`)
+        return yield* refuse(
+          `${file} comes from different code (${shard.code}, not ${code}); use the same version and the same --load files`,
+        )
       }
       if (batchOf(shard) !== batchOf(first)) {
-        return yield* refuse(`${file} is of another batch than ${quote(typed.files[0] ?? "")}`)
+        return yield* refuse(
+          `${file} comes from a different shake command than ${quote(typed.files[0] ?? "")}; all shards need the same options`,
+        )
       }
     }
     const sum = new Sum(batch, stretchOf({ ...first, nth: 1 }).from, runs)
@@ -54,7 +58,9 @@ export const merge = Command.make(
       const missing = Array.from({ length: of }, (_, nth) => nth + 1).filter(
         (nth) => shards.every((each) => each.nth !== nth) && stretchOf({ ...first, nth }).from <= sum.last,
       )
-      return yield* refuse(`missing: shard ${listed(missing.map((nth) => `${nth}/${of}`))}`)
+      return yield* refuse(
+        `missing shard ${listed(missing.map((nth) => `${nth}/${of}`))}; pass the file of every shard`,
+      )
     }
     const jobs = availableParallelism()
     const shaken = yield* shakeInJobs(scenario, { batch, load, sum, jobs, watchdogMillis, see: () => {} })
@@ -62,4 +68,12 @@ export const merge = Command.make(
     const millis = performance.now() - startedAt
     yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, { ...shaken, isRepeatable })
   }),
-).pipe(Command.withDescription("Adds up what `shake --shard` has found"))
+).pipe(
+  Command.withDescription("Combine the results of `shake --shard` into one report"),
+  Command.withExamples([
+    {
+      description: "Combine the files of `shake --shard 1/2` and `shake --shard 2/2`",
+      command: "npx snowglobe merge shard-1.json shard-2.json",
+    },
+  ]),
+)

@@ -19,15 +19,15 @@ export const sendTelemetry = Effect.fnUntraced(
     yield* send("traces", serialization.traces(traces))
     yield* send("metrics", serialization.metrics(metrics))
     const spans = traces.resourceSpans.reduce((sum, { scopeSpans: [scope] }) => sum + (scope?.spans.length ?? 0), 0)
-    yield* note(`${spans} spans and the metrics of ${metrics.resourceMetrics.length} services are at ${base}`)
+    yield* note(`sent ${spans} spans and the metrics of ${metrics.resourceMetrics.length} services to ${base}`)
   },
   (effect, _, url) =>
     effect.pipe(
       Effect.catchTag("HttpClientError", ({ reason }) =>
         refuse(
           "response" in reason && reason.response !== undefined
-            ? `--otlp ${url} answers with ${reason.response.status} to ${reason.request.url}`
-            : `--otlp ${url} cannot be reached; a collector listens at http://HOST:4318`,
+            ? `--otlp ${url} returned HTTP ${reason.response.status} for ${reason.request.url}`
+            : `--otlp ${url} is unreachable; a collector usually listens at http://HOST:4318`,
         ),
       ),
       Effect.provide([OtlpSerialization.layerProtobuf, FetchHttpClient.layer]),

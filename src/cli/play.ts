@@ -34,7 +34,7 @@ const at = ({ now, input }: Run): string => `${clock(now / 1000)} of ${clock(inp
 
 const howFar = (run: Run): string => {
   const percent = Math.floor((100 * run.now) / run.input.until)
-  return `${percent} % · ${at(run)} · ${run.world.simulation.events} events · ctrl-C ends it here`
+  return `${percent} % · ${at(run)} · ${run.world.simulation.events} events · Ctrl-C stops`
 }
 
 export const play = Effect.fnUntraced(function* (
@@ -70,10 +70,11 @@ export const play = Effect.fnUntraced(function* (
         run.stop()
       }
       if (isInterrupted) stop("")
-      else if (run.world.simulation.events >= events) stop(`, after ${events} events; --max-events allows more`)
+      else if (run.world.simulation.events >= events) stop(` after ${events} events; raise the limit with --max-events`)
       else if (heapUsed(before + memory) > before + memory)
-        stop(`, for it needs more than ${memory / 1e6} MB; --max-memory allows more`)
-      else if (processorMillis() > end) stop(`, for it takes longer than ${formatTime(time)}; --max-time allows more`)
+        stop(`: the run needs more than ${memory / 1e6} MB; raise the limit with --max-memory`)
+      else if (processorMillis() > end)
+        stop(`: the run needs more than ${formatTime(time)} of CPU time; raise the limit with --max-time`)
       if (performance.now() - startedAt < patience) continue
       line?.write(howFar(run))
       return undefined

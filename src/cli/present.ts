@@ -39,13 +39,13 @@ const tell = ({ nth, of, line, note, next, since }: Now): string => {
     "",
     note,
     "",
-    next === "" ? "This is the end." : `Next: ${next}`,
+    next === "" ? "This is the last step." : `Next: ${next}`,
   ].join("\n")
 }
 
 /** Shows the speaker's lines, and keeps up with the talk. */
 const followNotes = Effect.gen(function* () {
-  if (!existsSync(file)) return yield* refuse("there is no talk here: begin one with snowglobe present, in this folder")
+  if (!existsSync(file)) return yield* refuse("no talk is running in this directory; start one with snowglobe present")
   for (;;) {
     const now: Now = JSON.parse(yield* readText(file))
     if (process.stdout.isTTY !== true) return yield* Console.log(tell(now))
@@ -61,11 +61,13 @@ export const present = Command.make(
   "present",
   {
     file: Argument.String("file").pipe(
-      Argument.withDescription("A line for each beat, like `2 predict  # a note`; without it, a talk of ten minutes"),
+      Argument.withDescription(
+        "A talk with one step per line, such as `2 predict  # a note` (default: the built-in 10-minute talk)",
+      ),
       Argument.optional,
     ),
-    rehearse: flag("rehearse", "Prints how long each beat takes, and what breaks in it"),
-    notes: flag("notes", "Shows the speaker's notes, in a second terminal"),
+    rehearse: flag("rehearse", "Print how long each step takes and which invariants it violates"),
+    notes: flag("notes", "Show the speaker notes of a running talk (use a second terminal)"),
   },
   Effect.fnUntraced(function* ({ file: talk, rehearse, notes }) {
     if (notes) return yield* followNotes
@@ -88,9 +90,10 @@ export const present = Command.make(
         moves += millis
         yield* Console.log(`${row(beat.line, millis)}  ${broken.join(", ")}`.trimEnd())
       }
-      return yield* Console.log(row("In all; the rest of the time is yours.", moves))
+      return yield* Console.log(row("Total, without speaking time", moves))
     }
-    if (!hasScreen()) return yield* refuse("a talk needs a terminal; --rehearse tells what it shows")
+    if (!hasScreen())
+      return yield* refuse("present needs an interactive terminal; use --rehearse to print the steps instead")
     const since = Date.now()
     const begins = (nth: number): void => {
       const { line = "", note = "" } = beats[nth] ?? {}
@@ -101,4 +104,10 @@ export const present = Command.make(
     const { stdin, stdout } = process
     yield* explain(yield* Effect.promise(() => showTalk({ ...options, begins, stdin, stdout, process, ascii })))
   }),
-).pipe(Command.withDescription("Plays a talk to an audience"))
+).pipe(
+  Command.withDescription("Present a talk made of lesson steps and runs"),
+  Command.withExamples([
+    { description: "Present the built-in talk", command: "npx snowglobe present" },
+    { description: "Time the steps of your own talk", command: "npx snowglobe present talk.txt --rehearse" },
+  ]),
+)

@@ -32,7 +32,8 @@ export interface Aim {
 export const tellProgress = ({ about, runs, millis: until }: Aim, progress: Progress, millis: number): string => {
   const { tally, shrinks, before = 0 } = progress
   const of = runs ?? tally.planned
-  if (shrinks > 0) return `found in ${tally.runs} runs; shrinking, ${shrinks} smaller inputs so far, ${clock(millis)}`
+  if (shrinks > 0)
+    return `violation found in ${tally.runs} runs; shrinking, at least ${shrinks} inputs tried, ${clock(millis)}`
   const verdicts = counted.flatMap(([verdict, word]) =>
     tally.verdicts[verdict] > 0 ? [`${tally.verdicts[verdict]} ${word}`] : [],
   )
@@ -49,12 +50,12 @@ export const tellProgress = ({ about, runs, millis: until }: Aim, progress: Prog
     `${Math.round(((tally.runs - before) / Math.max(1, millis)) * 1000)}/s`,
     left === Number.POSITIVE_INFINITY ? clock(millis) : `${clock(Math.max(0, left))} left`,
     ...(verdicts.length > 0 ? [verdicts.join(", ")] : []),
-    ...(progress.findings > 0 ? [`${progress.findings} found`] : []),
+    ...(progress.findings > 0 ? [`${progress.findings} to report`] : []),
     ...(untested.length > 0
       ? [`not checked yet: ${untested.join(", ")}`]
       : least === undefined
         ? []
-        : [`least checked: ${least} ${tally.exercised[least] ?? 0}`]),
+        : [`least checked: ${least} (${tally.exercised[least] ?? 0} runs)`]),
   ].join(" · ")
 }
 

@@ -65,8 +65,8 @@ export const filesOf = (path: string): Result.Result<readonly string[], string> 
   if (recordings.length > 0) return Result.succeed(recordings.map((name) => join(path, name)))
   return refuse(
     names.includes("test.jepsen")
-      ? "it has no history.edn, and test.jepsen is a format that only Jepsen reads"
-      : "it is a folder without a history; one has history.edn, or files that end in .edn, .jsonl, .json, .txt or .log",
+      ? "it has no history.edn, and only Jepsen can read test.jepsen"
+      : "the directory contains no history; expected history.edn, or files that end in .edn, .jsonl, .json, .txt or .log",
   )
 }
 
@@ -131,8 +131,8 @@ async function* whole(first: Uint8Array, rest: AsyncIterator<Uint8Array>): Async
 }
 
 const said: Readonly<Record<string, string>> = {
-  Z_BUF_ERROR: "it is packed, and cut short",
-  Z_DATA_ERROR: "it is packed, and damaged",
+  Z_BUF_ERROR: "the gzip data is truncated",
+  Z_DATA_ERROR: "the gzip data is corrupt",
 }
 
 const say = (error: unknown): string => {
@@ -161,7 +161,7 @@ export const readRecording = async (
       if (reader.refusal !== undefined) return
       if (heapUsed(most) > most) {
         reader.refuse(
-          `it takes more than the ${Math.round(most / 1e6)} MB that Node has for it; NODE_OPTIONS=--max-old-space-size=16000 gives it more`,
+          `it needs more than the ${Math.round(most / 1e6)} MB of available heap; raise the limit with NODE_OPTIONS=--max-old-space-size=16000`,
         )
       }
     }

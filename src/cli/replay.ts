@@ -36,8 +36,10 @@ import { accept, note, parseSpan, refuse } from "./usage.ts"
 export const replay = Command.make(
   "replay",
   {
-    what: Argument.String("token-or-file").pipe(Argument.withDescription("What a report ended with, or --save wrote")),
-    at: flags.text("at", "TIME", "Tells the run up to then, like 2s"),
+    what: Argument.String("token-or-file").pipe(
+      Argument.withDescription("The token at the end of a report, or a file that --save wrote"),
+    ),
+    at: flags.text("at", "TIME", "Show the run up to this simulated time, such as 2s"),
     design: flags.design,
     trace: flags.trace,
     ...flags.limits,
@@ -58,7 +60,7 @@ export const replay = Command.make(
     const result = yield* play(scenario, input, limits, recordedTime)
     if (instant !== undefined && instant > result.virtualMicros) {
       return yield* refuse(
-        `--at ${formatTime(instant)} is beyond the end of the run at ${formatTime(result.virtualMicros)}`,
+        `--at ${formatTime(instant)} is after the end of the run at ${formatTime(result.virtualMicros)}`,
       )
     }
     const digest = result.digest.slice(0, 8)
@@ -77,8 +79,8 @@ export const replay = Command.make(
         otherVersions ??
         (node === nodeRelease
           ? "the code has changed since this was recorded"
-          : `programs that had waited for promises went on in the order of Node ${node} then, of Node ${nodeRelease} now`)
-      yield* note(`${why} (digest ${recorded.digest} then, ${digest} now); judged anew`)
+          : `this was recorded on Node ${node}, and Node ${nodeRelease} may resume promises in a different order`)
+      yield* note(`${why} (digest ${recorded.digest} then, ${digest} now); the invariants were checked again`)
     } else if (otherVersions !== undefined) yield* note(otherVersions)
     // A run that ended in an error, or under another design, says nothing about the recorded violation.
     const isComparable = sameDesign && !["stopped", "escape", "defect"].includes(result.outcome)
@@ -113,4 +115,13 @@ export const replay = Command.make(
     if (parting !== undefined) return yield* mistaken(parting)
     yield* exitAfter(result)
   }),
-).pipe(Command.withDescription("That very run again"))
+).pipe(
+  Command.withDescription("Replay a recorded run exactly"),
+  Command.withExamples([
+    { description: "Replay a file that `--save run.json` wrote", command: "npx snowglobe replay run.json" },
+    {
+      description: "Check whether another design fixes the violation",
+      command: "npx snowglobe replay run.json --design ack=quorum",
+    },
+  ]),
+)

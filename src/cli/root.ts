@@ -33,7 +33,7 @@ const verdict = (result: RunResult, name: string | undefined): readonly string[]
   const sign = invariant?.verdict === "violated" ? "✗" : "✔"
   return [
     `  ${sign} ${invariant?.description}`,
-    `    acknowledged writes lost: ${figure(result, "RPO").split(" ")[0]} · write latency, median: ${figure(result, "write p50")}`,
+    `    acknowledged writes lost: ${figure(result, "RPO").split(" ")[0]} · median write latency: ${figure(result, "write p50")}`,
   ]
 }
 
@@ -45,18 +45,18 @@ const tellFirstMinute = (
 ): readonly string[] => [
   "SNOWGLOBE  a distributed system you can hold in your hand, and shake.",
   "",
-  "Three nodes keep one log. n1 leads and n2 and n3 copy it; c1 writes, c2 reads.",
-  `n1 says “saved” as soon as its own disk holds a write (${design(scenario.parts[""]?.design ?? {})}).`,
+  "The primary n1 replicates a log to n2 and n3. Client c1 writes, and c2 reads.",
+  `n1 acknowledges a write as soon as it is on its own disk (${design(scenario.parts[""]?.design ?? {})}).`,
   "",
   ...formatStory(before, 3_000_000),
   "",
-  "Now n1 loses power. Is all that was saved still there?",
+  "Now n1 crashes. Does every acknowledged write survive?",
   "",
   ...formatStory(broken).slice(formatStory(before, 3_000_000).length),
   "",
   ...verdict(broken, scenario.about[0]),
   "",
-  `The same writes and the same crash, but “saved” waits for a majority (${design(sound)}):`,
+  `The same crash, but n1 now waits for a quorum (${design(sound)}):`,
   "",
   ...formatStory(kept),
   "",
@@ -73,11 +73,11 @@ export const root = Command.make("snowglobe", { save }).pipe(
     ascii: Flag.Boolean("ascii").pipe(
       Flag.withoutNegation,
       Flag.withDefault(false),
-      Flag.withDescription("Draw with plain ASCII only"),
+      Flag.withDescription("Print only ASCII characters"),
     ),
     load: Flag.String("load").pipe(
       Flag.withMetavar("FILE"),
-      Flag.withDescription("Brings the scenarios that a module of your own exports; repeatable"),
+      Flag.withDescription("Load the systems, scenarios and lessons that your module exports (repeatable)"),
       Flag.atLeast(0),
     ),
   }),
@@ -98,5 +98,12 @@ export const root = Command.make("snowglobe", { save }).pipe(
       yield* Console.log((ascii ? asciiOnly(told) : told).join("\n"))
     }),
   ),
-  Command.withDescription("A distributed system you can hold in your hand, and shake."),
+  Command.withDescription(
+    "A deterministic simulator for distributed systems. Without a command, it opens the terminal UI.",
+  ),
+  Command.withExamples([
+    { description: "List the scenarios", command: "npx snowglobe list" },
+    { description: "Run one of them", command: "npx snowglobe run replication/failover" },
+    { description: "Search for a counterexample", command: "npx snowglobe shake replication/storm --design ack=local" },
+  ]),
 )

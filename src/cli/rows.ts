@@ -48,10 +48,10 @@ class Rows {
       lost: (each, why) => {
         this.#jobs.delete(each)
         if (each.task === undefined || each.at === undefined) {
-          this.#onEnd(new Error(`A process that was to play runs is gone: ${why}.`))
+          this.#onEnd(new Error(`A worker process was lost: ${why}.`))
           return
         }
-        this.#rows.set(each.task, { lost: `run ${each.at} never came back: ${why}` })
+        this.#rows.set(each.task, { lost: `run ${each.at} did not finish: ${why}` })
         this.#hire()
       },
     })

@@ -22,17 +22,25 @@ export const run = Command.make(
   "run",
   {
     scenario: Argument.String("scenario").pipe(
-      Argument.withDescription("Which scenario; `list` names them, and +monitoring adds a dashboard"),
+      Argument.withDescription("The scenario to run (see `list`). Append +monitoring to add a dashboard"),
     ),
     seed: flags.seed,
     design: flags.design,
     param: flags.param,
-    faults: flags.text("faults", "SPEC|none", "Adds faults, like crash:n1@2s+1s,loss:n1->n2=30%@0; none removes all"),
-    until: flags.text("until", "TIME", "Ends the run then, like 60s"),
+    faults: flags.text(
+      "faults",
+      "SPEC|none",
+      "Inject faults, such as 'crash:n1@2s+1s,loss:n1->n2=30%@0'. `none` removes the scripted faults",
+    ),
+    until: flags.text("until", "TIME", "End the run at this simulated time, such as 60s"),
     save: flags.save,
     trace: flags.trace,
     ...flags.limits,
-    otlp: flags.text("otlp", "URL", "Sends traces and metrics to a collector, like http://localhost:4318"),
+    otlp: flags.text(
+      "otlp",
+      "URL",
+      "Send traces and metrics to an OpenTelemetry collector, such as http://localhost:4318",
+    ),
     tui: flags.tui,
     json: flags.json,
   },
@@ -76,4 +84,14 @@ export const run = Command.make(
     )
     yield* exitAfter(result)
   }),
-).pipe(Command.withDescription("One run, told as text"))
+).pipe(
+  Command.withDescription("Run a scenario once and check its invariants"),
+  Command.withExamples([
+    { description: "Run a failover with 5 nodes", command: "npx snowglobe run replication/failover --param nodes=5" },
+    {
+      description: "Crash the primary after 3 s",
+      command: "npx snowglobe run replication/lost-write --faults crash:n1@3s",
+    },
+    { description: "Watch a run in the terminal UI", command: "npx snowglobe run ring/join-under-load --tui" },
+  ]),
+)

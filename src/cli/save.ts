@@ -31,7 +31,7 @@ export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { 
   const ending = extname(path).toLowerCase()
   if (!isForm(ending)) {
     yield* accept(saveInput(path, result.input, result.digest, report?.invariant ?? violatedIn(result)))
-    yield* note(`saved; ${withLoaded(`snowglobe replay ${shellWord(path)}`, load)} plays it again`)
+    yield* note(`saved; replay it with ${withLoaded(`snowglobe replay ${shellWord(path)}`, load)}`)
     return
   }
   const broken = report && {
@@ -39,9 +39,10 @@ export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { 
     report: formatReport(report, { version: versions.snowglobe }),
   }
   const told = yield* Effect.promise(() => tellIn(ending, { result, load, ...(broken && { broken }) }))
-  if (told._tag === "Failure") return yield* refuse(`${quote(path)} is not written: ${told.failure}`)
+  if (told._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${told.failure}`)
   yield* accept(writeText(path, told.success))
   // Whoever hands on a page hands on what it plays.
   const { file: source } = result.scenario
-  if (ending === ".html" && source !== undefined) yield* note(`${quote(path)} holds the code of ${quote(source)}`)
+  if (ending === ".html" && source !== undefined)
+    yield* note(`${quote(path)} contains the source code of ${quote(source)}`)
 })

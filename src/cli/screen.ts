@@ -45,8 +45,8 @@ export const screenOnly = Effect.fnUntraced(function* (
   scenario: Scenario,
   { json, ...options }: ScreenOptions & { readonly json: boolean },
 ) {
-  if (json) return yield* refuse("--tui and --json cannot both be had: the screen is for people")
-  if (!hasScreen()) return yield* refuse("--tui needs a terminal; without it the run is told as text")
+  if (json) return yield* refuse("--tui and --json cannot be combined; pass only one of them")
+  if (!hasScreen()) return yield* refuse("--tui needs an interactive terminal; omit it to print the run as text")
   yield* screen(scenario, options)
 })
 

@@ -42,7 +42,7 @@ const corpusOf = Effect.fnUntraced(function* (folder: Option.Option<string>, sce
   const inputs: Input[] = []
   for (const { path, input, wrong } of yield* accept(readCorpus(folder.value, scenario))) {
     if (wrong === undefined) inputs.push(input)
-    else yield* note(`${path} is left out: ${wrong}`)
+    else yield* note(`skipping ${path}: ${wrong}`)
   }
   return inputs
 })
@@ -54,41 +54,48 @@ const shardOf = Effect.fnUntraced(function* (
   },
 ) {
   const { shard, out, time, save, queue } = typed
-  if (Option.isNone(shard)) return Option.isSome(out) ? yield* refuse("--out is for --shard") : undefined
+  if (Option.isNone(shard))
+    return Option.isSome(out) ? yield* refuse("--out needs --shard, such as --shard 3/8") : undefined
   const place = yield* accept(parseShard(shard.value))
-  if (Option.isNone(out)) return yield* refuse("--shard needs --out FILE, which merge reads")
-  if (Option.isSome(time)) return yield* refuse("--shard plays a part of so many runs; say --runs instead of --time")
-  if (Option.isSome(queue)) return yield* refuse("--shard plays here, and --queue has others play; take one of the two")
-  if (Option.isSome(save)) return yield* refuse("--save is for merge, which shrinks what the shards have found")
+  if (Option.isNone(out)) return yield* refuse("--shard needs --out FILE, the file that merge will read")
+  if (Option.isSome(time)) return yield* refuse("--shard needs a fixed number of runs; use --runs instead of --time")
+  if (Option.isSome(queue))
+    return yield* refuse("--shard runs locally and --queue uses remote workers; pass only one of them")
+  if (Option.isSome(save))
+    return yield* refuse("--save does not work with --shard; pass it to merge, which shrinks the counterexample")
   return { ...place, out: out.value }
 })
 
 export const shake = Command.make(
   "shake",
   {
-    scenario: Argument.String("scenario").pipe(Argument.withDescription("Which scenario; `list` names them")),
+    scenario: Argument.String("scenario").pipe(Argument.withDescription("The scenario to test (see `list`)")),
     seed: flags.seed,
-    runs: flags.text("runs", "N", `How many runs at most (default ${ordinaryRuns}, with --time as many as fit)`),
-    time: flags.text("time", "TIME", "How long at most, like 60s"),
-    jobs: flags.text("jobs", "N", "In how many processes (default: as many as there are cores)"),
+    runs: flags.text("runs", "N", `Stop after N runs (default ${ordinaryRuns}, or no limit with --time or --every)`),
+    time: flags.text("time", "TIME", "Stop after this much real time, such as 60s"),
+    jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
     design: flags.design,
     param: flags.param,
-    invariant: flags.text("invariant", "NAME", "Looks for a violation of this invariant only"),
+    invariant: flags.text("invariant", "NAME", "Check only this invariant"),
     keepGoing: Flag.Boolean("keep-going").pipe(
       Flag.withoutNegation,
       Flag.withDefault(false),
-      Flag.withDescription("Goes on to the end, and tells of each invariant that broke, and of each reason"),
+      Flag.withDescription("Continue after a violation, and report each violated invariant and each distinct cause"),
     ),
     every: flags.text(
       "every",
       "FAULT",
-      "Plays the story with each single crash, pause, isolate, drop, blackout or burst, and no storms",
+      "Instead of random faults, inject one fault at each step of the script in turn: crash, pause, isolate, drop, blackout or burst",
     ),
-    after: flags.text("after", "TEXT", "With --every: only right after steps that read so, like “sends Written”"),
-    corpus: flags.text("corpus", "DIR", "Keeps what it finds in a folder, and tries first what is in there"),
-    watchdog: flags.text("watchdog", "TIME", "How long a run may take before it is killed and reported (default 60s)"),
-    shard: flags.text("shard", "N/M", "Plays one of so many parts of the runs, like 3/8, for `merge` to add up"),
-    out: flags.text("out", "FILE", "Where the part goes that --shard plays"),
+    after: flags.text(
+      "after",
+      "TEXT",
+      "With --every, inject the fault only after steps that contain this text, such as 'sends Written'",
+    ),
+    corpus: flags.text("corpus", "DIR", "Save counterexamples in this directory, and run the saved ones first"),
+    watchdog: flags.text("watchdog", "TIME", "Kill and report a run that takes longer than this (default 60s)"),
+    shard: flags.text("shard", "N/M", "Run only part N of M, such as 3/8. `merge` combines the parts"),
+    out: flags.text("out", "FILE", "Write the result of --shard to this file"),
     queue: flags.queue,
     save: flags.save,
     json: flags.json,
@@ -100,10 +107,10 @@ export const shake = Command.make(
     const seed = yield* seedOf(typed.seed)
     const every = yield* orElse(typed.every, undefined, (text) => accept(parseEvery(text)))
     if (every !== undefined && Option.isSome(typed.corpus)) {
-      return yield* refuse("--every plays one story, and --corpus others; take one of the two")
+      return yield* refuse("--every uses only the scenario's script, so it cannot use --corpus; pass only one of them")
     }
     const after = Option.getOrUndefined(typed.after)
-    if (after !== undefined && every === undefined) return yield* refuse("--after says where --every strikes")
+    if (after !== undefined && every === undefined) return yield* refuse("--after needs --every, such as --every crash")
     const usual = every !== undefined || Option.isSome(typed.time) ? mostRuns : ordinaryRuns
     const runs = yield* orElse(typed.runs, usual, (text) => accept(parseWhole("runs", text, 1, mostRuns)))
     const time = yield* orElse(typed.time, undefined, (text) => accept(parseSpan("time", text, 1000)))
@@ -117,7 +124,9 @@ export const shake = Command.make(
       Effect.map(accept(find("invariant", text, invariantsOf(scenario))), ({ name }) => name),
     )
     if (typed.keepGoing && Option.isSome(typed.save)) {
-      return yield* refuse("--save takes one input, and --keep-going may find several; --corpus keeps them all")
+      return yield* refuse(
+        "--save writes one counterexample, but --keep-going may find several; use --corpus DIR instead",
+      )
     }
     const shard = yield* shardOf(typed)
     const queue = shard === undefined ? yield* accept(flags.othersOf(typed)) : undefined
@@ -134,7 +143,7 @@ export const shake = Command.make(
       ...(after !== undefined && { after }),
     }
     if (after !== undefined && sizeOfBatch(scenario, batch) === 1) {
-      return yield* refuse(`--after: no step of this story reads “${after}”`)
+      return yield* refuse(`--after: no step of the scripted run contains “${after}”; use text such as “sends Written”`)
     }
 
     const aim = {
@@ -171,4 +180,18 @@ export const shake = Command.make(
     const millis = performance.now() - startedAt
     yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, shaken)
   }),
-).pipe(Command.withDescription("Many runs until one breaks"))
+).pipe(
+  Command.withDescription(
+    "Inject random faults until an invariant is violated, then shrink the run to a minimal counterexample",
+  ),
+  Command.withExamples([
+    {
+      description: "Find a counterexample for asynchronous replication",
+      command: "npx snowglobe shake replication/storm --design ack=local",
+    },
+    {
+      description: "Test the correct design with 5 nodes for 1 minute",
+      command: "npx snowglobe shake replication/storm --param nodes=5 --time 60s",
+    },
+  ]),
+)

@@ -84,13 +84,13 @@ export const tellShaken = Effect.fnUntraced(function* (telling: Telling, { resul
   })
   if (Option.isSome(telling.save)) {
     const [first] = played
-    if (first === undefined) yield* note(`nothing was found, so ${quote(telling.save.value)} is not written`)
+    if (first === undefined) yield* note(`no violation was found, so ${quote(telling.save.value)} was not written`)
     else yield* save(telling.save, { ...first, load })
   }
   if (Option.isSome(corpus)) {
     for (const { violation, result: again } of played) {
       const path = yield* accept(keepInCorpus(corpus.value, again.input, violation.invariant, again.digest))
-      if (!json) yield* note(`kept in ${path}`)
+      if (!json) yield* note(`saved the counterexample to ${path}`)
     }
   }
   // Systems of our own are tested for it.
@@ -111,12 +111,12 @@ export const tellShaken = Effect.fnUntraced(function* (telling: Telling, { resul
       : [
           ...(reports.length === 0
             ? lasting.length > 0
-              ? [`${scenario.name}, seed ${seed}: broken after other runs, and whole in a fresh process`]
+              ? [`${scenario.name}, seed ${seed}: violated only after other runs, and not in a fresh process`]
               : !isRepeatable
-                ? [`${scenario.name}, seed ${seed}: no verdict, after ${result.runs} runs that held`]
+                ? [`${scenario.name}, seed ${seed}: no verdict after ${result.runs} passing runs`]
                 : tellTally(scenario, seed, told, design, ascii)
             : reports.flatMap((report, nth) => [...(nth === 0 ? [] : ["", ""]), ...printed(report, ascii)])),
-          ...(cut ? ["", "cut short"] : []),
+          ...(cut ? ["", "interrupted, so these results are partial"] : []),
         ],
   )
   if (result.defect !== undefined) {
@@ -128,16 +128,16 @@ export const tellShaken = Effect.fnUntraced(function* (telling: Telling, { resul
     if (!hung) return yield* mistaken(told)
     yield* note(told)
   }
-  if (result.untold > 0) yield* note(`left out: ${plural(result.untold, "other reason")}; mend these first`)
+  if (result.untold > 0) yield* note(`not shown: ${plural(result.untold, "other cause")}; fix the ones above first`)
   for (const { violation } of lasting) {
     yield* note(
-      `run ${violation.run} breaks ${violation.invariant} only after other runs: in a fresh process the same input holds. ` +
+      `run ${violation.run} violates ${violation.invariant} only after other runs: the same input passes in a fresh process. ` +
         outliving(scenario),
     )
   }
   if (!isRepeatable) return yield* mistaken(unrepeatable(scenario))
   if (lasting.length === 0 && played.some(({ result: again }) => again.verdict !== "violated")) {
-    return yield* ourDefect("a violation did not come back when its input was run again")
+    return yield* ourDefect("replaying a counterexample did not reproduce its violation")
   }
   yield* exitWith(exitCodes[verdict])
 })

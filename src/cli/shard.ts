@@ -42,7 +42,7 @@ export const parseShard = (text: string): Result.Result<Pick<Shard, "nth" | "of"
   const [, nth, of] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number)
   return nth !== undefined && of !== undefined && nth >= 1 && nth <= of && of <= mostShards
     ? Result.succeed({ nth, of })
-    : Result.fail(`--shard ${quote(text)} must be one of so many, like 3/8`)
+    : Result.fail(`--shard ${quote(text)} must be N/M with N from 1 to M, such as 3/8`)
 }
 
 /** The runs of a shard: neighbours, so that the first finding ends the count where it does in one process. */
@@ -69,12 +69,12 @@ export const playShard = Effect.fnUntraced(function* (
   const sum = new Sum(shaking.batch, from, to)
   const { cut, isRepeatable } = yield* shakeInJobs(scenario, { ...shaking, sum, isPart: true })
   if (cut)
-    return yield* Effect.andThen(note(`cut short, so ${quote(path)} is not written`), exitWith(exitCodes.unknown))
+    return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))
   const { swept } = sum
   yield* accept(writeShard(path, { ...place, code: codeOf(shaking.load), swept, isRepeatable }))
-  const found = swept.findings.length === 0 ? "" : `, ${swept.findings.length} found`
+  const found = swept.findings.length === 0 ? "" : `, ${swept.findings.length} failed`
   yield* Console.log(
-    `${scenario.name}: ${plural(swept.tally.runs, "run")}${found}, kept in ${path} for snowglobe merge`,
+    `${scenario.name}: ${plural(swept.tally.runs, "run")}${found}, saved to ${path} for snowglobe merge`,
   )
 })
 
@@ -83,10 +83,10 @@ export const readShard = (path: string): Result.Result<Shard, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
   try {
     return Result.match(Schema.decodeUnknownResult(ShardJson)(JSON.parse(readFileSync(path, "utf8"))), {
-      onFailure: () => refuse("it is not what shake --shard writes"),
+      onFailure: () => refuse("it is not a file from shake --shard"),
       onSuccess: Result.succeed,
     })
   } catch (error) {
-    return refuse(error instanceof SyntaxError ? "it is not JSON, or not whole" : trouble(error))
+    return refuse(error instanceof SyntaxError ? "it is not valid JSON, and may be truncated" : trouble(error))
   }
 }

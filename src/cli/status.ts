@@ -14,11 +14,11 @@ export const exitWith = (code: number) =>
   })
 
 /** Says that something is our own mistake, and ends so. */
-export const ourDefect = (line: string) => Effect.andThen(note(`this is our defect: ${line}`), exitWith(defectCode))
+export const ourDefect = (line: string) => Effect.andThen(note(`internal error: ${line}`), exitWith(defectCode))
 
 /** Says that a run ended by a mistake, whoever's, and ends so. */
 export const mistaken = (line: string) =>
-  Effect.andThen(note(`no verdict, but a mistake: ${line}`), exitWith(defectCode))
+  Effect.andThen(note(`no verdict because of an error: ${line}`), exitWith(defectCode))
 
 /** Ends as a run's verdict says, and says what no crash of it could take. */
 export const exitAfter = Effect.fnUntraced(function* (result: RunResult) {

@@ -35,7 +35,7 @@ export const accept = <A>(result: Result.Result<A, string>): Effect.Effect<A, Us
 export const readText = (path: string): Effect.Effect<string, UsageError> =>
   Effect.try({
     try: () => readFileSync(path, "utf8"),
-    catch: (error) => new UsageError({ line: `${path} cannot be read: ${trouble(error)}` }),
+    catch: (error) => new UsageError({ line: `cannot read ${path}: ${trouble(error)}` }),
   })
 
 export const complain = (line: string) => Console.error(`snowglobe: ${line.replace(/\s+/g, " ")}`)
@@ -56,7 +56,7 @@ export const parseWhole = (flag: string, text: string, min: number, max: number)
 /** A length of time or an instant of a flag, in microseconds. */
 export const parseSpan = (flag: string, text: string, min: number): Result.Result<number, string> => {
   const micros = parseTime(text)
-  const right = "must be a time like 60s, 1500ms or 250us"
+  const right = "must be a time such as 60s, 1500ms or 250us"
   if (micros === undefined) {
     return Result.fail(`--${flag} ${quote(text)} ${text.startsWith("-") ? "is negative; it " : ""}${right}`)
   }
@@ -70,7 +70,7 @@ export const parseSize = (flag: string, text: string): Result.Result<number, str
   const [, number, unit] = /^(\d{1,6})(MB|GB)$/i.exec(text) ?? []
   return Number(number) > 0
     ? Result.succeed(Number(number) * (unit?.toUpperCase() === "GB" ? 1e9 : 1e6))
-    : Result.fail(`--${flag} ${quote(text)} must be a size like 400MB or 2GB`)
+    : Result.fail(`--${flag} ${quote(text)} must be a size such as 400MB or 2GB`)
 }
 
 /** `k=v` pairs; the last of two that name the same choice counts. */
@@ -79,7 +79,7 @@ export const parsePairs = (pairs: readonly string[]): Result.Result<Readonly<Rec
   for (const pair of pairs) {
     const equals = pair.indexOf("=")
     if (equals < 1 || equals === pair.length - 1) {
-      return Result.fail(`--design ${quote(pair)} must be a choice and its value, like ack=quorum`)
+      return Result.fail(`--design ${quote(pair)} must be CHOICE=VALUE, such as ack=quorum`)
     }
     design[pair.slice(0, equals)] = pair.slice(equals + 1)
   }
@@ -115,7 +115,7 @@ export const find = <A extends { readonly name: string; readonly aliases?: reado
   if (names.length <= mostNames) return Result.fail(instead(word, names, noun))
   const meant = nearest(word, names)
   const hint = meant === undefined ? "" : `did you mean ${meant}? `
-  return Result.fail(`unknown ${noun} ${quote(word)}; ${hint}snowglobe list has all, and --load FILE brings your own`)
+  return Result.fail(`unknown ${noun} ${quote(word)}; ${hint}see snowglobe list, or add your own with --load FILE`)
 }
 
 const commands = [
@@ -144,14 +144,14 @@ export const sayCliError = (error: CliError.CliError): string => {
     case "UnknownSubcommand":
       return instead(error.subcommand, commands, "command")
     case "MissingArgument":
-      return `${error.argument} is missing`
+      return `missing argument <${error.argument}>`
     case "UnexpectedArgument":
       return `unexpected argument ${error.arguments.map(quote).join(" ")}`
     case "InvalidValue":
       if (/^\d+ occurrences$/.test(error.value)) return `--${error.option} is given more than once`
       return error.value === ""
         ? `--${error.option} needs a value`
-        : `--${error.option} ${quote(error.value)} is no good: ${error.expected}`
+        : `--${error.option} ${quote(error.value)} is invalid: ${error.expected}`
     default:
       return error.message
   }

@@ -106,7 +106,7 @@ class Look {
       const place = frame === undefined ? "" : ` at ${this.#placeOf(frame)}`
       this.#ask(world, "process.stdin.isRaw === true", (hasScreen) => {
         if (hasScreen === true) writeSync(1, leaveScreen)
-        const line = printable(`snowglobe: ${node} is in a loop that never ends${place}`)
+        const line = printable(`snowglobe: ${node} is stuck in an infinite loop${place}`)
         writeSync(2, `${line}${hasScreen === true ? "\r\n" : "\n"}`)
         // Node would say that it waits for the debugger.
         closeSync(2)

@@ -16,15 +16,16 @@ export const work = Command.make(
   "work",
   {
     queue: flags.queue,
-    jobs: flags.text("jobs", "N", "In how many processes (default: as many as there are cores)"),
-    lease: flags.text("lease", "TIME", "After how long others play what a lost worker was at (default 30s)"),
+    jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
+    lease: flags.text("lease", "TIME", "Reassign the tasks of an unresponsive worker after this time (default 30s)"),
   },
   Effect.fnUntraced(function* (typed) {
     const { load } = yield* root
     // Whoever cannot load the scenarios must not take any of their runs.
     yield* knownScenarios(load)
     const url = flags.queueOf(typed)
-    if (url === undefined) return yield* refuse(`work needs --queue URL, or the URL as ${flags.queueVariable}`)
+    if (url === undefined)
+      return yield* refuse(`work needs --queue URL, or the URL in the environment variable ${flags.queueVariable}`)
     const jobs = Option.isNone(typed.jobs)
       ? availableParallelism()
       : yield* accept(parseWhole("jobs", typed.jobs.value, 1, 64))
@@ -35,4 +36,12 @@ export const work = Command.make(
     const { work: begin } = yield* Effect.promise(() => import("./queue/work.ts"))
     yield* begin({ url, code: codeOf(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
   }),
-).pipe(Command.withDescription("Plays runs for others, until it is ended"))
+).pipe(
+  Command.withDescription("Run tasks from `shake --queue` and `matrix --queue` until stopped"),
+  Command.withExamples([
+    {
+      description: "Run tasks in 4 processes",
+      command: "npx snowglobe work --queue postgres://user:password@host/database --jobs 4",
+    },
+  ]),
+)

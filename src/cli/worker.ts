@@ -74,7 +74,7 @@ const carryOut = (
 }
 
 process.once("message", async (first: ToJob) => {
-  if (first._tag !== "start") throw new Error("A job is told first what it belongs to.")
+  if (first._tag !== "start") throw new Error("The first message to a worker must be start.")
   const { parent, load, batch } = first
   // What it is asked meanwhile waits until the files are loaded.
   const tasks: Task[] = []

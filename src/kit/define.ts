@@ -75,7 +75,7 @@ const drawerOf = (
   parameters: readonly string[],
   expect: Expect,
 ): ((parameters: ParameterValues) => fc.Arbitrary<ClientCall>) => {
-  expect(wires.size > 0, "calls has no request")
+  expect(wires.size > 0, "calls is empty; add at least one Rpc")
   const keep = keeperOf(wires, expect)
   const drawers = [...wires].map(([tag, { request, payload }]) => {
     const { ast } = request.payloadSchema
@@ -91,7 +91,7 @@ const drawerOf = (
         (given) => kept({ _tag: tag, ...given }),
         (call) => {
           const { _tag, ...given } = call as ClientCall
-          if (_tag !== tag) throw new TypeError(`a ${_tag} is no ${tag}`)
+          if (_tag !== tag) throw new TypeError(`expected a ${tag} call, but got ${_tag}`)
           return (payload.in(given) ?? {}) as object
         },
       )
@@ -153,8 +153,8 @@ const expectFields = (outline: object, expect: Expect): void => {
   )
   const unknown = given.find((field) => !Object.hasOwn(fields, field))
   const meant = missing[0] ?? Object.keys(fields).join(", ")
-  expect(unknown === undefined, `there is no field "${unknown}"; write ${meant}`)
-  expect(missing.length === 0, `${missing.join(" and ")} must not be left out`)
+  expect(unknown === undefined, `unknown field "${unknown}"; expected ${meant}`)
+  expect(missing.length === 0, `the definition must include ${missing.join(" and ")}`)
 }
 
 const kebabCase = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/
@@ -172,7 +172,7 @@ export const defineSystem = <
   const { turningPoints = leads } = outline
   const expect = expectIn(name ?? "defineSystem")
   expectFields(outline, expect)
-  expect(kebabCase.test(name), "its name must be in kebab case, as in my-counter")
+  expect(kebabCase.test(name), "the name must be in kebab case, such as my-counter")
   const invariants: Readonly<Record<string, Unnamed>> = outline.invariants
   const names = Object.keys(invariants)
   const parameters = parametersOf(outline.parameters ?? {}, expect)

@@ -24,7 +24,10 @@ export const choicesOf = (
         return [value, { description, breaks, unspecified, ...(aliases && { aliases }) }]
       })
       const sound = told.find(([value]) => value === usual)?.[1].breaks ?? []
-      expect(sound.length === 0, `designs.${name}.default is ${usual}, which breaks ${sound.join(", ")}`)
+      expect(
+        sound.length === 0,
+        `designs.${name}.default is ${usual}, which violates ${sound.join(", ")}; the default must be a correct design`,
+      )
       return [name, { description, default: usual, values: Object.fromEntries(told) }]
     }),
   )
@@ -62,7 +65,7 @@ export const parametersOf = (
 ): Readonly<Record<string, ParameterRange>> =>
   Object.fromEntries(
     Object.entries(parameters).map(([name, { description = name, min, max, default: usual = min }]) => {
-      expect(min <= max, `parameters.${name} is from ${min} to ${max}`)
+      expect(min <= max, `parameters.${name} has min ${min} above max ${max}`)
       expect(min <= usual && usual <= max, `parameters.${name}.default is ${usual}, not between ${min} and ${max}`)
       return [name, { description, min, max, default: usual }]
     }),

@@ -19,7 +19,10 @@ export const expectIn =
 
 /** Expects a name to be one of those that there are. */
 export const expectKnown = (expect: Expect, where: string, name: string, all: readonly string[]): void =>
-  expect(all.includes(name), `${where} names "${name}", and there is ${all.length === 0 ? "none" : all.join(", ")}`)
+  expect(
+    all.includes(name),
+    `${where} refers to the unknown name "${name}"; ${all.length === 0 ? "none is defined" : `valid names: ${all.join(", ")}`}`,
+  )
 
 // What functions do that requests are given to
 
@@ -28,8 +31,8 @@ export const handlerOf = <Handler>(handlers: Readonly<Record<string, Handler>>, 
   const handler = handlers[tag]
   if (typeof handler === "function") return handler
   const others = Object.keys(handlers).filter((name) => typeof handlers[name] === "function")
-  const there = others.length === 0 ? "nothing" : `only ${others.join(", ")}`
-  throw new Error(`nobody handles "${tag}", there is ${there}: add a function "${tag}"`)
+  const there = others.length === 0 ? "none" : others.join(", ")
+  throw new Error(`no handler for "${tag}" (handlers: ${there}); add a function "${tag}"`)
 }
 
 const sayReturned = (returned: unknown): string => {
@@ -41,7 +44,7 @@ const sayReturned = (returned: unknown): string => {
 /** What a function has returned that handles a request, if it is an Effect. */
 export const expectEffect = <Returned>(returned: Returned, tag: string): Returned => {
   if (Effect.isEffect(returned)) return returned
-  throw new Error(`what handles "${tag}" must return an Effect, and returns ${sayReturned(returned)}`)
+  throw new Error(`the handler for "${tag}" must return an Effect, but it returned ${sayReturned(returned)}`)
 }
 
 /** An error that a request does not know is a mistake, at the line where that error was made. */

@@ -45,9 +45,9 @@ export class Places {
     const ids = this.nodes(
       Object.fromEntries(Object.entries(parameters).map(([parameter, { max }]) => [parameter, max])),
     ).map(({ id }) => id)
-    expect(ids.length > 0, "there is no node")
+    expect(ids.length > 0, "nodes is empty; define at least one node")
     const twice = ids.find((id, nth) => ids.indexOf(id) !== nth)
-    expect(twice === undefined, `there are two nodes "${twice}"`)
+    expect(twice === undefined, `two nodes are named "${twice}"; node names must be unique`)
   }
 
   /** A number, or what a parameter is. */

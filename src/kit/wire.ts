@@ -79,7 +79,7 @@ export const wireOf = (schema: Schema.Top, what: string): Wire => {
   if (schema.ast._tag === "Void") return nothing
   const codec = lazily(() => codecOf(schema))
   const refuse = (value: unknown, error?: Schema.SchemaError): never => {
-    throw new Error(`${what} does not fit its Schema: ${misfit(error, value)}`)
+    throw new Error(`${what} does not match its Schema: ${misfit(error, value)}`)
   }
   const encode = (value: unknown): unknown => {
     try {
@@ -174,7 +174,7 @@ export const wiresOf = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>): Readonl
         {
           request,
           payload: wireOf(request.payloadSchema, `the payload of "${tag}"`),
-          success: wireOf(request.successSchema, `the answer to "${tag}"`),
+          success: wireOf(request.successSchema, `the response to "${tag}"`),
           error: wireOf(request.errorSchema, `the error of "${tag}"`),
           fails: request.errorSchema.ast._tag !== "Never",
         },

@@ -14,14 +14,15 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
   const wrong = wrongWith(scenario, input)
   if (wrong !== undefined) return wrong
   if (input.faults.length > mostFaults)
-    return `${input.faults.length} faults are too many, at most ${mostFaults} are played`
+    return `the input has ${input.faults.length} faults, but the limit is ${mostFaults}`
   const targets = targetsOf(scenario, input)
   for (const fault of input.faults) {
     const line = checkFault(fault, targets)
     if (line !== undefined) return line
   }
   const stranger = input.core.find((node) => !targets.nodes.includes(node))
-  if (stranger !== undefined) return instead(stranger, targets.nodes, "node", " in the core")
+  if (stranger !== undefined)
+    return instead(stranger, targets.nodes, "node", " in the input's core (the nodes that recover)")
   const calls = new Map(
     resolve(scenario, input).flatMap(({ system, clients }) =>
       clients.map(({ id }) => [id, Schema.decodeUnknownOption(system.call)] as const),
@@ -30,7 +31,9 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
   for (const { id, client, call } of input.operations) {
     const read = calls.get(client)
     if (read === undefined) return instead(client, [...calls.keys()], "client", ` in operation ${quote(id)}`)
-    if (Option.isNone(read(call))) return `operation ${quote(id)} holds no call of ${scenario.name}`
+    if (Option.isNone(read(call))) return `operation ${quote(id)} is not a valid call for ${scenario.name}`
   }
-  return input.until > latest ? `the run ends at ${formatTime(input.until)}, later than any run lasts` : undefined
+  return input.until > latest
+    ? `the run ends at ${formatTime(input.until)}, but a run lasts at most 24 hours`
+    : undefined
 }

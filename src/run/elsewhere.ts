@@ -25,7 +25,7 @@ export const assertElsewhere = (scenario: Scenario, queue: string, options: Opti
   const { design = {}, invariant, corpus, every, seed, numRuns, unknown } = options
   const load = loadOf(scenario)
   if (load.length === 0) {
-    throw new Error(`${scenario.name}: other machines cannot load a test; define the system in a file of its own`)
+    throw new Error(`${scenario.name}: remote workers cannot load a test file; define the system in a separate module`)
   }
   const flags = { invariant, corpus, every, seed: seed === undefined ? undefined : seed >>> 0, runs: numRuns }
   const args = [

@@ -58,7 +58,7 @@ export const breaks = <Subject extends Scenario | AnySystem>(
       if (found !== undefined) return
       const { runs, exercised } = tally ?? emptyTally
       throw new Error(
-        `${scenario.name}: ${invariant} holds in ${runs} runs, ${exercised[invariant] ?? 0} of which checked it`,
+        `${scenario.name}: expected a violation, but ${invariant} holds in ${runs} runs, ${exercised[invariant] ?? 0} of which checked it`,
       )
     }),
   )
@@ -95,10 +95,11 @@ export const matrix = (
           agrees
             ? []
             : [
-                `${name}: ${invariant} is declared ${declared}, and is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
+                `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
               ],
         )
       })
-      if (wrong.length > 0) throw new Error([`${system.name}: not as declared`, ...wrong].join("\n"))
+      if (wrong.length > 0)
+        throw new Error([`${system.name}: some designs do not behave as declared`, ...wrong].join("\n"))
     }),
   )

@@ -129,7 +129,7 @@ const namesake = (word: string, names: readonly string[]): string | undefined =>
 export const instead = (word: string, names: readonly string[], noun: string, where = ""): string => {
   const meant = nearest(word, names)
   const hint = meant === undefined ? "" : `did you mean ${meant}? `
-  return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "there is none" : `there are ${names.join(", ")}`}`
+  return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
 }
 
 /** A length of time or an instant, exact and as short as it gets: `2s`, `1500ms`, `250us`. */
@@ -249,9 +249,10 @@ const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
 const malformed = (fault: Fault): string | undefined => {
   const { aim, unit, modes, instant, optional } = faultShape(fault.kind)
   const wrong = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
-  if (namesIn(fault.target, aim) === undefined) return wrong(`${quote(fault.target)} is no target for ${fault.kind}`)
+  if (namesIn(fault.target, aim) === undefined)
+    return wrong(`${quote(fault.target)} is not a valid target for ${fault.kind}`)
   if (fault.mode !== undefined && !modes.includes(fault.mode)) {
-    const may = modes.length === 0 ? `${fault.kind} has no modes` : `${fault.kind} has ${modes.join(", ")}`
+    const may = modes.length === 0 ? `${fault.kind} has no modes` : `${fault.kind} has the modes ${modes.join(", ")}`
     return `unknown mode ${quote(fault.mode)} in ${quote(formatFault(fault))}; ${may}`
   }
   if (unit === "none") {
@@ -264,7 +265,7 @@ const malformed = (fault: Fault): string | undefined => {
       return `${quote(formatValue(fault.value, unit))} is out of range in ${quote(formatFault(fault))}; ${bounds}`
     }
   }
-  if (instant && fault.for !== undefined) return wrong(`${fault.kind} strikes once and takes no duration`)
+  if (instant && fault.for !== undefined) return wrong(`${fault.kind} is instantaneous and takes no duration`)
   return undefined
 }
 
@@ -280,18 +281,18 @@ export const checkFault = (fault: Fault, world: Targets): string | undefined => 
   for (const name of namesIn(fault.target, aim) ?? []) {
     if (name === "*" || known.includes(name)) continue
     if (onNodes && world.clients.includes(name)) {
-      return `${name} is a client, and ${fault.kind} strikes nodes, ${where}; nodes: ${world.nodes.join(", ")}`
+      return `${name} is a client, but ${fault.kind} applies only to nodes, ${where}; valid nodes: ${world.nodes.join(", ")}`
     }
     const noun = aim === "region" ? "region" : "node"
     return instead(name, known, noun, ` ${where}`)
   }
   if (fault.kind === "slow-cpu" && !world.workers.includes(fault.target)) {
-    return `${fault.target} does no work that a slow processor would slow down, ${where}`
+    return `${fault.target} has no simulated CPU work to slow down, ${where}; use slow for its disk or latency for its links`
   }
   if (aim === "groups") {
     const [left, right] = groupsOf(fault.target) ?? [[], []]
     const both = left.find((name) => right.includes(name))
-    if (both !== undefined) return `${both} is on both sides ${where}; a partition parts two groups`
+    if (both !== undefined) return `${both} is on both sides ${where}; the two groups of a partition must not overlap`
   }
   return undefined
 }
@@ -303,15 +304,15 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
     return Result.fail(instead(word, kinds, "fault kind", ` ${where}`))
   }
   const like = `write it like ${example(word)}`
-  if (text[word.length] !== ":") return Result.fail(`no target ${where}; ${like}`)
+  if (text[word.length] !== ":") return Result.fail(`missing target ${where}; ${like}`)
   const rest = text.slice(word.length + 1)
   const when = rest.lastIndexOf("@")
-  if (when < 0) return Result.fail(`no start ${where}; ${like}`)
+  if (when < 0) return Result.fail(`missing start time ${where}; ${like}`)
 
   const aimed = rest.slice(0, when)
   const equals = aimed.indexOf("=")
   const target = equals < 0 ? aimed : aimed.slice(0, equals)
-  if (target === "") return Result.fail(`no target ${where}; ${like}`)
+  if (target === "") return Result.fail(`missing target ${where}; ${like}`)
 
   const { unit, modes } = faultShape(word)
   const said = equals < 0 ? undefined : aimed.slice(equals + 1)
@@ -321,9 +322,9 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const mode = onlyMode ? said : slash < 0 ? undefined : said?.slice(0, slash)
   const valueText = onlyMode ? undefined : said?.slice(slash + 1)
   const value = valueText === undefined ? undefined : parseValue(valueText, unit)
-  if (said === "") return Result.fail(`nothing after = ${where}; ${like}`)
+  if (said === "") return Result.fail(`missing value after = ${where}; ${like}`)
   if (valueText !== undefined && value === undefined) {
-    return Result.fail(`${quote(valueText)} is no value for ${word} ${where}; ${like}`)
+    return Result.fail(`${quote(valueText)} is not a valid value for ${word} ${where}; ${like}`)
   }
 
   const [start = "", length, ...more] = rest.slice(when + 1).split("+")
@@ -331,7 +332,7 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const duration = length === undefined ? undefined : parseTime(length)
   const noTime = at === undefined ? start : length !== undefined && duration === undefined ? length : more[0]
   if (at === undefined || noTime !== undefined) {
-    return Result.fail(`${quote(noTime ?? "")} is no time ${where}; times are like 2s, 1500ms, 250us`)
+    return Result.fail(`${quote(noTime ?? "")} is not a valid time ${where}; write it like 2s, 1500ms or 250us`)
   }
   const fault: Fault = {
     id,
@@ -353,7 +354,7 @@ export const nextOrdinal = (faults: readonly Fault[]): number =>
 /** Faults with the ids `f1`, `f2` … counted from `firstOrdinal`, or one line that says what is wrong. */
 export const parseFaults = (text: string, firstOrdinal = 1): Result.Result<readonly Fault[], string> => {
   if (text.trim() === "none") return Result.succeed([])
-  if (text.trim() === "") return Result.fail("no faults in ''; write them like crash:n1@2s+1s, or none")
+  if (text.trim() === "") return Result.fail("the list of faults is empty; write it like crash:n1@2s+1s, or none")
   const faults: Fault[] = []
   for (const piece of text.split(",")) {
     const fault = parseFault(piece.trim(), `f${firstOrdinal + faults.length}`)

@@ -148,20 +148,20 @@ export const repeating = (scenario: Scenario, input: Input): (() => boolean) => 
 /** What outlives a run where one goes otherwise after others than before them, and where it belongs. */
 export const outliving = (scenario: Scenario): string =>
   formatOutside(scenario) ??
-  "Something outlives a run, such as a variable at the top of a module; make it where the node starts"
+  "Some state outlives a run, such as a module-level variable; create it when the node starts"
 
 export const unrepeatable = (scenario: Scenario): string =>
-  `the same input goes otherwise after other runs. ${outliving(scenario)}`
+  `the same input gives a different result after other runs. ${outliving(scenario)}`
 
 /** One line of what is kept outside, and where it belongs; nothing where all is inside. */
 export const formatOutside = (scenario: Scenario): string | undefined => {
   const outside = outsideOf(scenario)
   if (outside.length === 0) return undefined
   const names = outside.map(({ name, file, line }) => `\`${name}\` (${basename(file)}:${line})`).join(", ")
-  const [is, survives, goes, it] =
-    outside.length === 1 ? ["is", "survives", "goes", "it"] : ["are", "survive", "go", "them"]
+  const [is, survives, leaks, it] =
+    outside.length === 1 ? ["is", "survives", "leaks", "it"] : ["are", "survive", "leak", "them"]
   return (
-    `${names} ${is} outside of the nodes: ${outside.length === 1 ? "it" : "they"} ${survives} their crashes and ${goes} on into the next run. ` +
-    `Make ${it} where the node starts, or in the invariant that asks`
+    `${names} ${is} defined outside the nodes: ${outside.length === 1 ? "it" : "they"} ${survives} crashes and ${leaks} into the next run. ` +
+    `Create ${it} when the node starts, or inside the invariant that uses ${it}`
   )
 }

@@ -17,7 +17,7 @@ export const lostRun = (run: number, why: string): Piece => ({
   to: run + 1,
   swept: {
     tally: emptyTally,
-    findings: [{ _tag: "defect", run, line: `run ${run} never came back: ${why}`, hung: true }],
+    findings: [{ _tag: "defect", run, line: `run ${run} did not finish: ${why}`, hung: true }],
   },
 })
 

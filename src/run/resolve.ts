@@ -134,9 +134,9 @@ export const wrongWith = (scenario: Scenario, input: Input): string | undefined 
   )
   for (const [name, value] of Object.entries(input.size)) {
     const parameter = parameters.get(name)
-    if (parameter === undefined) return instead(name, [...parameters.keys()], "size")
+    if (parameter === undefined) return instead(name, [...parameters.keys()], "parameter")
     if (value < parameter.min || value > parameter.max)
-      return `size ${name} is ${value}, it must be ${parameter.min} to ${parameter.max}`
+      return `parameter ${name} is ${value}, but it must be from ${parameter.min} to ${parameter.max}`
   }
   return undefined
 }

@@ -80,7 +80,7 @@ export const canonicalJson = (value: unknown, indent?: number): string => {
 const decodeInput = (value: unknown): Result.Result<Input, string> =>
   Result.mapError(
     Schema.decodeUnknownResult(Input)(value),
-    (error) => `not an input: ${quote(String(error.message)).slice(1, -1)}`,
+    (error) => `invalid input: ${quote(String(error.message)).slice(1, -1)}`,
   )
 
 /** Ids that storms drew, a letter and up to 24 bits in base 36, four characters each; undefined where some are not. */
@@ -208,15 +208,15 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     ...(snowglobe !== undefined && { versions: { snowglobe, effect } }),
     ...(words.length > 0 && { invariant: words.join(" ") }),
   })
-  if (Result.isFailure(origin)) return Result.fail("versions that cannot be read")
+  if (Result.isFailure(origin)) return Result.fail("invalid version information")
   const names = fromColumn(opIds)
   const clients = fromColumn(opClients)
   const asTold = opCalls === storyMark
   const calls = asTold ? [] : (opCalls ?? [])
   if (bytes.length !== 8 || !Array.isArray(names) || !Array.isArray(clients) || !Array.isArray(calls)) {
-    return Result.fail("not an input")
+    return Result.fail("invalid input")
   }
-  if (new Set([names.length, clients.length, calls.length, times.length]).size > 1) return Result.fail("not an input")
+  if (new Set([names.length, clients.length, calls.length, times.length]).size > 1) return Result.fail("invalid input")
   const input = decodeInput({
     format: inputFormat,
     scenario,
@@ -235,7 +235,9 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     const known = named(scenarios, whole.scenario)
     const operations = asTold ? heldOpen(known, whole) : whole.operations
     return operations === undefined
-      ? Result.fail(`no story of ${quote(whole.scenario)} until ${formatTime(whole.calmAt)} is known here`)
+      ? Result.fail(
+          `the script of ${quote(whole.scenario)} up to ${formatTime(whole.calmAt)} is unknown or too long; load your own scenario with --load FILE`,
+        )
       : Result.succeed({
           input: { ...whole, scenario: known?.name ?? whole.scenario, operations },
           digest: bytes.subarray(4).toString("hex"),
@@ -278,27 +280,29 @@ export const tokenOfRun = (result: RunResult, invariant = violatedIn(result)): s
 export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): Result.Result<Recorded, string> => {
   const token = text.trim()
   const format = /^sg\d{1,6}(?=\.)/.exec(token)?.[0]
-  if (format === undefined) return Result.fail(`${quote(shorten(token))} is no token; tokens begin with ${prefix}`)
+  if (format === undefined) return Result.fail(`${quote(shorten(token))} is not a token; tokens begin with ${prefix}`)
   if (`${format}.` !== prefix) {
-    return Result.fail(`token of format ${format}, this version reads ${prefix.slice(0, -1)}`)
+    return Result.fail(`the token has format ${format}, but this version reads ${prefix.slice(0, -1)}`)
   }
   if (token.length > longestToken) {
-    return Result.fail(`token of ${token.length} characters, the longest has ${longestToken}`)
+    return Result.fail(`the token has ${token.length} characters, but the limit is ${longestToken}`)
   }
   const body = token.slice(0, -4)
   if (!body.startsWith(prefix) || check(body) !== token.slice(-4)) {
-    return Result.fail("token is damaged or cut short: its last four characters do not fit the rest")
+    return Result.fail("the token is corrupt or truncated (wrong checksum); copy the whole token again")
   }
   try {
     const bytes = Buffer.from(body.slice(prefix.length), "base64url")
     const row: unknown = JSON.parse(inflateRawSync(bytes, { dictionary, maxOutputLength: mostInflated }).toString())
     return Array.isArray(row)
-      ? Result.mapError(fromColumns(row, scenarios), (line) => `token holds ${line}`)
-      : Result.fail("token holds not an input")
+      ? Result.mapError(fromColumns(row, scenarios), (line) => `cannot read the token: ${line}`)
+      : Result.fail("cannot read the token: invalid input")
   } catch (error) {
     const large = (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE"
     return Result.fail(
-      large ? `token holds more than ${mostInflated / 1024} KB` : "token holds nothing that can be read",
+      large
+        ? `cannot read the token: it expands to more than ${mostInflated / 1024} KB`
+        : "cannot read the token: its data is corrupt",
     )
   }
 }
@@ -310,7 +314,7 @@ const troubles: Readonly<Record<string, string>> = {
   EISDIR: "it is a directory",
   ENOENT: "there is no such file",
   ENOSPC: "the disk is full",
-  ENOTDIR: "its folder is a file",
+  ENOTDIR: "part of its path is not a directory",
   EROFS: "the file system is read-only",
 }
 /** Why the file system refused, in a few words. */
@@ -350,7 +354,7 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
     try {
       const stat = fstatSync(file)
       if (!stat.isFile()) return refuse(stat.isDirectory() ? "it is a directory" : "it is not a file")
-      if (stat.size > largestFile) return refuse(`it has ${stat.size} bytes, at most ${largestFile} are read`)
+      if (stat.size > largestFile) return refuse(`it has ${stat.size} bytes, but the limit is ${largestFile}`)
       text = readFileSync(file, "utf8")
     } finally {
       closeSync(file)
@@ -362,20 +366,20 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
     const value: unknown = JSON.parse(text)
     const { format, digest } = (value ?? {}) as { readonly format?: unknown; readonly digest?: unknown }
     if (typeof format === "number" && format !== inputFormat) {
-      return refuse(`it is of format ${format}, this version reads ${inputFormat}`)
+      return refuse(`it has format ${format}, but this version reads ${inputFormat}`)
     }
     const known = typeof digest === "string" && /^[0-9a-f]{8}$/.test(digest)
     return Result.match(decodeInput(value), {
       onFailure: refuse,
       onSuccess: (input) => {
-        if (!known) return refuse("its digest is not eight hex digits")
+        if (!known) return refuse("its digest must be 8 hex digits")
         const origin = decodeOrigin(value)
         return Result.isSuccess(origin)
           ? Result.succeed({ input, digest, ...origin.success })
-          : refuse("its versions or its invariant cannot be read")
+          : refuse("its versions or invariant field is invalid")
       },
     })
   } catch (error) {
-    return refuse(error instanceof SyntaxError ? "it is not JSON" : "it is not an input")
+    return refuse(error instanceof SyntaxError ? "it is not JSON" : "it is not a file from --save")
   }
 }

@@ -27,7 +27,7 @@ export const withFaults = (
     const wrong = checkFault(fault, targets)
     if (wrong !== undefined) return Result.fail(wrong)
     const { kind, at } = fault
-    if (at > latest) return Result.fail(`${kind} at ${formatTime(at)} is later than any run lasts`)
+    if (at > latest) return Result.fail(`${kind} at ${formatTime(at)} is too late; a run lasts at most 24 hours`)
     if (endIsGiven && at >= input.until) {
       return Result.fail(
         `${kind} at ${formatTime(at)} would come after the end of the run at ${formatTime(input.until)}`,

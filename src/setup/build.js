@@ -32,7 +32,7 @@ export const isBuiltOf = (wanted) => {
 /** Ends this process where they cannot be compiled; the compiler has said why. */
 export const build = () => {
   if (isBuiltOf(sources())) return
-  console.error("snowglobe: compiling what has changed …")
+  console.error("snowglobe: compiling changed sources …")
   // In a process of its own: the compiler keeps 600 MB, and a screen may stay open all day.
   const { status } = spawnSync(process.execPath, [join(root, "src/setup/compile.js")], { stdio: ["ignore", 2, 2] })
   if (status !== 0) process.exit(status ?? 130)

@@ -15,7 +15,7 @@ const versions = (lock) => {
 const there = new Map(versions("node_modules/.package-lock.json").map(([folder, { version }]) => [folder, version]))
 const isThere = ([folder, { version, optional }]) => folder === "" || optional === true || there.get(folder) === version
 if (!versions("package-lock.json").every(isThere)) {
-  console.error("snowglobe: installing what it needs, once (npm ci) …")
+  console.error("snowglobe: installing dependencies (npm ci) …")
   const { npm_execpath: npm } = process.env
   const [command, ...args] = npm === undefined ? ["npm", "ci"] : [process.execPath, npm, "ci"]
   const child = spawn(command, args, { stdio: "inherit" })

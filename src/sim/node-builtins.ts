@@ -25,11 +25,11 @@ type Virtuals = Readonly<Record<string, Virtual>>
 
 // What is refused
 
-const network = "use the network that the node has, by serve and client"
-const computer = "a simulated node has no other process"
-const disk = "use Effect's FileSystem, which is the node's own disk"
-const loop = "use a Queue: only what is in the simulation comes back"
-const pack = "use gzipSync and gunzipSync of node:zlib: nobody is called back while a run goes on"
+const network = "use the simulated network, through serve and client"
+const computer = "a simulated node is a single process; use a fiber or another node"
+const disk = "use Effect's FileSystem, which is the node's simulated disk"
+const loop = "use an Effect Queue: events from outside the simulation never arrive"
+const pack = "use gzipSync and gunzipSync of node:zlib: Node's I/O callbacks do not fire during a run"
 
 /** Modules of which every function is. */
 export const closed: Readonly<Record<string, string>> = {
@@ -46,7 +46,7 @@ export const closed: Readonly<Record<string, string>> = {
   child_process: computer,
   cluster: computer,
   worker_threads: computer,
-  sqlite: "use sqlite({ filename }) of snowglobe, which keeps its file on the node's own disk",
+  sqlite: "use sqlite({ filename }) from snowglobe, which stores its file on the node's simulated disk",
 }
 
 /** Of what was made by a function that somebody had kept from before, so that nobody could refuse that: where it reaches out. */
@@ -69,7 +69,7 @@ const each = (names: readonly string[], instead: string, where = ""): Virtuals =
 
 /** Of the cryptography that is asked by promises, what has a twin in `node:crypto` that answers at once. */
 export const subtle = (methods: readonly string[]): Virtuals => ({
-  ...each(methods, "use a function of node:crypto that answers at once", "crypto.subtle."),
+  ...each(methods, "use a synchronous function of node:crypto", "crypto.subtle."),
   digest: async (_, [algorithm, data]) => {
     const { name = algorithm } = algorithm as { readonly name?: string }
     const hash = createHash(String(name).replace("-", ""))
@@ -82,11 +82,11 @@ export const subtle = (methods: readonly string[]): Virtuals => ({
 /** What goes on beside the program, and tells a callback when the run is over: where it need not, it has a twin that does not. */
 export const besides = ["crypto", "zlib"] as const
 export const beside = (module: string, name: string): Virtual =>
-  refusing(`${name} of node:${module}`, `use ${name}Sync: nobody is called back while a run goes on`)
+  refusing(`${name} of node:${module}`, `use ${name}Sync: Node's I/O callbacks do not fire during a run`)
 
 /** Globals that are refused. */
 export const closedGlobals: Readonly<Record<string, string>> = {
-  fetch: "ask another node, by httpClient of snowglobe or client(group, node)",
+  fetch: "call another node with httpClient from snowglobe or client(group, node)",
   WebSocket: network,
   EventSource: network,
   MessageChannel: loop,
@@ -212,17 +212,17 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     randomInt: by(whole),
     ...each(
       ["generateKeySync", "generateKeyPairSync", "generatePrimeSync"],
-      "give the node one that is written down: no seed names what it draws",
+      "use a fixed key or prime: the seed does not control this function's randomness",
     ),
   },
   timers,
   "timers/promises": {
     setTimeout: by((millis: number, value: unknown) => new Promise((keep) => setTimeout(keep, millis, value))),
     setImmediate: by((value: unknown) => new Promise((keep) => setImmediate(keep, value))),
-    setInterval: refusing("setInterval of node:timers/promises", "use setTimeout again and again"),
+    setInterval: refusing("setInterval of node:timers/promises", "call setTimeout in a loop"),
   },
   process: {
-    ...each(["exit", "abort"], "let the program fail: it is started again", "process."),
+    ...each(["exit", "abort"], "let the program fail instead, and the node restarts", "process."),
     kill: refusing("process.kill", computer),
     nextTick: byGlobal("setImmediate"),
     hrtime: by(hrtime),
@@ -271,7 +271,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     }),
     getHeapCodeStatistics: statistics(),
     ...constants({ getHeapSpaceStatistics: [] }),
-    ...each(["getHeapSnapshot", "writeHeapSnapshot"], "all nodes share one real heap", "v8."),
+    ...each(["getHeapSnapshot", "writeHeapSnapshot"], "remove the call: all nodes share one real heap", "v8."),
   },
 }
 

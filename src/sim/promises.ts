@@ -128,8 +128,8 @@ export class Promises {
     const at = site || (this.#made.get(awaited) ?? "")
     if (othersScheduler.test(stack)) {
       this.#sandbox.refuse(
-        "a queue of another runtime",
-        "make it where the node starts, not at the top of a module",
+        "a queue from another Effect runtime",
+        "create it when the node starts, not at module level",
         at,
       )
       return

@@ -76,10 +76,10 @@ const choose = Effect.fnUntraced(function* ({ ask, say }: Listener, options: rea
   const letters = lettersOf(options)
   const may = `${letters.slice(0, -1).join(", ")} or ${letters.at(-1)}`
   for (;;) {
-    const typed = (yield* ask(`${may}, Enter skips it`)).toLowerCase()
+    const typed = (yield* ask(`${may} (Enter skips)`)).toLowerCase()
     if (typed === "") return undefined
     if (letters.includes(typed)) return typed
-    yield* say([`${quote(typed)} is none of them: type ${may}`])
+    yield* say([`${quote(typed)} is not an option; type ${may}`])
   }
 })
 
@@ -88,7 +88,10 @@ const takeChallenge = Effect.fnUntraced(function* ({ ask, say }: Listener, playe
   const { challenge } = lesson
   const { hints } = challenge
   const [what, like] = isPuzzle(challenge) ? ["letters", "abc"] : ["faults", "crash:n1@2s"]
-  yield* say([...tellChallenge(played, lesson), `Type ${what}, like ${like}. ? is a hint; Enter goes on.`])
+  yield* say([
+    ...tellChallenge(played, lesson),
+    `Type ${what}, such as ${like}. Type ? for a hint, or press Enter to continue.`,
+  ])
   for (let hinted = 0; ; ) {
     const typed = yield* ask(what)
     if (typed === "") return undefined
@@ -117,7 +120,7 @@ const pick = Effect.fnUntraced(function* ({ ask, say }: Listener, { played, less
   const next = lessons.findIndex((lesson) => !notesOf(lesson).isOver)
   yield* say(tellMenu(played, lessons, notesOf))
   for (;;) {
-    const typed = yield* ask(`Which one? Enter is ${Math.max(0, next) + 1}`)
+    const typed = yield* ask(`Which lesson? (Enter starts ${Math.max(0, next) + 1})`)
     const found = findLesson(lessons, typed === "" ? String(Math.max(0, next) + 1) : typed)
     if (Result.isSuccess(found)) return found.success
     yield* say([found.failure])
@@ -131,7 +134,7 @@ const give = Effect.fnUntraced(function* (
   lesson: Lesson,
 ) {
   const { say } = listener
-  const goesOn = Effect.asVoid(listener.ask("Enter goes on"))
+  const goesOn = Effect.asVoid(listener.ask("Press Enter to continue"))
   /** What is done in each step; each answers with what was given there. */
   const acts: Readonly<Record<Step, (notes: Notes) => Effect.Effect<Given, Terminal.QuitError>>> = {
     predict: () =>
@@ -193,6 +196,6 @@ export const teachAloud = Effect.fnUntraced(function* (classroom: Classroom, nam
   yield* Effect.catchTag(give(listener, classroom, lesson), "QuitError", () => {
     const { next = "predict" } = notesOf(lesson)
     const number = lessons.indexOf(lesson) + 1
-    return say(["", `Lesson ${number} was left at ${nameOf(next)}; snowglobe lesson ${number} goes on there.`])
+    return say(["", `You left lesson ${number} at ${nameOf(next)}. Run snowglobe lesson ${number} to continue.`])
   })
 })

@@ -47,17 +47,20 @@ const prove = Effect.fnUntraced(function* (played: Played, lesson: Lesson, say: 
 export const lesson = Command.make(
   "lesson",
   {
-    number: Argument.String("lesson").pipe(Argument.withDescription("Its number"), Argument.optional),
-    answers: flags.text("answers", "LETTERS", "Judges these answers, one for each question"),
-    faults: flags.text("faults", "SPEC", "Judges whether these faults reach its goal"),
-    picks: flags.text("picks", "LETTERS", "Judges whether these reach it, where it takes letters"),
-    repair: flags.text("repair", "LETTER", "Judges this repair"),
+    number: Argument.String("lesson").pipe(
+      Argument.withDescription("The number of the lesson (default: choose from a menu)"),
+      Argument.optional,
+    ),
+    answers: flags.text("answers", "LETTERS", "Check these answers, one letter per question"),
+    faults: flags.text("faults", "SPEC", "Check whether these faults solve the lesson's challenge"),
+    picks: flags.text("picks", "LETTERS", "Check whether these options solve a multiple-choice challenge"),
+    repair: flags.text("repair", "LETTER", "Check the fix with this letter"),
     save: flags.save,
     tui: flags.tui,
     prove: Flag.Boolean("prove").pipe(
       Flag.withoutNegation,
       Flag.withDefault(false),
-      Flag.withDescription("Proves what it claims, and finds par and storms for it"),
+      Flag.withDescription("For lesson authors: verify the lesson's claims, and compute its `par` and `storms` fields"),
     ),
   },
   Effect.fnUntraced(function* (typed) {
@@ -80,15 +83,17 @@ export const lesson = Command.make(
     }
     const numberOf = (lesson: Lesson) => lessons.indexOf(lesson) + 1
     if (typed.prove) {
-      if (named === undefined) return yield* refuse("a lesson is missing: snowglobe lesson 2 --prove")
+      if (named === undefined) return yield* refuse("--prove needs a lesson number, as in snowglobe lesson 2 --prove")
       return yield* prove(played, named, say)
     }
     if (Option.isSome(typed.save)) {
-      if (named === undefined) return yield* refuse("a lesson is missing: snowglobe lesson 2 --save lesson.html")
+      if (named === undefined)
+        return yield* refuse("--save needs a lesson number, as in snowglobe lesson 2 --save lesson.html")
       return yield* saveLesson(typed.save.value, { lesson: named, number: numberOf(named), played, load })
     }
     if (Object.keys(given).length > 0 && !typed.tui) {
-      if (named === undefined) return yield* refuse("a lesson is missing: snowglobe lesson 2 --answers b")
+      if (named === undefined)
+        return yield* refuse("checking answers needs a lesson number, as in snowglobe lesson 2 --answers b")
       return yield* say(yield* accept(judgeGiven(played, numberOf(named), named, given)))
     }
     if (!isAnswered()) {
@@ -110,4 +115,10 @@ export const lesson = Command.make(
     )
     yield* explain(ended)
   }, Effect.scoped),
-).pipe(Command.withDescription("Lessons: predict, watch, break it, repair it"))
+).pipe(
+  Command.withDescription("Take an interactive lesson: predict a run, watch it, break the system and fix it"),
+  Command.withExamples([
+    { description: "Start lesson 2", command: "npx snowglobe lesson 2" },
+    { description: "Check an answer to its question", command: "npx snowglobe lesson 2 --answers b" },
+  ]),
+)

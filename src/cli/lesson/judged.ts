@@ -22,7 +22,7 @@ import { quote } from "#run"
 export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Result<Lesson, string> => {
   const found = /^\d+$/.test(typed) ? lessons[Number(typed) - 1] : undefined
   return found === undefined
-    ? Result.fail(`there is no lesson ${quote(typed)}; they have the numbers 1 to ${lessons.length}`)
+    ? Result.fail(`there is no lesson ${quote(typed)}; choose a number from 1 to ${lessons.length}`)
     : Result.succeed(found)
 }
 
@@ -31,7 +31,7 @@ const wrongWith = (lesson: Lesson, given: Given): string | undefined => {
   const { questions, repairs } = lesson
   if (isGiven(lesson, given)) return undefined
   if (!isGiven(lesson, { answers: given.answers ?? "" }))
-    return `--answers ${given.answers} must be a letter for each question: ${questions.map(({ answers }) => lettersOf(answers).join(", ")).join("; then ")}`
+    return `--answers ${given.answers} must have one letter per question: ${questions.map(({ answers }) => lettersOf(answers).join(", ")).join("; then ")}`
   return `--repair ${given.repair} must be one of ${lettersOf(repairs).join(", ")}`
 }
 

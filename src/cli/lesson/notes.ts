@@ -40,4 +40,4 @@ export const notebook: Effect.Effect<Notebook, import("../usage.ts").UsageError>
       }
     },
   } satisfies Notebook
-}).pipe(Effect.catch(() => refuse(`cannot make sense of ${file}; without it the lessons begin anew`)))
+}).pipe(Effect.catch(() => refuse(`cannot read the lesson progress in ${file}; delete the file to start over`)))

@@ -14,11 +14,12 @@ export const saveLesson = Effect.fnUntraced(function* (path: string, teaching: T
   if (extname(path).toLowerCase() === ".html") {
     const { teachIn } = yield* Effect.promise(() => import("#share"))
     const page = yield* Effect.promise(() => teachIn(teaching))
-    if (page._tag === "Failure") return yield* refuse(`${quote(path)} is not written: ${page.failure}`)
+    if (page._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${page.failure}`)
     yield* accept(writeText(path, page.success))
-    yield* note(`${quote(path)} is lesson ${number}: open it in a browser`)
+    yield* note(`saved lesson ${number} to ${quote(path)}; open it in a browser`)
     // Whoever hands on a page hands on what it plays.
-    if (!lessons.includes(lesson)) yield* note(`${quote(path)} holds the code of ${load.map(quote).join(", ")}`)
+    if (!lessons.includes(lesson))
+      yield* note(`${quote(path)} contains the source code of ${load.map(quote).join(", ")}`)
     return
   }
   const { scenario, input } = played.input(lesson, {})

@@ -52,7 +52,7 @@ const beatOf = (lessons: readonly Lesson[], scenarios: readonly Scenario[], writ
     const lesson = yield* findLesson(lessons, first)
     const step = stepOf(words.join(" "))
     if (step === undefined)
-      return yield* Result.fail(`${quote(words.join(" "))} is no step: there are ${steps.join(", ")}`)
+      return yield* Result.fail(`${quote(words.join(" "))} is not a lesson step; choose from ${steps.join(", ")}`)
     const note = notes.join("#") || (lesson.notes?.[steps.indexOf(step)] ?? "")
     return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step } as const
   })
@@ -69,5 +69,5 @@ export const parseTalk = (
       if (/^\s*(#|$)/.test(written)) continue
       beats.push(yield* Result.mapError(beatOf(lessons, scenarios, written), (why) => `line ${nth + 1}: ${why}`))
     }
-    return beats.length === 0 ? yield* Result.fail("it has no beat, like `2 predict`") : beats
+    return beats.length === 0 ? yield* Result.fail("the talk is empty; add a line such as `2 predict`") : beats
   })

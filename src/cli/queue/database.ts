@@ -61,10 +61,12 @@ export const patient = <A, E, R>(
       Effect.tap(() => {
         if (!waits || trouble === "") return Effect.void
         trouble = ""
-        return note("the queue is back")
+        return note("reconnected to the queue")
       }),
       Effect.mapError((error) =>
-        error instanceof UsageError ? error : new UsageError({ line: `the queue refuses: ${reasonOf(error).message}` }),
+        error instanceof UsageError
+          ? error
+          : new UsageError({ line: `the queue's database returned an error: ${reasonOf(error).message}` }),
       ),
     )
   })
@@ -87,11 +89,13 @@ export const withQueue = <A, E>(
     const protocol = URL.canParse(url) ? new URL(url).protocol : ""
     if (!/^postgres(ql)?:$/.test(protocol)) {
       const shown = protocol === "" ? "" : ` ${quote(`${protocol}…`)}`
-      return yield* new UsageError({ line: `--queue${shown} must be like postgres://user:password@host/database` })
+      return yield* new UsageError({
+        line: `--queue${shown} must be a URL such as postgres://user:password@host/database`,
+      })
     }
     const { PgClient } = yield* Effect.tryPromise({
       try: () => import("@effect/sql-pg"),
-      catch: () => new UsageError({ line: "--queue needs a package that is not installed: npm i @effect/sql-pg" }),
+      catch: () => new UsageError({ line: "--queue needs a package that is not installed; run npm i @effect/sql-pg" }),
     })
     const client = PgClient.layer({
       url: Redacted.make(url),

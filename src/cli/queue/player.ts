@@ -43,7 +43,7 @@ export class Player {
           this.#job = undefined
           this.#resume(
             at === undefined
-              ? Effect.fail(new UsageError({ line: `a process that was to play runs is gone: ${why}` }))
+              ? Effect.fail(new UsageError({ line: `a worker process was lost: ${why}` }))
               : Effect.succeed({ _tag: "lost", at, why }),
           )
         },
@@ -74,7 +74,11 @@ export class Player {
   readonly #judge = Effect.fnUntraced(function* (this: Player, setting: PlaySetting, task: Task) {
     const came = yield* this.#ask(setting, task)
     if (came._tag === "judged") return { row: came.judged }
-    return { row: { lost: came._tag === "lost" ? `run ${came.at} never came back: ${came.why}` : "no answer" } }
+    return {
+      row: {
+        lost: came._tag === "lost" ? `run ${came.at} did not finish: ${came.why}` : "the worker returned no result",
+      },
+    }
   })
 
   /** A process may be lost by a fault of the machine, which is short of memory or being shut down: a run is to blame only if it happens twice. */

@@ -20,8 +20,8 @@ export const watching = () => {
 }
 
 export const tellCrew = ({ workers, cores, others }: Crew): string => {
-  const other = others === 0 ? "" : `, and ${others} with other code or another --load`
-  if (workers === 0) return `no worker yet${other}: start snowglobe work`
+  const other = others === 0 ? "" : `, and ${others} with different code or --load files`
+  if (workers === 0) return `no worker yet${other}; start one with snowglobe work`
   return `${workers} ${workers === 1 ? "worker" : "workers"} on ${cores} ${cores === 1 ? "core" : "cores"}${other}`
 }
 
@@ -29,6 +29,6 @@ export const tellCrew = ({ workers, cores, others }: Crew): string => {
 export const tellFindings = (findings: readonly Discovery[]): readonly string[] => [
   ...findings
     .slice(0, mostFindings)
-    .map((each) => `run ${each.run}: ${each._tag === "defect" ? each.line : `breaks ${each.invariant}`}`),
+    .map((each) => `run ${each.run}: ${each._tag === "defect" ? each.line : `violates ${each.invariant}`}`),
   ...(findings.length > mostFindings ? [`and ${findings.length - mostFindings} more`] : []),
 ]

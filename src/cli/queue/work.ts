@@ -35,7 +35,10 @@ const carryOut = Effect.fnUntraced(function* ({ code, load }: Working, begin: (n
       const startedAt = performance.now()
       const answer = yield* player.carryOut(todo.setting, todo.task)
       const isSame = yield* patient(keepAnswer(batch, nth, answer, performance.now() - startedAt))
-      if (!isSame) yield* note(`${todo.name}, task ${nth}: another machine has found something else`)
+      if (!isSame)
+        yield* note(
+          `${todo.name}, task ${nth}: another machine got a different result, so the runs are not deterministic`,
+        )
     }),
   )
   return yield* Effect.forever(patient(one))
@@ -49,10 +52,8 @@ const lookForOthers = Effect.fnUntraced(function* ({ code, load }: Working) {
       if (told.has(id)) continue
       told.add(id)
       const isLoaded = files.every((file) => load.includes(file)) && load.length === files.length
-      const needs = isLoaded
-        ? "the code that asked for it, and this is other code"
-        : withLoaded("snowglobe work", files)
-      yield* note(`${name} is not played here: it needs ${needs}`)
+      const needs = isLoaded ? "the same code as the machine that submitted it" : withLoaded("snowglobe work", files)
+      yield* note(`skipping ${name}: it needs ${needs}`)
     }
   })
   return yield* Effect.forever(Effect.andThen(look, Effect.sleep(lookMillis)))
@@ -64,11 +65,11 @@ export const work = (working: Working) => {
   const begin = (name: string) => {
     if (name === playing) return Effect.void
     playing = name
-    return note(`plays ${name}`)
+    return note(`running ${name}`)
   }
   const cores = Array.from({ length: jobs }, () => Effect.scoped(carryOut(working, begin)))
   const all = Effect.gen(function* () {
-    yield* note(`works on ${plural(jobs, "core")} until it is ended`)
+    yield* note(`worker started on ${plural(jobs, "core")}; press Ctrl-C to stop`)
     yield* Effect.all([...cores, lookForOthers(working)], { concurrency: "unbounded", discard: true })
   })
   return withQueue(

@@ -13,13 +13,13 @@ export interface SessionRule {
 
 export const ownWrites: SessionRule = {
   name: "read-your-writes",
-  description: "A session never reads a key older than its own acknowledged write of it.",
+  description: "A session never reads a value that is older than its own acknowledged write to that key.",
   remembers: (wrote) => wrote,
 }
 
 export const ownReads: SessionRule = {
   name: "monotonic-reads",
-  description: "A session never reads a key older than it has read it before.",
+  description: "A session never reads a value that is older than one it has already read for that key.",
   remembers: (wrote) => !wrote,
 }
 
