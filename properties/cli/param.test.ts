@@ -73,6 +73,25 @@ describe("run --param", () => {
   })
 })
 
+describe("a value that the scenario is not tuned for", { tags: "slow" }, () => {
+  it.each(["run", "shake"])("is refused by %s if the correct design cannot handle it", async (command) => {
+    expect(await ask(command, "list/storm", "--param", "insert=10000")).toEqual({
+      code: 3,
+      out: "",
+      err: [expect.stringMatching(/not support insert=10000, because even the correct design .* closer to insert=50$/)],
+    })
+  })
+
+  it("does not hide the violation of a flawed design, and shake warns about it", async () => {
+    const args = ["replication/split-brain", "--param", "keys=3"]
+    expect(await ask("run", ...args)).toMatchObject({ code: 1, err: [] })
+    expect(await ask("shake", "list/trim-race", "--param", "batch=11", "--runs", "1", "--jobs", "1")).toMatchObject({
+      code: 1,
+      err: [expect.stringContaining("tuned for batch=10; with batch=11")],
+    })
+  })
+})
+
 describe("shake --param", () => {
   it("generates faults for added nodes, also where the scenario does not vary the parameter", () => {
     const base = scenario("ring/flip-first")

@@ -10,6 +10,7 @@ import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
 import { seedOf, underDesign, withFaults, withUntil } from "./input.ts"
 import { printLines } from "./output.ts"
+import { refuseUntuned } from "./parameters.ts"
 import { play } from "./play.ts"
 import { printed, reportOn } from "./report.ts"
 import { root } from "./root.ts"
@@ -54,6 +55,7 @@ export const run = Command.make(
     const ended = yield* withUntil(designed, typed.until)
     const input = yield* withFaults(scenario, ended, typed.faults, Option.isSome(typed.until))
     if (typed.tui) {
+      yield* refuseUntuned(original, scenario, seed)
       // A story is held open, unless somebody said when it ends.
       const { design, faults } = input
       const session = Option.isSome(typed.until) ? { input } : { seed, design, faults }
@@ -61,6 +63,7 @@ export const run = Command.make(
     }
 
     const result = yield* play(scenario, input, typed)
+    if (result.verdict === "violated") yield* refuseUntuned(original, scenario, seed, 2 * result.events)
     if (Option.isSome(typed.otlp)) {
       // Whoever sends nothing need not wait for it.
       const { sendTelemetry } = yield* Effect.promise(() => import("./otlp.ts"))

@@ -15,6 +15,7 @@ import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
 import { seedOf, underDesign } from "./input.ts"
 import { type Progress, shakeInJobs } from "./jobs.ts"
+import { refuseUntuned, warnOfUntuned } from "./parameters.ts"
 import { tellProgress, terminalLine } from "./progress.ts"
 import { root } from "./root.ts"
 import { tellShaken } from "./shaken.ts"
@@ -130,6 +131,7 @@ export const shake = Command.make(
     }
     const shard = yield* shardOf(typed)
     const queue = shard === undefined ? yield* accept(flags.othersOf(typed)) : undefined
+    yield* refuseUntuned(original, scenario, seed)
     const design = yield* accept(parsePairs(typed.design))
     const batch = {
       scenario: scenario.name,
@@ -179,6 +181,7 @@ export const shake = Command.make(
     )
     const millis = performance.now() - startedAt
     yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, shaken)
+    if (scenario.fixed && shaken.result.violations.length > 0) yield* warnOfUntuned(original, scenario)
   }),
 ).pipe(
   Command.withDescription(

@@ -1,0 +1,66 @@
+/**
+ * The limits of `--param`. A range belongs to a system, but a scenario's load and time limits are tuned for its own values. With others,
+ * even the correct design can miss a deadline, and that must not be reported as a bug in the design.
+ */
+import * as Effect from "effect/Effect"
+import { type Input, inPart, inputOfRun, listed, named, parametersOf, Run, type Scenario } from "#run"
+import { scenarios } from "#scenarios"
+import { note, refuse } from "./usage.ts"
+
+/** How much of a script is checked before a command starts: about a second's worth. */
+const usualEvents = 300_000
+
+/** The scenario's script under the default design, or under its own design if that is expected to hold. */
+const correctScript = (scenario: Scenario, seed: number): Input => {
+  const defaults = Object.entries(scenario.parts).flatMap(([as, { system, design }]) =>
+    Object.keys(design).map((choice) => [inPart(as, choice), system.designs[choice]?.default]),
+  )
+  return { ...scenario.story(seed), design: scenario.expects === "holds" ? {} : Object.fromEntries(defaults) }
+}
+
+const violationsOf = (scenario: Scenario, seed: number, events: number) => {
+  const input = correctScript(scenario, seed)
+  const run = new Run(scenario, input, { keep: "nothing", digest: false, figures: false })
+  run.advance(input.until, events)
+  return run.invariants.flatMap(({ part, name, violation }) =>
+    violation === undefined ? [] : [{ name: inPart(part, name), because: violation.because }],
+  )
+}
+
+/** The fixed parameters that differ from the scenario's own values. */
+const changed = (original: Scenario, { fixed = {} }: Scenario) =>
+  parametersOf(original).flatMap(({ name, value }) =>
+    (fixed[name] ?? value) === value ? [] : [{ name, given: `${name}=${fixed[name]}`, own: `${name}=${value}` }],
+  )
+
+/**
+ * Refuses values with which the correct design violates an invariant in the first `events` events of a built-in script. A loaded scenario
+ * is never refused, because there such a violation may be the bug that its author is looking for.
+ */
+export const refuseUntuned = (original: Scenario, scenario: Scenario, seed: number, events = usualEvents) =>
+  Effect.suspend(() => {
+    const values = changed(original, scenario)
+    if (values.length === 0 || named(scenarios, original.name.replace(/\+monitoring$/, "")) === undefined) {
+      return Effect.void
+    }
+    const found = violationsOf(scenario, seed, events)
+    const before = found.length === 0 ? [] : violationsOf(original, seed, events).map(({ name }) => name)
+    const added = found.find(({ name }) => !before.includes(name))
+    if (added === undefined) return Effect.void
+    return refuse(
+      `--param: ${original.name} does not support ${listed(values.map(({ given }) => given))}, because even the correct design then violates ` +
+        `${added.name} (${added.because}); stay closer to ${listed(values.map(({ own }) => own))}`,
+    )
+  })
+
+/** After a violation, warns about values that the scenario's random runs never have without `--param`. */
+export const warnOfUntuned = (original: Scenario, scenario: Scenario) => {
+  const { size } = inputOfRun(original, 0, 1)
+  const values = changed(original, scenario).filter(({ name }) => !Object.hasOwn(size, name))
+  return values.length === 0
+    ? Effect.void
+    : note(
+        `the random runs of ${original.name} are tuned for ${listed(values.map(({ own }) => own))}; ` +
+          `with ${listed(values.map(({ given }) => given))}, a correct design can also exceed a time or load limit`,
+      )
+}
