@@ -76,7 +76,10 @@ describe("an earlier name of a design value", () => {
     const { each, choice, value, alias } = renamed[0] as (typeof renamed)[number]
     const { json } = await askJson("run", each.name, "--design", `${choice}=${alias}`, "--until", "1s")
     expect(json.design[choice]).toBe(value)
-    const input = { ...each.story(1), design: { [choice]: alias }, until: 1_000_000, calmAt: 1_000_000 }
-    expect((await askJson("replay", encodeToken(input, json.digest) ?? "")).json.token).toBe(json.token)
+    const replayed = async (name: string) => {
+      const token = encodeToken({ ...each.story(1, 200_000), design: { [choice]: name } }, "00000000", each) ?? ""
+      return (await askJson("replay", token)).json.token
+    }
+    expect(await replayed(alias)).toBe(await replayed(value))
   })
 })

@@ -219,7 +219,7 @@ describe("replay", () => {
     const strangers = [
       [{ scenario: "zebra" }, "unknown scenario 'zebra'"],
       [{ design: { ack: "never" } }, "unknown value of ack 'never'"],
-      [{ size: { nodes: 1_000_000 } }, "size nodes is 1000000"],
+      [{ size: { nodes: 1_000_000 } }, "parameter nodes is 1000000"],
       [{ core: ["n9"] }, "unknown node 'n9' in the input's core"],
       [{ faults: [{ id: "f1", kind: "crash", target: "n9", at: 0 }] }, "unknown node 'n9'"],
       [{ operations: [{ ...operation, client: "c9" }] }, "unknown client 'c9' in operation"],

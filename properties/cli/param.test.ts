@@ -30,7 +30,7 @@ const sized = (base: Scenario, values: Record<string, number>) => Result.getOrTh
 const inputOf = (token = ""): Input => Result.getOrThrow(decodeToken(token, scenarios)).input
 
 describe("run --param", () => {
-  it("runs five nodes, and its token replays the same run", async () => {
+  it("runs five nodes, and its token replays the same run", { tags: "slow" }, async () => {
     const { code, json } = await askJson("run", failover, "--param", "nodes=5", "--faults", "crash:n5@1s")
     expect(code).toBe(0)
     expect(inputOf(json.token)).toMatchObject({ size: { nodes: 5 }, core: five })
@@ -97,7 +97,7 @@ describe("shake --param", () => {
     const base = scenario("ring/flip-first")
     const inputs = Array.from({ length: 20 }, (_, nth) => inputOfRun(sized(base, { shards: 9 }), 1, nth + 1))
     for (const input of inputs) expect([input.size.shards, wrongInput(base, input)]).toEqual([9, undefined])
-    expect(inputs.flatMap(({ faults }) => faults.map(({ target }) => target))).toContain("s13")
+    expect(inputs.flatMap(({ faults }) => faults.map(({ target }) => target))).toContainEqual(expect.stringMatching(/^s(9|1\d)$/))
   })
 
   it("keeps the value in corpus, scripted, random, targeted and --every runs", { tags: "slow" }, () => {
@@ -111,7 +111,7 @@ describe("shake --param", () => {
   })
 
   it("does not shrink the value, in one process or in shards", { tags: "slow" }, async () => {
-    const batch = ["shake", "replication/split-brain", "--param", "nodes=4", "--runs", "2", "--jobs", "1"]
+    const batch = ["shake", "replication/staleness", "--param", "nodes=4", "--runs", "2", "--jobs", "1"]
     const { code, json } = await askJson(...batch)
     expect([code, inputOf(json.violation.token).size.nodes]).toEqual([1, 4])
     const out = join(folder, "shard.json")

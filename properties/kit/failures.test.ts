@@ -196,8 +196,8 @@ describe("a handler that is not as it should be", () => {
       () => {},
       'the handler for "ask" must return an Effect, but it returned nothing: return Effect.void',
     ],
-    ["is async", async () => 1, "returns a promise: write it with Effect.fn(function* () { … }), without async"],
-    ["returns a value", () => 1, "returns a plain value: wrap it in Effect.succeed"],
+    ["is async", async () => 1, "returned a promise: write it with Effect.fn(function* () { … }), without async"],
+    ["returns a value", () => 1, "returned a plain value: wrap it in Effect.succeed"],
   ])("is named, and what to do: one that %s", (_, ask, line) => {
     expect(flawWith(ask)).toMatch(/^server: Error: /)
     expect(flawWith(ask)).toContain(line)

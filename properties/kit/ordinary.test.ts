@@ -186,7 +186,7 @@ describe("a program in a node", () => {
     [
       "fetch",
       Effect.provide(HttpClient.get("http://localhost"), FetchHttpClient.layer),
-      /fetch, after “ask”: ask another/,
+      /fetch, after “ask”: call another/,
     ],
     [
       "queues from the top of a module",
