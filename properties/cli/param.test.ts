@@ -97,7 +97,9 @@ describe("shake --param", () => {
     const base = scenario("ring/flip-first")
     const inputs = Array.from({ length: 20 }, (_, nth) => inputOfRun(sized(base, { shards: 9 }), 1, nth + 1))
     for (const input of inputs) expect([input.size.shards, wrongInput(base, input)]).toEqual([9, undefined])
-    expect(inputs.flatMap(({ faults }) => faults.map(({ target }) => target))).toContainEqual(expect.stringMatching(/^s(9|1\d)$/))
+    expect(inputs.flatMap(({ faults }) => faults.map(({ target }) => target))).toContainEqual(
+      expect.stringMatching(/^s(9|1\d)$/),
+    )
   })
 
   it("keeps the value in corpus, scripted, random, targeted and --every runs", { tags: "slow" }, () => {
