@@ -1,7 +1,9 @@
 /** The platform's own functions, by whichever door: under the glass they are virtual or refused, outside what they always were. */
+
+import { exec } from "node:child_process"
 import { Console } from "node:console"
 import nodeCrypto, { createHash, randomBytes, randomFillSync, randomInt, randomUUID, scrypt } from "node:crypto"
-import { appendFileSync, existsSync, mkdtempSync, ReadStream, readFileSync, writeSync } from "node:fs"
+import { appendFile, appendFileSync, existsSync, mkdtempSync, ReadStream, readFileSync, writeSync } from "node:fs"
 import { readFile } from "node:fs/promises"
 import { createServer } from "node:http"
 import { connect, Socket } from "node:net"
@@ -10,6 +12,7 @@ import { join } from "node:path"
 import { cwd, env, hrtime } from "node:process"
 import { DatabaseSync } from "node:sqlite"
 import { setTimeout as later, setImmediate as soon } from "node:timers"
+import { promisify } from "node:util"
 import { getHeapStatistics } from "node:v8"
 import { Worker } from "node:worker_threads"
 import { gzip } from "node:zlib"
@@ -94,6 +97,10 @@ describe("what a program asks the platform", () => {
       copiedMicrotask(() => times.push(performance.now()))
     })
     expect(times).toEqual([1, 21])
+    const copies = { now: Date.now, random: Math.random }
+    expect(inside(() => [copies.now(), copies.random()]).answer).toEqual(
+      inside(() => [Date.now(), Math.random()]).answer,
+    )
   })
 
   it("never leaves a listener on the real process", () => {
@@ -124,6 +131,8 @@ describe("what a program asks the platform", () => {
     ["appendFileSync of node:fs", () => appendFileSync(file, "x")],
     ["ReadStream of node:fs", () => new ReadStream(file as never)],
     ["readFile of node:fs/promises", () => readFile(file)],
+    ["appendFile of node:fs", () => promisify(appendFile)(file, "x").catch(() => {})],
+    ["execFile of node:child_process", () => promisify(exec)(`touch ${file}`)],
     ["connect of node:net", () => connect(1)],
     ["Socket of node:net", () => new Socket()],
     ["listen of node:net", () => madeBefore.listen(0)],
@@ -148,8 +157,8 @@ describe("what a program asks the platform", () => {
   })
 
   it("is what it always was outside", () => {
-    appendFileSync(file, "x")
-    expect(readFileSync(file, "utf8")).toBe("x")
+    appendFileSync(`${file}-outside`, "x")
+    expect(readFileSync(`${file}-outside`, "utf8")).toBe("x")
     expect(now.call(performance)).toBeGreaterThan(1)
     process.env.SNOWGLOBE_TEST = "here"
     expect([env.SNOWGLOBE_TEST, "SNOWGLOBE_TEST" in process.env]).toEqual(["here", true])

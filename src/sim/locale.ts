@@ -106,6 +106,7 @@ export const wrapLocale = (isInside: () => boolean): void => {
       return formatter
     }
     Reflect.set(Intl, name, new Proxy(real, { construct, apply: (_, _self, args) => construct(real, args) }))
+    real.prototype.constructor = Reflect.get(Intl, name)
     for (const key of Object.getOwnPropertyNames(real.prototype).filter((each) => each !== "constructor"))
       replace<object>(real.prototype, key, (method, self, args) =>
         Reflect.apply(method, twins.get(self)?.() ?? self, args),

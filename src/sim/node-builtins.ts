@@ -59,10 +59,22 @@ export const reaching: Readonly<Record<string, Readonly<Record<string, readonly 
 /** And which of their classes: the others are only data. */
 export const doers = /^(Worker|BroadcastChannel|MessageChannel|Socket|Server|ReadStream|WriteStream|ClientRequest)$/
 
-const refusing =
+export const refusing =
   (name: string, instead: string): Virtual =>
   (_real, _args, { refuse }) =>
     refuse(name, instead)
+
+/** Refuses a function that returns a promise. The promise never settles, because a loop that retries on errors would never end. */
+export const refusingAsync =
+  (name: string, instead: string): Virtual =>
+  (_real, _args, { refuse }) =>
+    new Promise(() => {
+      try {
+        refuse(name, instead)
+      } catch {
+        // The refusal is recorded, and ends the run.
+      }
+    })
 
 const each = (names: readonly string[], instead: string, where = ""): Virtuals =>
   Object.fromEntries(names.map((name) => [name, refusing(`${where}${name}`, instead)]))
@@ -170,7 +182,12 @@ const timers: Virtuals = Object.fromEntries(timerNames.map((name) => [name, byGl
 const pinned = new WeakMap<object, unknown>()
 
 export const globals: Virtuals = {
-  ...Object.fromEntries(Object.entries(closedGlobals).map(([name, instead]) => [name, refusing(name, instead)])),
+  ...Object.fromEntries(
+    Object.entries(closedGlobals).map(([name, instead]) => [
+      name,
+      (name === "fetch" ? refusingAsync : refusing)(name, instead),
+    ]),
+  ),
   // The sandbox replaces these globals. The wrappers are for modules that have copied them into variables.
   ...timers,
   queueMicrotask: byGlobal("queueMicrotask"),
@@ -210,6 +227,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     randomFill: by(fill),
     randomFillSync: by(fill),
     randomInt: by(whole),
+    randomUUIDv7: refusing("randomUUIDv7", "use randomUUID, which the seed determines"),
     ...each(
       ["generateKeySync", "generateKeyPairSync", "generatePrimeSync"],
       "use a fixed key or prime: the seed does not control this function's randomness",
@@ -217,7 +235,22 @@ export const modules: Readonly<Record<string, Virtuals>> = {
   },
   timers,
   "timers/promises": {
-    setTimeout: by((millis: number, value: unknown) => new Promise((keep) => setTimeout(keep, millis, value))),
+    setTimeout: (_, [millis, value, options]) =>
+      new Promise((resolve, reject) => {
+        const { signal } = (options ?? {}) as { readonly signal?: AbortSignal }
+        const timer = setTimeout(resolve, millis as number, value)
+        const abort = () => {
+          clearTimeout(timer)
+          reject(
+            Object.assign(new Error("The operation was aborted", { cause: signal?.reason }), {
+              name: "AbortError",
+              code: "ABORT_ERR",
+            }),
+          )
+        }
+        if (signal?.aborted === true) abort()
+        else signal?.addEventListener("abort", abort, { once: true })
+      }),
     setImmediate: by((value: unknown) => new Promise((keep) => setImmediate(keep, value))),
     setInterval: refusing("setInterval of node:timers/promises", "call setTimeout in a loop"),
   },

@@ -21,6 +21,8 @@ import {
   navigatorProperties,
   processProperties,
   reaching,
+  refusing,
+  refusingAsync,
   streamOfBlob,
   subtle,
   timing,
@@ -34,8 +36,8 @@ type Owner = Record<string, unknown>
 /** That of the simulation that runs just now, if one does. */
 let glass: Glass | undefined
 
-/** A place in Node's own code, at the end of a line of a stack. */
-const inNode = /(?:\(|\bat )node:[^\s()]+\)?$/m
+/** A stack frame in Node's module loader, or in the parts of `fs` that the loader calls. Other callers, such as `promisify`, act for the program. */
+const inNode = /(?:\(|\bat )node:(?:fs|internal\/(?:modules|source_map|bootstrap)\/[\w/]+):\d+:\d+\)?$/m
 
 /** Whether Node itself called: it reads modules from the real disk, whoever imports them. */
 const isByNode = (called: (...args: never[]) => unknown): boolean => {
@@ -104,8 +106,8 @@ const wrapModules = (): void => {
   const load = createRequire(import.meta.url) as (name: string) => Owner
   for (const [name, instead] of Object.entries(closed)) {
     const module = withoutWarning(() => load(`node:${name}`))
-    const close = (owner: Owner, key: string) =>
-      wrap(owner, key, (_real, _args, { refuse }) => refuse(`${key} of node:${name}`, instead), true)
+    const refusal = name.endsWith("/promises") ? refusingAsync : refusing
+    const close = (owner: Owner, key: string) => wrap(owner, key, refusal(`${key} of node:${name}`, instead), true)
     for (const [made, keys] of Object.entries(reaching[name] ?? {})) {
       const { prototype } = (module[made] ?? {}) as { readonly prototype?: Owner }
       if (prototype !== undefined) for (const key of keys) close(prototype, key)
@@ -127,6 +129,9 @@ const wrapGlobals = (): void => {
   for (const [name, virtual] of Object.entries(globals)) wrap(owner(globalThis), name, virtual)
   for (const [name, virtual] of Object.entries(timing)) wrap(owner(performance), name, virtual)
   wrap(owner(process.hrtime), "bigint", nanos)
+  // The sandbox replaces these two. The wrappers are for copies, as in `const clock = { now: Date.now }`.
+  wrap(owner(Math), "random", () => Math.random())
+  wrap(owner(Date), "now", () => Date.now())
   wrap(owner(process.stdout), "write", writing("log"))
   wrap(owner(process.stderr), "write", writing("error"))
   wrap(owner(AbortSignal), "timeout", abortAfter)

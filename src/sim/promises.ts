@@ -11,6 +11,7 @@
  * stray continuation back into the sandbox of its run, where its timers never fire and its I/O is refused.
  */
 import { EventEmitter } from "node:events"
+import { inspect } from "node:util"
 import { promiseHooks } from "node:v8"
 import type { Cause } from "./cause.ts"
 import type { Kernel } from "./kernel.ts"
@@ -78,6 +79,10 @@ const isByOthersScheduler = (): boolean => {
   return othersScheduler.test(stack)
 }
 
+/** `inspect` is the only synchronous way to read the state of a promise. */
+const isRejected = (promise: Promise<unknown>): boolean =>
+  /^Promise \{\s*<rejected>/.test(inspect(promise, { depth: 0 }))
+
 const ignoreRejections = (promises: Iterable<Promise<unknown>>): void => {
   for (const promise of promises) promise.catch(() => {})
 }
@@ -116,7 +121,14 @@ export class Promises {
       simulation.awaitsPromises = true
       this.#catchRejections()
       this.#accounts.set(promise, simulation.runningCause())
-    } else if (!simulation.awaitsPromises || awaited !== undefined) this.#examine(promise, awaited)
+    } else if (!simulation.awaitsPromises || awaited !== undefined) {
+      this.#examine(promise, awaited)
+      // A promise that is never awaited can still be rejected.
+      if (this.#mayWait) {
+        simulation.awaitsPromises = true
+        this.#catchRejections()
+      }
+    }
   }
 
   /** Records which line created a promise, and refuses the run if the promise continues another one. */
@@ -179,7 +191,12 @@ export class Promises {
 
   /** A step ends. Runs the continuations that are ready, and restores the host's listeners. */
   leave(): void {
-    if (this.#hostListeners === undefined) return
+    if (this.#hostListeners === undefined) {
+      // Node would report a rejection to the host. The run is refused instead, so that a second attempt reports it as a defect.
+      const [, site] = [...this.#made].find(([promise]) => isRejected(promise)) ?? []
+      if (site !== undefined) this.#refuseToWait(site)
+      return
+    }
     keepPromises()
     removeAllListeners.call(process, rejection)
     for (const listener of this.#hostListeners) on.call(process, rejection, listener as () => void)

@@ -69,11 +69,34 @@ export const uuid = () => {
 
 // Timers
 
-/** What `setTimeout` and its like return; a real one can be told whether to keep the process alive. */
+/** The timers of each simulation that a program has converted to numbers. A timer's number is its position plus 1. */
+const numbered = new WeakMap<Kernel, Timeout[]>()
+
+/** The simulated counterpart of Node's `Timeout`. */
 class Timeout {
   timer: Timer | undefined = undefined
+  /** Sets the timer again, with the same delay and callback. */
+  restart = (): void => {}
   seq = 0
   isOver = false
+
+  refresh(): this {
+    if (this.isOver || this.timer === undefined) return this
+    last.timeline.cancel(this.timer, this.seq)
+    this.restart()
+    return this
+  }
+
+  close(): this {
+    clear(this)
+    return this
+  }
+
+  [Symbol.toPrimitive](): number {
+    const all = numbered.get(last) ?? []
+    numbered.set(last, all)
+    return all.indexOf(this) + 1 || all.push(this)
+  }
 
   ref(): this {
     return this
@@ -106,17 +129,21 @@ const kept = (task: Task, args: readonly unknown[]) => {
 }
 
 const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
-  const at = last.now + micros(Math.max(0, millis))
+  // Node treats a delay that is not a number as the shortest one.
+  const at = last.now + micros(Math.max(0, Number(millis) || 0))
   // A timer that comes due during a pause leaves the timeline, so cancelling it there is not enough.
   const unlessCleared = () => {
-    if (!timeout.isOver) task()
+    if (!timeout.isOver && timeout.seq === seq) task()
   }
   timeout.timer = last.timeline.set(at, last.runningProcess(), runTask, unlessCleared)
-  timeout.seq = timeout.timer.seq
+  const { seq } = timeout.timer
+  timeout.seq = seq
+  timeout.restart = () => void set(timeout, millis, task)
   return timeout
 }
 
-const clear = (timeout: Timeout | undefined) => {
+const clear = (given: Timeout | number | string | undefined): void => {
+  const timeout = typeof given === "object" ? given : numbered.get(last)?.[Number(given) - 1]
   if (timeout?.timer === undefined) return
   timeout.isOver = true
   last.timeline.cancel(timeout.timer, timeout.seq)
@@ -125,15 +152,24 @@ const clear = (timeout: Timeout | undefined) => {
 const soon = (task: Task, ...args: readonly unknown[]) => set(new Timeout(), 0, kept(task, args))
 
 export const timers = {
-  setTimeout: (task: Task, millis = 0, ...args: readonly unknown[]) => set(new Timeout(), millis, kept(task, args)),
+  setTimeout: Object.assign(
+    (task: Task, millis = 0, ...args: readonly unknown[]) => set(new Timeout(), millis, kept(task, args)),
+    {
+      [Symbol.for("nodejs.util.promisify.custom")]: (millis: number, value: unknown) =>
+        new Promise((resolve) => setTimeout(resolve, millis, value)),
+    },
+  ),
   setInterval: (task: Task, millis = 1, ...args: readonly unknown[]) => {
     const interval = new Timeout()
     const again = kept(task, args)
+    const period = Math.max(1, Number(millis) || 1)
     const next = () => {
+      const { seq } = interval
       again()
-      if (!interval.isOver) set(interval, Math.max(1, millis), next)
+      // The callback may have cleared or refreshed the interval.
+      if (!interval.isOver && interval.seq === seq) set(interval, period, next)
     }
-    return set(interval, Math.max(1, millis), next)
+    return set(interval, period, next)
   },
   clear,
   soon,
