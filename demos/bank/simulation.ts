@@ -33,7 +33,7 @@ const bankOf = (name: string, client: typeof BankClient.layer) =>
       ),
       "charged-once": atEnd(
         Bank,
-        "Nobody is charged twice.",
+        "No customer is charged twice.",
         Effect.fnUntraced(function* (client, history) {
           for (const { id, balance } of yield* client.list()) {
             // What was confirmed has happened once; of what nobody can say, any part may have.

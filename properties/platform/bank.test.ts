@@ -19,8 +19,8 @@ it("charges a customer twice where a client tries again, and tells it in one pag
   } catch (error) {
     message = (error as Error).message
   }
-  expect(message).toContain("Nobody is charged twice.")
-  expect(message).toMatch(/shrunk in \d+ steps to [12] operations?, 1 fault/)
+  expect(message).toContain("No customer is charged twice.")
+  expect(message.replace(/\s+/g, " ")).toMatch(/shrunk in \d+ steps to [12] operations?, 1 fault/)
   const lines = message.split("\n")
   expect(lines.findIndex((line) => line.startsWith("replay  npx snowglobe replay sg1."))).toBeLessThan(40)
   expect(lines.length).toBeLessThanOrEqual(43)

@@ -135,7 +135,7 @@ export const invariants = {
   }),
   "latest-backup-is-restorable": atEnd(
     Ledger,
-    "Once faults have stopped, what is written can soon be restored.",
+    "After the faults stop, a new write can be restored within the recovery point objective (RPO).",
     Effect.fnUntraced(function* (client) {
       const transaction = yield* client.transfer()
       yield* Effect.sleep(rpo)
