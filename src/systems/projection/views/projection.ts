@@ -163,10 +163,14 @@ class Projection {
 
   // Building it anew
 
-  /** One at a time. */
+  /** Rebuilds the view, or fails with `Busy` while a new view is already being built. */
   readonly replay: Effect.Effect<void, Busy, Network> = Effect.suspend(() => {
     if (this.#tail !== undefined) return Effect.fail(new Busy())
-    return this.#design.rebuild === "in-place" ? this.follower.whileStill(this.#empty()) : this.#beside()
+    if (this.#design.rebuild === "in-place") return this.follower.whileStill(this.#empty())
+    // The fiber can yield between two effects. The check above, the new tail and the position where the tail starts must be
+    // one synchronous step, or a second request could pass the check too and replace this rebuild's tail.
+    this.#tail = []
+    return this.#beside(this.#view.position, this.#tail)
   })
 
   /** Empties the view, which then takes in everything again. */
@@ -177,12 +181,11 @@ class Projection {
     })
   }
 
-  #beside(): Effect.Effect<void, never, Network> {
+  /** Builds a new view from the log up to position `end`, then from `tail`, which collects the events after `end`. */
+  #beside(end: number, tail: readonly Event[]): Effect.Effect<void, never, Network> {
     return Effect.gen({ self: this }, function* () {
-      const tail: Event[] = []
-      this.#tail = tail
       const view = new View()
-      for (const end = this.#view.position; view.position < end; ) {
+      while (view.position < end) {
         for (const event of yield* this.#history(view.position, end)) {
           yield* this.#works
           view.take(event.position, yield* this.#fold(view, event))
