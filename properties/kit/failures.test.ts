@@ -116,6 +116,17 @@ describe("a fiber beside the handlers", () => {
   const later = <E>(end: Effect.Effect<never, E>) => Effect.andThen(Effect.sleep(300), end)
   const dies = later(Effect.die(new Error("a bug")))
   const { forkChild, forkDetach, forkScoped } = Effect
+  const throws = Effect.sync(() => void JSON.parse("{"))
+  /** Forks `source`, which forwards its exit to a Deferred, and passes the wait for that Deferred to `receive`. */
+  const forwarded = (
+    source: Effect.Effect<void>,
+    receive: (wait: Effect.Effect<void>) => Effect.Effect<unknown, never, Scope.Scope>,
+  ) =>
+    Effect.gen(function* () {
+      const deferred = yield* Deferred.make<void>()
+      yield* forkScoped(Effect.onExit(source, (exit) => Deferred.done(deferred, exit)))
+      yield* receive(Deferred.await(deferred))
+    })
 
   it.each([
     ["scoped", forkScoped(dies)],
@@ -123,7 +134,14 @@ describe("a fiber beside the handlers", () => {
     ["at once", forkScoped(Effect.die(new Error("a bug")), { startImmediately: true })],
     ["at once", forkDetach(Effect.die(new Error("a bug")), { startImmediately: true })],
     ["a child", Effect.andThen(forkChild(dies), Effect.never)],
-    ["thrown", forkScoped(Effect.sync(() => void JSON.parse("{")))],
+    ["thrown", forkScoped(throws)],
+    ["forwarded to a Deferred that no fiber awaits", forwarded(dies, () => Effect.void)],
+    ["forwarded to a fiber that dies of it", forwarded(dies, forkScoped)],
+    [
+      "rethrown from a fiber that caught it",
+      forkScoped(Effect.flatten(Effect.flatMap(forkChild(Effect.exit(dies)), Fiber.join))),
+    ],
+    ["again and again", Effect.forever(Effect.andThen(forkScoped(dies), Effect.sleep(400)))],
   ])("that dies unheard is a mistake: %s", (how, program) => {
     const { flaw } = beside(program)
     expect(flaw?.because).toMatch(/^server: \w*Error: .* at \S+failures\.test\.ts:\d+:\d+$/)
@@ -150,6 +168,19 @@ describe("a fiber beside the handlers", () => {
         Effect.andThen(FiberSet.run(set, dies), Effect.exit(FiberSet.join(set))),
       ),
     ],
+    ["cached", Effect.flatMap(Effect.cached(throws), Effect.exit)],
+    ["cached with a TTL", Effect.flatMap(Effect.cachedWithTTL(throws, 100), Effect.exit)],
+    ["in a merged stream", Effect.exit(Stream.runDrain(Stream.merge(Stream.die("x"), Stream.never)))],
+    ["later, in a merged stream", Effect.exit(Stream.runDrain(Stream.merge(Stream.fromEffect(dies), Stream.never)))],
+    [
+      "joined after two fibers died of the same defect",
+      Effect.flatMap(Effect.all([forkScoped(dies), forkScoped(dies)]), (fibers) =>
+        Effect.delay(Effect.exit(Fiber.joinAll(fibers)), 500),
+      ),
+    ],
+    ["forwarded to a Deferred", forwarded(dies, Effect.exit)],
+    ["forwarded from a span", forwarded(Effect.withSpan(Effect.delay(throws, 300), "source"), Effect.exit)],
+    ["forwarded to a Deferred that is awaited later", forwarded(dies, (wait) => Effect.delay(Effect.exit(wait), 900))],
     ["handled", forkScoped(Effect.exit(dies))],
     ["interrupted", Effect.flatMap(forkScoped(Effect.never), Fiber.interrupt)],
   ])("is none where somebody hears of it: %s", (_, program) => {

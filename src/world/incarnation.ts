@@ -42,7 +42,7 @@ import { CallTimeout, type Conclude, type Handler, type Hardware, Network } from
 import type { Node } from "./node.ts"
 import { Processor } from "./processor.ts"
 import type { Tracer } from "./tracer.ts"
-import type { UnobservedFailures } from "./unobserved-failures.ts"
+import { CurrentUnobservedFailures, type UnobservedFailures } from "./unobserved-failures.ts"
 
 interface Pending {
   readonly cause: Cause
@@ -112,6 +112,7 @@ export class Incarnation {
       [Logger.CurrentLoggers.key, new Set([this.#logger()])],
       [Metric.MetricRegistry.key, new Map()],
       [Supervisor.Supervisor.key, this.#supervisor()],
+      [CurrentUnobservedFailures.key, world.unobserved],
       [ConfigProvider.ConfigProvider.key, ConfigProvider.fromUnknown({})],
       [Network.key, this.#network()],
       [FileSystem.FileSystem.key, this.#disk()],
