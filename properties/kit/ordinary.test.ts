@@ -203,6 +203,8 @@ describe("a program in a node", () => {
     )
 
   it("may log anything, by any logger, and is told what its fibers died of", () => {
+    // The host has used Effect's Console before any node does.
+    Effect.runSync(Console.consoleWith(Effect.succeed))
     const things = [{ a: 1n }, new Map([["a", Number.NaN]]), undefined]
     expect(logs(Effect.annotateLogs(Effect.log("it", ...things), "by", "ann"))).toEqual([
       "it { a: 1n } Map(1) { 'a' => NaN } undefined by=ann",

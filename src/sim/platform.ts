@@ -132,6 +132,9 @@ const wrapGlobals = (): void => {
   // The sandbox replaces these two. The wrappers are for copies, as in `const clock = { now: Date.now }`.
   wrap(owner(Math), "random", () => Math.random())
   wrap(owner(Date), "now", () => Date.now())
+  // Effect keeps the console that it saw first, which may be a test runner's.
+  for (const name of ["log", "info", "debug", "warn", "error"] as const)
+    wrap(owner(console), name, (_, args) => console[name](...args))
   wrap(owner(process.stdout), "write", writing("log"))
   wrap(owner(process.stderr), "write", writing("error"))
   wrap(owner(AbortSignal), "timeout", abortAfter)
