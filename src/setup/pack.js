@@ -1,4 +1,5 @@
 /** Adds to the build what only the package needs: type declarations, and the scripts of saved pages, for which a user may have no bundler. */
+// `prepack` starts this through `npm run`, which finds the project's own Node even if it was installed a moment ago.
 import { execFileSync } from "node:child_process"
 import { join } from "node:path"
 import { build, root } from "./build.js"
