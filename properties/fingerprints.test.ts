@@ -9,10 +9,14 @@ const linesOf = (text: string): readonly string[] => text.trimEnd().split("\n")
 const committed = linesOf(readFileSync(fingerprintFile, "utf8"))
 const hint = "A run has changed. If you intended that, run `npm run fingerprints` and give the reason in the commit."
 
-it.each(scenarios.filter(({ name }) => name.endsWith("/storm")))("the script of $name has its fingerprint", (storm) => {
-  const line = committed.find((each) => each.startsWith(`${storm.name}\t`))
-  expect(scriptedFingerprint(storm), hint).toBe(line)
-})
+it.each(scenarios.filter(({ name }) => name.endsWith("/storm")))(
+  "the script of $name has its fingerprint",
+  { tags: "slow" },
+  (storm) => {
+    const line = committed.find((each) => each.startsWith(`${storm.name}\t`))
+    expect(scriptedFingerprint(storm), hint).toBe(line)
+  },
+)
 
 it("a new process in another time zone and locale computes all fingerprints", { tags: "slow" }, () => {
   const printed = execFileSync(

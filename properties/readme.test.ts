@@ -60,7 +60,7 @@ const commandsIn = (text: string): readonly string[] =>
 const helpOf = async (...command: readonly string[]): Promise<string> => (await ask(...command, "--help")).out
 const flagsIn = (text: string): readonly string[] => found(text, /(?<![\w-])(--[a-z][a-z-]*)/g)
 const commandNames = async (): Promise<readonly string[]> =>
-  found((await helpOf()).split("SUBCOMMANDS")[1]?.split("\n\n")[0] ?? "", /^ {2}([a-z]+) /gm)
+  found((await helpOf()).split("SUBCOMMANDS")[1]?.split("EXAMPLES")[0] ?? "", /^ {2}([a-z]+) /gm)
 
 describe.each(pages)("%s", (page) => {
   // A report takes a search and shrinking to generate.

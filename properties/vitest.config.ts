@@ -14,7 +14,8 @@ export default defineConfig({
     // Commands that are tested as processes load what others have compiled.
     env: { TZ: "UTC", NODE_COMPILE_CACHE: join(tmpdir(), "node-compile-cache") },
     // Node itself loads what is tested: that runs a third faster than what vite transforms.
-    execArgv: ["--conditions=snowglobe-source"],
+    // Runs allocate many short-lived objects, so a larger young generation saves collections.
+    execArgv: ["--conditions=snowglobe-source", "--min-semi-space-size=32"],
     // Effect's own examples are TypeScript in a package: that Node does not load.
     server: { deps: { external: [/\/src\/.*\.ts$/], inline: [/\/ai-docs\//] } },
     maxWorkers: "100%",

@@ -210,7 +210,7 @@ describe("a verdict", () => {
     ])
   })
 
-  it("of a history too large for it has no ladder but what follows", async () => {
+  it("of a history too large for it has no ladder but what follows", { tags: "slow" }, async () => {
     const reads = (many: number, value: number | null) =>
       Array.from({ length: many }, () => [called("c1", "read"), answered("c1", { value })]).flat()
     const { json } = await askJson("check", fileOf(lines(...reads(50_000, null), ...reads(1, 7))))

@@ -38,7 +38,7 @@ describe("a run that goes on for too long", () => {
     expect(err).toEqual([expect.stringMatching(why)])
   })
 
-  it("is stopped where it needs too much memory", async () => {
+  it("is stopped where it needs too much memory", { tags: "slow" }, async () => {
     expect(await start("--max-memory", "1MB").ended).toMatchObject({
       code: 2,
       err: expect.stringMatching(
@@ -67,7 +67,7 @@ describe("a run that goes on for too long", () => {
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })
   })
 
-  it("ends with what it has when somebody asks it to", async () => {
+  it("ends with what it has when somebody asks it to", { tags: "slow" }, async () => {
     const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
     // It begins to listen after a second, and until then a signal ends it at once.
     await setTimeout(3000)

@@ -19,9 +19,10 @@ const systems = scenarios.flatMap((storm) => {
 
 describe.each(systems)("$name", ({ system, storm }) => {
   const [, ...others] = variantsOf(system)
-  const isCore = ["replication", "ring", "queue", "projection", "geodns"].includes(system.name)
 
-  it("keeps every invariant in storms, in which many faults strike", { tags: isCore ? [] : "slow" }, () => {
+  it("keeps every invariant in storms, in which many faults strike", {
+    tags: system.name === "replication" ? [] : "slow",
+  }, () => {
     const { violations, defect, faultsFired } = shake(storm, { seed: 1, runs: runs(isLong(storm.name) ? 5 : 15) })
     expect([violations, defect]).toEqual([[], undefined])
     const families = new Set(Object.keys(faultsFired).map((kind) => faultShape(kind as FaultKind).family))

@@ -46,7 +46,7 @@ const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], bef
 describe("the challenge", () => {
   const lesson = lessons.find(({ title }) => title === "Split brain") as Lesson
 
-  it("counts the learner's own faults while they last, and keeps the best", () => {
+  it("counts the learner's own faults while they last, and keeps the best", { tags: "slow" }, () => {
     const pupil = pupilOf(lesson, [80, 24], { ...noNotes, next: "break it" })
     while (pupil.guide.sight().scene.view.at < 100_000) pupil.guide.frame(100)
     pupil.press("i")

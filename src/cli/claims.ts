@@ -44,7 +44,9 @@ export const claims = Command.make(
   "claims",
   {
     place: Argument.String("article").pipe(
-      Argument.withDescription("An article (003) or one of its lines (003:78) (default: all articles)"),
+      Argument.withDescription(
+        "Show only one of the 5 source articles, such as 003, or one of its lines, such as 003:78",
+      ),
       Argument.optional,
     ),
     tui: flags.tui,

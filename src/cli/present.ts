@@ -62,7 +62,7 @@ export const present = Command.make(
   {
     file: Argument.String("file").pipe(
       Argument.withDescription(
-        "A talk with one step per line, such as `2 predict  # a note` (default: the built-in 10-minute talk)",
+        "A file with one step of the talk per line; without it, the built-in 10-minute talk starts",
       ),
       Argument.optional,
     ),

@@ -88,7 +88,8 @@ describe("the picture of a report", () => {
 })
 
 it("a design that is not as it declares comes with a line that plays it", async () => {
-  const replay = /one-leader is declared holds, and is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
+  const replay =
+    /one-leader is declared as holds, but the result is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
   await expect(matrix(election, { numRuns: 5 })).rejects.toThrow(replay)
   await expect(breaks(election, { design: { hope: "vain" }, invariant: "asked", numRuns: 5 })).rejects.toThrow(
     /asked holds in/,

@@ -133,7 +133,7 @@ describe("a report", () => {
   it("of a batch says how it was found, what was shrunk away, and what was never exercised", () => {
     const lines = formatReport(reportOf({ ...lost, batch }))
     expect(section(lines, "FOUND")).toBe(
-      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault; each is needed to fail. " +
+      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault; none can be removed. " +
         "Removed 1 operation and 1 fault (not needed: crash). Seen in 37 of 400 runs",
     )
     const coverage = section(lines, "COVERAGE")

@@ -43,7 +43,7 @@ describe("one of ten caches that is lost", () => {
 })
 
 describe("a key that everybody asks for", () => {
-  it("costs one query, or one for each request", () => {
+  it("costs one query, or one for each request", { tags: "slow" }, () => {
     expect(figure(play("stampede"), "most queries at once")).toBeLessThan(20)
     expect(figure(play("stampede", { design: { miss: "each" } }), "most queries at once")).toBe(50)
   })

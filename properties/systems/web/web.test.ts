@@ -6,7 +6,7 @@ const { play } = playing("web")
 withoutStacks()
 
 describe("a slow query", () => {
-  it("keeps a page waiting that needs no database, unless nobody waits long for a connection", () => {
+  it("keeps a page waiting that needs no database, unless nobody waits long for a connection", { tags: "slow" }, () => {
     const slow = play("slow-query")
     expect(violated(slow)).toEqual(expect.arrayContaining(["static-pages-stay-fast", "checkouts-meet-their-deadline"]))
     expect(figure(slow, "a page waited for")).toBeGreaterThan(15_000)
@@ -40,7 +40,7 @@ describe("retries", () => {
   const afterwards = (design: Readonly<Record<string, string>>) =>
     figure(play("retry-storm", { design }), "late until") - 20
 
-  it("keep a site down that is healthy again", () => {
+  it("keep a site down that is healthy again", { tags: "slow" }, () => {
     const storm = play("retry-storm")
     expect(violated(storm)).toContain("recovers-after-faults")
     // 1,120 requests a second, each tried four times.

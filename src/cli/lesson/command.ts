@@ -48,19 +48,21 @@ export const lesson = Command.make(
   "lesson",
   {
     number: Argument.String("lesson").pipe(
-      Argument.withDescription("The number of the lesson (default: choose from a menu)"),
+      Argument.withDescription("The number of the lesson; without it, a menu opens"),
       Argument.optional,
     ),
     answers: flags.text("answers", "LETTERS", "Check these answers, one letter per question"),
     faults: flags.text("faults", "SPEC", "Check whether these faults solve the lesson's challenge"),
-    picks: flags.text("picks", "LETTERS", "Check whether these options solve a multiple-choice challenge"),
-    repair: flags.text("repair", "LETTER", "Check the fix with this letter"),
+    picks: flags.text("picks", "LETTERS", "Submit your answers to a multiple-choice challenge, one letter each"),
+    repair: flags.text("repair", "LETTER", "Submit your choice of fix, such as b, and test it under random faults"),
     save: flags.save,
     tui: flags.tui,
     prove: Flag.Boolean("prove").pipe(
       Flag.withoutNegation,
       Flag.withDefault(false),
-      Flag.withDescription("For lesson authors: verify the lesson's claims, and compute its `par` and `storms` fields"),
+      Flag.withDescription(
+        "For lesson authors: run every answer, challenge and fix, and report any that do not work as written",
+      ),
     ),
   },
   Effect.fnUntraced(function* (typed) {

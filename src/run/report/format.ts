@@ -92,7 +92,7 @@ export class Teller {
   found(): Lines {
     const { found, minimal, operations, faults } = this.#report
     const small = `${plural(operations, "operation")}, ${plural(faults.length, "fault")}`
-    const needed = minimal === true ? "; each is needed to fail" : ""
+    const needed = minimal === true ? "; none can be removed" : ""
     if (found === undefined) return this.section("FOUND", `in the given run: ${small}${needed}`, 2)
     const { run, runs, how, millis, steps, shrunkAway: away, seenIn } = found
     const where = `in run ${run + 1}${run === 0 ? "" : ` of ${runs}`}${how === undefined ? "" : ` (${how})`}`

@@ -10,7 +10,7 @@ interface Call {
 export const backupStorm = defineStory(
   {
     name: "backup/storm",
-    summary: "Random faults test the correct design of a database, its standby and its archive for 2 days.",
+    summary: "A database, its standby and its archive run under random faults for 2 simulated days.",
     // An hour takes a second: a slow disk would need minutes for a write.
     parts: partOf(backup)(),
     expects: "holds",

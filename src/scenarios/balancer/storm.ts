@@ -12,7 +12,7 @@ const calls = [
 
 export const balancerStorm = defineScenario({
   system: balancer,
-  summary: "Random faults test the correct design of two load balancers, their servers and their stores.",
+  summary: "Two load balancers, their servers and their stores run under random faults.",
   parameters: { probe: 1000 },
   story: {
     lines: [every(40, 200, (at, nth) => ({ at, client: 1 + (nth % 4), call: calls[nth % calls.length] }))],

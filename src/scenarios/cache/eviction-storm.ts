@@ -4,7 +4,7 @@ import { cacheEviction } from "#systems"
 
 export const cacheEvictionStorm = defineScenario({
   system: cacheEviction,
-  summary: "Random faults test the correct eviction and pinning design of a full cache.",
+  summary: "A full cache evicts and pins entries under random faults.",
   story: {
     lines: [
       every(100, 30, (at) => ({ at, client: 1, call: { _tag: "browse" } })),

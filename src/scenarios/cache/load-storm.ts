@@ -5,7 +5,7 @@ import { cacheLoad } from "#systems"
 export const cacheLoadStorm = defineStory(
   {
     name: "cache-load/storm",
-    summary: "Random faults test the correct design of caches that protect a database from heavy load.",
+    summary: "Caches protect a database from heavy load under random faults.",
     parts: partOf(cacheLoad)(),
     expects: "holds",
     about: cacheLoad.invariants.map(({ name }) => name),

@@ -12,7 +12,7 @@ const watch = (player: number, nth: number) =>
 
 export const cacheStorm = defineScenario({
   system: cache,
-  summary: "Random faults test the correct design of caches that follow the database's change feed.",
+  summary: "Caches follow the database's change feed under random faults.",
   parameters: { players, ttl: 1500 },
   story: {
     lines: [

@@ -5,7 +5,7 @@ import { ask, overEarth } from "./stories.ts"
 
 export const cdnStorm = defineScenario({
   system: cdn,
-  summary: "Random faults test the correct design of a CDN with four edges and two origins.",
+  summary: "A CDN with 4 edges and 2 origins runs under random faults.",
   topology: overEarth,
   parameters: { crowds: 2 },
   story: {

@@ -7,7 +7,7 @@ const declined = ["", "charge", "", "ship"]
 export const checkoutStorm = defineStory(
   {
     name: "checkout/storm",
-    summary: "Random faults test the correct design of the outbox, the saga and the payments.",
+    summary: "The outbox, the saga and the payments run under random faults.",
     // Slow disks: something is always half written when the power goes. Little is in stock, and nobody is patient.
     parts: partOf(checkout)({ parameters: { work: 30, stock: 4, patience: 100 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",

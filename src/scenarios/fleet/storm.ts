@@ -6,7 +6,7 @@ const minute = 60_000
 
 export const fleetStorm = defineScenario({
   system: fleet,
-  summary: "Random faults test the correct design of a server fleet for 3 minutes.",
+  summary: "A server fleet runs under random faults for 3 simulated minutes.",
   // One server is enough for that: the last one is the one that matters.
   parameters: { demand: 10 },
   story: {

@@ -8,7 +8,7 @@ const whats: readonly What[] = ["status", "profile", "cart", "likes"]
 export const geodnsStorm = defineStory(
   {
     name: "geodns/storm",
-    summary: "Random faults test the correct design of GeoDNS and multi-region replication.",
+    summary: "GeoDNS and multi-region replication run under random faults.",
     // Minutes become tenths of seconds, and the earth a tenth of its size.
     parts: part({
       parameters: {

@@ -5,7 +5,7 @@ import { list } from "#systems"
 export const listStorm = defineStory(
   {
     name: "list/storm",
-    summary: "Random faults test the correct design of a list that 2 jobs flush.",
+    summary: "Two jobs flush a list under random faults.",
     // Slow disks: something is always half written when the power goes.
     parts: partOf(list)({ parameters: { flushers: 2 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",

@@ -8,7 +8,7 @@ const calls = ["order", "order", "log", "order", "p99"]
 export const monitoringStorm = defineStory(
   {
     name: "monitoring/storm",
-    summary: "Random faults test the correct design of the monitoring system for 30 minutes.",
+    summary: "The monitoring system runs under random faults for 30 simulated minutes.",
     parts: partOf(monitoring)({ topology: { sync: [1000, 20_000] } }),
     expects: "holds",
     about: monitoring.invariants.map(({ name }) => name),

@@ -5,7 +5,7 @@ import { partitionedLog } from "#systems"
 export const partitionedLogStorm = defineStory(
   {
     name: "partitioned-log/storm",
-    summary: "Random faults test the correct design of the partitioned log.",
+    summary: "The partitioned log runs under random faults.",
     // Slow disks: something is always half written when the power goes.
     parts: partOf(partitionedLog)({ parameters: { readers: 3, work: 30 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",

@@ -9,7 +9,7 @@ const noticeable = { query: 1, report: 400, fill: 60 }
 export const projectionStorm = defineStory(
   {
     name: "projection/storm",
-    summary: "Random faults test the correct design of the event store, its projections and its migrations.",
+    summary: "The event store, its projections and its migrations run under random faults.",
     parts: part({
       parameters: { clients: 4, views: 2, work: 4, sink: 1, catalogue: 1, migration: 1, hold: 20, ...noticeable },
       // Slow disks: something is always half written when the power goes.

@@ -6,7 +6,7 @@ import { every, part, publish, tell } from "./stories.ts"
 export const queueStorm = tell(
   {
     name: "queue/storm",
-    summary: "Random faults test the correct design of the message queue.",
+    summary: "The message queue runs under random faults.",
     // Slow disks: something is always half written when the power goes. Two services, little room, and
     // what a broker has in memory is some time on its way to the others.
     parts: part({

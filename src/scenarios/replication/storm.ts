@@ -6,7 +6,7 @@ import { defineStory, every, part, read, write } from "./stories.ts"
 export const replicationStorm = defineStory(
   {
     name: "replication/storm",
-    summary: "Random faults test the correct design of the replicated log.",
+    summary: "The replicated log runs under random faults.",
     // Slow disks: some write is always under way when the power goes. One key: whoever reads, reads what was just written.
     parts: part({ parameters: { keys: 1 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",

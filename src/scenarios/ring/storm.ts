@@ -15,7 +15,7 @@ export const stormOptions = {
 export const ringStorm = tell(
   {
     name: "ring/storm",
-    summary: "Random faults test the correct design of the sharded store during resharding.",
+    summary: "The sharded store reshards under random faults.",
     parts: part({ parameters: { shards: 3, spare: 2, keys: 5 }, topology: { sync: [1000, 6000] } }),
     expects: "holds",
     about: ring.invariants.map(({ name }) => name),

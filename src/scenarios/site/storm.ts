@@ -7,7 +7,7 @@ const day = 24_000
 
 export const siteStorm = defineScenario({
   system: site,
-  summary: "Random faults test the fully scaled shop on one of its 12 days of growth.",
+  summary: "The fully scaled shop runs under random faults on one of its 12 days of growth.",
   // The last days have hundreds of times the requests of the first, and take as much longer to play.
   parameters: { day: 6 },
   // The load peaks in the evening, so the scripted run must last the whole day, as the random runs do.

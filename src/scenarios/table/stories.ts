@@ -49,7 +49,7 @@ export const eightCounters = defineStory(
 export const tableStorm = defineStory(
   {
     name: "table/storm",
-    summary: "Random faults test a table that has only the index it needs.",
+    summary: "A table with one secondary index serves requests under random faults.",
     parts: part(),
     expects: "holds",
     about: table.invariants.map(({ name }) => name),

@@ -6,7 +6,7 @@ import { pages } from "./stories.ts"
 export const webStorm = defineStory(
   {
     name: "web/storm",
-    summary: "Random faults test the correct design of a web server under load.",
+    summary: "A busy web server runs under random faults.",
     parts: partOf(web)(),
     expects: "holds",
     about: web.invariants.map(({ name }) => name),

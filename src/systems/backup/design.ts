@@ -15,7 +15,7 @@ export const designs = {
   retention: {
     description: "When does the primary delete a segment of its write-ahead log (WAL)?",
     values: {
-      "until-archived": "The primary keeps a WAL segment until the archive has it.",
+      "until-archived": "The primary keeps a WAL segment until it is archived.",
       "fixed-time": {
         description: "The primary deletes a WAL segment after 1 hour, even if it is not archived.",
         breaks: ["losses-stay-within-the-rpo"],

@@ -138,7 +138,7 @@ export const designs = {
   ack: {
     description: "When does the active region acknowledge an order?",
     values: {
-      quorum: "A majority of regions has an order before it is acknowledged.",
+      quorum: "A customer's order is acknowledged once a majority of regions has stored it.",
       bounded: "Orders are acknowledged at once only while replication lag is within the recovery point objective.",
       async: {
         description: "Orders are always acknowledged at once, however large the replication lag is.",
@@ -177,9 +177,9 @@ export const designs = {
   copies: {
     description: "When is a change to a document acknowledged?",
     values: {
-      "two-regions": "Two regions have a change before it is acknowledged.",
+      "two-regions": "A write is acknowledged once 2 regions have stored it.",
       "one-region": {
-        description: "Only the user's region needs a change to acknowledge it.",
+        description: "A write is acknowledged once the user's own region has stored it.",
         breaks: ["acknowledged-changes-have-a-copy"],
         unspecified: ["acknowledged-changes-are-kept"],
       },

@@ -12,9 +12,9 @@ export const designs = {
   acks: {
     description: "When does the leader acknowledge an entry?",
     values: {
-      all: "A majority of brokers has an entry on disk before it is acknowledged.",
+      all: "The leader acknowledges an entry once a majority of brokers has stored it on disk.",
       leader: {
-        description: "The leader acknowledges from memory, before any disk has the entry.",
+        description: "The leader acknowledges from memory, before the entry is on any disk.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: ["consumed-in-order", "read-to-the-end"],
       },

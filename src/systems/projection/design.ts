@@ -155,7 +155,7 @@ export const designs = {
   read: {
     description: "When does a view serve a read?",
     values: {
-      token: "A read waits until the view has every event that the client has written or seen (session token).",
+      token: "A read waits until the view has applied every event that the client has written or seen (session token).",
       any: {
         description: "A view serves reads at once, however far it lags behind.",
         breaks: ["read-your-writes", "monotonic-reads"],

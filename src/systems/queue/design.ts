@@ -5,9 +5,9 @@ export const designs = {
   durability: {
     description: "When does the broker acknowledge a message?",
     values: {
-      quorum: "A majority of brokers has a message on disk before it is acknowledged.",
+      quorum: "The leader acknowledges a message once a majority of brokers has stored it on disk.",
       memory: {
-        description: "The leader acknowledges from memory, before any disk has the message.",
+        description: "The leader acknowledges from memory, before the message is on any disk.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "acknowledged-messages-are-processed",

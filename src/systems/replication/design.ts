@@ -5,11 +5,11 @@ export const designs = {
   ack: {
     description: "When does the primary acknowledge a write?",
     values: {
-      quorum: "A quorum (a majority) has a write on disk before the primary acknowledges it.",
+      quorum: "The primary acknowledges a write once a quorum (a majority) has stored it on disk.",
       applied: "A quorum has stored and applied a write before the primary acknowledges it.",
-      all: "Every node has a write on disk before the primary acknowledges it.",
+      all: "The primary acknowledges a write once every node has stored it on disk.",
       two: {
-        description: "Two nodes have a write on disk before it is acknowledged, whatever the cluster size.",
+        description: "The primary acknowledges a write once 2 nodes have stored it, whatever the cluster size.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -20,12 +20,12 @@ export const designs = {
         ],
       },
       local: {
-        description: "Only the primary needs a write on disk to acknowledge it (asynchronous replication).",
+        description: "The primary acknowledges a write once it is on its own disk (asynchronous replication).",
         breaks: ["acknowledged-writes-survive", "every-successor-is-complete"],
         unspecified: ["read-your-writes", "monotonic-reads", "state-is-a-prefix", "converges"],
       },
       memory: {
-        description: "The primary acknowledges from memory, before any disk has the write.",
+        description: "The primary acknowledges from memory, before the write is on any disk.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -37,7 +37,7 @@ export const designs = {
       },
       // A primary may leave its own disk out (Ongaro 2014, "Consensus: Bridging Theory and Practice", section 10.2.1), but not count it.
       "unsynced-primary": {
-        description: "The primary counts itself in the quorum before its own disk has the write.",
+        description: "The primary counts itself in the quorum before it has synced the write.",
         breaks: ["acknowledged-writes-survive"],
         unspecified: [
           "every-successor-is-complete",
@@ -55,7 +55,7 @@ export const designs = {
       "own-epoch": "Only entries of the current epoch commit by quorum. Earlier entries commit with them.",
       // Ongaro and Ousterhout 2014, "In Search of an Understandable Consensus Algorithm", section 5.4.2 and Figure 8.
       "any-epoch": {
-        description: "Any entry commits once a quorum has it, even an entry of an earlier epoch.",
+        description: "Any entry commits once a quorum stores it, even an entry of an earlier epoch.",
         // It takes four elections at the right instants: storms hardly ever show it, and aimed runs do.
         breaks: ["acknowledged-writes-survive"],
         unspecified: [

@@ -126,10 +126,10 @@ export const shop = defineSystem({
     confirm: {
       description: "When does the server confirm an order?",
       values: {
-        "when-done": "The store, the queue and the event log all have an order before the server confirms it.",
+        "when-done": "The server confirms an order once the store, the queue and the event log have all saved it.",
         "at-once": {
           description:
-            "The server confirms an order early, once the store has it, and does the rest in the background.",
+            "The server confirms an order early, once the store has saved it, and does the rest in the background.",
           breaks: ["confirmed-orders-are-everywhere"],
           unspecified: ["confirmed-orders-are-shown"],
         },
