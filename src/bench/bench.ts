@@ -52,9 +52,9 @@ const nano = 1e-9
  * or to a run without trace and digest. To renew them, run `npm run bench -- --only time --only messages --only calls` on a quiet machine.
  */
 const kernelLimits = {
-  W1: { ofRaw: 0.063, overTestClock: 5.9 },
-  W2: { ofRaw: 0.027, overTestClock: 11.2, plainOfRaw: 0.076, ofUntraced: 0.58 },
-  W3: { ofRaw: 0.013, overTestClock: 11.8 },
+  W1: { ofRaw: 0.049, overTestClock: 5.9 },
+  W2: { ofRaw: 0.021, overTestClock: 11.2, plainOfRaw: 0.058, ofUntraced: 0.58 },
+  W3: { ofRaw: 0.0115, overTestClock: 9.7 },
 } as const
 
 /** The cost of an operation, and its speed relative to the raw heap. */
