@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The watchdog counts the time in which a job could have been heard: not that between Ctrl-Z and `fg`. */
 import { expect, it, onTestFinished, vi } from "vitest"
 import { Job } from "../../src/cli/job.ts"

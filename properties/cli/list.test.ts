@@ -1,7 +1,7 @@
 /** `list`: the overview, the page of a system, and whether its marks are true. */
+import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { run } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { listJson } from "../../src/cli/as-json.ts"
@@ -60,12 +60,12 @@ describe("list SYSTEM", () => {
   })
 })
 
-it.each(scenarios.map((each) => [each.name, each] as const))(
-  "the scripted run of %s ends as its mark says",
-  { tags: "slow" },
-  (_, scenario) => {
-    const { verdict } = run(scenario, scenario.story(1), { keep: "nothing", digest: false, figures: false })
-    expect(verdict === "violated").toBe(scenario.expects === "violated" && scenario.needsFault !== true)
-    if (scenario.needsFault) expect(scenario.expects).toBe("violated")
-  },
-)
+// fingerprints.test.ts checks that the verdicts in this file are those of the scripted runs.
+const fingerprints = readFileSync(new URL("../fingerprints.tsv", import.meta.url), "utf8").split("\n")
+
+it.each(scenarios)("the scripted run of $name ends as its mark says", ({ name, expects, needsFault }) => {
+  const [, , verdict] = fingerprints.find((line) => line.startsWith(`${name}\t`))?.split("\t") ?? []
+  expect(verdict).toBeDefined()
+  expect(verdict === "violated").toBe(expects === "violated" && needsFault !== true)
+  if (needsFault) expect(expects).toBe("violated")
+})

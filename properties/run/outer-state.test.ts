@@ -1,3 +1,4 @@
+// @module-tag slow
 /** State at the top of a module outlives crashes and runs: it is found in the source, and what is none is left alone. */
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
@@ -47,7 +48,7 @@ describe("state outside of the nodes", () => {
     expect(found(declared, uses)).toEqual([])
   })
 
-  it("makes a pass unknown, though no run can tell", { tags: "slow" }, async () => {
+  it("makes a pass unknown, though no run can tell", async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
     const told = /`badges` \(badge\.ts:10\) is defined outside the nodes: it survives crashes/
     const { code, out } = await ask("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)

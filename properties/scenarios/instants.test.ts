@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Faults where they matter: a design that lacks a mechanism falls to the strike for which the mechanism is there, and every sound design
  * withstands as much as it says that it tolerates, right after any step.

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The stories of the event store say what happens in them, and their figures follow from what they set: change the cause, and they change. */
 import { describe, expect, it } from "vitest"
 import { type Input, run } from "#run"
@@ -153,7 +154,7 @@ describe("a row that everybody increments", () => {
   const rate = (size: Input["size"], count = "one-row") =>
     figure(play("hot-counter", { size, design: { count } }), "actions")
 
-  it("takes one increment for each time that it is held, on any disk", { tags: "slow" }, () => {
+  it("takes one increment for each time that it is held, on any disk", () => {
     for (const hold of [6, 20]) {
       expect(rate({ hold })).toBeLessThanOrEqual(1000 / hold)
       expect(rate({ hold })).toBeGreaterThan(850 / hold)

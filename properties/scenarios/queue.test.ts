@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The stories of the queue say what happens in them, and their figures follow from what they set: change the cause, and they change. */
 import { describe, expect, it } from "vitest"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
@@ -41,7 +42,7 @@ const publish = { _tag: "publish", poison: false, delay: 0 }
 const stories = scenarios.filter(({ name, expects }) => name.startsWith("queue/") && expects === "violated")
 
 describe.each(stories.map((scenario) => [scenario.name.slice(6), scenario] as const))("%s", (name, scenario) => {
-  it("breaks what it is about, and nothing under the sound design", { tags: "slow" }, () => {
+  it("breaks what it is about, and nothing under the sound design", () => {
     for (const seed of [1, 2]) {
       for (const each of scenario.about) expect(broken(play(name, {}, seed)), `seed ${seed}`).toContain(each)
       const designs = Object.values(scenario.parts).flatMap(({ design, system }) =>
@@ -54,7 +55,7 @@ describe.each(stories.map((scenario) => [scenario.name.slice(6), scenario] as co
 })
 
 describe("the uploads", () => {
-  it("are absorbed: 850 wait after a minute, and the last is done after six and a half", { tags: "slow" }, () => {
+  it("are absorbed: 850 wait after a minute, and the last is done after six and a half", () => {
     const result = play("uploads")
     expect(result.verdict).toBe("holds")
     expect(Math.abs(figure(result, "deepest") - 850)).toBeLessThan(20)

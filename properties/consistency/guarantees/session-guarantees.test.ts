@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The session guarantees against their definitions: for every order of the versions, what each session saw. */
 import { describe } from "vitest"
 import {

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The balancers: how long a dead server is not noticed, a cold one is spared, and a cart is complete. */
 import { describe, expect, it } from "vitest"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
