@@ -37,7 +37,7 @@ export const work = Command.make(
     yield* begin({ url, code: codeOf(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
   }),
 ).pipe(
-  Command.withDescription("Run tasks from `shake --queue` and `matrix --queue` until stopped"),
+  Command.withDescription("Start a worker that runs the tasks queued by `shake --queue` and `matrix --queue`"),
   Command.withExamples([
     {
       description: "Run tasks in 4 processes",

@@ -37,7 +37,7 @@ export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
   ...result,
   verdict: result.verdict === "holds" ? "unknown" : result.verdict,
   invariants: result.invariants.map((each) =>
-    each.verdict === "holds" ? { ...each, verdict: "unknown", waits: `not judged: ${why}` } : each,
+    each.verdict === "holds" ? { ...each, verdict: "unknown", waits: `not checked: ${why}` } : each,
   ),
 })
 

@@ -56,7 +56,7 @@ export const designs = {
   verify: {
     description: "Are restores tested?",
     values: {
-      restore: "The scheduler tests a restore every hour, and starts a new base backup if it fails.",
+      restore: "The scheduler tests a restore every hour, and starts a new base backup if that test fails.",
       none: {
         description: "Restores are never tested.",
         breaks: ["latest-backup-is-restorable"],

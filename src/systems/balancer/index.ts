@@ -155,7 +155,8 @@ export const balancer = defineSystem({
     rejoin: {
       description: "How much traffic does a server get when it returns to rotation?",
       values: {
-        "slow-start": "A returning server gets one request at a time for its first 100 (slow start).",
+        "slow-start":
+          "A server that returns to rotation gets one request at a time until it has served 100 requests (slow start).",
         "at-once": {
           description: "A returning server gets its full share of requests at once.",
           breaks: ["returning-servers-start-slowly"],

@@ -68,7 +68,8 @@ const designs = {
   evict: {
     description: "Which entry does a full cache evict?",
     values: {
-      tinylfu: "The cache evicts the LRU entry only for a key that is used more often (TinyLFU).",
+      tinylfu:
+        "A new key replaces the least recently used entry only if the new key is requested more often (TinyLFU).",
       lfu: "The cache evicts the least frequently used entry (LFU).",
       lru: {
         description: "The cache evicts the least recently used entry (LRU).",

@@ -12,11 +12,11 @@ export const designs = {
     description: "Which fills does a cache accept?",
     values: {
       versioned: {
-        description: "The cache rejects a fill that is older than the newest version it knows.",
+        description: "The cache refuses to store a row if it already knows of a newer version of that row.",
         aliases: ["current"],
       },
       unconditional: {
-        description: "The cache accepts every fill, even one with an outdated row.",
+        description: "The cache stores every row that a web server sends after a miss, even an outdated row.",
         aliases: ["anyone"],
         ...stale,
       },

@@ -44,9 +44,10 @@ export const cdn = defineSystem({
     purge: {
       description: "What does a purge do?",
       values: {
-        epoch: "A purge empties the cache, and responses that are in flight are not cached.",
+        epoch: "A purge empties the cache, and the cache does not store responses that it requested before the purge.",
         delete: {
-          description: "A purge empties the cache, but responses that are in flight are still cached.",
+          description:
+            "A purge empties the cache, but a response requested before the purge can refill it with old content.",
           breaks: ["purged-content-is-gone"],
         },
       },
@@ -56,7 +57,8 @@ export const cdn = defineSystem({
       values: {
         "content-hash": "Asset URLs contain a content hash, and all origins get the assets before the page.",
         "hash-only": {
-          description: "Asset URLs contain a content hash, but each origin gets assets and page in turn.",
+          description:
+            "Asset URLs contain a content hash, but one origin gets the new page before the other has the new assets.",
           breaks: ["pages-have-their-files"],
         },
         "query-version": {
@@ -79,7 +81,8 @@ export const cdn = defineSystem({
     fallback: {
       description: "How does an origin serve users who cannot reach the CDN?",
       values: {
-        "serve-stale": "The origin serves cached copies, and sheds requests that would wait too long.",
+        "serve-stale":
+          "The origin serves cached copies to users who bypass the CDN, and rejects requests that would wait too long.",
         origin: {
           description: "The origin renders every page, and queues requests without a limit.",
           breaks: ["origin-is-not-overloaded"],

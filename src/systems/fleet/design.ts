@@ -56,7 +56,8 @@ export const designs = {
   rollout: {
     description: "Which servers get a new release first?",
     values: {
-      canary: "One canary gets the release. The rest follow if it fails under 2 % of 1,000 requests.",
+      canary:
+        "One canary server gets the release first. Other servers get it if under 2 % of 1,000 canary requests fail.",
       everywhere: {
         description: "All servers get the release one after another, with no canary.",
         breaks: ["bad-releases-stop-at-the-canary"],

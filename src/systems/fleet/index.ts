@@ -182,7 +182,7 @@ export const fleet = defineSystem({
         ),
     ),
     "fleet-size-fits-the-load": always(
-      "The number of servers is never below the minimum, nor above 1.5× what the peak load needs, plus 1.",
+      "The number of servers is at least the minimum, and at most 1.5 × N + 1 if the peak load needs N servers.",
       ({ on, check, parameters: size }) => {
         let most = 0
         const course = new Course<number>((running) => `${running} servers are running or starting`)
@@ -221,7 +221,7 @@ export const fleet = defineSystem({
       },
     ),
     "backlogs-get-servers": eventually(
-      "Within 2 minutes after the faults end, the queue's backlog has as many servers as it needs.",
+      "Within 2 minutes after the faults end, the fleet has enough servers to process the queue's backlog.",
       answers(Fleet, "upload"),
       ({ on, parameters: size }) => {
         let [images, most, running] = [0, 0, 0]

@@ -13,7 +13,8 @@ export const designs = {
         unspecified: ["dead-regions-are-not-named", "users-reach-a-live-region", "traffic-follows-the-policy"],
       },
       "each-probe": {
-        description: "The latest probe of each prober decides a region's health by majority, with no hysteresis.",
+        description:
+          "A region is marked as down as soon as the latest probe fails for a majority of probers (no hysteresis).",
         breaks: ["no-flapping"],
         unspecified: ["returning-regions-are-eased-in"],
       },
@@ -42,7 +43,7 @@ export const designs = {
   locate: {
     description: "Which location does the name server use for routing?",
     values: {
-      client: "The user's subnet decides the region. The resolver forwards it (EDNS Client Subnet).",
+      client: "DNS chooses the region by the user's subnet, which the resolver forwards (EDNS Client Subnet).",
       resolver: {
         description: "The resolver's location decides the region, wherever its users are.",
         breaks: ["traffic-follows-the-policy"],
@@ -54,7 +55,8 @@ export const designs = {
     values: {
       ttl: "Resolvers honor the TTL of each DNS record.",
       "known-margin": {
-        description: "One resolver exceeds the TTL by a known margin, the parameter overstay.",
+        description:
+          "One resolver caches records beyond their TTL, by a known margin that the parameter overstay sets.",
         aliases: ["declared"],
       },
       "ignore-ttl": {
@@ -202,7 +204,7 @@ export const designs = {
   session: {
     description: "How does a region serve a user who comes from another region?",
     values: {
-      token: "A region checks the session token, and rejects a read if it lacks any of the user's changes.",
+      token: "A region rejects a read if the session token shows that the region lacks some of the user's changes.",
       local: {
         description: "A region returns its local copy, even if that lacks the user's changes.",
         breaks: ["sessions-see-their-own-changes"],

@@ -125,7 +125,8 @@ export const list = defineSystem({
           breaks: ["the-list-drains"],
         },
         "lrange-ltrim": {
-          description: "The job reads with LRANGE, then trims with LTRIM at the end where clients push new events.",
+          description:
+            "The job reads events with LRANGE, then uses LTRIM to cut the same end of the list that clients push to.",
           breaks: ["pushed-is-stored-or-queued"],
           unspecified: ["the-list-drains"],
         },

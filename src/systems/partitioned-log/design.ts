@@ -23,9 +23,10 @@ export const designs = {
   offsets: {
     description: "When does a consumer commit its offset?",
     values: {
-      "after-effect": "A consumer commits after the batch's effects are durable (at-least-once).",
+      "after-effect": "A consumer commits its offset after the batch's effects are durable (at-least-once).",
       "before-effect": {
-        description: "A consumer commits on receiving a batch, before it processes the batch (at-most-once).",
+        description:
+          "A consumer commits its offset as soon as it receives a batch, before processing it (at-most-once).",
         breaks: ["consumed-in-order"],
         unspecified: ["read-to-the-end"],
       },

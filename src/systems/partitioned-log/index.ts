@@ -48,7 +48,7 @@ export const partitionedLog = defineSystem({
       "An acknowledged entry is in the log of the leader broker, and of every later leader.",
     ),
     "consumed-in-order": always(
-      "Each partition is consumed in order without gaps, and never by an older generation after a newer one.",
+      "Each partition is consumed in order without gaps, and never by an older group generation after a newer one.",
       ({ on, check }) => {
         const positions = new Map<number, Position>()
         /** What each generation has read of each partition last. */

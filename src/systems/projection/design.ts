@@ -30,9 +30,10 @@ export const designs = {
     description: "What happens when two commands change the same payment concurrently?",
     values: {
       "expected-version":
-        "A version check rejects the second command, which reloads and retries (optimistic concurrency).",
+        "The store rejects a command based on a stale version, and the client retries (optimistic concurrency).",
       "last-wins": {
-        description: "The store accepts both commands, although each was based on the old state.",
+        description:
+          "The store accepts two concurrent commands, although neither takes the other's change into account.",
         breaks: ["no-lost-update"],
       },
     },
@@ -167,7 +168,8 @@ export const designs = {
     values: {
       folded: "The projection updates every summary when it applies the rename event.",
       "by-hand": {
-        description: "The application copies the new name to each payment that it finds.",
+        description:
+          "After a user is renamed, the application looks up that user's payments and writes the new name to each one.",
         breaks: ["copied-names-follow"],
         unspecified: ["views-are-folds"],
       },
@@ -216,7 +218,7 @@ export const designs = {
         breaks: ["the-sink-is-a-prefix"],
       },
       "updated-at": {
-        description: "A job polls by timestamp for rows that are newer than its newest row.",
+        description: "A job polls for rows whose timestamp is later than that of the newest row it has already copied.",
         breaks: ["the-sink-is-a-prefix"],
       },
     },
@@ -257,7 +259,7 @@ export const designs = {
     description: "In which order does an online schema migration run its steps?",
     values: {
       "dual-write-first":
-        "Dual writes start before the backfill. The migration then verifies, switches reads and contracts.",
+        "The migration starts dual writes, backfills, verifies, switches reads, and then drops the old column.",
       "backfill-first": {
         description: "The backfill runs before dual writes start.",
         breaks: ["old-and-new-shape-agree"],

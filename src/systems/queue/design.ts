@@ -57,7 +57,7 @@ export const designs = {
   retry: {
     description: "What happens to a message that keeps failing?",
     values: {
-      "dead-letter": "A dead-letter queue takes a message after its last allowed attempt.",
+      "dead-letter": "The broker moves a message to the dead-letter queue when its last allowed attempt fails.",
       forever: {
         description: "The broker redelivers a failing message forever.",
         breaks: ["poison-is-parked"],
@@ -94,7 +94,8 @@ export const designs = {
   release: {
     description: "What happens to a message when its lease (visibility timeout) expires?",
     values: {
-      return: "An expired lease returns the message to the queue and counts as a failed attempt.",
+      return:
+        "When a worker's lease on a message expires, the broker requeues the message and counts a failed attempt.",
       forget: {
         description: "The broker forgets a message when its lease expires.",
         breaks: ["every-message-is-accounted-for"],

@@ -52,7 +52,8 @@ export const designs = {
   commit: {
     description: "Which entries does the primary commit once a quorum has them?",
     values: {
-      "own-epoch": "Only entries of the current epoch commit by quorum. Earlier entries commit with them.",
+      "own-epoch":
+        "An entry of the current epoch commits once a quorum stores it, which also commits all earlier entries.",
       // Ongaro and Ousterhout 2014, "In Search of an Understandable Consensus Algorithm", section 5.4.2 and Figure 8.
       "any-epoch": {
         description: "Any entry commits once a quorum stores it, even an entry of an earlier epoch.",
@@ -73,7 +74,8 @@ export const designs = {
     values: {
       session: "Any node that has caught up with the client's session token serves the read.",
       confirmed: "The primary serves a read after a quorum confirms that it is still the primary.",
-      lease: "The primary serves reads under a lease, during which a quorum elects no other node.",
+      lease:
+        "The primary serves reads while it holds a lease: a quorum's promise not to elect another node for a time.",
       "wall-clock-lease": {
         description: "The primary times its read lease by the wall clock, which can jump back.",
         breaks: ["read-your-writes", "monotonic-reads"],

@@ -33,7 +33,7 @@ export const designs = {
   check: {
     description: "What does a shard do with a request that was routed by a stale shard map?",
     values: {
-      epoch: "A shard rejects requests routed by a stale map, and returns its own map.",
+      epoch: "A shard rejects a request that was routed with a stale shard map, and sends its own map to the router.",
       cached: {
         description: "A shard serves every request, even one routed by a stale cached map.",
         breaks: ["acknowledged-writes-are-read", "resharding-settles"],
@@ -54,7 +54,8 @@ export const designs = {
   reshard: {
     description: "How do keys move between shards while they are in use?",
     values: {
-      "double-write": "Versioned copies and dual writes move the keys, and the map switches after verification.",
+      "double-write":
+        "The old shard copies versioned rows and forwards new writes. The map switches once the copy is verified.",
       "flip-first": {
         description: "The shard map switches first, and the data moves afterwards.",
         breaks: ["acknowledged-writes-are-read", "reads-do-not-go-back"],
@@ -107,7 +108,8 @@ export const designs = {
     values: {
       "move-first": "A celebrity key's data moves first, and then the shard map changes for all routers.",
       "router-list": {
-        description: "A router uses its own celebrity list to send the key to the dedicated shard.",
+        description:
+          "Each router keeps its own list of celebrity keys, and sends requests for those keys to a dedicated shard.",
         aliases: ["if-in-list"],
         breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch"],
         unspecified: [
@@ -126,7 +128,8 @@ export const designs = {
       "shard-by-shard":
         "Shards migrate one by one, in batches. Readers accept both formats until the last shard is done.",
       "one-script": {
-        description: "One script visits each shard once, and readers then assume the new format.",
+        description:
+          "A script tries to migrate each shard once. Readers then expect the new format, even if a shard was missed.",
         breaks: ["rows-can-be-read"],
         // What nobody can read is nobody's answer.
         unspecified: [
@@ -152,7 +155,7 @@ export const designs = {
   audit: {
     description: "How does an audit compute the total of all accounts?",
     values: {
-      snapshot: "The audit includes pending transfers, and repeats until 2 passes in a row agree.",
+      snapshot: "The audit sums balances and pending transfers, and reads them again until 2 passes in a row agree.",
       balances: {
         description: "The audit sums balances one by one, without a snapshot.",
         breaks: ["every-audit-finds-the-total"],
@@ -162,7 +165,7 @@ export const designs = {
   gather: {
     description: "What does a scatter-gather scan do when a shard does not respond?",
     values: {
-      deadline: "A scan lists the missing shards and returns a partial result at its deadline.",
+      deadline: "At its deadline, a scan returns a partial result and lists the shards that have not responded.",
       wait: { description: "A scan waits for every shard, with no deadline.", breaks: ["scans-end-in-time"] },
       silent: {
         description: "A scan silently omits shards that miss its deadline.",
@@ -173,7 +176,7 @@ export const designs = {
   page: {
     description: "How does pagination across shards find the next page?",
     values: {
-      cursors: "Each shard continues after the last key returned (keyset pagination).",
+      cursors: "For the next page, each shard is read from after the last key already returned (keyset pagination).",
       offset: {
         description: "Each page rereads the shards from the start and skips a number of keys (offset pagination).",
         breaks: ["pages-neither-skip-nor-repeat"],
@@ -191,7 +194,8 @@ export const designs = {
         unspecified: ["posts-reach-followers"],
       },
       "memory-cursor": {
-        description: "The fan-out cursor is only in memory while a worker copies posts to every inbox.",
+        description:
+          "A worker copies posts to every inbox, but keeps its progress only in memory, where a crash loses it.",
         aliases: ["forgetful"],
         breaks: ["posts-reach-followers"],
         unspecified: ["posts-once-in-order"],

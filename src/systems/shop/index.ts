@@ -129,7 +129,7 @@ export const shop = defineSystem({
         "when-done": "The server confirms an order once the store, the queue and the event log have all saved it.",
         "at-once": {
           description:
-            "The server confirms an order early, once the store has saved it, and does the rest in the background.",
+            "The server confirms an order once the store has saved it, before the queue and the event log have it.",
           breaks: ["confirmed-orders-are-everywhere"],
           unspecified: ["confirmed-orders-are-shown"],
         },

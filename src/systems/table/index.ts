@@ -148,9 +148,9 @@ export const table = defineSystem({
     action: {
       description: "What does the database write for each user action?",
       values: {
-        append: "The database appends one row. Totals are computed later from the rows.",
+        append: "The database appends one row for each user action. Totals are computed later from those rows.",
         "eight-counters": {
-          description: "The database increments 8 counters, each in a table with the same indexes.",
+          description: "For each user action, the database increments 8 counters, each in its own indexed table.",
           breaks: ["actions-write-few-pages"],
         },
       },

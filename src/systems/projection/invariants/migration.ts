@@ -83,7 +83,7 @@ export const migration = {
     },
   ),
   "every-release-works": showsTheLatest(
-    "Every running release of the application reads the latest write, whichever release made it.",
+    "Every running release of the application reads the latest value, whichever release wrote that value.",
     (release) => (release === 0 ? undefined : `release ${release}`),
   ),
   "other-services-work-on": showsTheLatest(

@@ -87,7 +87,7 @@ export const views = {
     },
   ),
   "views-are-folds": always(
-    "Each event changes a view exactly as it changes a join over the write-side tables.",
+    "Each event changes a view exactly as it would change the same view computed from the write-side tables.",
     ({ on, check }) => {
       let tables = new Tables()
       /** What a join gives for each event, by its position. */

@@ -37,7 +37,7 @@ class Ledger {
 }
 
 const accounted = always(
-  "Every published message is in exactly one state, at all times and on every broker.",
+  "On every broker, each message is always in exactly one state: ready, leased, delayed, done, dead or dropped.",
   ({ on, check }) => {
     /** By broker: what it has taken, and by group where it is. */
     const taken = new Map<string, Set<string>>()
