@@ -1,12 +1,20 @@
+import { globSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { defineConfig } from "vitest/config"
+import { defaultExclude, defineConfig } from "vitest/config"
+
+/** The files that contain only slow tests. Vitest would import them just to skip their tests, so the fast tier excludes them. */
+const slowFiles = (): string[] =>
+  globSync("**/*.test.ts", { cwd: import.meta.dirname }).filter((file) =>
+    readFileSync(join(import.meta.dirname, file), "utf8").startsWith("// @module-tag slow"),
+  )
 
 export default defineConfig({
   root: import.meta.dirname,
   ssr: { resolve: { conditions: ["snowglobe-source"] } }, // the doors open on src, here and in worker threads
   test: {
     include: ["**/*.test.{ts,tsx}", "../demos/*.test.ts", "../demos/{tutorial/final,property-based}/*.test.ts"],
+    exclude: [...defaultExclude, ...(process.argv.includes("!slow") ? slowFiles() : [])],
     tags: [{ name: "slow", description: "Runs in `npm run test:slow`, and not in `npm test`." }],
     globalSetup: "build.ts",
     setupFiles: "setup.ts",
