@@ -163,7 +163,7 @@ export const check = Command.make(
       Flag.withDefault(false),
       Flag.withDescription("Always check the weaker consistency models too"),
     ),
-    svg: flags.text("svg", "FILE", "Save a diagram of the evidence as an SVG file"),
+    svg: flags.text("svg", "FILE", "Save an SVG diagram of the operations that prove a violation"),
     json: flags.json,
   },
   Effect.fnUntraced(function* (typed) {

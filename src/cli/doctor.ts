@@ -18,7 +18,7 @@ export const doctor = Command.make(
   "doctor",
   {
     file: Argument.String("file").pipe(
-      Argument.withDescription("The module that the simulation imports, such as simulation.ts"),
+      Argument.withDescription("The file to scan together with its imports, usually the one that calls defineSystem"),
     ),
     json: flags.json,
   },

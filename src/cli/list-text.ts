@@ -95,7 +95,7 @@ const describeChoice = (design: ListedSystem["designs"][number], width: number):
         [
           description,
           ...(breaks.length === 0 ? [] : [`Violates ${listed(breaks)}.`]),
-          ...(unspecified.length === 0 ? [] : [`Does not guarantee ${listed(unspecified)}.`]),
+          ...(unspecified.length === 0 ? [] : [`These invariants are not guaranteed: ${listed(unspecified)}.`]),
         ].join(" "),
       ]),
     4,

@@ -51,7 +51,7 @@ export const lesson = Command.make(
       Argument.withDescription("The number of the lesson; without it, a menu opens"),
       Argument.optional,
     ),
-    answers: flags.text("answers", "LETTERS", "Check these answers, one letter per question"),
+    answers: flags.text("answers", "LETTERS", "Submit your predictions as one letter per question, such as ba"),
     faults: flags.text("faults", "SPEC", "Check whether these faults solve the lesson's challenge"),
     picks: flags.text("picks", "LETTERS", "Submit your answers to a multiple-choice challenge, one letter each"),
     repair: flags.text("repair", "LETTER", "Submit your choice of fix, such as b, and test it under random faults"),
