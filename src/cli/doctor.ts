@@ -11,7 +11,7 @@ import * as flags from "./flags.ts"
 import { exitWith } from "./status.ts"
 import { refuse } from "./usage.ts"
 
-const tell = ({ file, line, column, what, instead }: Escaping): string =>
+const formatProblem = ({ file, line, column, what, instead }: Escaping): string =>
   `${relative("", file)}:${line}:${column}  ${what}: ${instead}`
 
 export const doctor = Command.make(
@@ -33,7 +33,7 @@ export const doctor = Command.make(
     const said =
       found.length === 0
         ? [`✔ no problems in ${read}`]
-        : [...found.map(tell), "", `✗ ${plural(found.length, "problem")} in ${read}`]
+        : [...found.map(formatProblem), "", `✗ ${plural(found.length, "problem")} in ${read}`]
     yield* Console.log(json ? JSON.stringify({ files, found }) : said.join("\n"))
     if (found.length > 0) yield* exitWith(1)
   }),

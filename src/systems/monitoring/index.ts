@@ -178,12 +178,15 @@ export const monitoring = defineSystem({
       "An alert fires for every server that is unhealthy for 20 check intervals in a row.",
       (watch) => {
         const illFor = illness(watch)
-        const told = new Set<string>()
-        watch.on(facts(Alerted), ({ server: name }) => void told.add(name))
+        const alerted = new Set<string>()
+        watch.on(facts(Alerted), ({ server: name }) => void alerted.add(name))
         watch.on(facts(Looked), ({ server: name, isWell }, { time }) => {
-          if (isWell) told.delete(name)
+          if (isWell) alerted.delete(name)
           if (illFor(name, time) < 20) return
-          watch.check(told.has(name), () => `${name} has been unhealthy for 20 check intervals, and no alert has fired`)
+          watch.check(
+            alerted.has(name),
+            () => `${name} has been unhealthy for 20 check intervals, and no alert has fired`,
+          )
         })
       },
     ),
