@@ -18,8 +18,8 @@ describe("the matrix", () => {
       { design: {}, declared: { linearizable: "holds" } },
       { design: { write: "in-memory" }, declared: { linearizable: "violated" } },
     ])
-    const values = { save: "written", other: "x" }
-    const paired = { ...system, pairs: [{ values, breaks: [], unspecified: ["linearizable"] }] }
+    const values = { write: "in-memory" }
+    const paired = { ...system, pairs: [{ values, breaks: [], canBreak: {}, unspecified: { linearizable: "No." } }] }
     expect(variantsOf(paired).at(-1)).toEqual({ design: values, declared: { linearizable: "unspecified" } })
   })
 

@@ -1,6 +1,7 @@
 /** What the commands say in JSON, and the plain facts behind it: pure functions of scenarios and results. */
 import type { InvariantKind, Verdict } from "#consistency"
 import type { Design, System } from "#kit"
+import { isCorrect } from "#kit"
 import { inPart, isMistaken, type RunResult, resolve, type Scenario, type ShakeResult, type ViolationFound } from "#run"
 
 /** The exit code of a verdict. */
@@ -59,9 +60,11 @@ export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySy
       values: Object.entries(values).map(([name, value]) => ({
         name,
         description: value.description,
-        sound: value.breaks.length === 0,
+        sound: isCorrect(value),
         breaks: value.breaks,
-        unspecified: value.unspecified ?? [],
+        canBreak: value.canBreak,
+        unspecified: Object.keys(value.unspecified),
+        reasons: value.unspecified,
       })),
     })),
     invariants: system.invariants.map(({ name, kind, description }) => ({ name, kind, description })),

@@ -58,7 +58,7 @@ const carryOut = (
   }
   if (task._tag === "play") {
     const { input, invariant } = task
-    const { verdict } = run(named(task.scenario), input, { keep: "nothing", only: invariant })
+    const { verdict } = run(named(task.scenario), input, { keep: "nothing", only: invariant, toleratedOnly: true })
     return { _tag: "played", isBroken: verdict === "violated" }
   }
   const scenario = named(batch?.scenario)

@@ -84,6 +84,8 @@ export interface JudgeContext {
   readonly core: readonly string[]
   /** The size of the part. */
   readonly parameters: Readonly<Record<string, number>>
+  /** The chosen value of each design. */
+  readonly design?: Readonly<Record<string, string>>
   /** Microseconds since the start. */
   readonly now: () => number
   /** The id of the operation on account of which something happens just now; empty for none. */

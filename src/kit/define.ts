@@ -8,11 +8,11 @@ import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
 import { callingFile, dicePerFiber, Kind } from "#world"
 import { arbitraryOf, parametersIn } from "./arbitrary.ts"
-import { choicesOf, pairsOf, parametersOf } from "./designs.ts"
+import { designsOf, parametersOf } from "./designs.ts"
 import { type Events, listen } from "./events.ts"
 import type { Unnamed } from "./invariant.ts"
 import { type Expect, expectIn, expectKnown } from "./mistakes.ts"
-import type { Chosen, Designs, Given, NodeProgram, Outline, PairOutline } from "./outline.ts"
+import type { Chosen, Designs, Given, NodeProgram, Outline } from "./outline.ts"
 import { pictureOf } from "./picture.ts"
 import { type AnyAgent, type AnyNodes, given, Places } from "./places.ts"
 import { serve } from "./serve.ts"
@@ -128,6 +128,7 @@ const fields: Readonly<Record<keyof Outline<string, Designs, string, Rpc.Any, ne
   parameters: "optional",
   designs: "optional",
   pairs: "optional",
+  counterexamples: "optional",
   agent: "optional",
   quorum: "optional",
   tolerates: "optional",
@@ -157,6 +158,8 @@ const expectFields = (outline: object, expect: Expect): void => {
   expect(missing.length === 0, `the definition must include ${missing.join(" and ")}`)
 }
 
+type AnyDesigns = Parameters<typeof designsOf>[0]
+
 const kebabCase = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/
 
 export const defineSystem = <
@@ -176,7 +179,7 @@ export const defineSystem = <
   const invariants: Readonly<Record<string, Unnamed>> = outline.invariants
   const names = Object.keys(invariants)
   const parameters = parametersOf(outline.parameters ?? {}, expect)
-  const designs = choicesOf(outline.designs ?? {}, names, expect)
+  const { designs, pairs } = designsOf(outline as AnyDesigns, names, expect)
   const places = new Places(outline.nodes as unknown as AnyNodes, parameters, expect)
   const wires = wiresOf(outline.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
   const draw = drawerOf(
@@ -189,7 +192,6 @@ export const defineSystem = <
   const idsOf = (size: ParameterValues) => places.nodes(size).map(({ id }) => id)
   const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : places.idsOf(quorum, size))
   const isChecked = Object.values(invariants).some(({ atEnd }) => atEnd !== undefined)
-  const pairs = pairsOf((outline.pairs ?? []) as readonly PairOutline<Designs>[], designs, names, expect)
 
   const ownWords = ownWordsOf([labels ?? []].flat())
   const state = pictureOf(ownWords, outline.state ?? {}, leads, Object.values(invariants))

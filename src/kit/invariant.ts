@@ -52,6 +52,8 @@ export interface Watch {
   /** The nodes that are healed when the faults are over. */
   readonly core: readonly string[]
   readonly parameters: Readonly<Record<string, number>>
+  /** The chosen value of each design, for an invariant whose bound depends on what the design promises. */
+  readonly design: Readonly<Record<string, string>>
   /** Milliseconds since the start. */
   readonly now: () => number
 }
@@ -65,7 +67,7 @@ export interface InvariantOptions {
 }
 
 export interface EventuallyOptions extends InvariantOptions {
-  /** How long after the faults it may take. Without it, as long as the run lasts, but nothing else may have broken. */
+  /** How long after the faults it may take. Without it, as long as the run lasts. */
   readonly within?: Duration.Input
 }
 
@@ -101,7 +103,7 @@ class Watcher {
   }
 
   get watch(): Watch {
-    const { core, parameters: size, now } = this.#reading.context
+    const { core, parameters: size, design = {}, now } = this.#reading.context
     return {
       on: (events, handle) => this.#on(events, handle),
       check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
@@ -111,6 +113,7 @@ class Watcher {
       },
       core,
       parameters: size,
+      design,
       now: () => now() / 1000,
     }
   }
@@ -189,14 +192,14 @@ export const sometimes = (description: string, watch: (watch: Watch) => void): U
 })
 
 /**
- * Comes true once the faults are over. `about` are the events that put it to the test; `watch` returns what says what is still
- * missing.
+ * A liveness property: it must become true after the faults end. It is checked whenever enough nodes are healthy then, however many
+ * were down before. `about` are the events that exercise it; `watch` returns a function that says what is still missing.
  */
 export const eventually = (
   description: string,
   about: Events<unknown>,
   watch: (watch: Omit<Watch, "check">) => Missing,
-  { assumes = ["absence", "damage", "time"], within }: EventuallyOptions = {},
+  { assumes = ["damage", "time"], within }: EventuallyOptions = {},
 ): Unnamed => ({
   kind: "eventually",
   description,

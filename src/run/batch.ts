@@ -93,7 +93,12 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
 }
 
 /** How runs of a batch are played: nobody reads their traces. */
-export const unrecorded = { keep: "nothing", digest: false, figures: false } as const satisfies RunOptions
+export const unrecorded = {
+  keep: "nothing",
+  digest: false,
+  figures: false,
+  toleratedOnly: true,
+} as const satisfies RunOptions
 
 /**
  * Plays a run of a batch. One that is under way goes on, which saves half of what it costs; but whatever goes wrong in it has to go wrong

@@ -1,6 +1,6 @@
 /**
- * What a storm may do. A design declares how much it tolerates; faults within that are survivable, and every invariant is
- * judged. Beyond it, an invariant is judged only if it assumes nothing of the class that was exceeded.
+ * The fault budget: how many nodes may be down or damaged, and how wrong clocks may be, according to a system's `tolerates`.
+ * A violation under faults that exceed the budget is still reported, but searches do not count it against the design.
  */
 import type { Assumption } from "#consistency"
 import type { Budget } from "#kit"
@@ -9,6 +9,7 @@ import type { Input } from "./input.ts"
 import type { ResolvedPart } from "./resolve.ts"
 
 interface Absence {
+  readonly fault: Fault
   readonly nodes: readonly string[]
   readonly from: number
   readonly until: number
@@ -77,24 +78,28 @@ const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number):
     if (fault.kind === "upgrade") {
       const nodes = fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
       const slice = plannedLength(fault, calmAt) / Math.max(1, nodes.length)
-      return nodes.map((id, i) => ({ nodes: [id], from: fault.at + i * slice, until: fault.at + (i + 1) * slice }))
+      return nodes.map((id, i) => ({
+        fault,
+        nodes: [id],
+        from: fault.at + i * slice,
+        until: fault.at + (i + 1) * slice,
+      }))
     }
     const nodes = takesAway(fault, part)
     // A damaged node is as good as absent until it was rebuilt, which nobody can say beforehand.
     const until = isDamage(fault) ? Number.POSITIVE_INFINITY : endOf(fault, calmAt)
-    return nodes.length === 0 ? [] : [{ nodes, from: fault.at, until }]
+    return nodes.length === 0 ? [] : [{ fault, nodes, from: fault.at, until }]
   })
 
-/** The most nodes that are away at one instant. */
-const mostAbsent = (all: readonly Absence[]): number => {
-  const awayUntil = new Map<string, number>()
-  let most = 0
-  for (const { nodes, from, until } of all.toSorted((one, other) => one.from - other.from)) {
-    for (const node of nodes) awayUntil.set(node, Math.max(until, awayUntil.get(node) ?? until))
-    for (const [node, back] of awayUntil) if (back < from) awayUntil.delete(node)
-    most = Math.max(most, awayUntil.size)
+/** The faults in force at the first time at which more than `most` nodes are unavailable; empty if there is no such time. */
+const tooManyAbsent = (all: readonly Absence[], most: number): readonly Fault[] => {
+  let current: Absence[] = []
+  for (const absence of all.toSorted((one, other) => one.from - other.from)) {
+    current = [...current.filter(({ until }) => until >= absence.from), absence]
+    if (new Set(current.flatMap(({ nodes }) => nodes)).size > most)
+      return [...new Set(current.map(({ fault }) => fault))]
   }
-  return most
+  return []
 }
 
 /** The kinds of damage that a node withstands. */
@@ -103,41 +108,56 @@ const withstands = ({ damages }: Budget, as: string, node: string): readonly Fau
 
 const isEverywhere = (damages: Budget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
 
-/** The classes of which these faults exceed what a part tolerates. */
+const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly Fault[] =>
+  faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
+
+/** For each class of faults in which a part's budget is exceeded, the faults that exceed it. */
 export const exceeded = (
   part: ResolvedPart,
   faults: readonly Fault[],
   calmAt: number,
-  core: readonly string[],
-): ReadonlySet<Assumption> => {
+): ReadonlyMap<Assumption, readonly Fault[]> => {
   const budget = part.system.tolerates(part.parameters, part.design)
-  const beyond = new Set<Assumption>()
-  const ids = part.nodes.map(({ id }) => id)
-  const damaged = faults.filter((fault) => isDamage(fault) && ids.includes(fault.target))
-  if (new Set(damaged.map(({ target }) => target)).size > budget.damaged) beyond.add("damage")
-  if (damaged.some(({ kind, target }) => !withstands(budget, part.as, target).includes(kind))) beyond.add("damage")
-  for (const { kind, value = 0, target } of faults) {
-    if (!ids.includes(target)) continue
-    if (kind === "drift" && Math.abs(value) > budget.drift) beyond.add("time")
-    if ((kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump) beyond.add("time")
-  }
-  const gone = ids.filter((id) => !core.includes(id))
-  const forGood: Absence = { nodes: gone, from: calmAt, until: Number.POSITIVE_INFINITY }
-  const away = [...absences(faults, part, calmAt), ...(gone.length === 0 ? [] : [forGood])]
-  if (mostAbsent(away) > budget.absent) beyond.add("absence")
-  return beyond
+  const damages = damagesIn(part, faults)
+  const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
+    (kind === "drift"
+      ? Math.abs(value) > budget.drift
+      : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump) &&
+    part.nodes.some(({ id }) => id === target)
+  const byClass: readonly (readonly [Assumption, readonly Fault[]])[] = [
+    [
+      "damage",
+      new Set(damages.map(({ target }) => target)).size > budget.damaged
+        ? damages
+        : damages.filter(({ kind, target }) => !withstands(budget, part.as, target).includes(kind)),
+    ],
+    ["time", faults.filter(isWrongTime)],
+    ["absence", tooManyAbsent(absences(faults, part, calmAt), budget.absent)],
+  ]
+  return new Map(byClass.filter(([, excess]) => excess.length > 0))
 }
 
-/** How far a storm may go: all of it survived, or unbounded absence with damage and time within the budget. */
-export type StormMode = "survivable" | "safety-only"
+/**
+ * Whether a part has enough healthy nodes to make progress after the faults end. Nodes outside the input's `core` never return.
+ * A node with a damaged disk does not count as a substitute for them, because it needs the others to rebuild it.
+ */
+export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "faults" | "core">): boolean => {
+  const gone = part.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
+  if (gone.length === 0) return true
+  const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
+  return unhealthy.size <= part.system.tolerates(part.parameters, part.design).absent
+}
+
+/** Whether random faults may take down more nodes at a time than the budget allows. Damage and clock errors always stay within it. */
+export type StormMode = "survivable" | "any-outage"
 
 /** Drops the faults that go beyond what the parts tolerate, in order of their instants. */
 export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode: StormMode): readonly Fault[] => {
   const kept: Fault[] = []
   for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
     const fits = parts.every((part) => {
-      const beyond = exceeded(part, [...kept, fault], input.calmAt, input.core)
-      return !beyond.has("damage") && !beyond.has("time") && (mode === "safety-only" || !beyond.has("absence"))
+      const beyond = exceeded(part, [...kept, fault], input.calmAt)
+      return !beyond.has("damage") && !beyond.has("time") && (mode === "any-outage" || !beyond.has("absence"))
     })
     if (fits) kept.push(fault)
   }

@@ -39,6 +39,8 @@ export class Clients {
   readonly #unchecked: Queue[] = []
   /** How many calls have not returned. */
   open = 0
+  /** Counts the operations of the input, without the checks at the end of the run. */
+  readonly calls = { started: 0, succeeded: 0 }
   /** Whoever has not been served when faults have stopped does not ask any more. */
   isCalm = false
 
@@ -89,7 +91,9 @@ export class Clients {
       return
     }
     const { id, call } = operation
+    this.calls.started++
     this.#do(queue, { id, call, ordinal, program: part.system.perform(call, session, id) }, (returned) => {
+      if (returned.outcome._tag === "ok") this.calls.succeeded++
       this.#histories.get(part.as)?.push(returned)
       this.#next(queue)
     })

@@ -2,6 +2,7 @@
 import type { Invariant, Margin, Verdict, Violation } from "#consistency"
 import type { Figure } from "#kit"
 import type { Trace } from "#sim"
+import type { Fault } from "#world"
 import type { Input } from "./input.ts"
 import type { Scenario } from "./scenario.ts"
 
@@ -14,6 +15,8 @@ export interface InvariantResult {
   /** How often the invariant was put to the test. */
   readonly exercised: number
   readonly violation?: Violation & { readonly at: number; readonly entry: number }
+  /** Set for a violation under faults that the design does not tolerate: the faults that exceed its budget. */
+  readonly untolerated?: readonly Fault[]
   /** When the invariant was first put to the test. */
   readonly tested?: { readonly at: number; readonly entry: number }
   /** Why the verdict is unknown, or what an `eventually` still waited for. */
@@ -64,6 +67,8 @@ export interface RunResult {
   readonly invariants: readonly InvariantResult[]
   /** How many faults of each kind changed something. */
   readonly faultsFired: Readonly<Record<string, number>>
+  /** How many of the input's operations the clients started, and how many of those succeeded. */
+  readonly calls: { readonly started: number; readonly succeeded: number }
   readonly figures: readonly Figure[]
   readonly trace: Trace
   /** What a `drop` fault calls the message with a number, the `n` of its entries. */

@@ -56,7 +56,7 @@ describe("aimed runs", () => {
     const calm = { ...scenario.story(3), faults: [] }
     const told = ({ trace }: RunResult) =>
       [...trace].filter(({ at }) => at < calm.calmAt).map(({ at, kind, node, peer, n }) => [at, kind, node, peer, n])
-    const pursued = pursue(scenario, calm, "safety-only", "everything", new Dice(5)).result()
+    const pursued = pursue(scenario, calm, "any-outage", "everything", new Dice(5)).result()
     expect(pursued.input.faults.length).toBeGreaterThan(1)
     expect(told(run(scenario, pursued.input))).toEqual(told(pursued))
   })

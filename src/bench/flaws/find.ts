@@ -1,26 +1,30 @@
-/**
- * Prints which run of a shake is the first to break each invariant, seed by seed, as JSON: `find.ts SCENARIO DESIGN RUNS SEED…`. Where the design
- * declares nothing broken, whatever breaks first ends the search. It is a process of its own, for it may be a copy of the sources that plays.
- */
-import { playOfBatch, runOfBatch, variantsOf } from "#run"
-import { scenarios } from "#scenarios"
+/** The child process of `search`: it reads a `Search` from its argument, and prints a `SearchResult` as JSON. */
+import { enableCompileCache, registerHooks } from "node:module"
+import { mutatedSource, type Search, type SearchResult, urlOf } from "./mutant.ts"
 
-const [asked = "", design = "{}", runs = "0", ...seeds] = process.argv.slice(2)
-const scenario = scenarios.find(({ name }) => name === asked)
-const [part] = Object.values(scenario?.parts ?? {})
-if (scenario === undefined || part === undefined) throw new Error(`there is no scenario ${asked}`)
-const declared = variantsOf(part.system).find((each) => JSON.stringify(each.design) === design)?.declared ?? {}
-const broken = Object.keys(declared).filter((name) => declared[name] === "violated")
-Error.stackTraceLimit = 0
+const { scenario: name, mutant, runs, ...batch } = JSON.parse(process.argv[2] ?? "") as Search
 
-const firstBroken = (seed: number): Readonly<Record<string, number>> => {
-  const first: Record<string, number> = {}
-  const isFound = () => (broken.length > 0 ? broken.every((name) => name in first) : Object.keys(first).length > 0)
-  for (let nth = 0; nth < Number(runs) && !isFound(); nth++) {
-    const { invariants } = playOfBatch(scenario, runOfBatch(scenario, { seed, design: JSON.parse(design) }, nth))
-    for (const { name, verdict } of invariants) if (verdict === "violated") first[name] ??= nth
-  }
-  return first
+// The cache compares source texts, so it never serves a mutated module in place of the original.
+enableCompileCache()
+if (mutant !== undefined) {
+  const { href } = urlOf(mutant)
+  const source = mutatedSource(mutant)
+  registerHooks({
+    load: (url, context, next) => (url === href ? { ...next(url, context), source } : next(url, context)),
+  })
 }
+const { sweep } = await import("#run")
+const { scenarios } = await import("#scenarios")
 
-process.stdout.write(JSON.stringify(seeds.map((seed) => firstBroken(Number(seed)))))
+const scenario = scenarios.find((each) => each.name === name)
+if (scenario === undefined) throw new Error(`there is no scenario ${name}`)
+Error.stackTraceLimit = 0
+const before = process.cpuUsage()
+const [first] = sweep(scenario, batch, 0, runs).findings
+const { user, system } = process.cpuUsage(before)
+const result: SearchResult = {
+  ...(first?._tag === "violation" && { found: { run: first.run + 1, invariant: first.invariant } }),
+  ...(first?._tag === "defect" && { error: first.line }),
+  cpuSeconds: (user + system) / 1e6,
+}
+process.stdout.write(JSON.stringify(result))

@@ -1,81 +1,116 @@
 /**
- * `npm run flaws [-- --seeds 10] [--runs 1000] [--only SYSTEM]...`: how soon a shake finds what is wrong, seed by seed: the flaws that designs declare,
- * and the ones that are planted here, each in a copy of the sources that is removed afterwards. Takes minutes.
+ * The mutation score: how many small bugs `shake` finds, in which run, and at what cost.
+ *
+ *     npm run flaws -- [--only SYSTEM]... [--kind blatant|subtle] [--match TEXT] [--runs 400] [--seeds 1] [--jobs N] [--designs]
+ *
+ * `--designs` measures the flawed designs instead of the mutants. The exit code is 1 if a blatant mutant survives 100 runs.
  */
-import { spawnSync } from "node:child_process"
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { fileURLToPath } from "node:url"
+import { availableParallelism } from "node:os"
 import { parseArgs } from "node:util"
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import { spellDesign } from "#kit"
 import { variantsOf } from "#run"
 import { systems } from "#systems"
-import { type Planted, planted } from "./planted.ts"
+import { blatantRuns, type Search, type SearchResult, search, searchFor } from "./mutant.ts"
+import { mutants } from "./mutants/index.ts"
 
-const root = fileURLToPath(new URL("../../../", import.meta.url))
-
-const { values } = parseArgs({
+const { values: flags } = parseArgs({
   options: {
-    seeds: { type: "string", default: "10" },
-    runs: { type: "string", default: "1000" },
     only: { type: "string", multiple: true },
+    kind: { type: "string" },
+    match: { type: "string", default: "" },
+    runs: { type: "string", default: "400" },
+    seeds: { type: "string", default: "1" },
+    jobs: { type: "string", default: String(availableParallelism()) },
+    designs: { type: "boolean", default: false },
   },
 })
-const seeds = Array.from({ length: Number(values.seeds) }, (_, nth) => String(nth + 1))
-const isAsked = (system: string) => values.only?.includes(system) ?? true
 
-/** The first run that breaks each invariant, by seed. */
-type Found = readonly Readonly<Record<string, number>>[]
-
-const findIn = (tree: string, scenario: string, design: unknown): Found => {
-  const script = join(tree, "src/bench/flaws/find.ts")
-  const args = ["--conditions=snowglobe-source", script, scenario, JSON.stringify(design), values.runs, ...seeds]
-  const { stdout, stderr, status } = spawnSync(process.execPath, args, { encoding: "utf8" })
-  if (status !== 0) throw new Error(stderr)
-  return JSON.parse(stdout) as Found
+const refuse = (line: string): never => {
+  console.error(line)
+  process.exit(3)
 }
 
-/** Plays in a copy in which a flaw is planted. */
-const findPlanted = ({ name, system, story = "storm", file, sound, flawed }: Planted): Found => {
-  const copy = mkdtempSync(join(tmpdir(), "snowglobe-"))
-  try {
-    for (const each of ["src", "package.json"]) cpSync(join(root, each), join(copy, each), { recursive: true })
-    symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))
-    const path = join(copy, "src", file)
-    const pieces = readFileSync(path, "utf8").split(sound)
-    if (pieces.length !== 2) throw new Error(`${file} has changed: "${name}" is to be planted anew`)
-    writeFileSync(path, pieces.join(flawed))
-    return findIn(copy, `${system}/${story}`, {})
-  } finally {
-    rmSync(copy, { recursive: true })
-  }
+const positive = (name: "runs" | "seeds" | "jobs"): number =>
+  /^[1-9]\d*$/.test(flags[name])
+    ? Number(flags[name])
+    : refuse(`--${name} must be a positive whole number, not "${flags[name]}"`)
+
+const runs = positive("runs")
+const seeds = Array.from({ length: positive("seeds") }, (_, nth) => nth + 1)
+
+/** A bug to search for: a mutant, or an invariant that a flawed design violates. */
+interface Flaw {
+  readonly system: string
+  readonly kind: string
+  readonly description: string
+  readonly search: (seed: number) => Search
 }
 
-const tell = (system: string, name: string, runs: readonly (number | undefined)[]) => {
-  const found = runs.filter((run) => run !== undefined).length
-  const each = runs.map((run) => String(run ?? "–").padStart(5)).join("")
-  console.log(`${`${found}/${runs.length}`.padStart(6)} ${each}  ${system}: ${name}`)
-}
+const mutantFlaws = Object.entries(mutants).flatMap(([system, all]) =>
+  all.map((mutant): Flaw => {
+    const { kind, description } = mutant
+    return {
+      system,
+      kind,
+      description,
+      search: (seed) => searchFor(system, mutant, seed, kind === "blatant" ? blatantRuns : runs),
+    }
+  }),
+)
 
-console.log(` found${"in run, by seed".padStart(5 * seeds.length + 1)}  of at most ${values.runs} runs`)
-for (const system of systems.filter(({ name }) => isAsked(name))) {
-  for (const { design, declared } of variantsOf(system)) {
-    const broken = Object.keys(declared).filter((name) => declared[name] === "violated")
-    if (broken.length === 0) continue
-    const found = findIn(root, `${system.name}/storm`, design)
-    const spelled = Object.entries(design).map((choice) => choice.join("="))
-    for (const name of broken)
-      tell(
-        system.name,
-        `${spelled.join(" ")} breaks ${name}`,
-        found.map((first) => first[name]),
-      )
-  }
-}
-for (const flaw of planted.filter(({ system }) => isAsked(system))) {
-  tell(
-    flaw.system,
-    flaw.name,
-    findPlanted(flaw).map((first) => Object.values(first)[0]),
+const designFlaws = systems.flatMap((system) =>
+  variantsOf(system).flatMap(({ design, declared }) =>
+    Object.keys(declared)
+      .filter((invariant) => declared[invariant] === "violated")
+      .map(
+        (invariant): Flaw => ({
+          system: system.name,
+          kind: "design",
+          description: spellDesign(design),
+          search: (seed) => ({ scenario: `${system.name}/storm`, design, invariant, seed, runs }),
+        }),
+      ),
+  ),
+)
+
+const flaws = (flags.designs ? designFlaws : mutantFlaws).filter(
+  ({ system, kind, description }) =>
+    (flags.only?.includes(system) ?? true) && kind === (flags.kind ?? kind) && description.includes(flags.match),
+)
+if (flaws.length === 0) refuse("no mutant matches; --only takes a system's name, and --kind takes blatant or subtle")
+
+const row = (kind: string, run: string, cpu: string, what: string): string =>
+  `${kind.padEnd(8)}${run.padStart(Math.max(8, 5 * seeds.length))}${cpu.padStart(9)}  ${what}`
+
+const format = ({ system, kind, description }: Flaw, results: readonly SearchResult[]): string => {
+  const cpu = results.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) / results.length
+  const by = new Set(
+    results.map(({ found, error }) => found?.invariant ?? (error === undefined ? "SURVIVED" : `ERROR: ${error}`)),
   )
+  const inRuns = results.map(({ found }) => String(found?.run ?? "–").padStart(5)).join("")
+  return row(kind, inRuns, `${cpu.toFixed(1)} s`, `${system}: ${description} → ${[...by].join(", ")}`)
+}
+
+console.log(row("kind", "in run", "CPU", "bug → violated invariant"))
+const measured = await Stream.fromIterable(flaws).pipe(
+  Stream.mapEffect(
+    (flaw) =>
+      Effect.forEach(seeds, (seed) => Effect.promise(() => search(flaw.search(seed)))).pipe(
+        Effect.map((results) => ({ flaw, results })),
+      ),
+    { concurrency: positive("jobs") },
+  ),
+  Stream.tap(({ flaw, results }) => Effect.sync(() => console.log(format(flaw, results)))),
+  Stream.runCollect,
+  Effect.runPromise,
+)
+
+console.log()
+for (const [kind, some] of Map.groupBy(measured, ({ flaw }) => flaw.kind)) {
+  const results = some.flatMap((each) => each.results)
+  const found = results.filter((each) => each.found !== undefined).length
+  console.log(`${kind}: ${found} of ${results.length} found within ${kind === "blatant" ? blatantRuns : runs} runs`)
+  if (kind === "blatant" && found < results.length) process.exitCode = 1
 }

@@ -96,7 +96,7 @@ const withSlowDisks = (scenario: Scenario, input: Input, dice: Dice): Input => {
 }
 
 const playCalm = (scenario: Scenario, input: Input): Run => {
-  const run = new Run(scenario, input, { digest: false, figures: false })
+  const run = new Run(scenario, input, { digest: false, figures: false, toleratedOnly: true })
   run.advance(input.calmAt)
   return run
 }
@@ -104,7 +104,7 @@ const playCalm = (scenario: Scenario, input: Input): Run => {
 const record = (scenario: Scenario, workload: Input, dice: Dice): Recording => {
   const input = withSlowDisks(scenario, workload, dice)
   const played =
-    dice.below(4) > 0 ? playCalm(scenario, input) : pursue(scenario, input, "safety-only", "everything", dice)
+    dice.below(4) > 0 ? playCalm(scenario, input) : pursue(scenario, input, "any-outage", "everything", dice)
   const result = played.result()
   const steps = stepsOf(result)
   const relied = steps.filter(({ isSaid, isClient }) => isSaid && !isClient)
@@ -217,12 +217,12 @@ export const aimedRun = (
   const dice = new Dice(seed, streams.aimed, nth)
   if ((nth + 1) % perOutage === 0 && isLed(scenario)) {
     const story = { ...under(scenario.story(dice.below(2 ** 32))), faults: [] }
-    const played = pursue(scenario, story, "safety-only", "nothing", dice, longOutage)
+    const played = pursue(scenario, story, "any-outage", "nothing", dice, longOutage)
     return { input: played.input, how: "the scenario's workload with one long outage", begun: played }
   }
   const way = ways[nth % ways.length]
   // Of several nodes that fail together, hardly any system survives as many as are struck.
-  const mode: StormMode = dice.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "safety-only"
+  const mode: StormMode = dice.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "any-outage"
   if (way === "pursuit") {
     const drawn = workloadOf(scenario, new Dice(seed, streams.pursuit).below(2 ** 32), nth + 1)
     const played = pursue(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)

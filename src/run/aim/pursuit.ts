@@ -182,7 +182,7 @@ export const pursue = (
   dice: Dice,
   chase = anyChase,
 ): Run => {
-  const run = new Run(scenario, input, { keep, digest: false, figures: false })
+  const run = new Run(scenario, input, { keep, digest: false, figures: false, toleratedOnly: true })
   const { awaits, strike } = chase(run, dice)
   let isDue = false
   run.awaits = (entry) => {

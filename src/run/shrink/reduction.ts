@@ -144,6 +144,7 @@ export class Reduction {
         figures: false,
         stopAtViolation: true,
         only: this.invariant,
+        toleratedOnly: true,
         ...options,
       })
     // The reason for a mistake in a program is where it is.

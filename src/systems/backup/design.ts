@@ -8,7 +8,6 @@ export const designs = {
         description: "The archive holds only periodic base backups.",
         breaks: ["losses-stay-within-the-rpo"],
         // Nobody notices what the primary has lost, and a backup of the standby may still have it.
-        unspecified: ["restores-are-exact", "latest-backup-is-restorable"],
       },
     },
   },
@@ -49,7 +48,6 @@ export const designs = {
       start: {
         description: "A new backup starts on schedule, and overlapping backups compete for the disk.",
         breaks: ["one-backup-at-a-time"],
-        unspecified: ["latest-backup-is-restorable"],
       },
     },
   },
@@ -61,7 +59,6 @@ export const designs = {
         description: "Restores are never tested.",
         breaks: ["latest-backup-is-restorable"],
         // What has rotted in the archive unnoticed is lost when the primary burns down too.
-        unspecified: ["losses-stay-within-the-rpo"],
       },
     },
   },

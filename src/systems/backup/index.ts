@@ -10,6 +10,7 @@
  */
 import { client, defineSystem, facts, latest, says } from "#kit"
 import { archiveServer } from "./archive.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { designs, hour } from "./design.ts"
 import { baseBackups, commits, outages, primaryLog } from "./history.ts"
 import { invariants } from "./invariants.ts"
@@ -36,6 +37,7 @@ export const backup = defineSystem({
     days: { description: "Interval between base backups, in days", min: 1, max: 7, default: 7 },
   },
   designs,
+  counterexamples,
   nodes: {
     primary: (self) => primary(self),
     standby: (self) => standby(self),

@@ -25,6 +25,7 @@ import {
   stored,
 } from "#kit"
 import { GaveUp, Heard, loadBalancer, PutBack, patience, Sent, TakenOut, TimedOut, warmUp } from "./balancer.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { Cart, database, Orders, ownCarts, Site, sessionStore, storedCarts, webServer } from "./server.ts"
 
 type BalancerFact =
@@ -130,7 +131,6 @@ export const balancer = defineSystem({
         probes: {
           description: "The balancer ejects a server only after 3 health probes in a row time out.",
           breaks: ["silent-servers-are-spared"],
-          unspecified: ["healthy-servers-are-kept"],
         },
         "first-failure": {
           description: "The balancer ejects a server after a single timeout, so it also ejects healthy ones.",
@@ -193,6 +193,7 @@ export const balancer = defineSystem({
       },
     },
   },
+  counterexamples,
   nodes: {
     balancer: { count: 2, program: loadBalancer, damages: anyDamage },
     server: {

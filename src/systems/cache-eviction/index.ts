@@ -32,6 +32,7 @@ import {
   starts,
   stored,
 } from "#kit"
+import { counterexamples } from "./counterexamples.ts"
 import { Slots } from "./slots.ts"
 
 /** Keys that go together; only the least popular of all have to be pinned. */
@@ -86,7 +87,6 @@ const designs = {
       unbounded: {
         description: "Pinned keys are never evicted, and their number has no limit.",
         breaks: ["entries-fit-into-the-room"],
-        unspecified: ["scans-do-not-flush-the-cache"],
       },
       touch: {
         description: "Pinning only counts as an access, so pinned keys can still be evicted.",
@@ -143,6 +143,7 @@ export const cacheEviction = defineSystem({
     room: { description: "Capacity of the cache, in entries", min: 100, max: 10_000, default: 1000 },
   },
   designs,
+  counterexamples,
   nodes: { cache },
   calls: Site,
   client: ({ parameters: { keys, room } }) => {

@@ -20,6 +20,7 @@ import {
   recoversUnderLoad,
   share,
 } from "#kit"
+import { counterexamples } from "./counterexamples.ts"
 import { cache, database, Looked, Placed, patience, Site, Waited, web } from "./nodes.ts"
 
 /** How many per cent of the requests of some seconds caches have answered. */
@@ -81,6 +82,7 @@ export const cacheLoad = defineSystem({
     },
   },
   pairs: [{ values: { overload: "queue", late: "discard" }, breaks: ["recovers-after-faults"] }],
+  counterexamples,
   nodes: {
     db: (self) => database(self),
     cache: { count: "caches", program: (self) => cache(self) },

@@ -4,7 +4,6 @@ import type { Self } from "#kit"
 /** An entry that stays stale for ever is read for longer than any limit, if somebody asks for it late enough. */
 const stale = {
   breaks: ["no-stale-entry-remains"],
-  unspecified: ["revocations-take-effect", "staleness-is-bounded"],
 } as const
 
 export const designs = {
@@ -60,7 +59,6 @@ export const designs = {
       replica: {
         description: "The web server reads a missing row from a replica, which may lag.",
         breaks: ["revocations-take-effect"],
-        unspecified: ["staleness-is-bounded"],
       },
     },
   },

@@ -28,6 +28,7 @@ import {
 } from "#kit"
 import { modulo } from "#systems/ring/placement"
 import { cacheServer } from "./cache.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { database, Rows, replica } from "./database.ts"
 import { designs } from "./design.ts"
 import { accesses, figures, permissions, type StaleEntry, staleEntries } from "./events.ts"
@@ -61,6 +62,7 @@ export const cache = defineSystem({
   },
   clients: "clients",
   designs,
+  counterexamples,
   nodes: {
     db: { count: 1, program: database, damages: [] },
     replica,

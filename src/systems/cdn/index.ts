@@ -12,6 +12,7 @@ import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { type At, always, answers, Course, calls, client, defineSystem, facts, labels, monotonicClock } from "#kit"
 import { everyCity, everyRegion } from "#systems/geodns"
+import { counterexamples } from "./counterexamples.ts"
 import { figures, pages } from "./measure.ts"
 import { crowds, edge, origin, userTimeout } from "./nodes.ts"
 import { Edge, Load, Origin, Site, What } from "./protocol.ts"
@@ -90,6 +91,7 @@ export const cdn = defineSystem({
       },
     },
   },
+  counterexamples,
   nodes: {
     origin: { count: 2, region: () => everyRegion[0]?.name ?? "", program: origin },
     edge: { count: everyCity.length, region: cityOf, program: edge, damages: ["wipe", "rot", "misdirect", "lie"] },

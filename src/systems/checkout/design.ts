@@ -9,12 +9,10 @@ export const designs = {
       "write-then-enqueue": {
         description: "The shop writes the row first, and then publishes the event (dual write).",
         breaks: ["row-and-event-agree"],
-        unspecified: ["orders-settle"],
       },
       "enqueue-then-write": {
         description: "The shop publishes the event first, and then writes the row (dual write).",
         breaks: ["no-event-without-row"],
-        unspecified: ["row-and-event-agree"],
       },
     },
   },
@@ -30,7 +28,6 @@ export const designs = {
       "fire-and-forget": {
         description: "The worker calls all services at once and ignores their results.",
         breaks: ["never-shipped-unpaid"],
-        unspecified: ["orders-settle"],
       },
     },
   },

@@ -12,6 +12,7 @@ import * as Effect from "effect/Effect"
 import { appended, client, defineSystem, Refused, record } from "#kit"
 import { broker, queueLabels, queuePicture, queueState } from "#systems/queue"
 import { leadership } from "#systems/replication"
+import { counterexamples } from "./counterexamples.ts"
 import { designs, lease, parameters, topic } from "./design.ts"
 import { orders } from "./invariants.ts"
 import { Customer, GaveUp, type Kind, Services, Shop, Steps, words } from "./protocol.ts"
@@ -47,6 +48,7 @@ export const checkout = defineSystem({
   description: "A shop queues orders through a transactional outbox, and a saga completes or undoes each order.",
   parameters,
   designs,
+  counterexamples,
   nodes: {
     broker: {
       names: ["b1", "b2", "b3"],

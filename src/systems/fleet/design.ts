@@ -72,7 +72,6 @@ export const designs = {
         description: "The database drops old columns as soon as the rollout starts.",
         breaks: ["rollback-stays-possible"],
         // Whoever still runs an older one fails from then on, and nothing else goes on either.
-        unspecified: ["machines-run-what-is-declared", "no-overload-during-deploys", "backlogs-get-servers"],
       },
     },
   },

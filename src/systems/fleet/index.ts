@@ -29,6 +29,7 @@ import {
   stored,
   type Watch,
 } from "#kit"
+import { counterexamples } from "./counterexamples.ts"
 import { designs, parameters } from "./design.ts"
 import { machine } from "./machine.ts"
 import { customers, database, orchestrator, queue } from "./nodes.ts"
@@ -90,6 +91,7 @@ export const fleet = defineSystem({
     "An orchestrator deploys, autoscales and replaces servers under load. Request handling, startup times and the database are cost models, not protocols.",
   parameters,
   designs,
+  counterexamples,
   nodes: {
     orchestrator: (place) => orchestrator(place),
     machine: { count: "machines", program: (place) => machine(place) },

@@ -10,24 +10,16 @@ export const designs = {
       "one-prober": {
         description: "A single prober marks a region as down after several failed probes in a row.",
         breaks: ["answering-regions-are-kept"],
-        unspecified: ["dead-regions-are-not-named", "users-reach-a-live-region", "traffic-follows-the-policy"],
       },
       "each-probe": {
         description:
           "A region is marked as down as soon as the latest probe fails for a majority of probers (no hysteresis).",
         breaks: ["no-flapping"],
-        unspecified: ["returning-regions-are-eased-in"],
       },
       none: {
         description: "DNS uses no health checks and always returns the same regions.",
         aliases: ["nobody"],
         breaks: ["dead-regions-are-not-named", "users-reach-a-live-region"],
-        unspecified: [
-          "traffic-follows-the-policy",
-          "returning-regions-are-eased-in",
-          "answering-regions-are-kept",
-          "no-flapping",
-        ],
       },
     },
   },
@@ -76,13 +68,11 @@ export const designs = {
       anycast: {
         description: "Live regions announce one anycast address, and the network routes to the nearest of them.",
         // No name server is asked, and who returns has everybody back at once.
-        unspecified: ["dead-regions-are-not-named", "returning-regions-are-eased-in"],
       },
       "static-anycast": {
         description: "Anycast routes are never withdrawn, even when a region is down.",
         aliases: ["announced-for-ever"],
         breaks: ["users-reach-a-live-region"],
-        unspecified: ["dead-regions-are-not-named", "returning-regions-are-eased-in", "traffic-follows-the-policy"],
       },
     },
   },
@@ -97,7 +87,6 @@ export const designs = {
         description: "The device caches a DNS record forever, until the program exits.",
         aliases: ["for-ever"],
         breaks: ["users-reach-a-live-region"],
-        unspecified: ["traffic-follows-the-policy", "returning-regions-are-eased-in"],
       },
     },
   },
@@ -112,7 +101,6 @@ export const designs = {
         description: "DNS returns NXDOMAIN when no region is healthy, and resolvers cache that response.",
         aliases: ["nothing"],
         breaks: ["users-reach-a-live-region"],
-        unspecified: ["traffic-follows-the-policy", "returning-regions-are-eased-in", "losses-stay-within-the-rpo"],
       },
     },
   },
@@ -133,7 +121,6 @@ export const designs = {
       queue: {
         description: "A region queues every request without limit, including health probes.",
         breaks: ["no-region-is-overrun"],
-        unspecified: ["users-reach-a-live-region", "traffic-follows-the-policy"],
       },
     },
   },
@@ -155,7 +142,6 @@ export const designs = {
       "at-once": {
         description: "The most up-to-date reachable region promotes itself, without a quorum.",
         breaks: ["one-active-region-per-epoch"],
-        unspecified: ["losses-stay-within-the-rpo", "regions-converge"],
       },
     },
   },
@@ -167,12 +153,10 @@ export const designs = {
       "hybrid-clock": {
         description: "Hybrid logical clocks order changes, and the last write wins.",
         breaks: ["acknowledged-changes-are-kept"],
-        unspecified: ["sessions-see-their-own-changes"],
       },
       "wall-clock": {
         description: "Wall clocks order changes, and the last write wins.",
         breaks: ["acknowledged-changes-are-kept", "no-change-yields-to-an-earlier-one"],
-        unspecified: ["sessions-see-their-own-changes"],
       },
     },
   },
@@ -183,7 +167,6 @@ export const designs = {
       "one-region": {
         description: "A write is acknowledged once the user's own region has stored it.",
         breaks: ["acknowledged-changes-have-a-copy"],
-        unspecified: ["acknowledged-changes-are-kept"],
       },
     },
   },
@@ -197,7 +180,6 @@ export const designs = {
       once: {
         description: "A region sends a change once and never retries.",
         breaks: ["regions-converge"],
-        unspecified: ["acknowledged-changes-are-kept", "sessions-see-their-own-changes"],
       },
     },
   },

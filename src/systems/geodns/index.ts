@@ -22,6 +22,7 @@ import { defineSystem, facts, list } from "#kit"
 import { Led, leadership, logState } from "#systems/replication"
 import { visitor } from "./client.ts"
 import { convergence } from "./convergence.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { designs, parameters } from "./design.ts"
 import { documentInvariants } from "./documents/invariants.ts"
 import type { Kind } from "./documents/model.ts"
@@ -55,6 +56,7 @@ export const geodns = defineSystem({
   description: "GeoDNS routes each user to a healthy region, and the regions replicate orders and documents.",
   parameters,
   designs,
+  counterexamples,
   nodes: {
     region: {
       names: ({ regions }) => namesOf(everyRegion.slice(0, regions)),

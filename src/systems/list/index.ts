@@ -31,6 +31,7 @@ import {
   sayThing,
   serve,
 } from "#kit"
+import { counterexamples } from "./counterexamples.ts"
 import { Command, changes, type Lists, run, Values } from "./lists.ts"
 
 const Buffer = RpcGroup.make(
@@ -128,11 +129,11 @@ export const list = defineSystem({
           description:
             "The job reads events with LRANGE, then uses LTRIM to cut the same end of the list that clients push to.",
           breaks: ["pushed-is-stored-or-queued"],
-          unspecified: ["the-list-drains"],
         },
       },
     },
   },
+  counterexamples,
   nodes: {
     db: ({ design }) => database(design.flush !== "lrange-ltrim"),
     list: server,

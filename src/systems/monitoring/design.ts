@@ -31,7 +31,6 @@ export const designs = {
       daily: {
         description: "No alert ever fires, and an operator checks the dashboard once a day.",
         breaks: ["no-missed-alerts"],
-        unspecified: ["no-false-alerts"],
       },
     },
   },

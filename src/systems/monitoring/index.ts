@@ -22,6 +22,7 @@ import {
 } from "#kit"
 import { agent } from "./agent.ts"
 import { collector, sayRow } from "./collector.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { designs } from "./design.ts"
 import { DashboardPicture } from "./picture.ts"
 import { Alerted, Collector, type LogLine, Looked, Monitoring, nameOf, Took } from "./protocol.ts"
@@ -77,6 +78,7 @@ export const monitoring = defineSystem({
     sample: { description: "Trace sampling rate, as 1 in N requests", min: 2, max: 10 },
   },
   designs,
+  counterexamples,
   nodes: { collector: (self) => collector(self), server: { count: "servers", program: (self) => server(self) } },
   agent: (self) => agent(self),
   calls: Monitoring,

@@ -16,7 +16,6 @@ export const designs = {
       leader: {
         description: "The leader acknowledges from memory, before the entry is on any disk.",
         breaks: ["acknowledged-writes-survive"],
-        unspecified: ["consumed-in-order", "read-to-the-end"],
       },
     },
   },
@@ -28,7 +27,6 @@ export const designs = {
         description:
           "A consumer commits its offset as soon as it receives a batch, before processing it (at-most-once).",
         breaks: ["consumed-in-order"],
-        unspecified: ["read-to-the-end"],
       },
     },
   },
@@ -50,7 +48,6 @@ export const designs = {
       none: {
         description: "A consumer can keep writing after its partition was reassigned.",
         breaks: ["consumed-in-order"],
-        unspecified: ["read-to-the-end"],
       },
     },
   },

@@ -10,6 +10,7 @@
 import { type At, always, appended, client, defineSystem, eventually, facts, list, type Step } from "#kit"
 import { acknowledgedWritesSurviveOn, leadership } from "#systems/replication"
 import { broker } from "./broker.ts"
+import { counterexamples } from "./counterexamples.ts"
 import { designs, parameters } from "./design.ts"
 import { Broker, Committed, Effects, Placed, Producer, Rebalanced, words } from "./protocol.ts"
 import { database, reader } from "./readers.ts"
@@ -31,6 +32,7 @@ export const partitionedLog = defineSystem({
   description: "A consumer group shares the partitions of a Kafka-style log and reads each partition in order.",
   parameters,
   designs,
+  counterexamples,
   nodes: {
     broker: { count: brokers, program: (place) => broker(place), damages: ["wipe", "rot", "misdirect"] },
     database: (place) => database(place),

@@ -10,19 +10,6 @@ export const designs = {
         description: "The store acknowledges from memory, before the event is on disk.",
         breaks: ["acknowledged-events-survive"],
         // Whoever has followed the log further than it reaches after a crash has seen another one.
-        unspecified: [
-          "views-are-folds",
-          "each-event-once",
-          "positions-never-go-back",
-          "rebuild-equals-live",
-          "views-converge",
-          "copied-names-follow",
-          "read-your-writes",
-          "monotonic-reads",
-          "the-sink-is-a-prefix",
-          "two-stores-agree",
-          "no-reference-dangles",
-        ],
       },
     },
   },
@@ -47,12 +34,10 @@ export const designs = {
         description: "A batch job applies all new events at long intervals (3 s stands for a night).",
         breaks: ["views-are-recent"],
         // Most of the time it does nothing.
-        unspecified: ["rebuilt-under-load"],
       },
       trigger: {
         description: "A trigger updates the view in the command's transaction, so the command waits for it.",
         // Nothing happens in the store while it builds a view.
-        unspecified: ["rebuilt-under-load"],
       },
     },
   },
@@ -63,17 +48,14 @@ export const designs = {
       before: {
         description: "The checkpoint is saved before the view changes, so a crash can skip an event.",
         breaks: ["each-event-once"],
-        unspecified: ["views-are-folds", "rebuild-equals-live", "copied-names-follow"],
       },
       after: {
         description: "The checkpoint is saved after the view changes, so a crash can repeat an event.",
         breaks: ["each-event-once"],
-        unspecified: ["views-are-folds", "rebuild-equals-live", "positions-never-go-back"],
       },
       memory: {
         description: "The checkpoint is only in memory, so a restart loses it.",
         breaks: ["each-event-once", "views-are-folds", "positions-never-go-back"],
-        unspecified: ["rebuild-equals-live"],
       },
     },
   },
@@ -84,13 +66,11 @@ export const designs = {
       newer: {
         description: "A projection applies any newer event, even after a gap, and ignores older events.",
         breaks: ["each-event-once"],
-        unspecified: ["views-are-folds", "rebuild-equals-live", "copied-names-follow"],
       },
       "on-arrival": {
         description: "A projection applies every delivery, including duplicates and out-of-order events.",
         aliases: ["as-it-comes"],
         breaks: ["each-event-once", "views-are-folds"],
-        unspecified: ["positions-never-go-back", "rebuild-equals-live", "copied-names-follow"],
       },
     },
   },
@@ -128,7 +108,6 @@ export const designs = {
       stop: {
         description: "A poison event is retried forever, which blocks the projection.",
         breaks: ["views-converge"],
-        unspecified: ["copied-names-follow"],
       },
     },
   },
@@ -143,13 +122,11 @@ export const designs = {
         description: "The live view is emptied and then refilled from the log.",
         breaks: ["positions-never-go-back"],
         // There is never another to compare it with, and until it is full again it lacks events, however old they are.
-        unspecified: ["rebuild-equals-live", "rebuilt-under-load", "views-are-recent"],
       },
       "no-catch-up": {
         description: "A new view replaces the live view without the events that arrived during the rebuild.",
         aliases: ["without-tail"],
         breaks: ["rebuild-equals-live", "each-event-once"],
-        unspecified: ["views-are-folds", "positions-never-go-back", "copied-names-follow"],
       },
     },
   },
@@ -171,7 +148,6 @@ export const designs = {
         description:
           "After a user is renamed, the application looks up that user's payments and writes the new name to each one.",
         breaks: ["copied-names-follow"],
-        unspecified: ["views-are-folds"],
       },
     },
   },
@@ -183,18 +159,15 @@ export const designs = {
       append: {
         description: "Each action appends a row, and a read counts the rows.",
         // Nobody waits for anybody.
-        unspecified: ["transactions-end"],
       },
       buffered: {
         description: "The counter is kept in memory and flushed to disk periodically.",
         breaks: ["acknowledged-actions-are-counted"],
         // Nobody waits for anybody.
-        unspecified: ["transactions-end"],
       },
       unlocked: {
         description: "Increments read and write one row without a lock.",
         breaks: ["counts-add-up"],
-        unspecified: ["transactions-end"],
       },
     },
   },
@@ -263,12 +236,10 @@ export const designs = {
       "backfill-first": {
         description: "The backfill runs before dual writes start.",
         breaks: ["old-and-new-shape-agree"],
-        unspecified: ["every-release-works", "other-services-work-on"],
       },
       "contract-first": {
         description: "The old column is dropped as soon as the backfill ends.",
         breaks: ["every-release-works"],
-        unspecified: ["other-services-work-on"],
       },
       script: {
         description: "One script runs the whole migration and keeps its progress only in memory.",

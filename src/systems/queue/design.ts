@@ -9,14 +9,6 @@ export const designs = {
       memory: {
         description: "The leader acknowledges from memory, before the message is on any disk.",
         breaks: ["acknowledged-writes-survive"],
-        unspecified: [
-          "acknowledged-messages-are-processed",
-          "every-message-is-accounted-for",
-          "depth-is-bounded",
-          "every-group-gets-every-message",
-          "poison-is-parked",
-          "the-queue-drains",
-        ],
       },
     },
   },
@@ -27,7 +19,6 @@ export const designs = {
       direct: {
         description: "The producer calls the service synchronously, and publishes only after the work is done.",
         breaks: ["publishing-needs-no-worker"],
-        unspecified: ["poison-is-parked", "redelivery-under-load"],
       },
     },
   },
@@ -39,7 +30,6 @@ export const designs = {
         description: "The broker marks a message as done on delivery (auto-ack, at-most-once).",
         breaks: ["acknowledged-messages-are-processed"],
         // What is done as soon as it is handed out is never handed out again.
-        unspecified: ["every-group-gets-every-message", "poison-is-parked", "redelivery-under-load"],
       },
     },
   },
@@ -61,7 +51,6 @@ export const designs = {
       forever: {
         description: "The broker redelivers a failing message forever.",
         breaks: ["poison-is-parked"],
-        unspecified: ["the-queue-drains", "acknowledged-messages-are-processed", "every-group-gets-every-message"],
       },
     },
   },
@@ -82,12 +71,6 @@ export const designs = {
       "drop-silently": {
         description: "A full queue drops the new message but still acknowledges it.",
         breaks: ["depth-is-bounded"],
-        unspecified: [
-          "every-message-is-accounted-for",
-          "acknowledged-messages-are-processed",
-          "every-group-gets-every-message",
-          "poison-is-parked",
-        ],
       },
     },
   },
@@ -99,18 +82,10 @@ export const designs = {
       forget: {
         description: "The broker forgets a message when its lease expires.",
         breaks: ["every-message-is-accounted-for"],
-        unspecified: [
-          "acknowledged-messages-are-processed",
-          "every-group-gets-every-message",
-          "poison-is-parked",
-          "the-queue-drains",
-          "redelivery-under-load",
-        ],
       },
       never: {
         description: "Leases never expire, so the message of a crashed worker is never redelivered.",
         breaks: ["the-queue-drains"],
-        unspecified: ["acknowledged-messages-are-processed", "every-group-gets-every-message", "redelivery-under-load"],
       },
     },
   },

@@ -11,41 +11,19 @@ export const designs = {
       two: {
         description: "The primary acknowledges a write once 2 nodes have stored it, whatever the cluster size.",
         breaks: ["acknowledged-writes-survive"],
-        unspecified: [
-          "every-successor-is-complete",
-          "read-your-writes",
-          "monotonic-reads",
-          "state-is-a-prefix",
-          "converges",
-        ],
       },
       local: {
         description: "The primary acknowledges a write once it is on its own disk (asynchronous replication).",
         breaks: ["acknowledged-writes-survive", "every-successor-is-complete"],
-        unspecified: ["read-your-writes", "monotonic-reads", "state-is-a-prefix", "converges"],
       },
       memory: {
         description: "The primary acknowledges from memory, before the write is on any disk.",
         breaks: ["acknowledged-writes-survive"],
-        unspecified: [
-          "every-successor-is-complete",
-          "read-your-writes",
-          "monotonic-reads",
-          "state-is-a-prefix",
-          "converges",
-        ],
       },
       // A primary may leave its own disk out (Ongaro 2014, "Consensus: Bridging Theory and Practice", section 10.2.1), but not count it.
       "unsynced-primary": {
         description: "The primary counts itself in the quorum before it has synced the write.",
         breaks: ["acknowledged-writes-survive"],
-        unspecified: [
-          "every-successor-is-complete",
-          "read-your-writes",
-          "monotonic-reads",
-          "state-is-a-prefix",
-          "converges",
-        ],
       },
     },
   },
@@ -59,13 +37,6 @@ export const designs = {
         description: "Any entry commits once a quorum stores it, even an entry of an earlier epoch.",
         // It takes four elections at the right instants: storms hardly ever show it, and aimed runs do.
         breaks: ["acknowledged-writes-survive"],
-        unspecified: [
-          "every-successor-is-complete",
-          "state-is-a-prefix",
-          "read-your-writes",
-          "monotonic-reads",
-          "converges",
-        ],
       },
     },
   },
@@ -105,15 +76,6 @@ export const designs = {
       latest: {
         description: "The most up-to-date reachable node promotes itself, without a quorum.",
         breaks: ["one-primary-per-epoch", "acknowledged-writes-survive"],
-        unspecified: [
-          "every-successor-is-complete",
-          "logs-agree",
-          "state-is-a-prefix",
-          "read-your-writes",
-          "monotonic-reads",
-          "recovers-the-durable-prefix",
-          "converges",
-        ],
       },
     },
   },
@@ -125,16 +87,6 @@ export const designs = {
       "in-memory": {
         description: "A node keeps its vote in memory, so it can vote twice in an epoch after a restart.",
         breaks: ["one-primary-per-epoch"],
-        unspecified: [
-          "acknowledged-writes-survive",
-          "every-successor-is-complete",
-          "logs-agree",
-          "state-is-a-prefix",
-          "read-your-writes",
-          "monotonic-reads",
-          "recovers-the-durable-prefix",
-          "converges",
-        ],
       },
     },
   },
@@ -145,16 +97,6 @@ export const designs = {
       none: {
         description: "A node accepts entries from any primary, even one of an older epoch.",
         breaks: ["epochs-never-go-back"],
-        unspecified: [
-          "one-primary-per-epoch",
-          "acknowledged-writes-survive",
-          "every-successor-is-complete",
-          "logs-agree",
-          "state-is-a-prefix",
-          "read-your-writes",
-          "monotonic-reads",
-          "converges",
-        ],
       },
     },
   },
@@ -165,13 +107,6 @@ export const designs = {
       resume: {
         description: "A former primary keeps its divergent entries and appends new ones after them.",
         breaks: ["logs-agree", "state-is-a-prefix"],
-        unspecified: [
-          "acknowledged-writes-survive",
-          "every-successor-is-complete",
-          "read-your-writes",
-          "monotonic-reads",
-          "converges",
-        ],
       },
     },
   },
@@ -182,7 +117,6 @@ export const designs = {
       "on-arrival": {
         description: "A replica applies entries in arrival order.",
         breaks: ["state-is-a-prefix"],
-        unspecified: ["read-your-writes", "monotonic-reads", "converges"],
       },
     },
   },
@@ -193,16 +127,6 @@ export const designs = {
       "trust-length": {
         description: "Recovery checks only each record's length, so it can accept a torn write.",
         breaks: ["recovers-the-durable-prefix"],
-        unspecified: [
-          "one-primary-per-epoch",
-          "logs-agree",
-          "state-is-a-prefix",
-          "acknowledged-writes-survive",
-          "every-successor-is-complete",
-          "read-your-writes",
-          "monotonic-reads",
-          "converges",
-        ],
       },
     },
   },

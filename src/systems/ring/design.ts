@@ -18,13 +18,11 @@ export const designs = {
       doubling: {
         description: "Linear hashing takes the hash modulo a power of 2, and splits one shard at a time.",
         // Between two powers of two, some shards have twice as much as others.
-        unspecified: ["load-is-balanced"],
       },
       rendezvous: "Rendezvous hashing selects the shard with the highest hash of key and shard.",
       jump: "Jump consistent hashing selects a key's shard.",
       bounded: {
         description: "Bounded-load consistent hashing skips shards that hold 1.25× the mean or more.",
-        unspecified: ["moves-only-what-must"],
       },
       range: "Each shard owns a key range, and a range is split in half when a shard joins.",
       directory: "A lookup table maps keys to shards, and is rebalanced when a shard joins.",
@@ -37,17 +35,6 @@ export const designs = {
       cached: {
         description: "A shard serves every request, even one routed by a stale cached map.",
         breaks: ["acknowledged-writes-are-read", "resharding-settles"],
-        unspecified: [
-          "reads-do-not-go-back",
-          "one-owner-per-epoch",
-          "moves-only-what-must",
-          "a-partial-answer-says-so",
-          "pages-neither-skip-nor-repeat",
-          "transfers-keep-the-total",
-          "every-audit-finds-the-total",
-          "posts-reach-followers",
-          "one-holder-afterwards",
-        ],
       },
     },
   },
@@ -59,29 +46,10 @@ export const designs = {
       "flip-first": {
         description: "The shard map switches first, and the data moves afterwards.",
         breaks: ["acknowledged-writes-are-read", "reads-do-not-go-back"],
-        unspecified: [
-          "a-partial-answer-says-so",
-          "pages-neither-skip-nor-repeat",
-          "transfers-keep-the-total",
-          "every-audit-finds-the-total",
-          "posts-once-in-order",
-          "posts-reach-followers",
-          "one-owner-per-epoch",
-        ],
       },
       unversioned: {
         description: "Copies and dual writes have no versions, so a late copy can overwrite a newer write.",
         breaks: ["one-holder-afterwards"],
-        unspecified: [
-          "acknowledged-writes-are-read",
-          "reads-do-not-go-back",
-          "a-partial-answer-says-so",
-          "pages-neither-skip-nor-repeat",
-          "transfers-keep-the-total",
-          "every-audit-finds-the-total",
-          "posts-once-in-order",
-          "posts-reach-followers",
-        ],
       },
       offline: {
         description: "Keys are unavailable while they move, and their requests wait.",
@@ -90,16 +58,6 @@ export const designs = {
       "no-double-write": {
         description: "Writes made during the copy stay on the old shard when the map switches.",
         breaks: ["acknowledged-writes-are-read"],
-        unspecified: [
-          "one-holder-afterwards",
-          "reads-do-not-go-back",
-          "a-partial-answer-says-so",
-          "pages-neither-skip-nor-repeat",
-          "transfers-keep-the-total",
-          "every-audit-finds-the-total",
-          "posts-once-in-order",
-          "posts-reach-followers",
-        ],
       },
     },
   },
@@ -112,13 +70,6 @@ export const designs = {
           "Each router keeps its own list of celebrity keys, and sends requests for those keys to a dedicated shard.",
         aliases: ["if-in-list"],
         breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch"],
-        unspecified: [
-          "reads-do-not-go-back",
-          "moves-only-what-must",
-          "a-partial-answer-says-so",
-          "pages-neither-skip-nor-repeat",
-          "one-holder-afterwards",
-        ],
       },
     },
   },
@@ -132,12 +83,6 @@ export const designs = {
           "A script tries to migrate each shard once. Readers then expect the new format, even if a shard was missed.",
         breaks: ["rows-can-be-read"],
         // What nobody can read is nobody's answer.
-        unspecified: [
-          "resharding-settles",
-          "transfers-keep-the-total",
-          "every-audit-finds-the-total",
-          "posts-reach-followers",
-        ],
       },
     },
   },
@@ -191,14 +136,12 @@ export const designs = {
       pull: {
         description: "Readers fetch posts from every author they follow (fan-out on read).",
         // Nothing is sent to anybody, so nothing has to reach them.
-        unspecified: ["posts-reach-followers"],
       },
       "memory-cursor": {
         description:
           "A worker copies posts to every inbox, but keeps its progress only in memory, where a crash loses it.",
         aliases: ["forgetful"],
         breaks: ["posts-reach-followers"],
-        unspecified: ["posts-once-in-order"],
       },
     },
   },
@@ -215,7 +158,6 @@ export const designs = {
       replicate: {
         description: "The hot key has several copies, which are updated one by one before a write is acknowledged.",
         // Two copies may lie on one shard, and whoever reads the first one written is ahead of whoever reads the last.
-        unspecified: ["load-is-within-capacity", "reads-do-not-go-back"],
       },
       split: {
         description: "The hot key's counter is split over several keys, but reads still go to one shard.",
@@ -224,7 +166,6 @@ export const designs = {
       cache: {
         description: "Routers cache reads for 250 ms, and every cache miss goes to the shard.",
         breaks: ["acknowledged-writes-are-read", "load-is-within-capacity"],
-        unspecified: ["reads-do-not-go-back"],
       },
     },
   },

@@ -31,6 +31,7 @@ import {
   Unknown,
 } from "#kit"
 import { everyRegion } from "#systems/geodns"
+import { counterexamples } from "./counterexamples.ts"
 
 /** What is asked of the other systems. */
 const Names = RpcGroup.make(Rpc.make("visit", { success: Schema.Struct({ region: Schema.String }) }))
@@ -131,7 +132,6 @@ export const shop = defineSystem({
           description:
             "The server confirms an order once the store has saved it, before the queue and the event log have it.",
           breaks: ["confirmed-orders-are-everywhere"],
-          unspecified: ["confirmed-orders-are-shown"],
         },
       },
     },
@@ -150,6 +150,7 @@ export const shop = defineSystem({
       },
     },
   },
+  counterexamples,
   nodes: {
     web: {
       count: "servers",

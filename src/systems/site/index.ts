@@ -6,6 +6,7 @@
  * Breaks when: a remedy is missing on the day on which it is needed. Each breaks one invariant, which names the symptom.
  */
 import { client, defineSystem, facts } from "#kit"
+import { counterexamples } from "./counterexamples.ts"
 import { customers } from "./customers.ts"
 import { lastDay } from "./growth.ts"
 import { invariants, losses } from "./invariants.ts"
@@ -33,7 +34,6 @@ export const site = defineSystem({
         no: {
           description: "A search scans the full product table.",
           breaks: ["searches-are-fast"],
-          unspecified: ["pages-are-made-in-time", "the-line-has-room"],
         },
       },
     },
@@ -77,7 +77,6 @@ export const site = defineSystem({
         no: {
           description: "An order waits until its email is sent.",
           breaks: ["nobody-waits-for-mails"],
-          unspecified: ["pages-are-made-in-time"],
         },
       },
     },
@@ -106,7 +105,6 @@ export const site = defineSystem({
         no: {
           description: "One database holds all the data.",
           breaks: ["disks-keep-up-with-orders"],
-          unspecified: ["databases-answer-in-time"],
         },
       },
     },
@@ -119,6 +117,7 @@ export const site = defineSystem({
     },
   },
   pairs: [{ values: { cache: "no", replicas: "no" }, breaks: ["databases-answer-in-time"] }],
+  counterexamples,
   nodes: {
     east: ({ design }) => region(design, design.regions === "yes" ? ["west"] : []),
     west: ({ design }) => region(design, ["east"]),

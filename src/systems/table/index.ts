@@ -29,6 +29,7 @@ import {
   serve,
   undisturbed,
 } from "#kit"
+import { counterexamples } from "./counterexamples.ts"
 import { scan, search, write } from "./pages.ts"
 
 const person = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 99 }))
@@ -156,6 +157,7 @@ export const table = defineSystem({
       },
     },
   },
+  counterexamples,
   nodes: { db: ({ design, parameters: { rows } }) => database(design, rows) },
   calls: People,
   client: () => {

@@ -26,6 +26,7 @@ import {
   users,
 } from "#kit"
 import { Kind } from "#world"
+import { counterexamples } from "./counterexamples.ts"
 import { capacity, checkoutTimeout, clientTimeout, database, poolSize, server, workers } from "./nodes.ts"
 import { Begun, Came, CheckedOut, Connected, Returned, Server, Site, Waited } from "./protocol.ts"
 
@@ -63,7 +64,6 @@ export const web = defineSystem({
           aliases: ["patient"],
           breaks: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
           // Where the database has little to spare, it goes on working for clients who have left while they waited for it.
-          unspecified: ["recovers-after-faults"],
         },
         "per-request": {
           description: "Each request opens its own connection, up to 500 in total.",
@@ -92,18 +92,15 @@ export const web = defineSystem({
         "circuit-breaker": {
           description:
             "Clients retry, but after 20 failures in a row a circuit breaker opens for 1 s and then allows one trial request.",
-          unspecified: ["retries-stay-within-budget"],
         },
         immediate: {
           description: "Clients retry immediately, up to 3 times.",
           breaks: ["retries-stay-within-budget"],
           // Where the database has little to spare, retries alone keep it too busy (Bronson et al., 2021).
-          unspecified: ["recovers-after-faults"],
         },
         backoff: {
           description: "Clients retry up to 3 times, with exponential backoff and jitter.",
           breaks: ["retries-stay-within-budget"],
-          unspecified: ["recovers-after-faults"],
         },
       },
     },
@@ -136,6 +133,7 @@ export const web = defineSystem({
     { values: { retry: "immediate", overload: "queue" }, breaks: ["recovers-after-faults"] },
     { values: { retry: "backoff", overload: "queue" }, breaks: ["recovers-after-faults"] },
   ],
+  counterexamples,
   nodes: {
     server: ({ design, parameters }) => server(design, parameters.analytics / 100),
     db: database,

@@ -1,0 +1,61 @@
+/** Availability without faults: the invariant that fails when a system never responds, or rejects every call. */
+import * as Duration from "effect/Duration"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type { Returned } from "#consistency"
+import { type Fault, faultShape, Kind } from "#world"
+import { type At, calls, type Ended, everything, returns } from "./events.ts"
+import { always, type Unnamed } from "./invariant.ts"
+
+export interface AvailableOptions<R extends Rpc.Any> {
+  /** How long the system may take to recover from a fault. Without it, only the calls before the first fault are checked. */
+  readonly recovery?: Duration.Input
+  /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
+  readonly mayFail?: (operation: Ended<R>) => boolean
+}
+
+/**
+ * Every call succeeds unless a fault interferes. A safety invariant alone holds for a system that does nothing, so most systems
+ * need this one too. It checks calls when they return; use `leadsTo` as well if clients have no deadline.
+ *
+ * @example
+ * invariants: { available: available("Without faults, every read and write succeeds.", Register) }
+ */
+export const available = <R extends Rpc.Any>(
+  description: string,
+  group: RpcGroup.RpcGroup<R>,
+  { recovery = Duration.infinity, mayFail = () => false }: AvailableOptions<R> = {},
+): Unnamed =>
+  always(description, ({ on, check }) => {
+    const recoveryMillis = Duration.toMillis(recovery)
+    const inForce = new Set<number>()
+    let recoveredAt = 0
+    /** The calls in progress that began in a healthy system, and that no fault has overlapped since. */
+    const undisturbed = new Map<string, At>()
+    on(everything(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
+      if (kind === Kind.heal) inForce.delete(n)
+      else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
+      recoveredAt = time + recoveryMillis
+      undisturbed.clear()
+    })
+    on(calls(group), ({ id }, at) => {
+      if (inForce.size === 0 && at.time >= recoveredAt) undisturbed.set(id, at)
+    })
+    on(returns(group), (operation, at) => {
+      const { id, call, outcome } = operation as Returned & { readonly call: { readonly _tag: string } }
+      const began = undisturbed.get(id)
+      undisturbed.delete(id)
+      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation))) return
+      check(outcome._tag === "ok", () => {
+        const why = outcome._tag === "ok" ? "" : outcome.reason
+        return {
+          because: `the ${call._tag} call of ${at.node} fails although no fault interferes: ${why}`,
+          reason: `${call._tag} fails`,
+          steps: [
+            [began, `${at.node} calls ${call._tag}`],
+            [at, `the call fails: ${why}`],
+          ],
+        }
+      })
+    })
+  })
