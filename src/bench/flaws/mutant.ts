@@ -20,6 +20,8 @@ export interface Mutant {
   readonly scenario?: string
   /** The correct design that runs the edited code, if the default design does not. */
   readonly design?: Design
+  /** The invariant that must catch it. Without it, any invariant may. */
+  readonly violates?: string
   /** The edited file, relative to `src`. */
   readonly file: string
   /** Text that occurs exactly once in the file. */
@@ -77,6 +79,7 @@ export const search = async (task: Search): Promise<SearchResult> => {
 export const searchFor = (system: string, mutant: Mutant, seed: number, runs: number): Search => ({
   scenario: mutant.scenario ?? `${system}/storm`,
   design: mutant.design ?? {},
+  ...(mutant.violates !== undefined && { invariant: mutant.violates }),
   mutant,
   seed,
   runs,
