@@ -6,7 +6,8 @@ import { readdirSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
-import { decodeToken, inPart, type ResolvedPart, readSaved, resolve, run, variantsOf } from "#run"
+import { declarationOf, violatedBy } from "#kit"
+import { decodeToken, inPart, type ResolvedPart, readSaved, resolve, run } from "#run"
 import { scenarios } from "#scenarios"
 
 /** By what must be so, the invariant that shows it and the run in which it was not. */
@@ -44,12 +45,9 @@ test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {
 
 const folder = fileURLToPath(new URL("regressions/", import.meta.url))
 
-/** What a part's design says that it breaks, or leaves unspecified. */
+/** The invariants that a part's design is known to violate. */
 const declared = ({ as, system, design }: ResolvedPart): readonly string[] =>
-  variantsOf(system)
-    .filter((variant) => Object.entries(variant.design).every(([choice, value]) => design[choice] === value))
-    .flatMap((variant) => Object.entries(variant.declared))
-    .flatMap(([name, says]) => (says === "holds" ? [] : [inPart(as, name)]))
+  violatedBy(declarationOf(system, design)).map((name) => inPart(as, name))
 
 test.for(readdirSync(folder))("%s breaks no invariant but those that its design says it breaks", (file) => {
   const { input } = Result.getOrThrow(readSaved(`${folder}${file}`))

@@ -1,6 +1,17 @@
 /** The matrix tells what is declared from what is observed: a declaration that is wrong, either way, is a cell that disagrees. */
 import { describe, expect, it } from "vitest"
-import { type Cell, type Input, judgeVariant, run, type Scenario, scenarioOf, type Variant, variantsOf } from "#run"
+import type { Choice, Declaration, DesignValue } from "#kit"
+import {
+  type Cell,
+  type Input,
+  judgeVariant,
+  run,
+  type Scenario,
+  scenarioOf,
+  tokenOfRun,
+  type Variant,
+  variantsOf,
+} from "#run"
 import { oneNode } from "../../demos/register.ts"
 import { askJson } from "../cli/ask.ts"
 
@@ -42,8 +53,29 @@ describe("the matrix", () => {
     expect(judge(boast)).toMatchObject([{ observed: "violated", agrees: false }])
     const shy: Variant = { design: {}, declared: { linearizable: "violated" } }
     expect(judge(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
-    const modest: Variant = { design: { write: "in-memory" }, declared: { linearizable: "unspecified" } }
-    expect(judge(modest)).toMatchObject([{ agrees: true }])
+  })
+
+  /** The register, with another declaration for its flawed design. */
+  const declaring = (declaration: Partial<Declaration>): Scenario => {
+    const write = system.designs.write as Choice
+    const flawed = { ...(write.values["in-memory"] as DesignValue), breaks: [], ...declaration }
+    const designs = { write: { ...write, values: { ...write.values, "in-memory": flawed } } }
+    return { ...storm, parts: { "": { ...part, system: { ...system, designs } } } }
+  }
+  const cellOf = (scenario: Scenario) =>
+    judge(variantsOf(scenario.parts[""]?.system ?? system)[1] as Variant, 5, scenario)[0]
+
+  it("replays the token of a cell that can break, and disagrees if the token shows no violation", () => {
+    const [{ input = storm.story(1) } = {}] = judge(variantsOf(system)[1] as Variant)
+    const withToken = (input: Input) => declaring({ canBreak: { linearizable: tokenOfRun(run(storm, input)) ?? "" } })
+    expect(cellOf(withToken(input))).toMatchObject({ declared: "can-break", observed: "violated", agrees: true, input })
+    expect(cellOf(withToken({ ...input, faults: [] }))).toMatchObject({ declared: "can-break", agrees: false })
+  })
+
+  it("gives the reason for an invariant that does not apply, and runs do not check it", () => {
+    const scenario = declaring({ unspecified: { linearizable: "It is a cache." } })
+    expect(cellOf(scenario)).toMatchObject({ declared: "unspecified", reason: "It is a cache.", agrees: true })
+    expect(run(scenario, { ...storm.story(1), design: { write: "in-memory" } }).invariants).toEqual([])
   })
 
   it("waits for no more tests of what has broken", () => {

@@ -3,9 +3,11 @@
  * exactly the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
-import { judgeVariant, shake, storiesOf, variantsOf } from "#run"
+import { declarationOf, spellDesign, violatedBy } from "#kit"
+import { judgeVariant, replayCounterexample, shake, storiesOf, variantsOf } from "#run"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
+import { mutants } from "../../src/bench/flaws/mutants/index.ts"
 import { isLong, isThorough, runs, sample } from "../thorough.ts"
 import { withoutStacks } from "./play.ts"
 
@@ -30,22 +32,39 @@ describe.each(systems)("$name", ({ system, storm }) => {
     expect(families.size).toBeGreaterThanOrEqual(isThorough ? 5 : 2)
   })
 
-  it("keeps by default what some other design breaks: each of its invariants", () => {
-    const told = scenarios.filter(({ parts, expects }) => expects === "violated" && parts[""]?.system === system)
-    const broken = new Set([
-      ...others.flatMap(({ declared }) => Object.keys(declared).filter((each) => declared[each] === "violated")),
-      ...told.flatMap(({ about }) => about),
+  it("has a flawed design, a scenario or a mutant that violates each invariant", () => {
+    const scripted = scenarios.filter(({ parts, expects }) => expects === "violated" && parts[""]?.system === system)
+    const violated = new Set([
+      ...others.flatMap(({ design }) => violatedBy(declarationOf(system, design))),
+      ...scripted.flatMap(({ about }) => about),
+      ...(mutants[system.name] ?? []).map(({ violates }) => violates),
     ])
-    const judged = system.invariants.filter(({ kind }) => kind !== "sometimes")
-    expect(judged.filter((each) => !broken.has(each.name)).map((each) => each.name)).toEqual([])
-    for (const { default: usual, values } of Object.values(system.designs)) expect(values[usual]?.breaks).toEqual([])
+    const promises = system.invariants.filter(({ kind }) => kind !== "sometimes").map(({ name }) => name)
+    expect(promises.filter((name) => !violated.has(name))).toEqual([])
+  })
+
+  it("has a token that shows the violation for each cell that can break", { tags: "slow" }, () => {
+    const declarations = [
+      ...Object.entries(system.designs).flatMap(([choice, { values }]) =>
+        Object.entries(values).map(([value, declared]) => ({ ...declared, values: { [choice]: value } })),
+      ),
+      ...(system.pairs ?? []),
+    ]
+    const stale = declarations.flatMap(({ values, canBreak }) =>
+      Object.entries(canBreak).flatMap(([invariant, token]) => {
+        const input = replayCounterexample(storm, token, invariant)
+        const isOfDesign = input && Object.entries(values).every(([choice, value]) => input.design[choice] === value)
+        return isOfDesign ? [] : [`${spellDesign(values)}: ${invariant}`]
+      }),
+    )
+    expect(stale, `to replace these tokens, run: npm run counterexamples -- ${system.name}`).toEqual([])
   })
 
   it.each(sample(others, isLong(storm.name) ? 40 : 14))(
     "breaks what it declares, and nothing else, with $design",
     { tags: "slow" },
     (variant) => {
-      // Whoever breaks nothing plays all of its runs.
+      // The search for a declared violation stops when it is found. Any other design needs all of its runs.
       const isUnsound = Object.values(variant.declared).includes("violated")
       const known = storiesOf(scenarios, storm, variant)
       const { cells, defect } = judgeVariant(storm, variant, {

@@ -1,8 +1,16 @@
 /** What the commands say in JSON, and the plain facts behind it: pure functions of scenarios and results. */
 import type { InvariantKind, Verdict } from "#consistency"
-import type { Design, System } from "#kit"
-import { isCorrect } from "#kit"
-import { inPart, isMistaken, type RunResult, resolve, type Scenario, type ShakeResult, type ViolationFound } from "#run"
+import { type Design, isCorrect, type System } from "#kit"
+import {
+  formatFault,
+  inPart,
+  isMistaken,
+  type RunResult,
+  resolve,
+  type Scenario,
+  type ShakeResult,
+  type ViolationFound,
+} from "#run"
 
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }
@@ -68,7 +76,7 @@ export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySy
       })),
     })),
     invariants: system.invariants.map(({ name, kind, description }) => ({ name, kind, description })),
-    pairs: (system.pairs ?? []).map(({ values, breaks }) => ({ values, breaks })),
+    pairs: (system.pairs ?? []).map(({ values, breaks, canBreak }) => ({ values, breaks, canBreak })),
     parameters: Object.entries(system.parameters).map(([name, { description, min, max, default: usual }]) => ({
       name,
       description,
@@ -101,6 +109,7 @@ export const runJson = (result: RunResult, token: string | undefined) => ({
     ...(each.violation === undefined
       ? {}
       : { violation: { atMillis: millis(each.violation.at), because: each.violation.because } }),
+    ...(each.untolerated === undefined ? {} : { untolerated: each.untolerated.map(formatFault) }),
     ...(each.waits === undefined ? {} : { waits: each.waits }),
     ...(each.closest === undefined ? {} : { closest: each.closest }),
   })),
@@ -141,6 +150,8 @@ export const shakeJson = (scenario: Scenario, seed: number, result: ShakeResult,
     verdicts: result.verdicts,
     exercised: result.exercised,
     survivable: result.survivable,
+    calls: result.calls,
+    ...(result.inconclusive === undefined ? {} : { inconclusive: result.inconclusive }),
     faultsFired: result.faultsFired,
     steps: result.steps,
     ...(result.every && { every: result.every, after: result.after, planned: result.planned }),

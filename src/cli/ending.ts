@@ -1,5 +1,14 @@
 /** What a session at the screen came to, in plain text: verdict, token, and the line that plays it again. */
-import { firstViolated, inPart, legible, type RunResult, sayFaultAt, tokenOfRun, withLoaded } from "#run"
+import {
+  firstViolated,
+  inPart,
+  legible,
+  type RunResult,
+  sayFaultAt,
+  sayUntolerated,
+  tokenOfRun,
+  withLoaded,
+} from "#run"
 import type { Ending } from "#ui"
 
 const seconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
@@ -34,6 +43,7 @@ export const tellEnding = ({ result, designRuns, otherwise }: Ending, load: read
       : [
           `✗ ${inPart(broken.part, broken.name)}, violated at ${seconds(broken.violation.at)}`,
           `  ${legible(input)(broken.violation.because)}`,
+          ...(broken.untolerated === undefined ? [] : [`  ${sayUntolerated(broken.untolerated)}`]),
         ]),
     ...(input.faults.length === 0 ? [] : [`  faults: ${input.faults.map(sayFaultAt).join(", ")}`]),
     ...(designRuns.length < 2 ? [] : [`  designs: ${designRuns.map(sayTrial).join(" │ ")}`]),

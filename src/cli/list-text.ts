@@ -90,12 +90,17 @@ const describeChoice = (design: ListedSystem["designs"][number], width: number):
   ...table(
     design.values
       .toSorted((a, b) => Number(b.name === design.default) - Number(a.name === design.default))
-      .map(({ name, description, breaks, unspecified }) => [
-        `${breaks.length === 0 ? "✔" : "✗"} ${name}${name === design.default ? " (default)" : ""}`,
+      .map(({ name, description, sound, breaks, canBreak, reasons }) => [
+        `${sound ? "✔" : "✗"} ${name}${name === design.default ? " (default)" : ""}`,
         [
           description,
           ...(breaks.length === 0 ? [] : [`Violates ${listed(breaks)}.`]),
-          ...(unspecified.length === 0 ? [] : [`These invariants are not guaranteed: ${listed(unspecified)}.`]),
+          ...(Object.keys(canBreak).length === 0
+            ? []
+            : [`Can ${breaks.length === 0 ? "" : "also "}break ${listed(Object.keys(canBreak))}.`]),
+          ...Object.entries(reasons).map(
+            ([invariant, reason]) => `The invariant ${invariant} does not apply. ${reason}`,
+          ),
         ].join(" "),
       ]),
     4,
@@ -124,9 +129,13 @@ export const formatSystem = (system: ListedSystem, scenarios: readonly ListedSce
       ["DESIGNS", "Choose one with --design CHOICE=VALUE."],
       [
         ...system.designs.flatMap((design) => describeChoice(design, width)),
-        ...system.pairs.flatMap(({ values, breaks }) => {
+        ...system.pairs.flatMap(({ values, breaks, canBreak }) => {
           const together = listed(Object.entries(values).map(([choice, value]) => `${choice}=${value}`))
-          return breaks.length === 0 ? [] : paragraph(`Together, ${together} violate ${listed(breaks)}.`, 2, width)
+          const effects = [
+            ...(breaks.length === 0 ? [] : [`violate ${listed(breaks)}`]),
+            ...(Object.keys(canBreak).length === 0 ? [] : [`can break ${listed(Object.keys(canBreak))}`]),
+          ]
+          return effects.length === 0 ? [] : paragraph(`Together, ${together} ${effects.join(", and ")}.`, 2, width)
         }),
       ],
     ),

@@ -1,6 +1,6 @@
 /** A matrix in plain text: a grid that fits 80 columns, then a line for each violation with the token that plays it. */
 
-import type { Design } from "#kit"
+import { type Design, spellDesign } from "#kit"
 import type { Cell } from "#run"
 import { padEnd, printable, widthOf } from "#text"
 
@@ -10,16 +10,14 @@ interface ToldCell {
   readonly token: string | undefined
 }
 
-export const spellDesign = (design: Design): string =>
-  Object.entries(design)
-    .map(([choice, value]) => `${choice}=${value}`)
-    .join(" ") || "default"
+export const nameOfRow = (design: Design): string => spellDesign(design) || "default"
 
 const marks = { holds: "✔", violated: "✗", unknown: "?" } as const
 
-/** The mark of a cell: what was observed, in brackets where it is not what was declared; a dot where the design leaves it unspecified. */
+/** The mark of a cell: what was observed, in brackets if it differs from the declaration. */
 const markOf = ({ declared, observed, agrees }: Cell): string => {
   if (declared === "unspecified") return " · "
+  if (declared === "can-break" && agrees) return " ! "
   return agrees ? ` ${marks[observed]} ` : `[${marks[observed]}]`
 }
 
@@ -32,12 +30,20 @@ const count = (times: number, noun: string): string => `${times} ${noun}${times 
 /** What a cell says in words, besides its mark. */
 const sayCell = ({ cell, token }: ToldCell): readonly string[] => {
   const { design, invariant, declared, observed, runs, exercised } = cell
-  const what = `${spellDesign(design)}  ${invariant}`
+  const what = `${nameOfRow(design)}  ${invariant}`
+  const tokenLine = token === undefined ? [] : [`    ${token}`]
+  if (declared === "can-break")
+    return [`  ${what}${cell.agrees ? "" : ": the stored token no longer shows a violation"}`, ...tokenLine]
   const seen = cell.agrees
-    ? `  run ${runs - 1}, tested in ${count(exercised, "run")}`
+    ? `  run ${runs}, tested in ${count(exercised, "run")}`
     : `: declared ${declared}, observed ${observed} in ${count(runs, "run")}, tested in ${exercised}`
-  return [`  ${what}${seen}`, ...(token === undefined ? [] : [`    ${token}`])]
+  return [`  ${what}${seen}`, ...tokenLine]
 }
+
+/** One line for each invariant and reason: a reason of a default value applies to most rows. */
+const sayUnspecified = (cells: readonly ToldCell[]): readonly string[] => [
+  ...new Set(cells.flatMap(({ cell }) => (cell.reason === undefined ? [] : [`  ${cell.invariant}: ${cell.reason}`]))),
+]
 
 export const tellMatrix = (
   system: string,
@@ -45,10 +51,10 @@ export const tellMatrix = (
   { runs, seed }: { readonly runs: number; readonly seed: number },
 ): readonly string[] => {
   const invariants = [...new Set(cells.map(({ cell }) => cell.invariant))]
-  const designs = [...new Set(cells.map(({ cell }) => spellDesign(cell.design)))]
+  const designs = [...new Set(cells.map(({ cell }) => nameOfRow(cell.design)))]
   const widest = Math.max(0, ...designs.map(widthOf))
   const find = (design: string, invariant: string) =>
-    cells.find(({ cell }) => spellDesign(cell.design) === design && cell.invariant === invariant)?.cell
+    cells.find(({ cell }) => nameOfRow(cell.design) === design && cell.invariant === invariant)?.cell
   const grid = designs.map((design) => {
     const row = invariants.map((invariant) => {
       const cell = find(design, invariant)
@@ -56,7 +62,9 @@ export const tellMatrix = (
     })
     return `  ${padEnd(design, widest)}  ${row.join("")}`.trimEnd()
   })
-  const violated = cells.filter(({ cell }) => cell.agrees && cell.declared === "violated")
+  const declaredAs = (declared: Cell["declared"]) =>
+    cells.filter(({ cell }) => cell.agrees && cell.declared === declared)
+  const section = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : ["", title, ...lines])
   const odd = cells.filter(({ cell }) => !cell.agrees)
   const asDeclared = cells.filter(({ cell }) => cell.agrees).length
   return [
@@ -65,9 +73,12 @@ export const tellMatrix = (
     "",
     `  ${"".padEnd(widest)}  ${invariants.map((_, nth) => letter(nth).padStart(2).padEnd(3)).join("")}`.trimEnd(),
     ...grid,
-    "  ✔ holds  ✗ violated, as declared  · unspecified  ? not checked  [ ] not as declared",
-    ...(violated.length === 0 ? [] : ["", "violated, as declared", ...violated.flatMap(sayCell)]),
-    ...(odd.length === 0 ? [] : ["", "NOT AS DECLARED", ...odd.flatMap(sayCell)]),
+    "  ✔ no violation found  ✗ violated, as declared  ! can break (stored token)",
+    "  · does not apply  ? not checked  [ ] not as declared",
+    ...section("violated, as declared", declaredAs("violated").flatMap(sayCell)),
+    ...section("can break", declaredAs("can-break").flatMap(sayCell)),
+    ...section("does not apply", sayUnspecified(cells)),
+    ...section("NOT AS DECLARED", odd.flatMap(sayCell)),
     "",
     `${asDeclared} of ${count(cells.length, "cell")} as declared`,
     "",

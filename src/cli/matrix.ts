@@ -24,7 +24,7 @@ import { inCallback } from "./callback.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
 import { seedOf } from "./input.ts"
-import { spellDesign, tellMatrix } from "./matrix-text.ts"
+import { nameOfRow, tellMatrix } from "./matrix-text.ts"
 import { root } from "./root.ts"
 import { judgeRows, type RowTask } from "./rows.ts"
 import { exitWith } from "./status.ts"
@@ -55,13 +55,14 @@ const longestFirst = (tasks: readonly RowTask[]): readonly RowTask[] => {
 /** A cell as `--json` tells it. */
 const cellJson = ({ input: _, design, ...cell }: Cell, token: string | undefined) => ({
   system: cell.system,
-  design: spellDesign(design),
+  design: nameOfRow(design),
   invariant: cell.invariant,
   declared: cell.declared,
   observed: cell.observed,
   runs: cell.runs,
   exercised: cell.exercised,
   agrees: cell.agrees,
+  ...(cell.reason === undefined ? {} : { reason: cell.reason }),
   ...(token === undefined ? {} : { token }),
 })
 
@@ -138,7 +139,7 @@ export const matrix = Command.make(
     })
     const mistakes = tasks.flatMap((task) => {
       const row = rows.get(task)
-      const design = spellDesign(task.variant.design)
+      const design = nameOfRow(task.variant.design)
       if (row === undefined) return []
       if ("lost" in row) return [`${task.scenario} with ${design}: ${row.lost}`]
       return row.defect === undefined ? [] : [`${task.scenario} with ${design}: ${row.defect.line}`]

@@ -20,7 +20,7 @@ const correctScript = (scenario: Scenario, seed: number): Input => {
 
 const violationsOf = (scenario: Scenario, seed: number, events: number) => {
   const input = correctScript(scenario, seed)
-  const run = new Run(scenario, input, { keep: "nothing", digest: false, figures: false })
+  const run = new Run(scenario, input, { keep: "nothing", digest: false, figures: false, toleratedOnly: true })
   run.advance(input.until, events)
   return run.invariants.flatMap(({ part, name, violation }) =>
     violation === undefined ? [] : [{ name: inPart(part, name), because: violation.because }],

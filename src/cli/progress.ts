@@ -1,4 +1,5 @@
 /** How something goes on that takes a while, in one line of a terminal that is written over and over. */
+import { requiredIn } from "#run"
 import { cut, printable } from "#text"
 import type { Progress } from "./jobs.ts"
 
@@ -37,8 +38,9 @@ export const tellProgress = ({ about, runs, millis: until }: Aim, progress: Prog
   const verdicts = counted.flatMap(([verdict, word]) =>
     tally.verdicts[verdict] > 0 ? [`${tally.verdicts[verdict]} ${word}`] : [],
   )
-  const untested = about.filter((name) => (tally.exercised[name] ?? 0) === 0)
-  const [least] = [...about].sort((a, b) => (tally.exercised[a] ?? 0) - (tally.exercised[b] ?? 0))
+  const required = requiredIn({ about }, tally)
+  const untested = required.filter((name) => (tally.exercised[name] ?? 0) === 0)
+  const [least] = [...required].sort((a, b) => (tally.exercised[a] ?? 0) - (tally.exercised[b] ?? 0))
   const left = Math.min(
     of === undefined || tally.runs <= before
       ? Number.POSITIVE_INFINITY

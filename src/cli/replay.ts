@@ -67,7 +67,7 @@ export const replay = Command.make(
     const sameDesign = design.length === 0
     const changed = sameDesign && digest !== recorded.digest && result.outcome !== "stopped"
     // Who asks what had happened by an instant is not told what came of it.
-    const report = instant === undefined ? reportOn(result, load, patiently) : undefined
+    const report = instant === undefined ? reportOn(result, load, patiently, recorded.invariant) : undefined
     yield* save(file, { result, report, load })
     // A report has played it twice already.
     const again = () => (report === undefined ? partingOf(result) : report.build.parting)

@@ -27,9 +27,16 @@ export const patiently = <A>({ wallMillis }: RunResult, tell: () => A): A => {
 /** The same, however long it takes. */
 const atLeisure: typeof patiently = (_, tell) => tell()
 
-/** The report of the invariant that broke first, or nothing. */
-export const reportOn = (result: RunResult, load: readonly string[], told = atLeisure): Report | undefined => {
-  const broken = firstViolated(result)
+/** The report on the `preferred` invariant if the run violates it, or else on the first violation, if there is one. */
+export const reportOn = (
+  result: RunResult,
+  load: readonly string[],
+  told = atLeisure,
+  preferred?: string,
+): Report | undefined => {
+  const broken =
+    result.invariants.find(({ part, name, verdict }) => verdict === "violated" && inPart(part, name) === preferred) ??
+    firstViolated(result)
   if (broken === undefined) return undefined
   const { scenario, input } = result
   const finding = { scenario, input, result, invariant: inPart(broken.part, broken.name) }

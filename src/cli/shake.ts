@@ -9,7 +9,19 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import { type EveryKind, everyKinds, type Input, instead, readCorpus, type Scenario, Sum, sizeOfBatch } from "#run"
+import { declarationOf } from "#kit"
+import {
+  type EveryKind,
+  everyKinds,
+  type Input,
+  inPart,
+  instead,
+  readCorpus,
+  resolve,
+  type Scenario,
+  Sum,
+  sizeOfBatch,
+} from "#run"
 import { invariantsOf } from "./as-json.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"
@@ -120,10 +132,16 @@ export const shake = Command.make(
     const watchdog = yield* orElse(typed.watchdog, ordinaryWatchdog, (text) =>
       accept(parseSpan("watchdog", text, 100_000)),
     )
-    yield* underDesign(scenario, scenario.story(seed), typed.design)
+    const scripted = yield* underDesign(scenario, scenario.story(seed), typed.design)
     const invariant = yield* orElse(typed.invariant, undefined, (text) =>
       Effect.map(accept(find("invariant", text, invariantsOf(scenario))), ({ name }) => name),
     )
+    for (const { as, system, design } of resolve(scenario, scripted)) {
+      for (const [name, reason] of Object.entries(declarationOf(system, design).unspecified)) {
+        if (inPart(as, name) === invariant)
+          return yield* refuse(`--invariant: ${invariant} does not apply to this design. ${reason}`)
+      }
+    }
     if (typed.keepGoing && Option.isSome(typed.save)) {
       return yield* refuse(
         "--save writes one counterexample, but --keep-going may find several; use --corpus DIR instead",

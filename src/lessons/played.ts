@@ -1,5 +1,5 @@
 /** What is played for lessons. Nothing is played twice: several steps of a lesson ask for the same run. */
-import { type Design, Mistake } from "#kit"
+import { type Design, declarationOf, isCorrect, Mistake } from "#kit"
 import {
   firstViolated,
   type Input,
@@ -160,13 +160,7 @@ export class Played {
         this.trials(lesson, repair).every((trial) => isPassed(lesson, this.fate(trial)))
       )
     }
-    const pairs = (system.pairs ?? []).filter(({ values }) =>
-      Object.entries(values).every(([choice, value]) => design[choice] === value),
-    )
-    return (
-      pairs.every(({ breaks }) => breaks.length === 0) &&
-      Object.entries(design).every(([choice, value]) => system.designs[choice]?.values[value]?.breaks.length === 0)
-    )
+    return isCorrect(declarationOf(system, design))
   }
 
   /** A storm over the whole system under a repair. It is drawn for one that is sound, so that all repairs meet the same. */
@@ -206,7 +200,13 @@ export class Played {
     const key = JSON.stringify(input)
     const known = this.#fates.get(key)
     if (known !== undefined) return known
-    const options = { keep: "nothing", digest: false, figures: false, stopAtViolation: true } as const
+    const options = {
+      keep: "nothing",
+      digest: false,
+      figures: false,
+      stopAtViolation: true,
+      toleratedOnly: true,
+    } as const
     const broken = firstViolated(yield* inSlices(runInSteps(scenario, input, options, slice)))
     const fate =
       broken?.violation === undefined

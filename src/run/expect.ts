@@ -1,6 +1,6 @@
 /** What tests say of designs besides that they hold: that an unsound one breaks what it breaks, and that all are as declared. */
 
-import type { Design } from "#kit"
+import { type Design, spellDesign } from "#kit"
 import { inputOfBatch } from "./batch.ts"
 import type { AnySystem, DesignOf } from "./define.ts"
 import { scenarioOf } from "./define.ts"
@@ -73,7 +73,7 @@ export interface MatrixOptions {
  * Checks every design of a system against every invariant.
  *
  * @returns A promise that the test must await or return. It rejects with one line for each result that differs from what the
- * design declares in `breaks`.
+ * design declares in `breaks` or the system in `counterexamples`.
  * @example
  * test("every design behaves as declared", () => matrix(register))
  */
@@ -85,18 +85,17 @@ export const matrix = (
     simulate(() => {
       const scenario = scenarioOf(system)
       const wrong = variantsOf(system).flatMap((variant) => {
-        const name =
-          Object.entries(variant.design)
-            .map(([choice, value]) => `${choice}=${value}`)
-            .join(" ") || "the default"
+        const name = spellDesign(variant.design) || "the default"
         const { cells, defect } = judgeVariant(scenario, variant, { seed, runs: numRuns })
         if (defect !== undefined) return [`${name}: ${defect.line}${replayed(scenario, defect.input)}`]
         return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
           agrees
             ? []
-            : [
-                `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
-              ],
+            : declared === "can-break"
+              ? [`${name}: the token in counterexamples no longer violates ${invariant}`]
+              : [
+                  `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
+                ],
         )
       })
       if (wrong.length > 0)

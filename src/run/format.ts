@@ -9,7 +9,7 @@ import { few, plural } from "./page.ts"
 import { replayLine } from "./replay-line.ts"
 import { inPart, resolve } from "./resolve.ts"
 import type { RunResult } from "./result.ts"
-import { nameOfFault } from "./say-fault.ts"
+import { nameOfFault, sayUntolerated } from "./say-fault.ts"
 
 export interface FormatOptions {
   readonly ascii?: boolean
@@ -125,18 +125,21 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
   let late = 0
   for (const entry of trace) if (isLateAnswer(entry)) late++
   const untested = late === 0 ? "" : `: ${plural(late, "response")} arrived too late; give client() a longer timeout`
-  return invariants.flatMap(({ verdict, name, part, description, violation, exercised, waits, closest }) => {
-    const times = exercised === 0 ? "" : `${exercised}×`
-    const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
-    if (inPart(part, name) === reported) return [head]
-    if (violation !== undefined)
-      return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`]
-    if (verdict === "unknown")
-      return [head, `      ${waits ?? (exercised === 0 ? `never checked${untested}` : "unknown")}`]
-    return closest === undefined
-      ? [head]
-      : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
-  })
+  return invariants.flatMap(
+    ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {
+      const times = exercised === 0 ? "" : `${exercised}×`
+      const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
+      const excuse = untolerated === undefined ? [] : [`      ${sayUntolerated(untolerated)}`]
+      if (inPart(part, name) === reported) return [head, ...excuse]
+      if (violation !== undefined)
+        return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`, ...excuse]
+      if (verdict === "unknown")
+        return [head, `      ${waits ?? (exercised === 0 ? `never checked${untested}` : "unknown")}`]
+      return closest === undefined
+        ? [head]
+        : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
+    },
+  )
 }
 
 /** A run as a story of the turning points, the invariants, and the figures. */

@@ -88,3 +88,13 @@ export const sayFault = (fault: Struck): string => `${nameOfFault(fault.kind)} $
 /** The same, with when: `crash n1 at 4.62 s for 300 ms`. */
 export const sayFaultAt = (fault: Fault): string =>
   `${sayFault(fault)} at ${sayTime(fault.at)}${fault.for === undefined ? "" : ` for ${sayTime(fault.for)}`}`
+
+/**
+ * The verdict on a violation under faults that exceed the design's budget, with the first 3 of those faults.
+ *
+ * @example
+ * "violated, under faults that this design does not tolerate: clock drift n3 +25 % at 0 ms"
+ */
+export const sayUntolerated = (faults: readonly Fault[]): string =>
+  `violated, under faults that this design does not tolerate: ${faults.slice(0, 3).map(sayFaultAt).join(", ")}` +
+  (faults.length > 3 ? ` and ${faults.length - 3} more` : "")

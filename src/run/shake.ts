@@ -13,7 +13,7 @@ import type { RunResult } from "./result.ts"
 import { run } from "./run.ts"
 import type { Scenario } from "./scenario.ts"
 import { type Breaking, shrink } from "./shrink/shrink.ts"
-import { type Break, type Discovery, distinct, kindOf, sweep, type Tally, toShrink, verdictOf } from "./sweep.ts"
+import { type Break, type Discovery, distinct, kindOf, sweep, type Tally, toShrink, whyInconclusive } from "./sweep.ts"
 
 export interface ShakeOptions extends BatchOptions {
   readonly runs: number
@@ -59,6 +59,8 @@ export interface ShakeResult extends Tally {
     /** How many runs broke the same invariant first, for the same reason. */
     readonly seenIn: number
   })[]
+  /** Why the verdict is unknown, as a clause. */
+  readonly inconclusive?: string
   /** How many more reasons there are: only the first few of each invariant are worth to be shrunk. */
   readonly untold: number
   /** A run that ended by a mistake instead of a verdict. */
@@ -98,9 +100,11 @@ export const concluded = (
   const breaks = findings.filter((each) => each._tag === "violation")
   const [first] = violations
   const only = options.invariant === undefined ? {} : { only: options.invariant }
+  const inconclusive = findings.length > 0 ? undefined : whyInconclusive(scenario, tally, options.invariant)
   return {
     ...tally,
-    verdict: findings.length > 0 ? "violated" : verdictOf(scenario, tally, options.invariant),
+    verdict: findings.length > 0 ? "violated" : inconclusive === undefined ? "holds" : "unknown",
+    ...(inconclusive !== undefined && { inconclusive }),
     violations: violations.map((each) => ({
       ...each,
       seenIn: breaks.filter((other) => kindOf(other) === kindOf(each)).length,

@@ -1,4 +1,5 @@
 /** Pages about systems and scenarios, made from the catalogue itself. */
+import { type Declaration, type Design, spellDesign } from "#kit"
 import { instants, scenarios } from "#scenarios"
 import { systems } from "#systems"
 
@@ -14,13 +15,26 @@ export const catalogue = (): string => {
   for (const system of systems) {
     lines.push(`## ${system.name}`, "", system.description, "", "| Invariant | Description |", "|---|---|")
     for (const { name, description } of system.invariants) lines.push(`| \`${name}\` | ${description} |`)
-    lines.push("", "| Design | Value | Description | Violates |", "|---|---|---|---|")
+    lines.push("", "| Design | Value | Description | Violates | Can also break |", "|---|---|---|---|---|")
+    const row = (choice: string, value: string, description: string, { breaks, canBreak }: Declaration) =>
+      `| ${choice} | ${value} | ${description} | ${list(breaks)} | ${list(Object.keys(canBreak))} |`
+    const notes: string[] = []
+    const note = (design: Design, { unspecified }: Declaration) => {
+      for (const [invariant, reason] of Object.entries(unspecified))
+        notes.push(`- \`${invariant}\` does not apply to \`${spellDesign(design)}\`. ${reason}`)
+    }
     for (const [choice, { default: usual, values }] of Object.entries(system.designs)) {
-      for (const [value, { description, breaks }] of Object.entries(values)) {
-        const name = value === usual ? `**${value}**` : value
-        lines.push(`| ${value === usual ? `\`${choice}\`` : ""} | ${name} | ${description} | ${list(breaks)} |`)
+      for (const [value, declared] of Object.entries(values)) {
+        const [first, name] = value === usual ? [`\`${choice}\``, `**${value}**`] : ["", value]
+        lines.push(row(first, name, declared.description, declared))
+        note({ [choice]: value }, declared)
       }
     }
+    for (const pair of system.pairs ?? []) {
+      lines.push(row("together", spellDesign(pair.values), "These values are combined.", pair))
+      note(pair.values, pair)
+    }
+    if (notes.length > 0) lines.push("", ...notes)
     lines.push("")
   }
   lines.push("## Scenarios", "", "| Scenario | Description | Verdict of `shake` |", "|---|---|---|")

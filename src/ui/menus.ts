@@ -3,7 +3,7 @@
  * the rest of the product uses, so whatever is added there is on the screen.
  */
 
-import type { Design } from "#kit"
+import { type Design, isCorrect } from "#kit"
 import { inPart, nameOfFault, sayAim, sayTime, targetsOf } from "#run"
 import { type Aim, type FaultKind, faultKinds, faultShape, type Unit } from "#world"
 import { faultKeys } from "./fault-keys.ts"
@@ -153,12 +153,12 @@ export const designs = (session: Session): readonly Choice<Design>[] => {
     ...(parts.length < 2 ? [] : [headingOf(as, system.description)]),
     ...Object.entries(system.designs).flatMap(([name, { values }]) => {
       const choice = inPart(as, name)
-      return Object.entries(values).map(([value, { description, breaks }]) => {
+      return Object.entries(values).map(([value, declared]) => {
         const tried = verdictOf(designRuns, choice, value)
-        const marks = [tried, now[choice] === value ? "current" : breaks.length > 0 ? "flawed" : "correct"]
+        const marks = [tried, now[choice] === value ? "current" : isCorrect(declared) ? "correct" : "flawed"]
         return {
           label: `${choice}=${value}`,
-          words: description,
+          words: declared.description,
           note: marks.filter((mark) => mark !== undefined).join(" "),
           value: { [choice]: value },
         }

@@ -38,14 +38,29 @@ describe("the report of a pass", () => {
   it("names every invariant that was put to the test too seldom, and claims nothing then", () => {
     const [thin = "", ...rest] = scenario.about
     const exercised = { ...held.exercised, [thin]: 3 }
-    const lines = formatPass({ ...held, verdict: "unknown", exercised })
+    const lines = formatPass({ ...held, verdict: "unknown", inconclusive: "too few runs", exercised })
     expect(lines[0]).toBe("? replication/storm is unknown in 400 runs, seed 7")
     expect(lines).toContain(`      3 runs  ${thin}   unknown: needs 4`)
     for (const name of rest) expect(lines).toContain(`    200 runs  ${name}`)
     expect(formatPass({ ...held, exercised: { ...exercised, [thin]: 4 } })).toContain(`      4 runs  ${thin}`)
-    expect(lines.join(" ").replace(/\s+/g, " ")).toContain("the result is inconclusive")
-    expect(formatPass({ ...held, exercised: {} })).toContain(`      0 runs  ${thin}   unknown: needs 4`)
+    expect(lines.join(" ").replace(/\s+/g, " ")).toContain("the result is inconclusive: too few runs")
+    expect(formatPass({ ...held, exercised: { ...exercised, [thin]: 0 } })).toContain(
+      `      0 runs  ${thin}   unknown: needs 4`,
+    )
   })
+
+  it.each([{}, { every: "blackout", planned: 400 } as const])(
+    "warns of invariants that few runs checked: %o",
+    (more) => {
+      const exercised = { ...held.exercised, converges: 39, "logs-agree": 0 }
+      expect(
+        formatPass({ ...held, ...more, exercised })
+          .join(" ")
+          .replace(/\s+/g, " "),
+      ).toContain("CAUTION converges was checked in only 39 of 400 runs. No run checked logs-agree.")
+      expect(formatPass({ ...held, ...more }).join(" ")).not.toContain("CAUTION")
+    },
+  )
 
   it("tells of one invariant alone, on a slide, and counts the others", () => {
     const [invariant = "", ...others] = scenario.about

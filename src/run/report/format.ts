@@ -71,7 +71,7 @@ export class Teller {
   }
 
   head(): Lines {
-    const { invariant, scenario, seed, description, because, design } = this.#report
+    const { invariant, scenario, seed, description, because, untolerated, design } = this.#report
     const { choices, lines } = this.#detail
     const where = `${scenario}, seed ${seed}`
     const title = `✗ ${invariant}`
@@ -80,6 +80,7 @@ export class Teller {
       gap >= 2 ? `${title}${" ".repeat(gap)}${where}` : title,
       ...beside("", description, this.#width, 2, lines),
       ...beside("", `${because}.`, this.#width, 2, lines + 1),
+      ...(untolerated === undefined ? [] : beside(" VERDICT", untolerated, this.#width, left, 3)),
       ...design
         .slice(0, choices)
         .flatMap(({ choice, value, description: does, sound }, nth) =>
@@ -299,7 +300,7 @@ const fewer = (rows: readonly ReportRow[], most: number): readonly ReportRow[] =
   return rows.filter((row) => kept.has(row))
 }
 
-const headings = /^ (DESIGN|FOUND|WORKLOAD|FAULTS|RULE|WHY|NEAREST|ALSO|COVERAGE)\b/
+const headings = /^ (VERDICT|DESIGN|FOUND|WORKLOAD|FAULTS|RULE|WHY|NEAREST|ALSO|COVERAGE)\b/
 
 /** Headings bold, what broke red: nothing that is not there without. */
 export const painted = (line: string): string =>

@@ -9,12 +9,11 @@ import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
 import { claimOf, coveredBy, type EveryKind } from "../aim/every.ts"
 import { asciiOnly } from "../describe.ts"
 import { formatInstant } from "../notation.ts"
-import { formatOutside } from "../outer-state.ts"
-import { beside, plural } from "../page.ts"
+import { beside, listed, plural } from "../page.ts"
 import { inPart } from "../resolve.ts"
 import { nameOfFault } from "../say-fault.ts"
 import type { Scenario } from "../scenario.ts"
-import { leastExercised } from "../sweep.ts"
+import { rarelyChecked, requiredIn } from "../sweep.ts"
 
 /** A batch of runs that broke nothing. */
 export interface Held {
@@ -22,8 +21,10 @@ export interface Held {
   readonly seed: number
   readonly verdict: Exclude<Verdict, "violated">
   readonly runs: number
-  /** Runs in which every invariant was judged, because the storm stayed within what the design tolerates. */
+  /** The number of runs in which no check was skipped. */
   readonly survivable: number
+  /** Why the verdict is unknown. */
+  readonly inconclusive?: string
   /** In how many runs each invariant was put to the test. */
   readonly exercised: Readonly<Record<string, number>>
   /** How many faults of each kind changed something. */
@@ -54,23 +55,38 @@ interface PassOptions {
   readonly invariant?: string
 }
 
-/** What it means that nothing broke. */
-const verdictOf = (
-  { scenario, verdict, runs, survivable, exercised, every, after, planned = runs }: Held,
-  invariant?: string,
-) => {
+/** An invariant that was checked in less than this share of the runs gets a warning, even if that is enough for a pass. */
+const fewRuns = 0.1
+
+/** What it means that no invariant was violated. */
+const verdictOf = (held: Held, invariant?: string): string => {
+  const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = held
   if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
   if (verdict === "unknown") {
-    return `no violation, but the result is inconclusive: ${formatOutside(scenario) ?? "an invariant was checked too rarely"}`
+    return `no violation, but the result is inconclusive: ${inconclusive}`
   }
+  const checked = Object.keys(exercised).filter((name) => exercised[name] !== 0)
   if (every !== undefined) {
-    const judged = Object.keys(exercised)
-    return `${claimOf(every, after)} ${judged.length === 1 ? judged[0] : "an invariant"}`
+    const all = Object.keys(exercised)
+    return `${claimOf(every, after)} ${all.length === 1 ? all[0] : checked.length < all.length ? "an invariant that was checked" : "an invariant"}`
   }
-  return (
-    `no violation, and ${invariant ?? "every invariant"} was checked; ` +
-    `in ${plural(survivable, "run")} no check was skipped`
-  )
+  const which =
+    invariant ??
+    (checked.length === Object.keys(exercised).length
+      ? "every invariant"
+      : "every invariant that the scenario is about")
+  return `no violation, and ${which} was checked; in ${plural(survivable, "run")} no check was skipped`
+}
+
+/** Names the invariants for which the pass is weak evidence. */
+const cautionOf = ({ runs, exercised }: Held, names: readonly string[]): string | undefined => {
+  const never = names.filter((name) => (exercised[name] ?? 0) === 0)
+  const rare = names.filter((name) => !never.includes(name) && (exercised[name] ?? 0) < runs * fewRuns)
+  const sentences = [
+    ...rare.map((name) => `${name} was checked in only ${exercised[name]} of ${runs} runs.`),
+    ...(never.length === 0 ? [] : [`No run checked ${listed(never)}.`]),
+  ]
+  return sentences.length === 0 ? undefined : sentences.join(" ")
 }
 
 /** Which steps were struck, and which never. */
@@ -90,19 +106,22 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
   const { every, planned = runs } = held
   const { ascii, invariant } = options
   const section = (heading: string, words: string, most?: number) => beside(` ${heading}`, words, width, left, most)
-  const names = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
-    system.invariants.map(({ name }) => inPart(as, name)),
+  const all = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
+    system.invariants.map(({ name, kind }) => ({ name: inPart(as, name), kind })),
   )
+  // A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out.
+  const names = all.map(({ name }) => name).filter((name) => runs === 0 || Object.hasOwn(exercised, name))
   const told = invariant === undefined ? names : [invariant]
   const others = names.filter((name) => !told.includes(name))
   const fewest = Math.min(...others.map((name) => exercised[name] ?? 0))
+  const thin = every === undefined ? rarelyChecked(scenario, held, requiredIn(scenario, held)) : []
   const evidence = told.map((name) => {
-    const times = exercised[name] ?? 0
-    const least = leastExercised(scenario, name, runs)
-    const isThin = every === undefined && scenario.about.includes(name) && times < least
-    const thin = isThin ? `   unknown: needs ${least}` : ""
-    return `${plural(times, "run").padStart(12)}  ${name}${thin}`
+    const needs = thin.find((each) => each.name === name)?.needs
+    return `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
   })
+  // A coverage goal (`sometimes`) is met by a single run.
+  const promises = told.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
+  const caution = verdict === "holds" ? cautionOf(held, promises) : undefined
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a)
@@ -115,6 +134,7 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     ...beside("", scenario.summary, width, 2),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
     ...section("VERDICT", verdictOf(held, invariant)),
+    ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),
     "",
     " EVIDENCE checked in",

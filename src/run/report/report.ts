@@ -12,7 +12,7 @@ import { replayCommand, withLoaded } from "../replay-line.ts"
 import { inPart, resolve } from "../resolve.ts"
 import type { RunResult } from "../result.ts"
 import { builtInInvariants, run } from "../run.ts"
-import { sayFaultAt } from "../say-fault.ts"
+import { sayFaultAt, sayUntolerated } from "../say-fault.ts"
 import { ifTimeAllows } from "../time-limit.ts"
 import { tokenOfRun } from "../token.ts"
 import { type Cone, coneOf, wholePast, withMissing } from "./cone.ts"
@@ -75,6 +75,8 @@ export interface Report {
   readonly kind: InvariantKind
   readonly description: string
   readonly because: string
+  /** Set if the faults exceed what the design tolerates: a clause that says so, and names them. */
+  readonly untolerated?: string
   readonly design: readonly Chosen[]
   /** What differs from the scenario's size. */
   readonly size: Readonly<Record<string, number>>
@@ -321,6 +323,7 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
     kind: broken.kind,
     description: broken.description,
     because: timed(violation.because),
+    ...(broken.untolerated !== undefined && { untolerated: sayUntolerated(broken.untolerated) }),
     design: chosenOf(finding),
     size: input.size,
     ...foundOf(finding),

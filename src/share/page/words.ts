@@ -7,7 +7,10 @@ export const sayInstant = (micros: number): string => `${(micros / 1_000_000).to
 
 /** What came of it, in one sentence; undefined while nobody knows. */
 export const verdictOf = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
-  if (broken !== undefined) return `Violated: ${broken.because}.`
+  if (broken !== undefined) {
+    const excuse = broken.untolerated === undefined ? "" : ` The invariant is ${broken.untolerated}.`
+    return `Violated: ${broken.because}.${excuse}`
+  }
   if (result === undefined) return undefined
   const { verdict, invariants } = result
   const held = invariants.filter((each) => each.verdict === "holds").length
