@@ -17,6 +17,7 @@ const standing = (
   description: `What ${name} invariants.`,
   state,
   words: undefined,
+  untolerated: undefined,
   brokeAt: state === "broken" ? 2_865_760 : undefined,
   testedAt: state === "untested" ? undefined : 1_000_000,
   exercised: state === "holds" ? 1284 : 0,
@@ -51,10 +52,10 @@ describe("the invariants", () => {
     ])
   })
 
-  it("are counted on the border, in red once one is broken", () => {
+  it("are counted on the border if they were checked, in red once one is broken", () => {
     const canvas = paint(invariants, scene, 40, 12)
-    expect(rowsOf(canvas)[0]).toContain("3/5")
-    expect(tokenOfWords(canvas, "3/5")).toBe("bad")
+    expect(rowsOf(canvas)[0]).toContain("2/4")
+    expect(tokenOfWords(canvas, "2/4")).toBe("bad")
     const whole = paint(invariants, { ...scene, standings: [standing("zebra", "holds")] }, 40, 12)
     expect(rowsOf(whole)[0]).toContain("1/1")
     expect(tokenOfWords(whole, "1/1")).toBe("dim")

@@ -22,13 +22,14 @@ const historyOf = ({
   words,
   exercised,
   testedAt,
+  untolerated,
 }: InvariantStatus): readonly (string | StyledLine)[] => {
   const row = (at: number, glyph: string, what: string) => `  ${inSeconds(at).padStart(8)}  ${glyph} ${what}`
   return [
     row(0, glyphs.unknown, "not checked yet"),
     ...(testedAt === undefined ? [] : [row(testedAt, glyphs.holds, `first checked (${grouped(exercised)}× so far)`)]),
     ...(state === "broken" ? [{ words: row(brokeAt ?? 0, glyphs.violated, "violated"), look: "bad" as const }] : []),
-    ...(words === undefined ? [] : prose(words, 12)),
+    ...[words, untolerated].flatMap((text) => (text === undefined ? [] : prose(text, 12))),
   ]
 }
 

@@ -29,7 +29,8 @@ const noteOf = ({ state, brokeAt, exercised }: InvariantStatus): string =>
       : "not checked yet"
 
 /** What else there is to say: how it broke, what it waits for, or what it says. */
-const wordsOf = ({ words, description }: InvariantStatus): string => words ?? description
+const wordsOf = ({ words, description, untolerated }: InvariantStatus): string =>
+  untolerated === undefined ? (words ?? description) : `${untolerated}; ${words}`
 
 interface InvariantRow {
   readonly glyph: string
@@ -149,7 +150,9 @@ const paintRows = (inside: Canvas, rows: readonly InvariantRow[]): void => {
 export const invariants: Panel = (canvas, scene) => {
   const { standings } = scene
   const broken = standings.filter(({ state }) => state === "broken").length
-  const badge = `${standings.length - broken}/${standings.length}`
+  const holding = standings.filter(({ state }) => state === "holds").length
+  // Invariants that have not been checked yet count neither way.
+  const badge = `${holding}/${holding + broken}`
   const inside = framed(canvas, scene, "invariants", [badge], broken > 0 ? style("bad", "bold") : "dim")
   inside.print(paintRows, rowsOf(scene, inside.height))
 }

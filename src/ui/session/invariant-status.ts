@@ -1,6 +1,6 @@
 /** How invariants stand at a moment of a run, and what led to those that broke. */
 import type { EvidenceStep } from "#consistency"
-import { type InvariantResult, inPart } from "#run"
+import { type InvariantResult, inPart, sayUntolerated } from "#run"
 import type { Trace } from "#sim"
 
 /** An invariant as it stood at a moment. */
@@ -13,6 +13,8 @@ export interface InvariantStatus {
   readonly state: "broken" | "holds" | "untested"
   /** How it broke, or why nobody can say. */
   readonly words: string | undefined
+  /** Set for a violation under faults that the design does not tolerate: a clause that says so, and names them. */
+  readonly untolerated: string | undefined
   /** In microseconds, like the instant at which it was put to the test first. */
   readonly brokeAt: number | undefined
   readonly testedAt: number | undefined
@@ -26,6 +28,8 @@ export interface Break {
   readonly name: string
   readonly description: string
   readonly because: string
+  /** As in `InvariantStatus`. */
+  readonly untolerated: string | undefined
   readonly at: number
   readonly entry: number
   /** The steps of its proof, and the entries of it. */
@@ -43,9 +47,11 @@ export const statusesOf = (
   about: readonly string[],
 ): readonly InvariantStatus[] => {
   const standings = results.map(
-    ({ part, name, kind, description, violation, tested, exercised, waits }): InvariantStatus => {
+    ({ part, name, kind, description, violation, tested, exercised, waits, untolerated }): InvariantStatus => {
       const broken = violation !== undefined && violation.entry < index
-      const isTested = tested !== undefined && tested.entry < index && (kind !== "eventually" || calm)
+      // A liveness property has not been checked while it still waits.
+      const isTested =
+        tested !== undefined && tested.entry < index && (kind !== "eventually" || (calm && waits === undefined))
       return {
         part,
         name: inPart(part, name),
@@ -53,6 +59,7 @@ export const statusesOf = (
         description,
         state: broken ? "broken" : isTested ? "holds" : "untested",
         words: broken ? violation.because : isTested ? undefined : waits,
+        untolerated: broken ? untolerated && sayUntolerated(untolerated) : undefined,
         brokeAt: broken ? violation.at : undefined,
         testedAt: isTested || broken ? (tested ?? violation)?.at : undefined,
         exercised,
@@ -71,7 +78,7 @@ export const breaksOf = (
   befell: readonly number[],
 ): readonly Break[] =>
   broken
-    .flatMap(({ part, name, description, violation }): readonly Break[] => {
+    .flatMap(({ part, name, description, violation, untolerated: faults }): readonly Break[] => {
       if (violation === undefined) return []
       const chain = new Set<number>()
       // In their order, for what is long ago is executed again.
@@ -82,6 +89,7 @@ export const breaksOf = (
       // What befell the world meanwhile belongs to the story.
       const first = Math.min(...violation.evidence, entry)
       for (const each of befell) if (each >= first && each < entry) chain.add(each)
-      return [{ name: inPart(part, name), description, because, at, entry, steps, evidence, chain }]
+      const untolerated = faults && sayUntolerated(faults)
+      return [{ name: inPart(part, name), description, because, untolerated, at, entry, steps, evidence, chain }]
     })
     .sort((a, b) => a.entry - b.entry)

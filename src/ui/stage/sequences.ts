@@ -100,7 +100,7 @@ const shortened = (all: readonly Caption[], most: number): readonly Caption[] =>
 /** The way of what was lost, with the steps of the proof. */
 export const sequenceOfBreak = (past: Past, broken: Break): Sequence => {
   const { trace } = past.run
-  const { name, description, because, steps, evidence, entry, at: end } = broken
+  const { name, description, because, untolerated, steps, evidence, entry, at: end } = broken
   const subject = subjectOf(past, [because, ...steps.map(({ what }) => what)])
   const legs = legsOf(past, subject, entry)
   const told = steps.length > 0 ? steps : [{ entry: evidence.at(-1) ?? entry, what: because }]
@@ -115,7 +115,11 @@ export const sequenceOfBreak = (past: Past, broken: Break): Sequence => {
     ({ words }, nth, all) => ![...argument, ...all.slice(nth + 1)].some((other) => other.words === words),
   )
   const latest = faults.slice(Math.max(0, faults.length + argument.length - mostSteps))
-  const captions = shortened([...argument, ...latest], mostSteps)
+  const verdict: readonly Caption[] =
+    untolerated === undefined
+      ? []
+      : [{ at: end, node: trace.entry(entry).node, words: `the invariant is ${untolerated}`, isBad: true }]
+  const captions = [...shortened([...argument, ...latest], mostSteps - verdict.length), ...verdict]
   const lit = new Set(subject.size > 0 ? [] : captions.map(({ node }) => node))
   return { title: name, description, subject, captions, legs, lit, end }
 }
