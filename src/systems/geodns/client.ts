@@ -6,18 +6,10 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schedule from "effect/Schedule"
 import { type ClientHandlers, client, Refused } from "#kit"
 import type { Node } from "./design.ts"
-import type { Kind } from "./documents/model.ts"
+import { slots } from "./documents/model.ts"
 import { lookup } from "./names/lookup.ts"
 import { everyCity, plain } from "./places.ts"
 import { Documents, type Known, Orders, Pages, type Site } from "./protocol.ts"
-
-/** What a cart may hold, and a profile say. */
-const slots: Readonly<Record<Kind, readonly [string, string]>> = {
-  likes: ["", ""],
-  cart: ["book", "pen"],
-  profile: ["name", "mail"],
-  status: ["", ""],
-}
 
 export const visitor = Effect.fnUntraced(function* (self: Node) {
   const { id, index, nodes, parameters } = self
@@ -47,10 +39,10 @@ export const visitor = Effect.fnUntraced(function* (self: Node) {
   return {
     visit: () => Effect.flatMap(near, ({ region, visit }) => Effect.as(visit({ subnet }), { region })),
     change: Effect.fnUntraced(function* ({ what, nth, slot, undo }, id) {
-      const { region, edit } = yield* near
+      const { edit } = yield* near
       const its = yield* edit({ key: `${what}/${nth}`, op: id, slot: slots[what][slot] ?? "", undo })
       made = { ...made, [its.region]: its.nth }
-      return { region }
+      return { region: its.region }
     }),
     look: Effect.fnUntraced(function* ({ what, nth }) {
       const { region, read } = yield* near

@@ -1,13 +1,18 @@
 /** What must hold of documents that every region changes: what was acknowledged stays, what is newer stays, and users see their own. */
 import { operationName } from "#consistency"
-import { type At, always, answers, calls, eventually, facts, returns, starts } from "#kit"
+import { type At, always, answers, calls, eventually, facts, returns, starts, undisturbed } from "#kit"
+import { parametersOf } from "../design.ts"
 import { regionsAmong } from "../places.ts"
 import { Holds, type Known, Made, Shows, Site } from "../protocol.ts"
+import { had, missed, onReads, rangeOfLikes, type SentChange, unwritten } from "./history.ts"
 import { Lineage, seenIn } from "./lineage.ts"
 import { blank, kindOf } from "./model.ts"
 import { shownBy } from "./shown.ts"
 
 const changes = answers(Site, "change")
+
+/** Milliseconds that a change needs to cross the earth and reach a disk, after a lost attempt has timed out. */
+const transit = 400
 
 export const documentInvariants = {
   "acknowledged-changes-have-a-copy": always(
@@ -18,8 +23,7 @@ export const documentInvariants = {
       on(facts(Holds), ({ known }, { node }) => void held.set(node, known))
       on(changes, ({ id }, { node }) => {
         const made = lineage.of(id)
-        if (made === undefined) return
-        const holders = [...held].flatMap(([name, known]) => ((known[made.region] ?? 0) >= made.nth ? name : []))
+        const holders = [...held].flatMap(([name, known]) => (made && (known[made.region] ?? 0) >= made.nth ? name : []))
         check(
           holders.length > 1,
           () => `${node} gets an ack for ${operationName(id)}, but only ${holders[0] ?? "no region"} has it on disk`,
@@ -33,20 +37,20 @@ export const documentInvariants = {
     ({ on, core }) => {
       const lineage = new Lineage(on)
       const shown = shownBy(on)
-      const told = new Map<string, At>()
-      on(changes, ({ id }, at) => void told.set(id, at))
+      const told = new Map<string, { readonly key: string; readonly at: At }>()
+      const sent: { readonly op: string; readonly key: string; readonly undo: boolean }[] = []
+      on(calls(Site, "change"), ({ id, call: { what, nth, undo } }) => void sent.push({ op: id, key: `${what}/${nth}`, undo }))
+      on(changes, ({ id, call: { what, nth } }, at) => void told.set(id, { key: `${what}/${nth}`, at }))
 
-      /** How many likes a region must count, and may: of those that nobody was told of, any may count. */
-      const boundsOf = (key: string) => {
-        const known = lineage.likes(key, (op) => told.has(op))
-        const all = lineage.likes(key, () => true)
-        return [known.given - all.takenBack, all.given - known.takenBack] as const
-      }
+      /** An unacknowledged like may count if a region has made it. */
+      const boundsOf = (key: string) =>
+        rangeOfLikes(
+          sent.filter((each) => each.key === key && (told.has(each.op) || lineage.of(each.op) !== undefined)),
+          ({ op }) => told.has(op),
+        )
       return () => {
         for (const region of regionsAmong(core)) {
-          for (const [op, at] of told) {
-            const key = lineage.of(op)?.key
-            if (key === undefined) continue
+          for (const [op, { key, at }] of told) {
             const document = shown.get(region)?.get(key) ?? blank
             if (kindOf(key) !== "likes") {
               if (lineage.livesOn(op, seenIn(document))) continue
@@ -65,7 +69,9 @@ export const documentInvariants = {
   ),
   "no-change-yields-to-an-earlier-one": always(
     "A region that has shown a change never reverts to a value that the change replaced.",
-    ({ on, check }) => {
+    ({ on, check, design }) => {
+      // Under last-write-wins a cart is one value, so a removed article can return as part of a newer cart.
+      const isCartOneValue = design.merge === "hybrid-clock" || design.merge === "wall-clock"
       const lineage = new Lineage(on)
       /** The changes that each region has made or shown since it started. */
       const known = new Map<string, Set<string>>()
@@ -79,8 +85,7 @@ export const documentInvariants = {
         const { node } = at
         const its = known.get(node)
         const seen = seenIn(shown)
-        // Of a cart the whole is written anew where the latest wins: what comes back comes with something newer.
-        for (const op of kindOf(key) === "cart" ? [] : (its ?? [])) {
+        for (const op of isCartOneValue && kindOf(key) === "cart" ? [] : (its ?? [])) {
           const its = lineage.of(op)
           if (its?.key !== key || its.replaces.length === 0) continue
           const before = its.replaces.find((replaced) => seen.has(replaced))
@@ -129,6 +134,36 @@ export const documentInvariants = {
             ],
           }))
         }
+      })
+      // The lineage is exact but comes from the regions. The clients' own history also covers likes.
+      onReads(on, (read) => {
+        const isOwn = ({ ack }: SentChange) => ack?.at.node === read.called.node
+        if (!read.changes.some(isOwn)) return
+        const wrong = missed(read, isOwn)
+        check(wrong === undefined, () => wrong ?? "")
+      })
+    },
+  ),
+  "reads-return-written-values": always(
+    "A read returns only values that clients wrote to that document and field, and a count that their likes can add up to.",
+    ({ on, check }) =>
+      onReads(on, (read) => {
+        const wrong = unwritten(read)
+        check(wrong === undefined, () => `${read.called.node} reads ${read.key} from ${read.region} and gets ${wrong}`)
+      }),
+  ),
+  "reads-are-fresh": always(
+    "A read reflects every change that its region has acknowledged or returned before. Without faults, it reflects all acknowledged changes within 2 request timeouts plus 400 ms.",
+    (watch) => {
+      const { on, check } = watch
+      const bound = 2 * parametersOf(watch.parameters).patience + transit
+      const faultless = undisturbed(watch)
+      onReads(on, (read) => {
+        const { region, called, returned } = read
+        const hasSpread = ({ ack }: SentChange) =>
+          ack !== undefined && called.time - Math.max(ack.at.time, returned.time - faultless()) > bound
+        const wrong = missed(read, (change) => had(region, change, called) || hasSpread(change))
+        check(wrong === undefined, () => wrong ?? "")
       })
     },
   ),

@@ -27,13 +27,6 @@ export class Lineage {
     return this.#made.get(op)
   }
 
-  /** How many likes were given and taken back, of those that `counts` counts. */
-  likes(key: string, counts: (op: string) => boolean): { readonly given: number; readonly takenBack: number } {
-    const all = [...this.#made.values()].filter((made) => made.key === key && counts(made.op))
-    const takenBack = all.filter(({ undo }) => undo).length
-    return { given: all.length - takenBack, takenBack }
-  }
-
   /** Whether a change can be seen among these, or one that took its place; what was taken out must not be seen. */
   livesOn(op: string, seen: ReadonlySet<string>): boolean {
     const made = this.#made.get(op)

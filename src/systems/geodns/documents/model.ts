@@ -4,6 +4,14 @@
 export const kinds = ["likes", "cart", "profile", "status"] as const
 export type Kind = (typeof kinds)[number]
 
+/** The articles of a cart and the fields of a profile. */
+export const slots: Readonly<Record<Kind, readonly [string, string]>> = {
+  likes: ["", ""],
+  cart: ["book", "pen"],
+  profile: ["name", "mail"],
+  status: ["", ""],
+}
+
 /** The kind of a document, whose key begins with it: `cart/0`. */
 export const kindOf = (key: string): Kind => kinds.find((kind) => key.startsWith(`${kind}/`)) ?? "status"
 

@@ -94,7 +94,7 @@ export const nameInvariants = {
         const known = marked.get(node)
         const [home = ""] = rank(policy, subnet, regions, seen.get(`${node} ${cityOf(subnet)}`))
         const its = known?.get(home)
-        if (its === undefined || !its.isUp || time - its.at > warm / 2) return
+        if (its === undefined || !its.isUp || time - its.at > warm) return
         const hasOthers = regions.some(({ name }) => {
           const other = known?.get(name)
           return name !== home && (other === undefined || (other.isUp && time - other.at > warm * tolerance.factor))

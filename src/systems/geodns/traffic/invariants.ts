@@ -2,15 +2,16 @@
  * What must hold for users: whoever was served by a region that is lost is served by another soon, everybody by the one that the
  * policy prescribes; and regions turn away whom they could not serve in time, and nobody else.
  */
-import { type At, always, Course, eventually, everything, facts } from "#kit"
+import { operationName } from "#consistency"
+import { type At, always, answers, Course, eventually, everything, facts, merge, requests, starts } from "#kit"
 import { Kind } from "#world"
 import { type Parameters, parametersOf } from "../design.ts"
 import { detection } from "../names/detection.ts"
-import type { Seen } from "../names/health.ts"
+import { type Seen, silent } from "../names/health.ts"
 import { cityOf, type Policy, rank } from "../names/policy.ts"
 import { reports } from "../names/probe-history.ts"
-import { plain, regionsOf } from "../places.ts"
-import { Admission, Arrived, Published, Visited } from "../protocol.ts"
+import { distanceOf, plain, regionsOf } from "../places.ts"
+import { Admission, Arrived, Documents, Orders, Published, Site, Visited } from "../protocol.ts"
 import { capacityOf } from "./admission.ts"
 import { FaultHistory } from "./fault-history.ts"
 
@@ -18,9 +19,25 @@ import { FaultHistory } from "./fault-history.ts"
 const outageOf = (size: Parameters): number =>
   detection(size).most + size.ttl + size.overstay + size.pace + 4 * size.patience
 
+/** A clock may run this much faster than real time. */
+const fastness = 1.25
+
+/** The region that a policy selects. Except for the weighted hash, this does not use the name server's own ranking. */
+const selectedBy = (policy: Policy, subnet: string, size: Parameters, left: readonly string[], seen: Seen = {}) => {
+  const regions = regionsOf(size)
+  if (policy === "weighted") return rank(policy, subnet, regions, seen).find((name) => left.includes(name))
+  const cost = (region: string): number => {
+    if (policy === "nearest") return distanceOf(cityOf(subnet), region)
+    const micros = seen[region] ?? silent
+    return policy === "in-order" || micros === silent ? Number.MAX_SAFE_INTEGER : micros
+  }
+  const names = regions.flatMap(({ name }) => (left.includes(name) ? name : []))
+  return names.sort((one, other) => cost(one) - cost(other))[0]
+}
+
 export const trafficInvariants = {
   "users-reach-a-live-region": always(
-    "If a region outage is the only fault, another region serves its users once the outage is detected and DNS caches expire.",
+    "If a region outage is the only fault, another region responds to its users once the outage is detected and DNS caches expire.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const most = outageOf(size)
@@ -74,9 +91,7 @@ export const trafficInvariants = {
         if (goes.size < size.users)
           return `${size.users - goes.size} of ${size.users} users have not been routed to a region`
         for (const [subnet, { region, at }] of goes) {
-          const wanted = rank(policy, subnet, regionsOf(size), seen.get(cityOf(subnet))).find((name) =>
-            left.includes(name),
-          )
+          const wanted = selectedBy(policy, subnet, size, left, seen.get(cityOf(subnet)))
           if (wanted === undefined || wanted === region) continue
           const because = `${subnet} is sent to ${region}, but the policy ${policy} selects ${wanted}`
           return { because, steps: [[at, `${subnet} is sent to ${region}`]] }
@@ -90,8 +105,11 @@ export const trafficInvariants = {
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const courses = new Map<string, Course<number>>()
+      /** The earliest time at which each region can finish the requests that it has accepted. */
+      const busyUntil = new Map<string, number>()
+      on(starts, (_, { node }) => void busyUntil.delete(node))
       on(facts(Admission), ({ pages, user }, at) => {
-        const { most } = capacityOf(
+        const { most, takes } = capacityOf(
           regionsOf(size).findIndex(({ name }) => name === plain(at.node)),
           size,
         )
@@ -99,12 +117,32 @@ export const trafficInvariants = {
         courses.set(at.node, course)
         course.add(pages, at)
         const isTurnedAway = user === "turned away"
-        if (pages < most && !isTurnedAway) return
-        check(pages >= most === isTurnedAway, () => ({
-          because: `${pages} requests wait at ${at.node}, which can serve ${most} in time, and it ${isTurnedAway ? "rejects" : "accepts"} another request`,
+        const backlog = Math.max(0, (busyUntil.get(at.node) ?? 0) - at.time)
+        if (!isTurnedAway) busyUntil.set(at.node, at.time + backlog + takes / fastness)
+        // The region's own count may be wrong, so the backlog sets a lower bound.
+        const waiting = Math.max(pages, Math.floor((backlog * fastness) / takes))
+        if (waiting < most && !isTurnedAway) return
+        check(waiting >= most === isTurnedAway, () => ({
+          because: `${waiting} requests wait at ${at.node}, which can serve ${most} in time, and it ${isTurnedAway ? "rejects" : "accepts"} another request`,
           steps: course.steps,
         }))
       })
+    },
+  ),
+  "responses-name-their-region": always(
+    "The region that a response names has handled the request.",
+    ({ on, check }) => {
+      const handled = new Set<string>()
+      const admitted = facts(Admission).filter(({ user }) => user === "let in")
+      on(merge(admitted, requests(Documents, "edit", "read"), requests(Orders, "buy")), (_, { node, operation }) => {
+        if (operation !== "") handled.add(`${plain(node)} ${operation}`)
+      })
+      on(answers(Site), ({ id, call, answer: { region } }, { node }) =>
+        check(
+          handled.has(`${region} ${id}`),
+          () => `${node} gets a response to ${call._tag} (${operationName(id)}) from "${region}", which did not handle it`,
+        ),
+      )
     },
   ),
 }
