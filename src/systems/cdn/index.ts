@@ -2,7 +2,8 @@
  * Edge caches around the world, in front of origins that are updated one after the other (004:230 to 330).
  *
  * Guarantees: whoever gets a page gets its files; a URL gives the same file for ever; nobody is shown what was there before a
- * purge, nor another user's page; and without the CDN an origin answers those whom it can answer in time.
+ * purge, nor another user's page; and without the CDN an origin answers those whom it can answer in time. Responses have the
+ * published content of their URL, a page is stale for at most the TTL, and without faults a repeated request is a cache hit.
  * Does not guarantee: that a page is new. An edge keeps it until it is too old, or purged.
  * Breaks when: what is on its way survives a purge (`purge=delete`), a page comes before its files (`assets=hash-only`), two files
  * share a path (`assets=query-version`), personal pages are cached for everybody (`personal=by-path`), or everybody goes to the
@@ -10,12 +11,13 @@
  */
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
-import { type At, always, answers, Course, calls, client, defineSystem, facts, labels, monotonicClock } from "#kit"
+import { client, defineSystem, labels, monotonicClock } from "#kit"
 import { everyCity, everyRegion } from "#systems/geodns"
 import { counterexamples } from "./counterexamples.ts"
-import { figures, pages } from "./measure.ts"
+import { invariants } from "./invariants.ts"
+import { figures } from "./measure.ts"
 import { crowds, edge, origin, userTimeout } from "./nodes.ts"
-import { Edge, Load, Origin, Site, What } from "./protocol.ts"
+import { Edge, Origin, Site, What } from "./protocol.ts"
 
 const cityOf = (index: number): string => everyCity[index % everyCity.length]?.name ?? ""
 /** Milliseconds that an origin is given to start with a release, before the next one is updated. */
@@ -136,108 +138,26 @@ export const cdn = defineSystem({
         const logo = yield* Effect.catchTag(get(url), "NotFound", () => Effect.succeed(null))
         return { release, url, logo: logo?.text ?? null }
       }),
-      account: () => Effect.map(get("/account"), ({ text }) => text),
+      account: () => Effect.map(get("/account"), ({ text, release }) => ({ user: text, release })),
       images: Effect.fnUntraced(function* ({ count, connections, from }) {
         const now = yield* monotonicClock
         const began = now()
-        const urls = Array.from({ length: count }, (_, nth) => `/image.png?${nth + 1}`)
+        const urls = Array.from({ length: count }, (_, nth) => `/images/${nth + 1}.png`)
         const { get } = from === "edge" ? near : far
         const got = yield* Effect.forEach(urls, (url) => get({ url, user: id }), { concurrency: connections })
-        return { hits: got.filter(({ cache }) => cache === "hit").length, millis: Math.round(now() - began) }
+        return {
+contents: got.map(({ text }) => text), hits: got.filter(({ cache }) => cache === "hit").length, millis: Math.round(now() - began) }
       }),
     }
   },
-  invariants: {
-    "purged-content-is-gone": always(
-      "After a purge completes, no user receives content that was replaced before the purge.",
-      ({ on, check }) =>
-        on(pages, ({ release, purged }, at) =>
-          check(release >= purged.release, () => ({
-            because: `${at.node} sees release ${release}, but release ${purged.release} was published before the purge`,
-            steps: [
-              [purged.published, `release ${purged.release} is published`],
-              [purged.complete, "the purge completes"],
-              [at, `${at.node} sees release ${release}`],
-            ],
-          })),
-        ),
-    ),
-    "urls-are-immutable": always(
-      "An asset's URL returns the same bytes at every edge and at any time.",
-      ({ on, check }) => {
-        const first = new Map<string, { readonly logo: string; readonly at: At }>()
-        let published: At | undefined
-        on(calls(Site, "publish"), (_, at) => {
-          published = at
-        })
-        on(answers(Site, "page"), ({ answer: { url, logo } }, at) => {
-          if (logo === null) return
-          const known = first.get(url) ?? { logo, at }
-          first.set(url, known)
-          check(known.logo === logo, () => {
-            const [one, other] = [known, { logo, at }].map((each) => `${each.at.node} gets ${each.logo} for ${url}`)
-            return {
-              because: `${one}, and ${other}`,
-              reason: "they disagree",
-              steps: [
-                [published, "a page with a new logo is published"],
-                [known.at, `${one}`],
-                [at, `${other}`],
-              ],
-            }
-          })
-        })
-      },
-    ),
-    "pages-have-their-files": always("A user who receives a page can also load its assets.", ({ on, check }) =>
-      on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) =>
-        check(logo !== null, () => `${node} sees release ${release}, but its asset ${url} is not found`),
-      ),
-    ),
-    "personal-pages-stay-private": always("No user receives another user's personal page.", ({ on, check }) => {
-      const before = new Map<string, At>()
-      const asked = new Map<string, At>()
-      on(calls(Site, "account"), (_, at) => void asked.set(at.node, at))
-      on(answers(Site, "account"), ({ answer }, at) => {
-        const because = `${at.node} sees the page of ${answer}`
-        check(answer === at.node, () => ({
-          because,
-          steps: [
-            [before.get(answer), `${answer} sees their own page`],
-            [asked.get(at.node), `${at.node} requests their own page at the same URL`],
-            [at, because],
-          ],
-        }))
-        before.set(at.node, at)
-      })
-    }),
-    "origin-is-not-overloaded": always(
-      "No request waits at an origin for longer than the user's timeout.",
-      ({ on, check }) => {
-        const courses = new Map<string, Course<number>>()
-        on(
-          facts(Load).filter(({ edges, users }) => edges + users > 0),
-          ({ waited }, at) => {
-            const { node } = at
-            const course =
-              courses.get(node) ?? new Course((millis) => `a request has waited at ${node} for ${millis} ms`)
-            courses.set(node, course)
-            course.add(waited, at)
-            check(waited <= userTimeout, () => ({
-              because: `${node} starts a request after ${waited} ms, when the user has already timed out`,
-              steps: course.steps,
-            }))
-          },
-        )
-      },
-    ),
-  },
+  invariants,
   figures,
   labels: labels(
     Site,
     { images: ({ count, from }) => `${count} images from the ${from}` },
     {
       page: ({ release, logo }) => `release ${release}, ${logo === null ? "no logo" : `with ${logo}`}`,
+      account: ({ user }) => user,
       images: ({ hits, millis }) => `${hits} cached, ${millis} ms`,
     },
   ),

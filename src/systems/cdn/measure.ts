@@ -11,10 +11,10 @@ interface Purged {
 
 /** Pages as users see them: the release, and the last purge that was complete when they asked. */
 export const pages: Events<{ readonly release: number; readonly purged: Purged }> = merge(
-  calls(Site, "purge", "page").map(({ id, call }) => ({ id, begins: call._tag })),
+  calls(Site, "purge", "page", "account").map(({ id, call }) => ({ id, begins: call._tag })),
   answers(Site, "publish").map(({ answer }) => ({ published: answer })),
   answers(Site, "purge").map(({ id }) => ({ purged: id })),
-  answers(Site, "page").map(({ id, answer: { release } }) => ({ id, release })),
+  answers(Site, "page", "account").map(({ id, answer: { release } }) => ({ id, release })),
 ).mapAccum(
   () => {
     const first: Purged = { release: 1 }

@@ -8,6 +8,8 @@ import { type Answer, Edge, fileAt, Load, logoUrl, NotFound, Origin } from "./pr
 /** Milliseconds that a page takes of a worker at full speed: an origin makes 120 pages a second. */
 const pageTime = 200
 const workers = 24
+/** How many pages an origin renders per second. */
+export const originCapacity = (workers * 1000) / pageTime
 
 /** For how many milliseconds a user waits for an answer. */
 export const userTimeout = 1000
@@ -49,9 +51,11 @@ const openCache = Effect.fnUntraced(function* ({ design, parameters: { ttl } }: 
       const known = cached.get(key)
       if (known !== undefined && now() < known.until) return { ...known.answer, cache: "hit" as const }
       const before = purges
+      // A response ages from the time of its request (RFC 9111), so a slow fetch does not extend the TTL.
+      const until = now() + ttl
       const answer = yield* fetch
       // What was asked for before a purge may be what was purged.
-      if (design.purge === "delete" || purges === before) cached.set(key, { answer, until: now() + ttl })
+      if (design.purge === "delete" || purges === before) cached.set(key, { answer, until })
       return answer
     }),
     purge: () =>
@@ -104,12 +108,12 @@ export const origin = (self: Node) =>
       const copies = yield* openCache(self)
       const open = yield* stations({ pages: { workers, ...(isCareful && { patience: userTimeout / 2 }) } })
 
-      const idle = { edges: 0, users: 0, waited: 0 }
+      const idle = { edges: 0, users: 0 }
       let load = idle
       const tell = Effect.suspend(() => {
         const last = load
         load = idle
-        return record(Load, last)
+        return record(Load, { ...last, waited: Math.round(open.pages.peak().waited) })
       })
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep("1 second"), tell)))
       /** Counts requests, and says whether they are answered with copies: those that come past the CDN. */
@@ -141,10 +145,7 @@ export const origin = (self: Node) =>
           const hits = getsCopies(from, cohort.size) ? parameters.hits / 100 : 0
           return crowd(open.pages, cohort, ({ at, chance, served }) => {
             if (chance < hits) return served(at)
-            const begins = (begun: number) => {
-              load = { ...load, waited: Math.max(load.waited, Math.round(begun - at)) }
-            }
-            open.pages.join({ at, work: pageTime, begins, ends: served })
+            open.pages.join({ at, work: pageTime, ends: served })
           })
         },
       }

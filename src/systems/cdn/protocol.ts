@@ -15,12 +15,12 @@ export const Site = RpcGroup.make(
   Rpc.make("page", {
     success: Schema.Struct({ release: Schema.Int, url: Schema.String, logo: Schema.NullOr(Schema.String) }),
   }),
-  /** A user sees a page that is made for one user, and is told for whom. */
-  Rpc.make("account", { success: Schema.String }),
-  /** A user loads images, and is told how many of them were cached, and how many milliseconds it took. */
+  /** A user loads a personal page. The response names its owner and its release. */
+  Rpc.make("account", { success: Schema.Struct({ user: Schema.String, release: Schema.Int }) }),
+  /** A user loads images. The response has their contents, the number of cache hits, and the time in milliseconds. */
   Rpc.make("images", {
     payload: { count: between(1, 50), connections: between(1, 6), from: Schema.Literals(["edge", "origin"]) },
-    success: Schema.Struct({ hits: Schema.Int, millis: Schema.Int }),
+    success: Schema.Struct({ contents: Schema.Array(Schema.String), hits: Schema.Int, millis: Schema.Int }),
   }),
 )
 
@@ -65,6 +65,9 @@ export const logoUrl = (assets: "content-hash" | "hash-only" | "query-version", 
 
 /** The file at a URL, where there are those up to a release. What follows a question mark is nothing to a file server. */
 export const fileAt = (url: string, latest: number): Answer | undefined => {
+  // Images do not change with releases, so their URLs need no version.
+  const [, image] = /^\/images\/(\d+)\./.exec(url) ?? []
+  if (image !== undefined) return { release: 1, text: `image ${image}`, cache: "miss" }
   const [, name, version = latest] = /^\/([a-z]+)(?:-(\d+))?\./.exec(url) ?? []
   const release = Number(version)
   return release > latest ? undefined : { release, text: `${name} ${release}`, cache: "miss" }

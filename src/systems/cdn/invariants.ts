@@ -1,0 +1,209 @@
+/** The invariants of a CDN. All but the two about load read only what clients sent and received. */
+import { type At, always, answered, answers, Course, calls, facts, faults, returns, type Watch } from "#kit"
+import { everyCity } from "#systems/geodns"
+import { pages } from "./measure.ts"
+import { originCapacity, userTimeout } from "./nodes.ts"
+import { Load, Site } from "./protocol.ts"
+
+/** A node's clock may differ from real time by this factor. */
+const drift = 1.125
+
+/** Whether no fault has been injected yet. Delayed and duplicated messages outlive their fault. */
+const beforeFaults = (on: Watch["on"]): (() => boolean) => {
+  let isFaultless = true
+  on(faults, () => {
+    isFaultless = false
+  })
+  return () => isFaultless
+}
+
+/** When each call began, by its id. */
+const beginnings = (on: Watch["on"]): ((id: string) => number) => {
+  const began = new Map<string, number>()
+  on(calls(Site), ({ id }, { time }) => void began.set(id, time))
+  return (id) => began.get(id) ?? 0
+}
+
+/** Follows acknowledged publish calls, and returns the latest release that was published before a time. */
+const publishedBefore = (on: Watch["on"]): ((time: number) => number) => {
+  const published: { readonly release: number; readonly time: number }[] = []
+  on(answers(Site, "publish"), ({ answer }, { time }) => void published.push({ release: answer, time }))
+  return (before) => published.reduce((most, { release, time }) => (time < before ? Math.max(most, release) : most), 1)
+}
+
+/** The edge that a client uses. */
+const edgeOf = (client: string): number => (Number(/\d+$/.exec(client)?.[0]) - 1) % everyCity.length
+
+export const invariants = {
+    "purged-content-is-gone": always(
+      "After a purge completes, no user receives content that was replaced before the purge.",
+      ({ on, check }) =>
+        on(pages, ({ release, purged }, at) =>
+          check(release >= purged.release, () => ({
+            because: `${at.node} sees release ${release}, but release ${purged.release} was published before the purge`,
+            steps: [
+              [purged.published, `release ${purged.release} is published`],
+              [purged.complete, "the purge completes"],
+              [at, `${at.node} sees release ${release}`],
+            ],
+          })),
+        ),
+    ),
+    "urls-are-immutable": always(
+      "An asset's URL returns the same bytes at every edge and at any time.",
+      ({ on, check }) => {
+        const first = new Map<string, { readonly logo: string; readonly at: At }>()
+        let published: At | undefined
+        on(calls(Site, "publish"), (_, at) => {
+          published = at
+        })
+        on(answers(Site, "page"), ({ answer: { url, logo } }, at) => {
+          if (logo === null) return
+          const known = first.get(url) ?? { logo, at }
+          first.set(url, known)
+          check(known.logo === logo, () => {
+            const [one, other] = [known, { logo, at }].map((each) => `${each.at.node} gets ${each.logo} for ${url}`)
+            return {
+              because: `${one}, and ${other}`,
+              reason: "they disagree",
+              steps: [
+                [published, "a page with a new logo is published"],
+                [known.at, `${one}`],
+                [at, `${other}`],
+              ],
+            }
+          })
+        })
+      },
+    ),
+    "pages-have-their-files": always("A user who receives a page can also load its assets.", ({ on, check }) =>
+      on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) =>
+        check(logo !== null, () => `${node} sees release ${release}, but its asset ${url} is not found`),
+      ),
+    ),
+    "personal-pages-stay-private": always("No user receives another user's personal page.", ({ on, check }) => {
+      const before = new Map<string, At>()
+      const asked = new Map<string, At>()
+      on(calls(Site, "account"), (_, at) => void asked.set(at.node, at))
+      on(answers(Site, "account"), ({ answer: { user } }, at) => {
+        const because = `${at.node} sees the page of ${user}`
+        check(user === at.node, () => ({
+          because,
+          steps: [
+            [before.get(user), `${user} sees their own page`],
+            [asked.get(at.node), `${at.node} requests their own page at the same URL`],
+            [at, because],
+          ],
+        }))
+        before.set(at.node, at)
+      })
+    }),
+    "origin-is-not-overloaded": always(
+      "No request waits at an origin for longer than the user's timeout.",
+      ({ on, check }) => {
+        const courses = new Map<string, Course<number>>()
+        on(
+          facts(Load).filter(({ edges, users, waited }) => edges + users + waited > 0),
+          ({ waited }, at) => {
+            const { node } = at
+            const course =
+              courses.get(node) ?? new Course((millis) => `a request has waited at ${node} for ${millis} ms`)
+            courses.set(node, course)
+            course.add(waited, at)
+            check(waited <= userTimeout, () => ({
+              because: `${node} starts a request after ${waited} ms, when the user has already timed out`,
+              steps: course.steps,
+            }))
+          },
+        )
+      },
+    ),
+
+  "responses-match-the-origin": always(
+    "Each publish creates a higher release. Pages belong to a published release and link to its logo, and files have the content of their URL.",
+    ({ on, check }) => {
+      const began = beginnings(on)
+      const published = publishedBefore(on)
+      /** Each publish call can add one release, even if it is never acknowledged. */
+      let most = 1
+      const exists = (release: number) => release >= 1 && release <= most
+      on(calls(Site, "publish"), () => void most++)
+      on(answers(Site, "publish"), ({ id, answer }, { node }) => {
+        const least = published(began(id)) + 1
+        check(
+          answer >= least && answer <= most,
+          () => `${node} publishes release ${answer}, but the next release must be from ${least} to ${most}`,
+        )
+      })
+      on(answers(Site, "page", "account"), ({ answer: { release } }, { node }) =>
+        check(exists(release), () => `${node} sees release ${release}, which was never published`),
+      )
+      on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) => {
+        const isInPath = url === `/logo-${release}.png`
+        check(isInPath || url === `/logo.png?v=${release}`, () => `${node} sees release ${release} with a link to "${url}"`)
+        if (logo === null) return
+        // An origin ignores the query string, so it may return any logo for such a URL.
+        const version = Number(/^logo (\d+)$/.exec(logo)?.[1])
+        check(isInPath ? version === release : exists(version), () => `${node} gets "${logo}" for ${url}`)
+      })
+      on(answers(Site, "images"), ({ call: { count }, answer: { contents } }, { node }) => {
+        const wanted = Array.from({ length: count }, (_, nth) => `image ${nth + 1}`)
+        check(contents.join() === wanted.join(), () => `${node} requests images 1 to ${count}, but gets "${contents.join(", ")}"`)
+      })
+    },
+  ),
+  "staleness-stays-within-the-ttl": always(
+    "A page is never older than a release that was published more than the TTL before the request. A page that may not be cached is never stale.",
+    ({ on, check, design, parameters: { ttl = 0 } }) => {
+      const began = beginnings(on)
+      const published = publishedBefore(on)
+      on(answers(Site, "page", "account"), ({ id, call, answer: { release } }, { node }) => {
+        const bound = call._tag === "account" && design.personal === "no-store" ? 0 : ttl * drift
+        const least = published(began(id) - bound)
+        check(
+          release >= least,
+          () => `${node} sees release ${release}, but release ${least} was published more than ${Math.round(bound)} ms before the request`,
+        )
+      })
+    },
+  ),
+  "repeated-requests-hit-the-cache": always(
+    "Without faults, the first request for an image is a cache miss, and a later one at the same edge is a hit until a purge or the end of the TTL.",
+    ({ on, check, parameters: { ttl = 0 } }) => {
+      const began = beginnings(on)
+      const isFaultless = beforeFaults(on)
+      const requested = new Map<string, number>()
+      /** By edge: the latest call that fetched all of its images from an origin. */
+      const fetched = new Map<number, { readonly count: number; readonly from: number; readonly until: number }>()
+      let [purging, purged] = [0, Number.NEGATIVE_INFINITY]
+      on(calls(Site, "purge"), () => void purging++)
+      on(returns(Site, "purge"), (_, { time }) => {
+        purging--
+        purged = time
+      })
+      on(calls(Site, "images"), ({ id, call }) => void requested.set(id, call.count))
+      on(answers(Site, "images"), ({ id, call: { count, from }, answer: { hits } }, { node, time }) => {
+        if (!isFaultless()) return
+        const last = from === "edge" ? fetched.get(edgeOf(node)) : undefined
+        const isCached = last && last.until < began(id) && purging === 0 && purged < last.from && time < last.from + ttl
+        const least = isCached ? Math.min(count, last.count) : 0
+        const most = Math.min(count, Math.max(0, ...[...requested].map(([other, many]) => (other === id ? 0 : many))))
+        check(
+          hits >= least && hits <= most,
+          () => `${node} has ${hits} cache hits for ${count} images, but earlier requests imply ${least} to ${most}`,
+        )
+        if (from === "edge" && hits === 0) fetched.set(edgeOf(node), { count, from: began(id), until: time })
+      })
+    },
+  ),
+  "background-traffic-is-served": always(
+    "Without faults, every request of the background traffic is served in time, if its cache misses need at most half of the capacity of one origin.",
+    ({ on, check, parameters: { crowds = 0, load = 0, hits = 0 } }) => {
+      if (crowds * load * (1 - hits / 100) > originCapacity / 2) return
+      const isFaultless = beforeFaults(on)
+      on(answered.filter(isFaultless), ({ first, inTime }, { node }) =>
+        check(inTime === first, () => `${node} sends ${first} requests, and ${inTime} are served in time`),
+      )
+    },
+  ),
+}
