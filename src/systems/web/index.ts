@@ -2,7 +2,7 @@
  * A web server and its database, and more requests than they can answer (001:57–73, 003:92, 000:79–87).
  *
  * Guarantees: a page that needs no database is fast, whatever the database does; once the faults are over, requests are answered in
- * time again.
+ * time again. Orders are durable and numbered in order, and every response belongs to its request.
  * Does not guarantee: that a request is answered. Whoever could not be answered in time is refused at once.
  * Breaks when: anybody waits without a limit, for a worker (`overload=queue`) or a connection (`pool=no-timeout`); everybody
  * who fails asks again (`retry=…`); those who take long use what others need (`reports=shared`); or nothing is given up for what
@@ -11,8 +11,10 @@
 import {
   type At,
   always,
+  answers,
   bounded,
   Course,
+  calls,
   client,
   defineSystem,
   ends,
@@ -28,7 +30,10 @@ import {
 import { Kind } from "#world"
 import { counterexamples } from "./counterexamples.ts"
 import { capacity, checkoutTimeout, clientTimeout, database, poolSize, server, workers } from "./nodes.ts"
+import { ordersAreNumbered } from "./orders.ts"
 import { Begun, Came, CheckedOut, Connected, Returned, Server, Site, Waited } from "./protocol.ts"
+
+export { openOrders, ordersAreNumbered, Receipt } from "./orders.ts"
 
 /** How long a page that needs no database may wait for a worker, in milliseconds. */
 const fast = 200
@@ -151,7 +156,7 @@ export const web = defineSystem({
   calls: Site,
   client: () => {
     const { page, buy, report } = client(Server, "server", { timeout: clientTimeout })
-    return { page: () => page(), buy: (_, order) => buy({ order }), report }
+    return { page: (_, path) => page({ path }), buy: (_, order) => buy({ order }), report }
   },
   invariants: {
     "static-pages-stay-fast": always(
@@ -241,6 +246,18 @@ export const web = defineSystem({
         ),
     ),
     "recovers-after-faults": recoversUnderLoad,
+    "order-numbers-are-linearizable": ordersAreNumbered(["db"], calls(Site, "buy"), answers(Site, "buy")),
+    "responses-match-their-requests": always(
+      "A client receives the static page that it requested, and all parts of an acknowledged report are queued.",
+      ({ on, check }) => {
+        on(answers(Site, "page"), ({ id, answer }, { node }) =>
+          check(answer === `page ${id}`, () => `${node} requests page ${id}, but gets "${answer}"`),
+        )
+        on(answers(Site, "report"), ({ call: { parts }, answer: { jobs } }, { node }) =>
+          check(jobs >= parts, () => `${node} sends a report of ${parts} parts, but only ${jobs} jobs are queued`),
+        )
+      },
+    ),
   },
   figures: {
     ...loadFigures,

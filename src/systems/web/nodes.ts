@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import { client, crowd, enter, leave, monotonicClock, record, serve, stations } from "#kit"
 import { Processor } from "#world"
+import { openOrders } from "./orders.ts"
 import { Begun, Came, CheckedOut, Connected, Database, Returned, Server, Waited } from "./protocol.ts"
 
 /** Milliseconds that a query takes of one core at full speed: 1,600 queries a second. */
@@ -23,6 +24,7 @@ export const database = serve(
   Database,
   Effect.gen(function* () {
     const processor = yield* Processor
+    const insert = yield* openOrders("db")
     let atWork = 0
     // Connections share the cores, and each beyond them makes all slower by a quarter of a per cent.
     processor.usage.push(() => Math.min(1, atWork / cores))
@@ -33,7 +35,7 @@ export const database = serve(
           atWork = connections
           return speed()
         }),
-      query: () => Effect.suspend(() => Effect.sleep(queryTime / speed())),
+      query: ({ order }) => Effect.suspend(() => Effect.andThen(Effect.sleep(queryTime / speed()), insert(order))),
     }
   }),
 )
@@ -80,9 +82,9 @@ export const server = ({ pool, reports, analytics, overload }: Design, longer: n
         return yield* Effect.ensuring(task, leave(open.workers))
       })
       return {
-        page: () => attend("page", Effect.sleep(1)),
+        page: ({ path }) => attend("page", Effect.as(Effect.sleep(1), `page ${path}`)),
         buy: ({ order }) => {
-          const query = Effect.andThen(record(Connected, { order }), db.query())
+          const query = Effect.andThen(record(Connected, { order }), db.query({ order }))
           const giveBack = Effect.andThen(leave(open.connections), record(Returned, { order }))
           const asked = pool === "leaky" ? Effect.tap(query, giveBack) : Effect.ensuring(query, giveBack)
           return attend("order", Effect.andThen(enter(open.connections), asked))
@@ -99,6 +101,8 @@ export const server = ({ pool, reports, analytics, overload }: Design, longer: n
                 ends: () => void (isShared && atReports--),
               })
             }
+            station.group.advance()
+            return { jobs: station.busy + station.waiting }
           }),
         cohort: (cohort) =>
           Effect.andThen(

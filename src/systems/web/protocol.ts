@@ -3,29 +3,33 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { Cohorts, Refused } from "#kit"
+import { Receipt } from "./orders.ts"
 
 const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
 /** Each part keeps a worker busy for so many milliseconds. */
 const report = { parts: between(1, 500), millis: between(500, 10_000) }
 
+/** How many jobs the pool of workers runs or holds in its queue, after it has taken a report. */
+const Queued = Schema.Struct({ jobs: Schema.Int })
+
 /** What people ask. */
 export const Site = RpcGroup.make(
-  /** Needs no database. */
-  Rpc.make("page"),
-  Rpc.make("buy"),
-  Rpc.make("report", { payload: report }),
+  /** A static page, which needs no database. Each call requests a different path, and the page names that path. */
+  Rpc.make("page", { success: Schema.String }),
+  Rpc.make("buy", { success: Receipt }),
+  Rpc.make("report", { payload: report, success: Queued }),
 )
 
 export const Server = RpcGroup.make(
-  Rpc.make("page", { error: Refused }),
-  Rpc.make("buy", { payload: { order: Schema.String }, error: Refused }),
-  Rpc.make("report", { payload: report }),
+  Rpc.make("page", { payload: { path: Schema.String }, success: Schema.String, error: Refused }),
+  Rpc.make("buy", { payload: { order: Schema.String }, success: Receipt, error: Refused }),
+  Rpc.make("report", { payload: report, success: Queued }),
 ).merge(Cohorts)
 
 export const Database = RpcGroup.make(
   /** A server says how many connections are at work, and is told how fast each of them is: 1 is full speed. */
   Rpc.make("speed", { payload: { connections: Schema.Int }, success: Schema.Finite }),
-  Rpc.make("query"),
+  Rpc.make("query", { payload: { order: Schema.String }, success: Receipt }),
 )
 
 /** So many requests come at once. */
