@@ -1,7 +1,8 @@
 /**
  * A shop that grows: twice as many requests every day, from one server to many regions (000:14–116, 004:20–60).
  *
- * Guarantees: whatever is full, or away, costs fewer than a hundred requests a day.
+ * Guarantees: whatever is full, or away, costs fewer than a hundred requests a day. Every request is served or counted as lost, and
+ * the orders of recorded customers are durable and numbered in order in each region.
  * Does not guarantee: that nobody waits while machines are slower than they should be.
  * Breaks when: a remedy is missing on the day on which it is needed. Each breaks one invariant, which names the symptom.
  */
@@ -119,8 +120,8 @@ export const site = defineSystem({
   pairs: [{ values: { cache: "no", replicas: "no" }, breaks: ["databases-answer-in-time"] }],
   counterexamples,
   nodes: {
-    east: ({ design }) => region(design, design.regions === "yes" ? ["west"] : []),
-    west: ({ design }) => region(design, ["east"]),
+    east: ({ design }) => region("east", design, design.regions === "yes" ? ["west"] : []),
+    west: ({ design }) => region("west", design, ["east"]),
     mail: { count: 1, region: () => "north", program: mailCompany },
     // Everywhere but in a region of the site.
     customers: {

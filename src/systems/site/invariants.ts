@@ -1,8 +1,9 @@
-/** What must hold of a growing site: nine invariants of one form, for there are nine things that it can fail by. */
-import { always, Course, type Events, ends, facts, merge, starts, type Unnamed } from "#kit"
-import type { Cause } from "./growth.ts"
+/** What must hold of a growing site: one invariant for each of nine bottlenecks, and checks that requests are really served. */
+import { always, answers, Course, calls, type Events, ends, facts, faults, merge, starts, type Unnamed } from "#kit"
+import { ordersAreNumbered } from "#systems/web"
+import { type Cause, hourMillis } from "./growth.ts"
 import { regionNames } from "./plan.ts"
-import { Lost, Unserved, Worked } from "./protocol.ts"
+import { Asked, Lost, Shop, Unserved, Worked } from "./protocol.ts"
 
 /** The site has failed when one cause made so many requests of a day slow, or fail. */
 export const limit = 100
@@ -38,20 +39,50 @@ export const losses: Events<Loss> = merge(facts(Lost, Unserved), power).mapAccum
 /** Few requests of a day are lost to a cause; `tested` are the events that put it to the test. */
 const withstands = (cause: Cause, because: string, tested: Events<unknown> = facts(Worked)): Unnamed =>
   always(`Fewer than ${limit} requests a day are slow or fail because ${because}.`, ({ on, check }) => {
-    let [today, lost] = [0, 0]
+    const days = new Map<number, number>()
     const course = new Course<string>((words) => words)
     on(losses, ({ day, hour, cause: why, requests }, at) => {
       if (why !== cause) return
-      if (day > today) [today, lost] = [day, 0]
-      lost += requests
+      const lost = (days.get(day) ?? 0) + requests
+      days.set(day, lost)
       course.add(`${lost} requests of day ${day} were slow or failed by ${hour}:00`, at)
       check(lost < limit, () => ({
         because: `${lost} requests of day ${day} are slow or fail by ${hour}:00, because ${because}`,
         steps: course.steps,
       }))
     })
-    on(tested, () => check(lost < limit))
+    on(tested, () => check(true))
   })
+
+/** A request starts or times out within 2 hours of the model, and a region reports its work at the end of the hour. */
+const reportedWithin = 4 * hourMillis
+
+/** A region that drops requests silently would satisfy all the limits on slow requests. */
+const requestsAreAccountedFor = always(
+  "Without faults, each request for a page or a search is served once, or is counted as lost to a bottleneck.",
+  ({ on, check }) => {
+    const recent: { readonly time: number; readonly requests: number }[] = []
+    let [sent, due, served, lost, hadFault] = [0, 0, 0, 0, false]
+    on(faults, () => {
+      hadFault = true
+    })
+    on(facts(Worked), ({ pages, searches }) => {
+      served += pages + searches
+    })
+    on(facts(Lost), ({ cause, requests }) => {
+      if (cause !== "faults") lost += requests
+    })
+    on(facts(Asked), ({ requests: all, pictures, orders }, { time }) => {
+      if (hadFault) return
+      const requests = all - pictures - orders
+      sent += requests
+      recent.push({ time, requests })
+      while ((recent[0]?.time ?? time) < time - reportedWithin) due += recent.shift()?.requests ?? 0
+      check(served <= sent, () => `customers sent ${sent} requests for pages and searches, but ${served} were served`)
+      check(served + lost >= due, () => `${due} requests for pages and searches are due, but ${served} were served and ${lost} lost`)
+    })
+  },
+)
 
 export const invariants = {
   "searches-are-fast": withstands("searches", "searches take too long"),
@@ -63,4 +94,6 @@ export const invariants = {
   "databases-accept-connections": withstands("connections", "a database accepts no more connections"),
   "disks-keep-up-with-orders": withstands("commits", "disks are busy committing orders"),
   "a-region-can-lose-power": withstands("power", "one region is down", power),
+  "requests-are-accounted-for": requestsAreAccountedFor,
+  "order-numbers-are-linearizable": ordersAreNumbered(regionNames, calls(Shop), answers(Shop)),
 }

@@ -3,6 +3,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { type Labels, labels, Refused } from "#kit"
+import { Receipt } from "#systems/web"
 import { causes, places } from "./growth.ts"
 
 const hour = { day: Schema.Int, hour: Schema.Int }
@@ -22,7 +23,7 @@ export const Crowd = Schema.Struct({
 export type Crowd = typeof Crowd.Type
 
 /** What a recorded customer asks. */
-export const Shop = RpcGroup.make(Rpc.make("buy", { error: Refused }))
+export const Shop = RpcGroup.make(Rpc.make("buy", { success: Receipt, error: Refused }))
 
 export const Region = RpcGroup.make(
   /** Is anybody there? */

@@ -1,7 +1,9 @@
 /** A region: its line to the internet, its servers, their databases and disks; and the company that sends its mails. */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Random from "effect/Random"
 import { client, hold, monotonicClock, record, serve, stations, work } from "#kit"
+import { openOrders } from "#systems/web"
 import { Processor } from "#world"
 import { hourMillis } from "./growth.ts"
 import { type Design, pageTime, planOf } from "./plan.ts"
@@ -14,7 +16,7 @@ const lines = 10
 /** Every so many milliseconds a region writes down what was lost, and hears how fast mails are sent. */
 const beat = 250
 
-export const region = (design: Design, others: readonly string[]) =>
+export const region = (name: string, design: Design, others: readonly string[]) =>
   serve(
     Region,
     Effect.gen(function* () {
@@ -59,6 +61,8 @@ export const region = (design: Design, others: readonly string[]) =>
       })
       yield* Effect.forkScoped(Effect.forever(beats))
       yield* Effect.forkScoped(Effect.forever(hear))
+      // Only recorded orders are stored, so the region does not wait for its disk before it serves the crowds.
+      const orders = yield* Effect.forkScoped(openOrders(name))
 
       return {
         connect: () => Effect.void,
@@ -74,7 +78,11 @@ export const region = (design: Design, others: readonly string[]) =>
             copied = at
             working.copy(orders, at)
           }),
-        buy: () => hold(open.processes, Effect.andThen(work(open.cores, pageTime), work(open.disk, times.commit))),
+        buy: Effect.fnUntraced(function* (_, { id }) {
+          yield* hold(open.processes, Effect.andThen(work(open.cores, pageTime), work(open.disk, times.commit)))
+          const insert = yield* Fiber.join(orders)
+          return yield* insert(id)
+        }),
       }
     }),
   )
