@@ -5,13 +5,13 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Returned } from "#consistency"
 import { type Fault, faultShape, Kind } from "#world"
 import { type At, calls, type Ended, everything, returns } from "./events.ts"
-import { always, type Unnamed } from "./invariant.ts"
+import { always, type Unnamed, type Watch } from "./invariant.ts"
 
 export interface AvailableOptions<R extends Rpc.Any> {
   /** How long the system may take to recover from a fault. Without it, only the calls before the first fault are checked. */
   readonly recovery?: Duration.Input
   /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
-  readonly mayFail?: (operation: Ended<R>) => boolean
+  readonly mayFail?: (operation: Ended<R>, design: Watch["design"]) => boolean
 }
 
 /**
@@ -26,7 +26,7 @@ export const available = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   { recovery = Duration.infinity, mayFail = () => false }: AvailableOptions<R> = {},
 ): Unnamed =>
-  always(description, ({ on, check }) => {
+  always(description, ({ on, check, design }) => {
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()
     let recoveredAt = 0
@@ -45,7 +45,7 @@ export const available = <R extends Rpc.Any>(
       const { id, call, outcome } = operation as Returned & { readonly call: { readonly _tag: string } }
       const began = undisturbed.get(id)
       undisturbed.delete(id)
-      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation))) return
+      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation, design))) return
       check(outcome._tag === "ok", () => {
         const why = outcome._tag === "ok" ? "" : outcome.reason
         return {
