@@ -146,7 +146,10 @@ export const cdn = defineSystem({
         const { get } = from === "edge" ? near : far
         const got = yield* Effect.forEach(urls, (url) => get({ url, user: id }), { concurrency: connections })
         return {
-contents: got.map(({ text }) => text), hits: got.filter(({ cache }) => cache === "hit").length, millis: Math.round(now() - began) }
+          contents: got.map(({ text }) => text),
+          hits: got.filter(({ cache }) => cache === "hit").length,
+          millis: Math.round(now() - began),
+        }
       }),
     }
   },

@@ -1,5 +1,5 @@
 /** The invariants of a CDN. All but the two about load read only what clients sent and received. */
-import { type At, always, answered, answers, Course, calls, facts, faults, returns, type Watch } from "#kit"
+import { type At, always, answered, answers, available, Course, calls, facts, faults, returns, type Watch } from "#kit"
 import { everyCity } from "#systems/geodns"
 import { pages } from "./measure.ts"
 import { originCapacity, userTimeout } from "./nodes.ts"
@@ -7,6 +7,9 @@ import { Load, Site } from "./protocol.ts"
 
 /** A node's clock may differ from real time by this factor. */
 const drift = 1.125
+
+/** Requests that arrive before the origins have started have timed out after this many milliseconds. */
+const startup = 2000
 
 /** Whether no fault has been injected yet. Delayed and duplicated messages outlive their fault. */
 const beforeFaults = (on: Watch["on"]): (() => boolean) => {
@@ -35,89 +38,88 @@ const publishedBefore = (on: Watch["on"]): ((time: number) => number) => {
 const edgeOf = (client: string): number => (Number(/\d+$/.exec(client)?.[0]) - 1) % everyCity.length
 
 export const invariants = {
-    "purged-content-is-gone": always(
-      "After a purge completes, no user receives content that was replaced before the purge.",
-      ({ on, check }) =>
-        on(pages, ({ release, purged }, at) =>
-          check(release >= purged.release, () => ({
-            because: `${at.node} sees release ${release}, but release ${purged.release} was published before the purge`,
-            steps: [
-              [purged.published, `release ${purged.release} is published`],
-              [purged.complete, "the purge completes"],
-              [at, `${at.node} sees release ${release}`],
-            ],
-          })),
-        ),
-    ),
-    "urls-are-immutable": always(
-      "An asset's URL returns the same bytes at every edge and at any time.",
-      ({ on, check }) => {
-        const first = new Map<string, { readonly logo: string; readonly at: At }>()
-        let published: At | undefined
-        on(calls(Site, "publish"), (_, at) => {
-          published = at
-        })
-        on(answers(Site, "page"), ({ answer: { url, logo } }, at) => {
-          if (logo === null) return
-          const known = first.get(url) ?? { logo, at }
-          first.set(url, known)
-          check(known.logo === logo, () => {
-            const [one, other] = [known, { logo, at }].map((each) => `${each.at.node} gets ${each.logo} for ${url}`)
-            return {
-              because: `${one}, and ${other}`,
-              reason: "they disagree",
-              steps: [
-                [published, "a page with a new logo is published"],
-                [known.at, `${one}`],
-                [at, `${other}`],
-              ],
-            }
-          })
-        })
-      },
-    ),
-    "pages-have-their-files": always("A user who receives a page can also load its assets.", ({ on, check }) =>
-      on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) =>
-        check(logo !== null, () => `${node} sees release ${release}, but its asset ${url} is not found`),
-      ),
-    ),
-    "personal-pages-stay-private": always("No user receives another user's personal page.", ({ on, check }) => {
-      const before = new Map<string, At>()
-      const asked = new Map<string, At>()
-      on(calls(Site, "account"), (_, at) => void asked.set(at.node, at))
-      on(answers(Site, "account"), ({ answer: { user } }, at) => {
-        const because = `${at.node} sees the page of ${user}`
-        check(user === at.node, () => ({
-          because,
+  "purged-content-is-gone": always(
+    "After a purge completes, no user receives content that was replaced before the purge.",
+    ({ on, check }) =>
+      on(pages, ({ release, purged }, at) =>
+        check(release >= purged.release, () => ({
+          because: `${at.node} sees release ${release}, but release ${purged.release} was published before the purge`,
           steps: [
-            [before.get(user), `${user} sees their own page`],
-            [asked.get(at.node), `${at.node} requests their own page at the same URL`],
-            [at, because],
+            [purged.published, `release ${purged.release} is published`],
+            [purged.complete, "the purge completes"],
+            [at, `${at.node} sees release ${release}`],
           ],
-        }))
-        before.set(at.node, at)
+        })),
+      ),
+  ),
+  "urls-are-immutable": always(
+    "An asset's URL returns the same bytes at every edge and at any time.",
+    ({ on, check }) => {
+      const first = new Map<string, { readonly logo: string; readonly at: At }>()
+      let published: At | undefined
+      on(calls(Site, "publish"), (_, at) => {
+        published = at
       })
-    }),
-    "origin-is-not-overloaded": always(
-      "No request waits at an origin for longer than the user's timeout.",
-      ({ on, check }) => {
-        const courses = new Map<string, Course<number>>()
-        on(
-          facts(Load).filter(({ edges, users, waited }) => edges + users + waited > 0),
-          ({ waited }, at) => {
-            const { node } = at
-            const course =
-              courses.get(node) ?? new Course((millis) => `a request has waited at ${node} for ${millis} ms`)
-            courses.set(node, course)
-            course.add(waited, at)
-            check(waited <= userTimeout, () => ({
-              because: `${node} starts a request after ${waited} ms, when the user has already timed out`,
-              steps: course.steps,
-            }))
-          },
-        )
-      },
+      on(answers(Site, "page"), ({ answer: { url, logo } }, at) => {
+        if (logo === null) return
+        const known = first.get(url) ?? { logo, at }
+        first.set(url, known)
+        check(known.logo === logo, () => {
+          const [one, other] = [known, { logo, at }].map((each) => `${each.at.node} gets ${each.logo} for ${url}`)
+          return {
+            because: `${one}, and ${other}`,
+            reason: "they disagree",
+            steps: [
+              [published, "a page with a new logo is published"],
+              [known.at, `${one}`],
+              [at, `${other}`],
+            ],
+          }
+        })
+      })
+    },
+  ),
+  "pages-have-their-files": always("A user who receives a page can also load its assets.", ({ on, check }) =>
+    on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) =>
+      check(logo !== null, () => `${node} sees release ${release}, but its asset ${url} is not found`),
     ),
+  ),
+  "personal-pages-stay-private": always("No user receives another user's personal page.", ({ on, check }) => {
+    const before = new Map<string, At>()
+    const asked = new Map<string, At>()
+    on(calls(Site, "account"), (_, at) => void asked.set(at.node, at))
+    on(answers(Site, "account"), ({ answer: { user } }, at) => {
+      const because = `${at.node} sees the page of ${user}`
+      check(user === at.node, () => ({
+        because,
+        steps: [
+          [before.get(user), `${user} sees their own page`],
+          [asked.get(at.node), `${at.node} requests their own page at the same URL`],
+          [at, because],
+        ],
+      }))
+      before.set(at.node, at)
+    })
+  }),
+  "origin-is-not-overloaded": always(
+    "No request waits at an origin for longer than the user's timeout.",
+    ({ on, check }) => {
+      const courses = new Map<string, Course<number>>()
+      on(
+        facts(Load).filter(({ edges, users, waited }) => edges + users + waited > 0),
+        ({ waited }, at) => {
+          const { node } = at
+          const course = courses.get(node) ?? new Course((millis) => `a request has waited at ${node} for ${millis} ms`)
+          courses.set(node, course)
+          course.add(waited, at)
+          check(waited <= userTimeout, () => ({
+            because: `${node} starts a request after ${waited} ms, when the user has already timed out`,
+            steps: course.steps,
+          }))
+        },
+      )
+    },
+  ),
 
   "responses-match-the-origin": always(
     "Each publish creates a higher release. Pages belong to a published release and link to its logo, and files have the content of their URL.",
@@ -140,7 +142,10 @@ export const invariants = {
       )
       on(answers(Site, "page"), ({ answer: { release, url, logo } }, { node }) => {
         const isInPath = url === `/logo-${release}.png`
-        check(isInPath || url === `/logo.png?v=${release}`, () => `${node} sees release ${release} with a link to "${url}"`)
+        check(
+          isInPath || url === `/logo.png?v=${release}`,
+          () => `${node} sees release ${release} with a link to "${url}"`,
+        )
         if (logo === null) return
         // An origin ignores the query string, so it may return any logo for such a URL.
         const version = Number(/^logo (\d+)$/.exec(logo)?.[1])
@@ -148,7 +153,10 @@ export const invariants = {
       })
       on(answers(Site, "images"), ({ call: { count }, answer: { contents } }, { node }) => {
         const wanted = Array.from({ length: count }, (_, nth) => `image ${nth + 1}`)
-        check(contents.join() === wanted.join(), () => `${node} requests images 1 to ${count}, but gets "${contents.join(", ")}"`)
+        check(
+          contents.join() === wanted.join(),
+          () => `${node} requests images 1 to ${count}, but gets "${contents.join(", ")}"`,
+        )
       })
     },
   ),
@@ -162,7 +170,8 @@ export const invariants = {
         const least = published(began(id) - bound)
         check(
           release >= least,
-          () => `${node} sees release ${release}, but release ${least} was published more than ${Math.round(bound)} ms before the request`,
+          () =>
+            `${node} sees release ${release}, but release ${least} was published more than ${Math.round(bound)} ms before the request`,
         )
       })
     },
@@ -197,13 +206,14 @@ export const invariants = {
     },
   ),
   "background-traffic-is-served": always(
-    "Without faults, every request of the background traffic is served in time, if its cache misses need at most half of the capacity of one origin.",
+    "After startup and without faults, every request of the background traffic is served in time, if its cache misses need at most half of the capacity of one origin.",
     ({ on, check, parameters: { crowds = 0, load = 0, hits = 0 } }) => {
       if (crowds * load * (1 - hits / 100) > originCapacity / 2) return
       const isFaultless = beforeFaults(on)
-      on(answered.filter(isFaultless), ({ first, inTime }, { node }) =>
+      on(answered.filter((_, { time }) => time > startup && isFaultless()), ({ first, inTime }, { node }) =>
         check(inTime === first, () => `${node} sends ${first} requests, and ${inTime} are served in time`),
       )
     },
   ),
+  available: available("Without faults, every call succeeds.", Site),
 }

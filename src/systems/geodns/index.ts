@@ -7,6 +7,7 @@
  * out; no region is given up that answers, nor has more to do than it can; one that returns gets its users back bit by bit. One
  * region at a time takes orders, and what is lost with it is no more than was said. A change of a document that is acknowledged
  * stays, or what took its place; the regions converge; and whoever comes from another region sees what they have changed.
+ * A read returns only written values, and all changes that its region has acknowledged. Without faults, calls succeed.
  * Does not guarantee: that nobody notices. Detection and the caches take their time, and the survivors may have to turn people
  * away. A region that loses its disk is not made whole again.
  * Breaks when: nobody asks whether a region answers, or too few, or each answer is believed (`health=…`), a name server sees the
@@ -20,6 +21,7 @@
 import * as fc from "fast-check"
 import { defineSystem, facts, list } from "#kit"
 import { Led, leadership, logState } from "#systems/replication"
+import { availability } from "./availability.ts"
 import { visitor } from "./client.ts"
 import { convergence } from "./convergence.ts"
 import { counterexamples } from "./counterexamples.ts"
@@ -97,6 +99,7 @@ export const geodns = defineSystem({
     ...orderInvariants,
     ...documentInvariants,
     ...convergence,
+    ...availability,
   },
   leads: leadership,
   state: {

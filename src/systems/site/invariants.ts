@@ -1,5 +1,18 @@
 /** What must hold of a growing site: one invariant for each of nine bottlenecks, and checks that requests are really served. */
-import { always, answers, Course, calls, type Events, ends, facts, faults, merge, starts, type Unnamed } from "#kit"
+import {
+  always,
+  answers,
+  available,
+  Course,
+  calls,
+  type Events,
+  ends,
+  facts,
+  faults,
+  merge,
+  starts,
+  type Unnamed,
+} from "#kit"
 import { ordersAreNumbered } from "#systems/web"
 import { type Cause, hourMillis } from "./growth.ts"
 import { regionNames } from "./plan.ts"
@@ -79,7 +92,10 @@ const requestsAreAccountedFor = always(
       recent.push({ time, requests })
       while ((recent[0]?.time ?? time) < time - reportedWithin) due += recent.shift()?.requests ?? 0
       check(served <= sent, () => `customers sent ${sent} requests for pages and searches, but ${served} were served`)
-      check(served + lost >= due, () => `${due} requests for pages and searches are due, but ${served} were served and ${lost} lost`)
+      check(
+        served + lost >= due,
+        () => `${due} requests for pages and searches are due, but ${served} were served and ${lost} lost`,
+      )
     })
   },
 )
@@ -96,4 +112,5 @@ export const invariants = {
   "a-region-can-lose-power": withstands("power", "one region is down", power),
   "requests-are-accounted-for": requestsAreAccountedFor,
   "order-numbers-are-linearizable": ordersAreNumbered(regionNames, calls(Shop), answers(Shop)),
+  available: available("Without faults, the order of every recorded customer succeeds.", Shop),
 }

@@ -12,6 +12,7 @@ import {
   type At,
   always,
   answers,
+  available,
   bounded,
   Course,
   calls,
@@ -258,6 +259,7 @@ export const web = defineSystem({
         )
       },
     ),
+    available: available("Without faults, every page, order and report succeeds.", Site),
   },
   figures: {
     ...loadFigures,

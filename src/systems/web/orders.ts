@@ -44,7 +44,10 @@ export const ordersAreNumbered = (
         check(order === id, () => `${gets}, but the receipt is for "${operationName(order)}"`)
         check(databases.includes(database), () => `${gets}, but there is no database "${database}"`)
         check(owner === undefined, () => `${gets}, but ${operationName(owner ?? "")} already has that number`)
-        check(number > before && number <= sent.size, () => `${gets}, but the number must be from ${before + 1} to ${sent.size}`)
+        check(
+          number > before && number <= sent.size,
+          () => `${gets}, but the number must be from ${before + 1} to ${sent.size}`,
+        )
         owners.set(`${database} ${number}`, id)
         highest = { ...highest, [database]: Math.max(highest[database] ?? 0, number) }
       })

@@ -23,7 +23,9 @@ export const documentInvariants = {
       on(facts(Holds), ({ known }, { node }) => void held.set(node, known))
       on(changes, ({ id }, { node }) => {
         const made = lineage.of(id)
-        const holders = [...held].flatMap(([name, known]) => (made && (known[made.region] ?? 0) >= made.nth ? name : []))
+        const holders = [...held].flatMap(([name, known]) =>
+          made && (known[made.region] ?? 0) >= made.nth ? name : [],
+        )
         check(
           holders.length > 1,
           () => `${node} gets an ack for ${operationName(id)}, but only ${holders[0] ?? "no region"} has it on disk`,
@@ -39,7 +41,10 @@ export const documentInvariants = {
       const shown = shownBy(on)
       const told = new Map<string, { readonly key: string; readonly at: At }>()
       const sent: { readonly op: string; readonly key: string; readonly undo: boolean }[] = []
-      on(calls(Site, "change"), ({ id, call: { what, nth, undo } }) => void sent.push({ op: id, key: `${what}/${nth}`, undo }))
+      on(
+        calls(Site, "change"),
+        ({ id, call: { what, nth, undo } }) => void sent.push({ op: id, key: `${what}/${nth}`, undo }),
+      )
       on(changes, ({ id, call: { what, nth } }, at) => void told.set(id, { key: `${what}/${nth}`, at }))
 
       /** An unacknowledged like may count if a region has made it. */

@@ -48,7 +48,9 @@ export const orderInvariants = {
         if (design.ack === "quorum") return "a majority had to store it first"
         if (its.epoch === latestEpoch) return "there was no failover"
         const before = (last.get(its.epoch) ?? its.at.time) - its.at.time
-        return before > most ? `${its.at.node} acknowledged it ${Math.round(before)} ms before its last order` : undefined
+        return before > most
+          ? `${its.at.node} acknowledged it ${Math.round(before)} ms before its last order`
+          : undefined
       }
       return () => {
         const regions = regionsAmong(core)

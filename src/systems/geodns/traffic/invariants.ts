@@ -3,7 +3,20 @@
  * policy prescribes; and regions turn away whom they could not serve in time, and nobody else.
  */
 import { operationName } from "#consistency"
-import { type At, always, answers, Course, eventually, everything, facts, merge, requests, starts } from "#kit"
+import {
+  type At,
+  always,
+  answers,
+  Course,
+  eventually,
+  everything,
+  facts,
+  faults,
+  merge,
+  requests,
+  starts,
+  type Watch,
+} from "#kit"
 import { Kind } from "#world"
 import { type Parameters, parametersOf } from "../design.ts"
 import { detection } from "../names/detection.ts"
@@ -18,6 +31,12 @@ import { FaultHistory } from "./fault-history.ts"
 /** After so many milliseconds everybody is served again: the loss is noticed, what was cached runs out, and the next page is asked for. */
 const outageOf = (size: Parameters): number =>
   detection(size).most + size.ttl + size.overstay + size.pace + 4 * size.patience
+
+const capacityAt = (node: string, size: Parameters) =>
+  capacityOf(
+    regionsOf(size).findIndex(({ name }) => name === plain(node)),
+    size,
+  )
 
 /** A clock may run this much faster than real time. */
 const fastness = 1.25
@@ -35,13 +54,41 @@ const selectedBy = (policy: Policy, subnet: string, size: Parameters, left: read
   return names.sort((one, other) => cost(one) - cost(other))[0]
 }
 
+/**
+ * Checks that a rejection has a cause. The region must have recorded it, and until the first fault, when the time for a page is
+ * known, the accepted requests must really fill its queue.
+ */
+const checkRejections = (on: Watch["on"], size: Parameters, check: Watch["check"]): void => {
+  const busyUntil = new Map<string, number>()
+  let [unseen, hadFault] = [0, false]
+  on(faults, () => {
+    hadFault = true
+  })
+  on(facts(Admission), ({ user }, { node, time }) => {
+    if (user === "turned away") unseen++
+    if (hadFault) return
+    const { most, takes } = capacityAt(node, size)
+    const backlog = Math.max(0, (busyUntil.get(node) ?? 0) - time)
+    // A worker's timer is rounded up to a whole millisecond.
+    if (user === "let in") busyUntil.set(node, time + backlog + takes + 2)
+    else
+      check(
+        backlog > (most - 1) * takes,
+        () => `${node} rejects a request, although it has only ${Math.round(backlog)} ms of work`,
+      )
+  })
+  on(facts(Visited), ({ subnet, region, got }) => {
+    if (got === "turned away") check(--unseen >= 0, () => `${region} rejects ${subnet} without checking its queue`)
+  })
+}
+
 export const trafficInvariants = {
   "users-reach-a-live-region": always(
     "If a region outage is the only fault, another region responds to its users once the outage is detected and DNS caches expire.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
       const most = outageOf(size)
-      const faults = new FaultHistory(
+      const history = new FaultHistory(
         regionsOf(size).map(({ name }) => name),
         on,
       )
@@ -51,25 +98,24 @@ export const trafficInvariants = {
       on(facts(Visited), ({ subnet, region, got }, at) => {
         const last = served.get(subnet)
         if (got !== "nothing") served.set(subnet, { by: region, at })
-        const { since } = faults
+        const { since } = history
         if (last === undefined || since === undefined) return
         const waited = at.time - Math.max(last.at.time, since)
         check(waited <= most, () => {
-          const away = faults.lost.length === 0 ? "nothing" : `the loss of ${faults.lost.join(" and ")}`
+          const away = history.lost.length === 0 ? "nothing" : `the loss of ${history.lost.join(" and ")}`
           return {
             because: `${subnet} has had no response for ${Math.round(waited)} ms, and still sends requests to ${region}`,
             required: `a response within ${Math.round(most)} ms`,
             seen: last.by === "" ? "none" : `the last one from ${last.by}`,
             steps: [
               [last.by === "" ? undefined : last.at, `${subnet} is served by ${last.by}`],
-              [faults.last, `from now on ${away} is the only fault`],
+              [history.last, `from now on ${away} is the only fault`],
               [at, `${subnet} still sends requests to ${region}`],
             ],
           }
         })
       })
     },
-    { assumes: ["absence", "damage", "time"] },
   ),
   "traffic-follows-the-policy": eventually(
     "After faults stop, each user is routed to the region that the policy selects among the remaining regions.",
@@ -109,10 +155,7 @@ export const trafficInvariants = {
       const busyUntil = new Map<string, number>()
       on(starts, (_, { node }) => void busyUntil.delete(node))
       on(facts(Admission), ({ pages, user }, at) => {
-        const { most, takes } = capacityOf(
-          regionsOf(size).findIndex(({ name }) => name === plain(at.node)),
-          size,
-        )
+        const { most, takes } = capacityAt(at.node, size)
         const course = courses.get(at.node) ?? new Course((many, node) => `${many} requests wait at ${node}`)
         courses.set(at.node, course)
         course.add(pages, at)
@@ -127,6 +170,7 @@ export const trafficInvariants = {
           steps: course.steps,
         }))
       })
+      checkRejections(on, size, check)
     },
   ),
   "responses-name-their-region": always(
@@ -140,7 +184,8 @@ export const trafficInvariants = {
       on(answers(Site), ({ id, call, answer: { region } }, { node }) =>
         check(
           handled.has(`${region} ${id}`),
-          () => `${node} gets a response to ${call._tag} (${operationName(id)}) from "${region}", which did not handle it`,
+          () =>
+            `${node} gets a response to ${call._tag} (${operationName(id)}) from "${region}", which did not handle it`,
         ),
       )
     },

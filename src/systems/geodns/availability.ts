@@ -1,0 +1,21 @@
+/** Which calls must succeed when nothing is wrong. */
+import { available } from "#kit"
+import { Site } from "./protocol.ts"
+
+export const availability = {
+  available: available(
+    "Without faults, every call succeeds, unless a region sheds load or must wait for the user's own changes.",
+    Site,
+    {
+      mayFail: ({ call, outcome }, { address, merge, policy }) => {
+        if (outcome._tag !== "refused") return false
+        // Routers have no route until the first announcement arrives.
+        if (outcome.reason === "the name leads nowhere") return address === "anycast"
+        // With these designs, a user may read in a region other than the one that made the user's last change.
+        if (call._tag === "look") return merge === "home" || policy === "latency"
+        // no-region-is-overrun checks that only the excess is shed.
+        return call._tag === "visit"
+      },
+    },
+  ),
+}
