@@ -16,7 +16,7 @@ export const cdnStorm = defineScenario({
       every(300, 12, (at) => ask(at, "tokyo", "page"), 100),
       every(300, 12, (at) => ask(at, "another", "page"), 200),
       every(700, 5, (at, nth) => ask(at, nth % 2 === 0 ? "tokyo" : "london", "account")),
-      every(150, 2, (at) => ask(at, "london", "images", { count: 2, connections: 2, from: "edge" })),
+      every(1, 2, (at) => ask(at, "losAngeles", "images", { count: 2, connections: 2, from: "edge" })),
     ],
     faults: "latency:origin2->edge4=300ms@300+900,crash:edge3@1s+600,slow-cpu:origin1=5x@1500+800,cut:c8->edge4@2s+900",
     calmAt: 4000,

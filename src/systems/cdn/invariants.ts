@@ -194,7 +194,8 @@ export const invariants = {
       on(answers(Site, "images"), ({ id, call: { count, from }, answer: { hits } }, { node, time }) => {
         if (!isFaultless()) return
         const last = from === "edge" ? fetched.get(edgeOf(node)) : undefined
-        const isCached = last && last.until < began(id) && purging === 0 && purged < last.from && time < last.from + ttl
+        const isCached =
+          last && last.until <= began(id) && purging === 0 && purged < last.from && time < last.from + ttl
         const least = isCached ? Math.min(count, last.count) : 0
         const most = Math.min(count, Math.max(0, ...[...requested].map(([other, many]) => (other === id ? 0 : many))))
         check(
@@ -210,8 +211,10 @@ export const invariants = {
     ({ on, check, parameters: { crowds = 0, load = 0, hits = 0 } }) => {
       if (crowds * load * (1 - hits / 100) > originCapacity / 2) return
       const isFaultless = beforeFaults(on)
-      on(answered.filter((_, { time }) => time > startup && isFaultless()), ({ first, inTime }, { node }) =>
-        check(inTime === first, () => `${node} sends ${first} requests, and ${inTime} are served in time`),
+      on(
+        answered.filter((_, { time }) => time > startup && isFaultless()),
+        ({ first, inTime }, { node }) =>
+          check(inTime === first, () => `${node} sends ${first} requests, and ${inTime} are served in time`),
       )
     },
   ),

@@ -2,6 +2,12 @@
 import * as Record from "effect/Record"
 import type { Designs, Parameter, Self } from "#kit"
 
+const withoutHealth = "Without health checks, a region is never marked as down or as recovered."
+const withoutNameServers = {
+  "dead-regions-are-not-named": "With anycast, routers choose the region, and DNS does not.",
+  "returning-regions-are-eased-in": "An anycast route moves all users of a city together, so it has no slow start.",
+}
+
 export const designs = {
   health: {
     description: "How do health checks decide that a region is down?",
@@ -20,6 +26,11 @@ export const designs = {
         description: "DNS uses no health checks and always returns the same regions.",
         aliases: ["nobody"],
         breaks: ["dead-regions-are-not-named", "users-reach-a-live-region"],
+        unspecified: {
+          "answering-regions-are-kept": withoutHealth,
+          "no-flapping": withoutHealth,
+          "returning-regions-are-eased-in": withoutHealth,
+        },
       },
     },
   },
@@ -67,12 +78,13 @@ export const designs = {
       },
       anycast: {
         description: "Live regions announce one anycast address, and the network routes to the nearest of them.",
-        // No name server is asked, and who returns has everybody back at once.
+        unspecified: withoutNameServers,
       },
       "static-anycast": {
         description: "Anycast routes are never withdrawn, even when a region is down.",
         aliases: ["announced-for-ever"],
         breaks: ["users-reach-a-live-region"],
+        unspecified: withoutNameServers,
       },
     },
   },
@@ -87,6 +99,9 @@ export const designs = {
         description: "The device caches a DNS record forever, until the program exits.",
         aliases: ["for-ever"],
         breaks: ["users-reach-a-live-region"],
+        unspecified: {
+          "returning-regions-are-eased-in": "A device queries DNS only once, so DNS cannot move it back.",
+        },
       },
     },
   },

@@ -54,12 +54,14 @@ export const customers = Effect.fnUntraced(function* (design: Design, firstDay: 
     const requests = pictures + pages + searches + orders
     yield* record(Asked, { day, hour, requests: requests + near, pictures: pictures + near, nearby: near, orders })
     if (requests === 0) return
-    for (let tried = 0; tried < regions.length; tried++) {
-      const region = regions[(home + tried) % regions.length] as (typeof regions)[number]
+    const tried: string[] = []
+    for (let nth = 0; nth < regions.length; nth++) {
+      const region = regions[(home + nth) % regions.length] as (typeof regions)[number]
       if (yield* Effect.match(region.connect(), { onFailure: () => false, onSuccess: () => true }))
-        return yield* Effect.ignore(region.serve({ ...crowd, late: tried * secondAddress }))
+        return yield* Effect.ignore(region.serve({ ...crowd, late: nth * secondAddress }))
+      tried.push(region.name)
     }
-    yield* record(Unserved, { day, hour, requests, tried: regions.map(({ name }) => name) })
+    yield* record(Unserved, { day, hour, requests, tried })
   })
 
   const dayAt = (time: number) => firstDay + Math.floor(time / dayMillis)

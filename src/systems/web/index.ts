@@ -69,7 +69,6 @@ export const web = defineSystem({
           description: "A request waits for one of 20 pooled connections, with no timeout.",
           aliases: ["patient"],
           breaks: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
-          // Where the database has little to spare, it goes on working for clients who have left while they waited for it.
         },
         "per-request": {
           description: "Each request opens its own connection, up to 500 in total.",
@@ -98,11 +97,14 @@ export const web = defineSystem({
         "circuit-breaker": {
           description:
             "Clients retry, but after 20 failures in a row a circuit breaker opens for 1 s and then allows one trial request.",
+          unspecified: {
+            "retries-stay-within-budget":
+              "A circuit breaker has no retry budget; it limits load by pausing all requests.",
+          },
         },
         immediate: {
           description: "Clients retry immediately, up to 3 times.",
           breaks: ["retries-stay-within-budget"],
-          // Where the database has little to spare, retries alone keep it too busy (Bronson et al., 2021).
         },
         backoff: {
           description: "Clients retry up to 3 times, with exponential backoff and jitter.",
