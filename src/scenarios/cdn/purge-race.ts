@@ -26,7 +26,7 @@ export const purgeRace = defineScenario({
       ask(910, "tokyo", "page"),
       ask(1000, "newYork", "publish"),
       ask(1100, "newYork", "purge"),
-      every(1000, 29, (at) => ask(at, "another", "page"), 2000),
+      every(1000, 29, (at) => ask(at, "another", "page"), 1850),
     ],
     calmAt: 31_000,
     until: 32_000,

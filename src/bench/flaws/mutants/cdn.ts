@@ -1,3 +1,79 @@
 import type { Mutant } from "../mutant.ts"
 
-export const mutants: readonly Mutant[] = []
+export const mutants: readonly Mutant[] = [
+{
+description: "an edge returns the first image for every image URL",
+kind: "blatant",
+violates: "responses-match-the-origin",
+file: "systems/cdn/nodes.ts",
+original: "if (url !== \"/account\") return url",
+mutated: "if (url !== \"/account\") return url.replace(/^\\/images.*/, \"/images\")",
+},
+{
+description: "an origin acknowledges a release without storing it",
+kind: "blatant",
+file: "systems/cdn/nodes.ts",
+original: "Math.max(has[what], release)",
+mutated: "has[what]",
+},
+{
+description: "a cache never stores a response",
+kind: "blatant",
+violates: "repeated-requests-hit-the-cache",
+file: "systems/cdn/nodes.ts",
+original: "cached.set(key, { answer, until })",
+mutated: "void until",
+},
+{
+description: "a cache entry never expires",
+kind: "blatant",
+violates: "staleness-stays-within-the-ttl",
+file: "systems/cdn/nodes.ts",
+original: " && now() < known.until",
+mutated: "",
+},
+{
+description: "an edge never acknowledges a purge",
+kind: "blatant",
+violates: "available",
+file: "systems/cdn/nodes.ts",
+original: "purge: cache.purge",
+mutated: "purge: () => Effect.never",
+},
+{
+description: "an edge drops the cache misses of the background traffic",
+kind: "blatant",
+violates: "background-traffic-is-served",
+file: "systems/cdn/nodes.ts",
+original: "inTime: hits + inTime",
+mutated: "inTime: hits",
+},
+{
+description: "an origin accepts an older release that arrives late",
+kind: "subtle",
+file: "systems/cdn/nodes.ts",
+original: "Math.max(has[what], release)",
+mutated: "release",
+},
+{
+description: "a purge skips the copies that origins keep for users who bypass the CDN",
+kind: "subtle",
+file: "systems/cdn/nodes.ts",
+original: "purge: copies.purge",
+mutated: "purge: () => Effect.void",
+},
+{
+description: "a release uploads its pages before its assets",
+kind: "subtle",
+file: "systems/cdn/index.ts",
+original: "for (const what of What.literals) yield* Effect.forEach",
+mutated: "for (const what of What.literals.toReversed()) yield* Effect.forEach",
+},
+{
+description: "an origin queues requests without a limit while it serves copies",
+kind: "subtle",
+file: "systems/cdn/nodes.ts",
+original: "isCareful && { patience: userTimeout / 2 }",
+mutated: "isCareful && {}",
+},
+]

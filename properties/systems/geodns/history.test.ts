@@ -1,0 +1,52 @@
+/** The model of reads, on hand-written histories. */
+import { describe, expect, it } from "vitest"
+import { missed, type Read, type SentChange, unwritten } from "../../../src/systems/geodns/documents/history.ts"
+
+const at = (entry: number) => ({ node: "c1", time: entry, entry, operation: "" })
+
+/** A change that a region acknowledges one step after the call. */
+const change = (op: string, called: number, region: string, undo = false): SentChange => ({
+  op,
+  slot: "",
+  undo,
+  called: at(called),
+  ack: { at: at(called + 1), region },
+  knownAt: new Map([[region, called + 1]]),
+})
+
+const read = (kind: Read["kind"], changes: readonly SentChange[], value: number | string[]): Read => ({
+  key: `${kind}/0`,
+  kind,
+  region: "east",
+  shown: typeof value === "number" ? { count: value, ops: {} } : { count: 0, ops: { "": value } },
+  called: at(10),
+  returned: at(11),
+  changes,
+})
+
+const isAllowed = (given: Read) => unwritten(given) === undefined && missed(given, () => true) === undefined
+
+describe("a read that must reflect every change", () => {
+  it("returns only the later of two writes in one region", () => {
+    const changes = [change("a", 0, "east"), change("b", 2, "east")]
+    const allowed = [["b"], ["a"], ["a", "b"], [], ["b", "c"]].filter((ops) => isAllowed(read("status", changes, ops)))
+    expect(allowed).toEqual([["b"]])
+  })
+
+  it("may return both of two writes in different regions", () => {
+    const changes = [change("a", 0, "east"), change("b", 2, "west")]
+    const allowed = [["b"], ["a"], ["a", "b"]].filter((ops) => isAllowed(read("status", changes, ops)))
+    expect(allowed).toEqual([["b"], ["a", "b"]])
+  })
+
+  it("returns the articles that were added to a cart after the last removal", () => {
+    const changes = [change("a", 0, "east"), change("x", 2, "east", true), change("b", 4, "east"), change("c", 6, "east")]
+    const allowed = [["b", "c"], ["c"], ["a", "b", "c"]].filter((ops) => isAllowed(read("cart", changes, ops)))
+    expect(allowed).toEqual([["b", "c"]])
+  })
+
+  it("returns the sum of the likes", () => {
+    const changes = [change("a", 0, "east"), change("b", 2, "west"), change("x", 4, "east", true)]
+    expect([0, 1, 2, 3].filter((count) => isAllowed(read("likes", changes, count)))).toEqual([1])
+  })
+})
