@@ -40,7 +40,12 @@ describe("a read that must reflect every change", () => {
   })
 
   it("returns the articles that were added to a cart after the last removal", () => {
-    const changes = [change("a", 0, "east"), change("x", 2, "east", true), change("b", 4, "east"), change("c", 6, "east")]
+    const changes = [
+      change("a", 0, "east"),
+      change("x", 2, "east", true),
+      change("b", 4, "east"),
+      change("c", 6, "east"),
+    ]
     const allowed = [["b", "c"], ["c"], ["a", "b", "c"]].filter((ops) => isAllowed(read("cart", changes, ops)))
     expect(allowed).toEqual([["b", "c"]])
   })
