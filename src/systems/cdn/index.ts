@@ -2,7 +2,7 @@
  * Edge caches around the world, in front of origins that are updated one after the other (004:230 to 330).
  *
  * Guarantees: whoever gets a page gets its files; a URL gives the same file for ever; nobody is shown what was there before a
- * purge, nor another user's page; and without the CDN an origin answers those whom it can answer in time. Responses have the
+ * purge, nor another user's page; and without the CDN an origin serves the requests that it can finish in time. Responses have the
  * published content of their URL, a page is stale for at most the TTL, and without faults a repeated request is a cache hit.
  * Does not guarantee: that a page is new. An edge keeps it until it is too old, or purged.
  * Breaks when: what is on its way survives a purge (`purge=delete`), a page comes before its files (`assets=hash-only`), two files

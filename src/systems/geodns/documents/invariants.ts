@@ -39,23 +39,23 @@ export const documentInvariants = {
     ({ on, core }) => {
       const lineage = new Lineage(on)
       const shown = shownBy(on)
-      const told = new Map<string, { readonly key: string; readonly at: At }>()
+      const acked = new Map<string, { readonly key: string; readonly at: At }>()
       const sent: { readonly op: string; readonly key: string; readonly undo: boolean }[] = []
       on(
         calls(Site, "change"),
         ({ id, call: { what, nth, undo } }) => void sent.push({ op: id, key: `${what}/${nth}`, undo }),
       )
-      on(changes, ({ id, call: { what, nth } }, at) => void told.set(id, { key: `${what}/${nth}`, at }))
+      on(changes, ({ id, call: { what, nth } }, at) => void acked.set(id, { key: `${what}/${nth}`, at }))
 
       /** An unacknowledged like may count if a region has made it. */
       const boundsOf = (key: string) =>
         rangeOfLikes(
-          sent.filter((each) => each.key === key && (told.has(each.op) || lineage.of(each.op) !== undefined)),
-          ({ op }) => told.has(op),
+          sent.filter((each) => each.key === key && (acked.has(each.op) || lineage.of(each.op) !== undefined)),
+          ({ op }) => acked.has(op),
         )
       return () => {
         for (const region of regionsAmong(core)) {
-          for (const [op, { key, at }] of told) {
+          for (const [op, { key, at }] of acked) {
             const document = shown.get(region)?.get(key) ?? blank
             if (kindOf(key) !== "likes") {
               if (lineage.livesOn(op, seenIn(document))) continue

@@ -25,7 +25,7 @@ export const orderInvariants = {
       const most = parametersOf(parameters).rpo * slowness
       /** A retried order counts from when the latest active region first accepted it. */
       const taken = new Map<string, { readonly at: At; readonly epoch: number }>()
-      const told = new Map<string, At>()
+      const acked = new Map<string, At>()
       const logs = new Map<string, Set<string>>()
       /** When the active region of each epoch last accepted an order. */
       const last = new Map<number, number>()
@@ -39,7 +39,7 @@ export const orderInvariants = {
       })
       on(merge(starts, facts(Reset)), (_, { node }) => void logs.set(node, new Set()))
       on(facts(Applied), ({ request }, { node }) => void logs.get(node)?.add(request))
-      on(answers(Site, "buy"), ({ id }, at) => void told.set(id, at))
+      on(answers(Site, "buy"), ({ id }, at) => void acked.set(id, at))
 
       /** Why the design may not lose an order; undefined if it may. */
       const whyNeeded = (order: string): string | undefined => {
@@ -54,7 +54,7 @@ export const orderInvariants = {
       }
       return () => {
         const regions = regionsAmong(core)
-        for (const [order, at] of told) {
+        for (const [order, at] of acked) {
           const why = regions.some((region) => logs.get(region)?.has(order)) ? undefined : whyNeeded(order)
           if (why === undefined) continue
           const name = operationName(order)
