@@ -1,12 +1,13 @@
 /** What must hold of a replicated log, judged by what nodes did to their logs and by what clients were told. */
 import { monotonicReads, type Observe, readYourWrites } from "#consistency"
 import { agreement, answers, facts, sometimes, type Unnamed } from "#kit"
-import { Appended, Followed } from "./facts.ts"
+import { Appended, Followed, Led } from "./facts.ts"
 import { acknowledgedWritesSurvive } from "./invariants/acknowledged-writes-survive.ts"
 import { converges } from "./invariants/converges.ts"
 import { epochsNeverGoBack } from "./invariants/epochs-never-go-back.ts"
 import { everySuccessorIsComplete } from "./invariants/every-successor-is-complete.ts"
 import { logsAgree } from "./invariants/logs-agree.ts"
+import { readsReturnWrittenValues } from "./invariants/reads-return-written-values.ts"
 import { recoversTheDurablePrefix } from "./invariants/recovers-the-durable-prefix.ts"
 import { withAnswerer } from "./invariants/sessions.ts"
 import { stateIsAPrefix } from "./invariants/state-is-a-prefix.ts"
@@ -14,9 +15,9 @@ import { type Answer, keyName, Log } from "./protocol.ts"
 
 const onePrimaryPerEpoch = agreement(
   "Each epoch has at most one primary (no split brain).",
-  facts(Followed, Appended).map((fact) => ({
+  facts(Led, Followed, Appended).map((fact, { node }) => ({
     key: fact.epoch,
-    value: fact._tag === "Followed" ? fact.primary : fact.author,
+    value: fact._tag === "Led" ? node : fact._tag === "Followed" ? fact.primary : fact.author,
   })),
   (epoch, primary, node) =>
     node === primary ? `${node} writes as primary of epoch ${epoch}` : `${node} follows ${primary} in epoch ${epoch}`,
@@ -56,6 +57,7 @@ export const invariants = {
   "state-is-a-prefix": stateIsAPrefix,
   "read-your-writes": withAnswerer(readYourWrites(observe)),
   "monotonic-reads": withAnswerer(monotonicReads(observe)),
+  "reads-return-written-values": readsReturnWrittenValues,
   converges,
   "failover-under-load": failoverUnderLoad,
 } satisfies Readonly<Record<string, Unnamed>>

@@ -93,6 +93,7 @@ export const isReply = isOneOf(...replies)
 export const isPeerMessage = isOneOf(...peerMessages)
 export const isStatus = isOneOf(Status)
 export const isVote = isOneOf(Vote)
+export const isRequestVote = isOneOf(RequestVote)
 export type AppendEntries = typeof AppendEntries.Type
 export type AppendEntriesReply = typeof AppendEntriesReply.Type
 export type RequestVote = typeof RequestVote.Type

@@ -13,7 +13,7 @@ import {
 import { type Fault, Kind } from "#world"
 import { majorityOf } from "../design.ts"
 import { type Fact, isFact } from "../facts.ts"
-import { and, Logs } from "../logs.ts"
+import { and, Logs, same } from "../logs.ts"
 import type { Answer } from "../protocol.ts"
 
 interface Acknowledged {
@@ -129,6 +129,16 @@ export const acknowledgedWritesSurvive: Omit<Invariant, "name"> = {
       }
     }
 
+    /** The acknowledgement names a position, so the primary must have the write there. */
+    const misplaced = ({ id, epoch, lsn, entry, client }: Acknowledged): Violation | undefined => {
+      if (primary?.epoch !== epoch || same(logs.of(primary.node)[lsn - 1], { epoch, request: id })) return undefined
+      return {
+        because: `${context.name(client)} got an acknowledgement for ${id} as ${formatEntry({ epoch, lsn })}, but ${primary.name} has it at another position`,
+        reason: "the position is wrong",
+        evidence: [entry],
+      }
+    }
+
     const established = (
       epoch: number,
       { node, ...led }: { readonly node: number; readonly entry: number; readonly last: number },
@@ -161,7 +171,7 @@ export const acknowledgedWritesSurvive: Omit<Invariant, "name"> = {
           const holders = isOnDisk ? onDisk : logs.holders(id)
           const write = { id, epoch, lsn, entry: entry.index, client: entry.node, holders, isOnDisk }
           acknowledged.push(write)
-          return missing(write, entry.index)
+          return missing(write, entry.index) ?? misplaced(write)
         }
         if (entry.kind === Kind.crash || entry.kind === Kind.stopped) down.add(entry.node)
         if (entry.kind === Kind.crash) weigh(entry.node, entry.at)

@@ -1,8 +1,8 @@
 /** Fencing: whoever knows of a later epoch takes nothing from the primary of an earlier one, however alive that is. */
-import { type At, always, everything, facts } from "#kit"
+import { type At, always, everything, facts, faults, merge } from "#kit"
 import { Kind } from "#world"
 import { Followed, Led, Recovered } from "../facts.ts"
-import { isVote } from "../protocol.ts"
+import { isRequestVote, isVote } from "../protocol.ts"
 
 interface Known {
   readonly epoch: number
@@ -17,12 +17,18 @@ export const epochsNeverGoBack = always(
     const learn = (epoch: number, at: At, how: string): void => {
       if (epoch > (latest.get(at.node)?.epoch ?? 0)) latest.set(at.node, { epoch, at, how })
     }
-    // Who has lost its disk cannot know, and does not vote before others have told it.
+    // A node that has lost its disk cannot know its epoch. An empty log on an intact disk is no excuse.
+    const damaged = new Set<string>()
+    const wipes = faults.filter(({ kind }) => kind === "wipe")
+    on(merge(wipes, everything(Kind.damage)), (_, { node }) => void damaged.add(node))
     on(facts(Recovered), ({ entries, tail }, { node }) => {
-      if (entries.length === 0 || tail === "damaged") latest.delete(node)
+      if ((entries.length === 0 && damaged.has(node)) || tail === "damaged") latest.delete(node)
     })
+    // A candidate votes for itself.
     on(
-      everything(Kind.send).map(({ value }) => (isVote(value) && value.granted ? value : undefined)),
+      everything(Kind.send).map(({ value }) =>
+        (isVote(value) && value.granted) || isRequestVote(value) ? value : undefined,
+      ),
       ({ epoch }, at) => learn(epoch, at, "votes"),
     )
     on(facts(Led), ({ epoch }, at) => learn(epoch, at, "leads"))
