@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { monotonicClock, recorder } from "#kit"
+import { monotonicClock, NotLeader, recorder } from "#kit"
 import { type Commands, replicated, type Service } from "#systems/replication"
 import type { Place } from "./design.ts"
 import { type Command, Partitions } from "./partitions.ts"
@@ -77,6 +77,10 @@ export const broker = ({ id, nodes, parameters, design, bootstrap, replaced }: P
           handlers: {
             append: ({ id, key }) =>
               Effect.map(log.write(id, { _tag: "append", id, key }), ({ epoch, lsn }) => ({ wrote: { epoch, lsn } })),
+            backlog: ({ partition }) =>
+              Effect.flatMap(log.confirmed, (isCurrent) =>
+                isCurrent ? Effect.succeed(partitions.backlog(partition)) : Effect.fail(new NotLeader({ leader: id })),
+              ),
             join: (_, { from }) => {
               heard.set(from, now())
               const joined = partitions.readers.has(from)

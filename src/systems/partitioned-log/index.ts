@@ -2,17 +2,34 @@
  * A log in partitions (Kreps, Narkhede and Rao, 2011, "Kafka"): entries of one key are read in the order in which they were written, by
  * whichever reader has the partition just then.
  *
- * Guarantees: an acknowledged entry survives the loss of any broker, and is read; a partition is read without a gap.
+ * Guarantees: an acknowledged entry survives the loss of any broker, and is read; a partition is read without a gap; what consumers
+ * have processed of a partition, followed by its backlog, is a linearizable list.
  * Does not guarantee: that an entry is read only once, or an order among partitions.
  * Breaks when: the leader answers from memory (`acks=leader`), an offset is committed before its effect (`offsets=before-effect`), readers
  * begin at the end (`reset=latest`), or an old reader is not stopped (`fence=none`).
  */
-import { type At, always, appended, client, defineSystem, eventually, facts, list, type Step } from "#kit"
+import * as Effect from "effect/Effect"
+import { LinearizabilityMonitor, listAppend } from "#consistency"
+import {
+  type At,
+  always,
+  answers,
+  appended,
+  calls,
+  client,
+  defineSystem,
+  eventually,
+  facts,
+  list,
+  merge,
+  returns,
+  type Step,
+} from "#kit"
 import { acknowledgedWritesSurviveOn, leadership } from "#systems/replication"
 import { broker } from "./broker.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { designs, parameters } from "./design.ts"
-import { Broker, Committed, Effects, Placed, Producer, Rebalanced, words } from "./protocol.ts"
+import { Broker, Committed, Database, Effects, Placed, Producer, Rebalanced, words } from "./protocol.ts"
 import { database, reader } from "./readers.ts"
 
 interface Position {
@@ -27,6 +44,32 @@ const brokers = 3
 
 const effects = appended(Effects)
 
+/** The model is one list for each partition. This invariant reads only calls and responses. */
+const partitionsAreLinearizable = always(
+  "A partition's processed entries, followed by its backlog, form a linearizable list of the entries appended to it.",
+  ({ on, check, parameters: { partitions = 1 } }) => {
+    const monitor = new LinearizabilityMonitor(listAppend())
+    const steps = new Map<string, Step>()
+    on(calls(Producer), ({ id, call }, { node, time }) => {
+      const key = `${call.key % partitions}`
+      monitor.called(id, node, time, call._tag === "read" ? { _tag: "read", key } : { _tag: "append", key, value: id })
+    })
+    on(returns(Producer), ({ id, call, outcome }, at) => {
+      const partition = `partition ${call.key % partitions}`
+      const entries = outcome._tag === "ok" && Array.isArray(outcome.value) ? outcome.value : undefined
+      const what = `${at.node} ${entries ? `reads [${entries.join(", ")}] from` : `appends ${id} to`} ${partition}`
+      steps.set(id, [at, what])
+      const broken = monitor.returned(id, at.time, outcome)
+      if (entries === undefined && broken === undefined) return
+      check(broken === undefined, () => ({
+        because: `${what}, which no order of the calls explains (${broken?.anomaly})`,
+        reason: broken?.anomaly ?? "",
+        steps: broken?.evidence.map(({ id }): Step => steps.get(id) ?? [undefined, ""]) ?? [],
+      }))
+    })
+  },
+)
+
 export const partitionedLog = defineSystem({
   name: "partitioned-log",
   description: "A consumer group shares the partitions of a Kafka-style log and reads each partition in order.",
@@ -40,9 +83,19 @@ export const partitionedLog = defineSystem({
   },
   clients: "clients",
   calls: Producer,
-  client: ({ nodes }) => {
-    const { append } = client(Broker, nodes.broker, { timeout: 400, deadline: 2500 })
-    return { append: ({ key }, id) => append({ id, key }) }
+  weights: { append: 9, read: 1 },
+  client: ({ nodes, parameters }) => {
+    const { append, backlog } = client(Broker, nodes.broker, { timeout: 400, deadline: 2500 })
+    const { processed } = client(Database, nodes.database[0], { timeout: 400 })
+    return {
+      append: ({ key }, id) => append({ id, key }),
+      // The backlog is read first, so an entry that is processed meanwhile is not missed.
+      read: Effect.fnUntraced(function* ({ key }) {
+        const partition = key % parameters.partitions
+        const waiting = yield* backlog({ partition })
+        return [...new Set([...(yield* processed({ partition })), ...waiting])]
+      }),
+    }
   },
   invariants: {
     "acknowledged-writes-survive": acknowledgedWritesSurviveOn(
@@ -77,9 +130,10 @@ export const partitionedLog = defineSystem({
         })
       },
     ),
+    "partitions-are-linearizable": partitionsAreLinearizable,
     "read-to-the-end": eventually(
-      "After faults stop, consumers read every partition to its end.",
-      facts(Placed),
+      "After faults stop, consumers read every partition to its end, and have processed every acknowledged entry.",
+      merge(facts(Placed), answers(Producer, "append")),
       ({ on }) => {
         const ends = new Map<number, number>()
         const read = new Map<number, number>()
@@ -87,9 +141,16 @@ export const partitionedLog = defineSystem({
           offsets.set(partition, Math.max(offsets.get(partition) ?? 0, offset + 1))
         on(facts(Placed), ({ partition, offset }) => void reach(ends, partition, offset))
         on(effects, ({ partition, offset }) => void reach(read, partition, offset))
+        // The brokers' own account of a partition's end is not enough: it may leave out an acknowledged entry.
+        const acknowledged: string[] = []
+        const processed = new Set<string>()
+        on(answers(Producer, "append"), ({ id }) => void acknowledged.push(id))
+        on(effects, ({ entry }) => void processed.add(entry))
         return () => {
           const left = [...ends].find(([partition, end]) => (read.get(partition) ?? 0) < end)
-          return left && `partition ${left[0]} is read up to ${read.get(left[0]) ?? 0} of ${left[1]}`
+          if (left) return `partition ${left[0]} is read up to ${read.get(left[0]) ?? 0} of ${left[1]}`
+          const missed = acknowledged.find((entry) => !processed.has(entry))
+          return missed && `no consumer has processed the acknowledged entry ${missed}`
         }
       },
     ),

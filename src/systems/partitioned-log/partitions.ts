@@ -64,6 +64,11 @@ export class Partitions {
     this.#record(Rebalanced, { generation: this.generation, readers: [...this.readers] })
   }
 
+  /** The entries of a partition from its committed offset on. */
+  backlog(partition: number): readonly string[] {
+    return this.#logs[partition]?.slice(this.#committed[partition]) ?? []
+  }
+
   /** What a reader should read next, of the first of its partitions that has something. */
   next(reader: string): Batch | undefined {
     const place = [...this.readers].indexOf(reader)

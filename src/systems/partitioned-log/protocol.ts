@@ -22,12 +22,14 @@ export type Batch = typeof Batch.Type
 /** Where the brokers' log holds what a producer wrote. */
 const Appended = Schema.Struct({ wrote: Schema.Struct({ epoch: Schema.Int, lsn: Schema.Int }) })
 
-/** What clients ask, the ordinal of a key decides the partition. */
+const key = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 4 }))
+const Entries = Schema.Array(Schema.String)
+
+/** The calls of clients. A key belongs to the partition with its number, modulo the number of partitions. */
 export const Producer = RpcGroup.make(
-  Rpc.make("append", {
-    payload: { key: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 4 })) },
-    success: Appended,
-  }),
+  Rpc.make("append", { payload: { key }, success: Appended }),
+  /** Returns the key's partition: the entries that consumers have processed, then those that are still waiting. */
+  Rpc.make("read", { payload: { key }, success: Entries }),
 )
 
 export const Broker = RpcGroup.make(
@@ -39,6 +41,8 @@ export const Broker = RpcGroup.make(
   Rpc.make("fetch", { payload: { generation }, success: Schema.NullOr(Batch), error: errors }),
   /** Everything before this offset is done. */
   Rpc.make("commit", { payload: { generation, partition, offset }, error: errors }),
+  /** Returns the entries from the committed offset on. */
+  Rpc.make("backlog", { payload: { partition }, success: Entries, error: NotLeader }),
 )
 
 /** The effect of an entry, and the generation of whoever has read it. */
@@ -50,6 +54,8 @@ export class Fenced extends Schema.TaggedError<Fenced>()("Fenced", {}) {}
 
 export const Database = RpcGroup.make(
   Rpc.make("write", { payload: { entry: Schema.String, partition, offset, generation }, error: Fenced }),
+  /** Returns the entries that have an effect, in the order in which they were processed. An entry may occur twice. */
+  Rpc.make("processed", { payload: { partition }, success: Entries }),
 )
 
 /** A broker has put an entry into a partition. */
@@ -61,7 +67,11 @@ export const Committed = Schema.TaggedStruct("Committed", { partition, offset })
 const saved = ({ wrote }: typeof Appended.Type): string => `saved as ${formatEntry(wrote)}`
 
 export const words: readonly Labels[] = [
-  labels(Producer, { append: ({ key }) => `append to key ${key}` }, { append: saved }),
+  labels(
+    Producer,
+    { append: ({ key }) => `append to key ${key}`, read: ({ key }) => `read the partition of key ${key}` },
+    { append: saved },
+  ),
   labels(Broker, {
     append: ({ id }) => `append ${id}`,
     fetch: ({ generation }) => `any new entries? generation ${generation}`,

@@ -38,19 +38,22 @@ export const reader = ({ nodes, design, parameters }: Place) => {
 }
 
 /** Takes an effect once for each generation, and none of a generation that a later one has followed. */
-export const database = ({ design }: Place) =>
+export const database = ({ design, parameters }: Place) =>
   serve(
     Database,
     Effect.map(Effects, (effects) => {
       const done = new Set<string>()
       /** The latest generation that has written in a partition. */
       const latest = new Map<number, number>()
-      const know = ({ partition, offset, generation }: (typeof effects.restored)[number]) => {
+      const processed: string[][] = Array.from({ length: parameters.partitions }, () => [])
+      const know = ({ entry, partition, offset, generation }: (typeof effects.restored)[number]) => {
+        processed[partition]?.push(entry)
         done.add(`${partition}/${offset} ${generation}`)
         latest.set(partition, Math.max(latest.get(partition) ?? 0, generation))
       }
       for (const effect of effects.restored) know(effect)
       return {
+        processed: ({ partition }) => Effect.succeed([...(processed[partition] ?? [])]),
         write: (effect) => {
           const { partition, offset, generation } = effect
           if (done.has(`${partition}/${offset} ${generation}`)) return Effect.void
