@@ -2,6 +2,11 @@
 import { defineStory, every, ordinaryStorm, partOf } from "#run"
 import { list } from "#systems"
 
+interface Call {
+  readonly _tag: "push" | "read"
+  readonly count?: number
+}
+
 export const listStorm = defineStory(
   {
     name: "list/storm",
@@ -12,7 +17,10 @@ export const listStorm = defineStory(
     about: list.invariants.map(({ name }) => name),
   },
   {
-    lines: [every(100, 30, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "push", count: 1 } }), 40)],
+    lines: [
+      every<Call>(100, 30, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "push", count: 1 } }), 40),
+      every<Call>(900, 4, (at) => ({ at, client: 2, call: { _tag: "read" } }), 500),
+    ],
     faults: "crash:list=torn@800+300,loss:*->*=10%@1500+600,pause:f1@1800+500,crash:db@2500+300",
     calmAt: 3300,
     until: 30_000,

@@ -5,7 +5,8 @@
  * unread, and one of what it keeps was stored already. The sound way moves events, one by one and oldest first, to a list of the
  * job's own (redis.io, RPOPLPUSH, "reliable queue"), and removes them from there when they are stored.
  *
- * Guarantees: what was pushed is in a list or has a row, and in the end it has one row and is in no list.
+ * Guarantees: what was pushed is in a list or has a row, and in the end it has one row and is in no list. A client that
+ * reads the lists and then the table finds every acknowledged event.
  * Does not guarantee: that a push which got no answer has not happened. It has no id, and cannot be sent again without harm.
  * Breaks when: what was read is trimmed by its number (`flush=lrange-ltrim`), or what a crash has left behind is forgotten
  * (`flush=no-recovery`).
@@ -18,13 +19,15 @@ import * as fc from "fast-check"
 import {
   type At,
   always,
+  answers,
   appended,
+  calls,
   client,
   defineSystem,
   deliveries,
+  eventually,
   journal,
   labels,
-  leadsTo,
   memory,
   merge,
   pile,
@@ -36,13 +39,24 @@ import { Command, changes, type Lists, run, Values } from "./lists.ts"
 
 const Buffer = RpcGroup.make(
   Rpc.make("push", { payload: { count: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 1000 })) } }),
+  /** Returns the events that are in a list, and the rows of the table. */
+  Rpc.make("read", { success: Schema.Struct({ queued: Values, stored: Values }) }),
 )
 const List = RpcGroup.make(Rpc.make("run", { payload: Command, success: Values }))
-const Table = RpcGroup.make(Rpc.make("insert", { payload: { events: Values } }))
+const Table = RpcGroup.make(
+  Rpc.make("insert", { payload: { events: Values } }),
+  Rpc.make("select", { success: Values }),
+)
 const patience = { timeout: 400 }
 
 /** The list that events are pushed to. */
 const key = "events"
+/** The list in which a job keeps events until they are stored. */
+const processing = (job: string) => `processing:${job}`
+
+/** The events of a push are named after the call, so no two are equal. */
+const eventsOf = (id: string, count: number) =>
+  Array.from({ length: count }, (_, nth) => (count === 1 ? id : `${id}.${nth + 1}`))
 
 /** Every command that has changed a list. */
 const Commands = journal("/commands", Command)
@@ -67,13 +81,15 @@ const database = (isKeyed: boolean) =>
   serve(
     Table,
     Effect.map(Rows, (rows) => {
-      const known = new Set(rows.restored)
+      const all = [...rows.restored]
+      const known = new Set(all)
       return {
         insert: ({ events }) => {
           const fresh = isKeyed ? [...new Set(events)].filter((event) => !known.has(event)) : events
           for (const event of fresh) known.add(event)
-          return fresh.length === 0 ? Effect.void : rows.append(...fresh)
+          return fresh.length === 0 ? Effect.void : Effect.map(rows.append(...fresh), () => void all.push(...fresh))
         },
+        select: () => Effect.succeed([...all]),
       }
     }),
     { concurrency: 1 },
@@ -102,8 +118,42 @@ const fates = merge(appended(Commands), appended(Rows)).mapAccum(
 const those = (...of: readonly Fate[]) => fates.filter(({ is }) => of.includes(is)).map(({ event }) => event)
 const count = (...of: readonly Fate[]) => those(...of).map(() => 1)
 
-/** Somebody asks for a range. */
-const reads = deliveries.filter(({ message }) => (message as { readonly payload?: Command }).payload?._tag === "LRANGE")
+/** A job, not a client, requests a range. */
+const reads = deliveries.filter(
+  ({ from, message }) => from.startsWith("f") && (message as { readonly payload?: Command }).payload?._tag === "LRANGE",
+)
+
+/** The model is a set of events, to which a push adds. This invariant reads only calls and responses. */
+const readsReturnPushedEvents = always(
+  "A read of the lists and the table returns every event acknowledged before it began, only pushed events, and no row twice.",
+  ({ on, check }) => {
+    const pushed = new Set<string>()
+    const acknowledged: (readonly [event: string, at: At])[] = []
+    const begun = new Map<string, number>()
+    on(calls(Buffer, "push"), ({ id, call }) => {
+      for (const event of eventsOf(id, call.count)) pushed.add(event)
+    })
+    on(answers(Buffer, "push"), ({ id, call }, at) => {
+      for (const event of eventsOf(id, call.count)) acknowledged.push([event, at])
+    })
+    on(calls(Buffer, "read"), ({ id }) => void begun.set(id, acknowledged.length))
+    on(answers(Buffer, "read"), ({ id, answer: { queued, stored } }, at) => {
+      const found = new Set([...queued, ...stored])
+      const [missing, ack] = acknowledged.slice(0, begun.get(id)).find(([event]) => !found.has(event)) ?? []
+      const foreign = [...found].find((event) => !pushed.has(event))
+      const twice = stored.find((event, nth) => stored.indexOf(event) < nth)
+      check(foreign === undefined, () => `${at.node} reads event "${foreign}", which no client pushed`)
+      check(twice === undefined, () => `${at.node} reads two rows for event ${twice}`)
+      check(missing === undefined, () => ({
+        because: `${at.node} finds the acknowledged event ${missing} neither in a list nor in the table`,
+        steps: [
+          [ack, `${ack?.node} receives the acknowledgement of event ${missing}`],
+          [at, `${at.node} reads ${queued.length} queued and ${stored.length} stored events, without ${missing}`],
+        ],
+      }))
+    })
+  },
+)
 
 export const list = defineSystem({
   name: "list",
@@ -154,7 +204,7 @@ export const list = defineSystem({
         })
         /** What is in its own list is stored, however it came there, and only then removed. */
         const drain = Effect.gen(function* () {
-          const own = `processing:${id}`
+          const own = processing(id)
           const left =
             design.flush === "no-recovery" ? [] : yield* run({ _tag: "LRANGE", key: own, start: 0, stop: -1 })
           const events = [...left]
@@ -176,13 +226,18 @@ export const list = defineSystem({
   },
   calls: Buffer,
   arbitraries: { push: () => fc.constant({ count: 1 }) },
-  client: () => {
+  weights: { push: 9, read: 1 },
+  client: ({ nodes }) => {
     const { run } = client(List, "list", patience)
+    const { select } = client(Table, "db", patience)
     return {
-      push: ({ count }, id) => {
-        const values = Array.from({ length: count }, (_, nth) => (count === 1 ? id : `${id}.${nth + 1}`))
-        return run({ _tag: "LPUSH", key, values })
-      },
+      push: ({ count }, id) => run({ _tag: "LPUSH", key, values: eventsOf(id, count) }),
+      // It reads in the direction in which events move, so an event that moves meanwhile is not missed.
+      read: Effect.fnUntraced(function* () {
+        const keys = [key, ...nodes.f.map(processing)]
+        const lists = yield* Effect.forEach(keys, (key) => run({ _tag: "LRANGE", key, start: 0, stop: -1 }))
+        return { queued: lists.flat(), stored: yield* select() }
+      }),
     }
   },
   invariants: {
@@ -206,7 +261,17 @@ export const list = defineSystem({
         })
       },
     ),
-    "the-list-drains": leadsTo("After faults stop, all lists become empty.", those("pushed"), those("gone", "lost")),
+    "reads-return-pushed-events": readsReturnPushedEvents,
+    "the-list-drains": eventually("After faults stop, all lists become empty.", those("pushed"), ({ on }) => {
+      // A push that arrives twice can put an event back after it has left.
+      const queued = new Map<string, At>()
+      on(those("pushed"), (event, at) => void queued.set(event, at))
+      on(those("gone", "lost"), (event) => void queued.delete(event))
+      return () => {
+        const [event, at] = queued.entries().next().value ?? []
+        return at && { because: `${event} is still in a list`, steps: [[at, `${event} is pushed`]] }
+      }
+    }),
   },
   figures: {
     pushed: count("pushed"),
@@ -221,7 +286,10 @@ export const list = defineSystem({
       })),
     ),
   },
-  labels: labels(List, { run: sayThing }),
+  labels: [
+    labels(Buffer, {}, { read: ({ queued, stored }) => `${queued.length} queued, ${stored.length} stored` }),
+    labels(List, { run: sayThing }),
+  ],
   // One of them may be away; each has the only copy of what it keeps.
   tolerates: { absent: 1, drift: 200_000, jump: 10_000_000 },
 })
