@@ -1,8 +1,8 @@
 /**
  * A table that people write rows to and look them up in, with more or fewer indexes than it needs (001:36 to 47, 002:35, 003:31 to 36).
  *
- * Guarantees: what somebody did is found by whoever looks for it later, within a few milliseconds, however many rows there are; and
- * nobody has to write more than a few pages for it.
+ * Guarantees: a lookup returns the user's acknowledged actions and no action of another user, within a few milliseconds, however many
+ * rows there are; and an action writes only a few pages.
  * Does not guarantee: that the database answers while it is down, or that a question about another column is quick.
  * Breaks when: the column that is searched has no index, every column has one, or one is brought up to date later (`index=…`); or
  * an action is counted in eight tables at once (`action=eight-counters`).
@@ -25,6 +25,7 @@ import {
   list,
   recorder,
   returns,
+  type Step,
   says,
   serve,
   undisturbed,
@@ -208,23 +209,36 @@ export const table = defineSystem({
       ),
     ),
     "acknowledged-actions-are-found": always(
-      "A lookup returns all of the user's actions that were acknowledged before it began.",
+      "A lookup returns only the user's actions, each once, including all that were acknowledged or found before it began.",
       ({ on, check }) => {
-        const done = new Map<number, (readonly [id: string, at: At])[]>()
-        const begun = new Map<string, readonly (readonly [id: string, at: At])[]>()
-        on(answers(People, "act"), ({ id, call: { person } }, at) => {
-          done.set(person, [...(done.get(person) ?? []), [id, at]])
-        })
-        on(calls(People, "find"), ({ id, call: { person } }) => void begun.set(id, done.get(person) ?? []))
-        on(answers(People, "find"), ({ id, answer }, at) => {
-          for (const [action, told] of begun.get(id) ?? []) {
+        /** The model is a set of actions for each user. An action is in it once a response has shown it. */
+        const done = new Map<number, Map<string, Step>>()
+        const owners = new Map<string, number>()
+        const begun = new Map<string, readonly (readonly [action: string, shown: Step])[]>()
+        const show = (person: number, action: string, step: Step): void => {
+          const actions = done.get(person) ?? new Map<string, Step>()
+          if (!actions.has(action)) done.set(person, actions.set(action, step))
+        }
+        on(calls(People, "act"), ({ id, call: { person } }) => void owners.set(id, person))
+        on(answers(People, "act"), ({ id, call: { person } }, at) =>
+          show(person, id, [at, `${at.node} receives the acknowledgement of action ${id}`]),
+        )
+        on(calls(People, "find"), ({ id, call: { person } }) => void begun.set(id, [...(done.get(person) ?? [])]))
+        on(answers(People, "find"), ({ id, call: { person }, answer }, at) => {
+          const lookup = `${at.node}'s lookup of user ${person}`
+          for (const [action, shown] of begun.get(id) ?? []) {
             check(answer.includes(action), () => ({
-              because: `lookup ${id} misses action ${action}, which was acknowledged before the lookup began`,
-              steps: [
-                [told, `${told.node} receives the acknowledgement of action ${action}`],
-                [at, `${at.node} does not find the action (lookup ${id})`],
-              ],
+              because: `${lookup} misses action ${action}, which was acknowledged or found before the lookup began`,
+              steps: [shown, [at, `${at.node} does not find the action (lookup ${id})`]],
             }))
+          }
+          for (const [nth, action] of answer.entries()) {
+            check(
+              owners.get(action) === person,
+              () => `${lookup} returns "${action}", which is not an action of that user`,
+            )
+            check(answer.indexOf(action) === nth, () => `${lookup} returns action ${action} twice`)
+            show(person, action, [at, `${at.node} finds action ${action}`])
           }
         })
       },
