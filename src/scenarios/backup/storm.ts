@@ -20,6 +20,8 @@ export const backupStorm = defineStory(
     lines: [
       every<Call>(2000, 23, (at) => ({ at, client: 1, call: { _tag: "transfer" } }), 1000),
       every<Call>(10_000, 4, (at) => ({ at, client: 2, call: { _tag: "restore", hoursAgo: 3 } }), 9500),
+      // Only a restore of the latest state shows whether the recovery point objective is met.
+      every<Call>(20_000, 2, (at) => ({ at, client: 2, call: { _tag: "restore", hoursAgo: 0 } }), 15_500),
     ],
     faults: "cut:primary->archive@10s+3s,wipe:primary@30s+500ms",
     calmAt: 48_000,

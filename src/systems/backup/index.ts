@@ -2,7 +2,8 @@
  * A database whose servers can burn down, and the archive from which it comes back: base backups and point-in-time recovery
  * (000:61 to 73).
  *
- * Guarantees: a restore to an instant has the transactions that were committed by then; what a disaster takes is a quarter of an hour
+ * Guarantees: a restore to a point in time has both rows of each transfer that was acknowledged by then, and no later transfer;
+ * what a disaster takes is a quarter of an hour
  * old at most; it takes as long to copy a base backup back as to make it.
  * Does not guarantee: that the primary starts without the archive, which alone knows whether something was lost; or that a transfer
  * which is sent twice happens once.

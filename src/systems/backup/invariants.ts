@@ -9,19 +9,28 @@ import {
   calls,
   ends,
   faults,
+  returns,
   type Step,
   starts,
   undisturbed,
   type Watch,
 } from "#kit"
-import { faultShape } from "#world"
+import { type Fault, faultShape } from "#world"
 import { slice } from "./copying.ts"
 import { hour, minute } from "./design.ts"
 import { baseBackups, commits, type Entry, primaryLog } from "./history.ts"
-import { type Change, Ledger, NotInArchive } from "./protocol.ts"
+import { type Change, Ledger, NotInArchive, type Row, sayRow } from "./protocol.ts"
+import { restoresMatchTransfers } from "./transfers.ts"
 
 /** The recovery point objective: what is older may not be lost. */
 const rpo = 15 * minute
+
+const has = (rows: readonly Row[], { transaction, transfer }: Change): boolean =>
+  rows.some((row) => row.transaction === transaction && row.transfer === transfer && row.what === "in")
+
+/** Only the primary, the archive and the link between them take part in archiving the log. */
+const delaysArchiving = ({ target }: Fault): boolean =>
+  !target.split("->").some((end) => /^(standby|scheduler|c\d+)$/.test(end))
 
 /**
  * Up to when all was well for long enough: what was written by then is in the archive. If that was damaged, it takes a new base
@@ -32,7 +41,7 @@ const archivedUntil = (watch: Watch, isServing: () => boolean): (() => number) =
   let until = 0
   let isDamaged = false
   const settle = () => {
-    if (!isServing() || peace() <= (isDamaged ? (3 * hours + 2) * hour : rpo)) return until
+    if (!isServing() || (isDamaged ? peace() <= (3 * hours + 2) * hour : reachable() <= rpo)) return until
     isDamaged = false
     until = watch.now() - rpo
     return until
@@ -45,6 +54,7 @@ const archivedUntil = (watch: Watch, isServing: () => boolean): (() => number) =
   })
   // It forgets the peace before a fault, and so comes second.
   const peace = undisturbed(watch)
+  const reachable = undisturbed(watch, delaysArchiving)
   return settle
 }
 
@@ -57,13 +67,16 @@ export const invariants = {
         known = log
       })
       on(answers(Ledger, "restore"), ({ answer: { time, rows } }) => {
-        const wanted = commits(known)
-          .filter(({ change }) => change.time <= time)
-          .flatMap(({ change: { transaction } }) => [`${transaction} out`, `${transaction} in`])
-        const missing = wanted.find((row) => !rows.includes(row))
-        const extra = rows.find((row) => !wanted.includes(row))
-        check(missing === undefined, () => `the restore lacks row "${missing}", which was committed by then`)
-        check(extra === undefined, () => `the restore contains row "${extra}", which was not committed by then`)
+        const wanted = new Set(
+          commits(known)
+            .filter(({ change }) => change.time <= time)
+            .flatMap(({ change }) => [sayRow({ ...change, what: "out" }), sayRow({ ...change, what: "in" })]),
+        )
+        const found = new Set(rows.map(sayRow))
+        const missing = [...wanted].find((row) => !found.has(row))
+        const extra = [...found].find((row) => !wanted.has(row))
+        check(missing === undefined, () => `the restore lacks row ${missing}, which was committed by then`)
+        check(extra === undefined, () => `the restore contains row ${extra}, which was not committed by then`)
       })
     },
   ),
@@ -77,7 +90,10 @@ export const invariants = {
         if (node === "primary") isServing = false
       })
       let fault: Step = [undefined, ""]
+      /** After damage, the archive may begin with a later base backup. With a wrong clock, target times mean nothing. */
+      let canGoBack = true
       watch.on(faults, ({ kind, target }, at) => {
+        if (["damage", "time"].includes(faultShape(kind).class)) canGoBack = false
         fault = [at, `${target.replace("->", "→")}: ${faultShape(kind).description.split(",")[0]}`]
       })
       const compare = (entries: readonly Entry[], now: At, isThere: (change: Change) => boolean) => {
@@ -96,23 +112,39 @@ export const invariants = {
       }
       watch.on(primaryLog, ({ log, lost, isStart }, at) => {
         known = log
-        if (lost.length > 0) compare(lost, at, () => false)
+        if (isStart) {
+          compare(log, at, () => true)
+          compare(lost, at, () => false)
+        }
         isServing ||= isStart
       })
-      watch.on(answers(Ledger, "restore"), ({ call, answer }, at) => {
-        if (call.hoursAgo === 0) compare(known, at, ({ transaction }) => answer.rows.includes(`${transaction} in`))
+      watch.on(returns(Ledger, "restore"), ({ call: { hoursAgo }, outcome }, at) => {
+        if (outcome._tag === "ok" && hoursAgo === 0) compare(known, at, (change) => has(outcome.value.rows, change))
+        if (outcome._tag !== "refused" || (hoursAgo > 0 && !canGoBack)) return
+        // A restore may be rejected if the log ends before its target time, but not if the log should reach that far.
+        const needed = known.filter((entry) => hoursAgo === 0 || entry.at.time > at.time - hoursAgo * hour + rpo)
+        const hasBegun = hoursAgo === 0 || (known[0]?.at.time ?? 0) < at.time - hoursAgo * hour - rpo
+        if (hasBegun) compare(needed, at, () => false)
       })
     },
   ),
+  "restores-match-transfers": restoresMatchTransfers,
   "backups-do-not-slow-writes": always("A running backup does not slow down writes.", (watch) => {
     const begun = new Map<string, number>()
     const peace = undisturbed(watch)
     watch.on(calls(Ledger, "transfer"), ({ id }, { time }) => void begun.set(id, time))
     // Who asked before the primary served has waited for that.
+    let isServing = false
     watch.on(primaryLog, ({ isStart }) => {
       if (isStart) begun.clear()
+      isServing ||= isStart
     })
-    watch.on(answers(Ledger, "transfer"), ({ id }, { time }) => {
+    watch.on(ends, (_, { node }) => {
+      if (node === "primary") isServing = false
+    })
+    // A write that times out was slow too.
+    watch.on(returns(Ledger, "transfer"), ({ id }, { time }) => {
+      if (!isServing) return
       const took = time - (begun.get(id) ?? time)
       // What waited for the primary while something was wrong is written first.
       if (peace() > took + hour) watch.check(took < slice, () => `a write took ${Math.round(took / minute)} minutes`)
@@ -140,7 +172,8 @@ export const invariants = {
       const transaction = yield* client.transfer()
       yield* Effect.sleep(rpo)
       const { rows } = yield* client.restore({ hoursAgo: 0 })
-      if (!rows.includes(`${transaction} in`)) return yield* new NotInArchive({ reason: `it lacks ${transaction}` })
+      if (!rows.some((row) => row.transaction === transaction && row.what === "in"))
+        return yield* new NotInArchive({ reason: `it lacks ${transaction}` })
     }),
   ),
 }

@@ -7,10 +7,19 @@ import * as Schema from "effect/Schema"
 import { client, journal } from "#kit"
 import { minute } from "./design.ts"
 
-/** A transfer writes two rows, and has happened once its commit is in the log. Transactions are named by where they begin. */
-export const Change = Schema.Struct({
+/** A transaction is numbered by its position in the log, which is used again after a loss. `transfer` is the id of the client's call. */
+const Row = Schema.Struct({
   transaction: Schema.Int,
+  transfer: Schema.String,
   what: Schema.Literals(["out", "in", "commit"]),
+})
+export type Row = typeof Row.Type
+
+export const sayRow = ({ transaction, transfer, what }: Row): string => `"${transaction} ${what}" of ${transfer}`
+
+/** A transfer writes two rows, and has happened once its commit is in the log. */
+export const Change = Schema.Struct({
+  ...Row.fields,
   /** By the clock of the primary, but never earlier than the change before. */
   time: Schema.Finite,
 })
@@ -50,7 +59,7 @@ export const Ledger = RpcGroup.make(
   /** The rows as they were some hours ago, or as late as possible for 0; `time` is that instant. */
   Rpc.make("restore", {
     payload: { hoursAgo: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 24 })) },
-    success: Schema.Struct({ time: Schema.Finite, rows: Schema.Array(Schema.String) }),
+    success: Schema.Struct({ time: Schema.Finite, rows: Schema.Array(Row) }),
     error: NotInArchive,
   }),
 )

@@ -36,5 +36,5 @@ export const restore = Effect.fnUntraced(function* (hoursAgo: number, target: No
   const rows = done.filter(
     ({ transaction, what }) => what !== "commit" && (target === "byte" || committed.has(transaction)),
   )
-  return { time, rows: rows.map(({ transaction, what }) => `${transaction} ${what}`) }
+  return { time, rows: rows.map(({ transaction, transfer, what }) => ({ transaction, transfer, what })) }
 })

@@ -39,11 +39,11 @@ export const primary = (place: NodeSelf) =>
       }
       yield* record(Opened, { changes: log.length })
 
-      const write = (what: Change["what"], transaction?: number) =>
+      const write = (transfer: string, what: Change["what"], transaction?: number) =>
         disk.withPermit(
           Effect.gen(function* () {
             const time = Math.max(yield* Clock.currentTimeMillis, 1 + (log.at(-1)?.time ?? 0))
-            const change = { transaction: transaction ?? log.length, what, time }
+            const change = { transaction: transaction ?? log.length, transfer, what, time }
             yield* file.append(change)
             log.push(change)
             return change.transaction
@@ -70,10 +70,10 @@ export const primary = (place: NodeSelf) =>
       return {
         backup,
         since: (known) => Effect.sync(() => since(known.timeline === timeline.value ? known.from : 0)),
-        transfer: Effect.fnUntraced(function* () {
-          const transaction = yield* write("out")
-          yield* write("in", transaction)
-          return yield* write("commit", transaction)
+        transfer: Effect.fnUntraced(function* (_, { id }) {
+          const transaction = yield* write(id, "out")
+          yield* write(id, "in", transaction)
+          return yield* write(id, "commit", transaction)
         }),
       }
     }),
