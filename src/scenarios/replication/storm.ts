@@ -1,9 +1,9 @@
 /** Every family of faults against the sound log: what the matrix is judged on. */
-import { ordinaryStorm } from "#run"
+import { type Input, ordinaryStorm, type Scenario } from "#run"
 import { replication } from "#systems"
 import { defineStory, every, part, read, write } from "./stories.ts"
 
-export const replicationStorm = defineStory(
+const oneKey = defineStory(
   {
     name: "replication/storm",
     summary: "The replicated log runs under random faults.",
@@ -27,3 +27,18 @@ export const replicationStorm = defineStory(
   }),
   { ...ordinaryStorm, parameters: ["nodes", "clients", "apply", "lag"] },
 )
+
+/** With one key, a read or write of the wrong key would go unnoticed. So a quarter of the random runs have two. */
+const sometimesTwoKeys = (input: Input): Input =>
+  input.seed % 4 !== 0
+    ? input
+    : {
+        ...input,
+        size: { ...input.size, keys: 2 },
+        operations: input.operations.map((each, nth) => ({
+          ...each,
+          call: { ...(each.call as object), key: nth % 2 },
+        })),
+      }
+
+export const replicationStorm: Scenario = { ...oneKey, inputs: oneKey.inputs.map(sometimesTwoKeys) }

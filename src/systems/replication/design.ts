@@ -1,6 +1,8 @@
 /** The choices a replicated log must make, each with the way the articles make it and the way that keeps the invariants. */
 import type { Self } from "#kit"
 
+const staleByDesign = { linearizable: "Reads from followers are allowed to be stale." } as const
+
 export const designs = {
   ack: {
     description: "When does the primary acknowledge a write?",
@@ -43,29 +45,37 @@ export const designs = {
   read: {
     description: "Which node serves a read?",
     values: {
-      session: "Any node that has caught up with the client's session token serves the read.",
+      session: {
+        description: "Any node that has caught up with the client's session token serves the read.",
+        unspecified: {
+          linearizable: "A session token covers the client's own calls, not the writes of other clients.",
+        },
+      },
       confirmed: "The primary serves a read after a quorum confirms that it is still the primary.",
       lease:
         "The primary serves reads while it holds a lease: a quorum's promise not to elect another node for a time.",
       "wall-clock-lease": {
         description: "The primary times its read lease by the wall clock, which can jump back.",
-        breaks: ["read-your-writes", "monotonic-reads"],
+        breaks: ["read-your-writes", "monotonic-reads", "linearizable"],
       },
       primary: {
         description: "Any node that believes it is the primary serves reads.",
-        breaks: ["read-your-writes", "monotonic-reads"],
+        breaks: ["read-your-writes", "monotonic-reads", "linearizable"],
       },
       any: {
         description: "Any node serves reads, however far it lags behind.",
         breaks: ["read-your-writes", "monotonic-reads"],
+        unspecified: staleByDesign,
       },
       sticky: {
         description: "A client reads from one fixed node, and switches only after a timeout.",
         breaks: ["read-your-writes", "monotonic-reads"],
+        unspecified: staleByDesign,
       },
       cookie: {
         description: "A client reads from the primary for 2 s after a write, and then from any node.",
         breaks: ["read-your-writes", "monotonic-reads"],
+        unspecified: staleByDesign,
       },
     },
   },

@@ -1,11 +1,12 @@
 /** What must hold of a replicated log, judged by what nodes did to their logs and by what clients were told. */
 import { monotonicReads, type Observe, readYourWrites } from "#consistency"
-import { agreement, answers, facts, sometimes, type Unnamed } from "#kit"
+import { agreement, answers, available, facts, sometimes, type Unnamed } from "#kit"
 import { Appended, Followed, Led } from "./facts.ts"
 import { acknowledgedWritesSurvive } from "./invariants/acknowledged-writes-survive.ts"
 import { converges } from "./invariants/converges.ts"
 import { epochsNeverGoBack } from "./invariants/epochs-never-go-back.ts"
 import { everySuccessorIsComplete } from "./invariants/every-successor-is-complete.ts"
+import { linearizable } from "./invariants/linearizable.ts"
 import { logsAgree } from "./invariants/logs-agree.ts"
 import { readsReturnWrittenValues } from "./invariants/reads-return-written-values.ts"
 import { recoversTheDurablePrefix } from "./invariants/recovers-the-durable-prefix.ts"
@@ -47,6 +48,17 @@ const failoverUnderLoad = sometimes("A primary is replaced after it has acknowle
   })
 })
 
+const succeeds = (mayFail: boolean) =>
+  available("Without faults, every read and write succeeds, unless nodes take time to apply entries.", Log, {
+    mayFail: () => mayFail,
+  })
+
+/** Nodes that apply slowly reject writes (backpressure), and may not reach a session's token before its read times out. */
+const availableUnlessSlow: Unnamed = {
+  ...succeeds(false),
+  judge: (context) => succeeds((context.parameters.apply ?? 0) > 0).judge(context),
+}
+
 export const invariants = {
   "acknowledged-writes-survive": acknowledgedWritesSurvive,
   "every-successor-is-complete": everySuccessorIsComplete,
@@ -58,6 +70,8 @@ export const invariants = {
   "read-your-writes": withAnswerer(readYourWrites(observe)),
   "monotonic-reads": withAnswerer(monotonicReads(observe)),
   "reads-return-written-values": readsReturnWrittenValues,
+  linearizable,
+  available: availableUnlessSlow,
   converges,
   "failover-under-load": failoverUnderLoad,
 } satisfies Readonly<Record<string, Unnamed>>
