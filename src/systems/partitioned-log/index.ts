@@ -15,6 +15,7 @@ import {
   always,
   answers,
   appended,
+  available,
   calls,
   client,
   defineSystem,
@@ -131,6 +132,7 @@ export const partitionedLog = defineSystem({
       },
     ),
     "partitions-are-linearizable": partitionsAreLinearizable,
+    available: available("Without faults, every append and read succeeds.", Producer),
     "read-to-the-end": eventually(
       "After faults stop, consumers read every partition to its end, and have processed every acknowledged entry.",
       merge(facts(Placed), answers(Producer, "append")),
