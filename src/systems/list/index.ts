@@ -21,6 +21,7 @@ import {
   always,
   answers,
   appended,
+  available,
   calls,
   client,
   defineSystem,
@@ -262,6 +263,7 @@ export const list = defineSystem({
       },
     ),
     "reads-return-pushed-events": readsReturnPushedEvents,
+    available: available("Without faults, every push and read succeeds.", Buffer),
     "the-list-drains": eventually("After faults stop, all lists become empty.", those("pushed"), ({ on }) => {
       // A push that arrives twice can put an event back after it has left.
       const queued = new Map<string, At>()
