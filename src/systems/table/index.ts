@@ -15,6 +15,7 @@ import {
   type At,
   always,
   answers,
+  available,
   calls,
   client,
   defineSystem,
@@ -243,6 +244,7 @@ export const table = defineSystem({
         })
       },
     ),
+    available: available("Without faults, every action and lookup succeeds.", People),
   },
   figures: {
     "pages read for a lookup": latest(read, (pages) => pages, "pages"),
