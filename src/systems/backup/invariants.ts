@@ -5,6 +5,7 @@ import {
   always,
   answers,
   atEnd,
+  available,
   Course,
   calls,
   ends,
@@ -164,6 +165,10 @@ export const invariants = {
         steps: [[started.get(node), `${node} starts with no backup running`], ...course.steps],
       }))
     })
+  }),
+  available: available("Without faults, every transfer succeeds and every restore gets a response.", Ledger, {
+    // The archive may not cover the target time. `losses-stay-within-the-rpo` checks these rejections.
+    mayFail: ({ call, outcome }) => call._tag === "restore" && outcome._tag === "refused",
   }),
   "latest-backup-is-restorable": atEnd(
     Ledger,
