@@ -10,7 +10,13 @@ const Lsn = Schema.Int
 const Epoch = Schema.Int
 
 /** A client asks the primary to append; the request's id makes a retry harmless. */
-export const Write = Schema.TaggedStruct("Write", { request: Schema.String, key: Schema.String, value: Schema.String })
+export const Write = Schema.TaggedStruct("Write", {
+  request: Schema.String,
+  key: Schema.String,
+  value: Schema.String,
+  /** Marks a deliberate retry after `Busy`, so that the primary can tell it from a duplicate of the rejected message. */
+  afterBusy: Schema.optionalKey(Schema.Literal(true)),
+})
 export const Written = Schema.TaggedStruct("Written", { epoch: Epoch, lsn: Lsn })
 
 /** A client asks for a key; the node must have applied `token`, and be what `as` says. */
@@ -98,6 +104,7 @@ export type AppendEntries = typeof AppendEntries.Type
 export type AppendEntriesReply = typeof AppendEntriesReply.Type
 export type RequestVote = typeof RequestVote.Type
 export type Vote = typeof Vote.Type
+export type Write = typeof Write.Type
 export type Written = typeof Written.Type
 export type NotPrimary = typeof NotPrimary.Type
 export type Busy = typeof Busy.Type

@@ -1,7 +1,7 @@
 /** The machine that a replicated log drives here: keys and their latest values, and the reads of them. */
 import * as Effect from "effect/Effect"
 import type { LogEntry as Entry } from "#kit"
-import { isRequest, type Read, type Reply } from "./protocol.ts"
+import { isRequest, type Read, type Reply, type Write } from "./protocol.ts"
 import type { Duties, Log } from "./state-machine.ts"
 
 interface Version {
@@ -34,6 +34,16 @@ export const keyValues = (log: Log): Duties => {
     )
   }
 
+  /** A client takes `Busy` to mean that its write has no effect, so a duplicate of the message must be rejected as well. */
+  const rejected = new Set<string>()
+  const write = ({ request, key, value, afterBusy }: Write): Effect.Effect<Reply> =>
+    rejected.has(request) && !afterBusy
+      ? Effect.succeed({ _tag: "Busy" })
+      : Effect.map(log.write(request, key, value), (reply) => {
+          if (reply._tag === "Busy") rejected.add(request)
+          return reply
+        })
+
   return {
     machine: {
       apply: ({ key, value, epoch, lsn }: Entry) => {
@@ -43,7 +53,7 @@ export const keyValues = (log: Log): Duties => {
     },
     serve: (message) => {
       if (!isRequest(message)) return Effect.void
-      return message._tag === "Read" ? read(message) : log.write(message.request, message.key, message.value)
+      return message._tag === "Read" ? read(message) : write(message)
     },
   }
 }
