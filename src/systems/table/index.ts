@@ -11,6 +11,7 @@ import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
+import * as fc from "fast-check"
 import {
   type At,
   always,
@@ -117,6 +118,8 @@ const database = (design: Design, known: number) =>
     { concurrency: 1 },
   )
 
+const someUser = () => fc.record({ person: fc.nat(4) })
+
 const wrote = facts(Wrote).map(({ pages }) => pages)
 const read = facts(Read).map(({ pages }) => pages)
 
@@ -162,6 +165,8 @@ export const table = defineSystem({
   counterexamples,
   nodes: { db: ({ design, parameters: { rows } }) => database(design, rows) },
   calls: People,
+  // With few users, most lookups have actions to find.
+  arbitraries: { act: someUser, find: someUser },
   client: () => {
     const { insert, select } = client(Table, "db", { timeout: 2000 })
     return { act: ({ person }, id) => insert({ id, person }), find: select }
