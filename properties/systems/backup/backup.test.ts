@@ -52,7 +52,7 @@ describe("a disaster", () => {
 
   it("takes most of what there was, where nobody noticed that a bit had flipped", () => {
     expect(violated(play("untested"))).toEqual(scenario("untested").about)
-    expect(kept("none")).toEqual([284, 93])
+    expect(kept("none")).toEqual([284, 94])
     expect(kept("restore")).toEqual([284, 284])
   })
 

@@ -34,7 +34,8 @@ describe("the stopgap", () => {
   const usual = flushed({ insert: 50 })
 
   it("breaks what it is about, and nothing under the sound design", () => {
-    expect(violated(play("trim-race"))).toEqual(scenario("trim-race").about)
+    // It also stores events more slowly than clients push them.
+    expect(violated(play("trim-race"))).toEqual([...scenario("trim-race").about, "the-list-drains"])
     expect(violated(play("trim-race", { design: { flush: "processing-list" } }))).toEqual([])
   })
 
