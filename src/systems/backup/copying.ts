@@ -9,12 +9,12 @@ import { archive, Began, Ended, patiently, type Segment } from "./protocol.ts"
 /** For how long a backup keeps a disk busy at a time. */
 export const slice = 6 * minute
 
-/** What begins a base backup of all changes that there are at that moment; `timeline` is the one that the server is on by now. */
+/** What begins a base backup of all changes that there are at that moment; `current` returns the log that the server has by now. */
 export const baseBackups = (
   { parameters, design }: NodeSelf,
   disk: Semaphore.Semaphore,
   everything: Effect.Effect<Segment, unknown, Machine>,
-  timeline: () => number,
+  current: () => Segment,
 ) =>
   Effect.gen(function* () {
     const scope = yield* Effect.scope
@@ -30,7 +30,9 @@ export const baseBackups = (
         yield* disk.withPermit(Effect.sleep(slice))
       }
       // What was lost meanwhile is not to come back. An archive that has lost its own disk would take it.
-      if (changes.timeline === timeline()) yield* patiently(archive.put({ ...changes, begun }))
+      const [now, end] = [current(), changes.changes.length - 1]
+      const isPrefix = now.timeline === changes.timeline && now.changes[end]?.time === changes.changes[end]?.time
+      if (isPrefix) yield* patiently(archive.put({ ...changes, begun }))
       running.delete(backup)
       yield* record(Ended, { backup })
     })

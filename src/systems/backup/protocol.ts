@@ -66,8 +66,8 @@ export const Ledger = RpcGroup.make(
 export const Primary = RpcGroup.make(
   transfer,
   backup,
-  /** What is new to somebody who knows so many changes of a timeline. */
-  Rpc.make("since", { payload: { timeline: Schema.Int, from: Schema.Int }, success: Segment }),
+  /** Returns the changes after the first `from`, or the whole log if it has diverged. `time` identifies the caller's last change. */
+  Rpc.make("since", { payload: { timeline: Schema.Int, from: Schema.Int, time: Schema.Finite }, success: Segment }),
 )
 /** Begins a base backup. */
 export const Source = RpcGroup.make(backup)

@@ -23,10 +23,10 @@ export const primary = (place: NodeSelf) =>
       const log = [...file.restored]
       const since = (from: number): Segment => ({ timeline: timeline.value, from, changes: log.slice(from) })
 
-      // A disk that has lost something does not know it: the archive does.
+      // The primary cannot always tell that its disk has lost something, so it also compares its log with the archive.
       const kept = yield* patiently(archive.read())
       let archived = kept.timeline === timeline.value ? kept.end : 0
-      if (timeline.value < kept.timeline || log.length < kept.end) {
+      if (file.isDamaged || timeline.value < kept.timeline || log.length < kept.end) {
         const lost = restorable(kept.backups).slice(log.length)
         // A base backup takes as long to copy back as to make.
         if (lost.length > 0) yield* Effect.sleep(place.parameters.hours * hour)
@@ -65,11 +65,15 @@ export const primary = (place: NodeSelf) =>
         place,
         disk,
         Effect.sync(() => since(0)),
-        () => timeline.value,
+        () => since(0),
       )
       return {
         backup,
-        since: (known) => Effect.sync(() => since(known.timeline === timeline.value ? known.from : 0)),
+        // A damaged last record looks like a torn write, so the log can diverge from the standby's within one timeline.
+        since: (known) =>
+          Effect.sync(() =>
+            since(known.timeline === timeline.value && log[known.from - 1]?.time === known.time ? known.from : 0),
+          ),
         transfer: Effect.fnUntraced(function* (_, { id }) {
           const transaction = yield* write(id, "out")
           yield* write(id, "in", transaction)
@@ -87,13 +91,17 @@ export const standby = (place: NodeSelf) =>
       const { since } = client(Primary, "primary")
       let copy: Segment = { timeline: -1, from: 0, changes: [] }
       const follow = Effect.gen(function* () {
-        const { timeline, from, changes } = yield* since({ timeline: copy.timeline, from: copy.changes.length })
+        const { timeline, from, changes } = yield* since({
+          timeline: copy.timeline,
+          from: copy.changes.length,
+          time: copy.changes.at(-1)?.time ?? 0,
+        })
         copy = { timeline, from: 0, changes: [...copy.changes.slice(0, from), ...changes] }
         return copy
       })
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.ignore(follow), Effect.sleep(10 * minute))))
       // One that has just started has nothing yet: it catches up first.
-      const backup = yield* baseBackups(place, yield* Semaphore.make(1), follow, () => copy.timeline)
+      const backup = yield* baseBackups(place, yield* Semaphore.make(1), follow, () => copy)
       return { backup }
     }),
   )
