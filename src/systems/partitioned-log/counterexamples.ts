@@ -3,6 +3,8 @@ import type { Counterexamples } from "#kit"
 
 export const counterexamples: Counterexamples = {
   "acks=leader": {
+    "consumed-in-order":
+      "sg1.nVPLasMwEPyVRVdbsI-Iyj2E5DtKD3IsStr6gZzc0n8vGy3G5wjEIO2uxAwzH-6s67vn6M-wT9tlntb7mAd_nfwzUa51Syq3q6qWB_87f23aEXWIIIwIFCKCp2kcA_BbRGAJqG5khCS6AxSJJqspu5cyLUueNq6HHY1XKnvdWJlvFN77Mv_kQo225EKPeuamopwocNdQ7A6tWr52sT_aWC3zaj6vZTmRiDQcUClbJ9jDhgJDuqU-rRnsZ0M2FNdiTeuqcX3eub_Pfw6qHn",
     "partitions-are-linearizable":
       "sg1.XZO9DsIgFIVfhbAiCT9K1clRxjpqHGhLlNRYAu3mwxvKFZsufCSHHODknhs2T1WJSdftRaNl27wJo0sJRWqCpavyFdV29DU8SoqiUowhnhaquBsQFcr6Ocm9dv1Vn-uU6Dq_5feW0Rjv7bso2_T0cvOxCUNvAyct_-StIJmSdGY0jYmWJON0JlMAJWnFiTNGOJP8wHZTxBsMdgi8gBL9vBB4AQVwHtv_iELRYmrarOeqeYbvXw0k8V",
     "read-to-the-end":

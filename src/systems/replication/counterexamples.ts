@@ -3,6 +3,8 @@ import type { Counterexamples } from "#kit"
 
 export const counterexamples: Counterexamples = {
   "ack=local": {
+    "monotonic-reads":
+      "sg1.i1ZydPTxNirPrygyS1dAzm25-Xn5Jfl5mcm6ILuLleCWooSapZmBgYKhoYGBgpGFiYKppZmCbk5OZrqSjlKFmUKFoYlChZEJNAiNFZKNcYaZAZXCA-y7gsSikkyQM63yDKFp18jMTNvMzBJ7akNOY8ZI6QqWnEBlTTrUfpRMFAsA2h0e",
     "read-your-writes":
       "sg1.i1bK9SuOSI0M8UvOM1BAzm0gG3Ur80uLdMHai5XgtqIEm5G5sYGBgiGIMDU0UjA3AIeae0iFc25ALkgTRljh8ooJXheDc2KeoYORubG2KY5UY4yaPnJARhkaGWJN-2mmpcWGFkqxAAycJ9",
     "reads-return-written-values":
@@ -21,12 +23,20 @@ export const counterexamples: Counterexamples = {
   "ack=two": {
     "every-successor-is-complete":
       "sg1.bZRBCsIwEEWvMmRrA8mkKc1CEPUAgkvppqWooIl0DK23l7SVJsVNFm8RZn7-y4Udu_Pe2dtBnQhi24IKH06-aVoi1_E78cY9X492vOpfgmiMEKDCgWUR4nNohvDiaVhhF-56y9O5ks2rjI12WbmVYtiJTU7ZBHAN1BroBSzNxNKgLqRfmJ6ZipiamfYUFRNsDlan9YxL-atd-JOuc_STbO_eTaqRAJJACKSgFlAj1DmrvgAjY3",
+    "monotonic-reads":
+      "sg1.i1ZydPQJKQhJCzD2NlFAzm25-Xn5Jfl5mcm6ILuLleCWooSapamBgYJhsYKxoYGCiYmBgqWZgZKOUoWJQoWZQoWhCSj0jCFBhzO4SPUmLjVGII8VJBaVZIJcaAVOvDV5xtp5Jtp5pg7GZgbaloZGSMlNIc9EIc8UNdHBk5cxUvKCpSpQkZOuZGViichMJeX5SrWxAAjDM6",
+    "read-your-writes":
+      "sg1.nZMxC8IwEIX_ypE1Ldyll5g4tYjo6uAkHRxdrtpWjaD_XVpB41AQ53vH4328t1NV1S3Wq-2yumwgXdvgmN-ac5uP7516u35hCx4RqECEIhhwBsFZD8EZyFs6scpUDBDJQiQH0TBE4wemlDA1kyjxj3g_HKaJ15k67tv-MGScj_2_S6GFtdiS0WnnOUsEVgu91qGFSz8z2hEmlQZhEJsW-zPE_tqoR_0EbKlq",
     "reads-return-written-values":
       "sg1.i1ZyBIHIMn8vM18F5NwGsrFYtyi1pLQoTxdkQklqnm5ZYk5parES3AEoIWhoYW5goGBkBCIMjECEhYGCkaGJgZKOUrmJhUK5iaVCuSmIR1IQEuctQ5C3ChKLSjJBbrICJ92aPGPtPBPtPFMHQwMDbaNipLSmkGeikGeKmuLg6QmWjEBlTDqYTs2BpCUlKyNTA-RUiMhXJeX5SrWxAADbN_",
   },
   "ack=unsynced-primary": {
     "every-successor-is-complete":
       "sg1.bZS9CsIwFEZfJWS1gZvbH9tBEHF3cJQONhYptknJJdi-vSQqscUlgTOE3C_fyYUf7flghpN7WMV-bfMqzIKcUi2RsaIjocww9m046l-CWG0BWOoXLAsfn8Fq8i--DMvPIsxTi-W9FpPXCQ92abmTMO1hk1HyBrgGaQSxiFhWmBfSRZZ-WO5o1blva_yXcg97bFn0xmmatWpvYrTdcA1KQcIJGElGyBpgTcbrFwyfj1",
+    "monotonic-reads":
+      "sg1.i1YKdjfMiEw2colKi1RAzm25-Xn5Jfl5mcm6ILuLleCWooSaubGBgYKFgYGCIQhbWCqYG5sq6Sjlm5cXZKQqVBooVJqAQpBQkBlQKTiMQJ5DJEdDQ2NjE6PSYlhiNHYwNDDQNjQwwJ7qjBEpCFS8pINpRIpD5KHSvOLKvOTUFN2CoszcRHD2MtBRSjRQSDJSigUA6O3B",
+    "read-your-writes":
+      "sg1.i1YKdjfMiEwpCY5M9lVAzm0gG3Ur80uLdMHai5XgtqIEm7mxgYGChYGBgqGBgYK5samSjlK-eXlBRqpCpQko7PCGFDE-NAK5F5HCDA2NjU2MSoth6cvYwdDAQNvQwAB7QjJGJApQiZEOphGJCJEtSvOKK_OSU1N0C4oycxPBOcZARynRQCHJSCkWAAAWBE",
   },
   "apply=on-arrival": {
     "monotonic-reads":
@@ -63,16 +73,30 @@ export const counterexamples: Counterexamples = {
       "sg1.i1Yqdc0OL_QIz7JId1RAzm2grFCpW1yanJxaXJxfpJtZrJucn1uQkwo2ClsIGlmaGhgoGIMII0NLUEznm5QYpJaCghBfaMXqKBUkFpVkggyzgqU57TzTmjwTByMDE3NtQ3MTAx1YFtZyMDKztNQ2tzBHSjoKeSYKeaaoCQg5qcASBjzR1GLLQNBMEV-e6RycleGiFAsAqRxt",
     "logs-agree":
       "sg1.dZTLCsIwEEV_JWSbCMlMqA8QRNduXCoioZQgQiKdFvr5kkfV-theBmY4nDsn7nfHS7gdIGz3bNK24GhmXds0_LlvAizCMsQAlxWXPFQ0dJnWXzBpdSqNh7VWw0YJQzIH-Are7AIDuJjrngSQvNu2u8YTVh5ErZOeKGooU5CnRhmxxNjTb8c-zBrdiY_FFX5fFUu1IcVIM6uY1cwCPz8AY3H6",
+    "monotonic-reads":
+      "sg1.i1ZydPRLyvIqL9GN8lRAzm25-Xn5Jfl5mcm6ILuLleCWooSaoYGZgYGCkSGIsDRT0C3JLrZU0DW0KM8uU9JRqjA0UqgwNlKoMDEHhSOhgCPVw7jVIHnRNie_uMTB0MBA29jIQqcgsagkE-QDqzxI-jZ2sDQ11DY0MDXDnhKNkdIZLHmhJsMckFsMwRGKkSVrYwEp1Oe",
+    "read-your-writes":
+      "sg1.nZPNCsIwEIRfZcm1CewkaRI9teAb9Cg9eBGkYH-FePDdJVWkokLxPCzDzM63F2U5ub6pdmMVaElbclTX9jKo-XwUL9e32sCOmTSYKdeaVD-2HakhNEeCx4Y0GyukiHAU4SkiUDQ5RcupWawqlP8IuUL43XstRXcYplNKuj3juX_OAAu5UB6ImCLkLvPYyMTGDJEpYLzN4GC_D3w56_mHHzTf6jsq6pA",
     "reads-return-written-values":
       "sg1.lZNNC4JAEIb_yuJVFvZjVqWTEl3r0MEoIjwsIcpUuiZB_feYSlnBS5c5zvvB8x6CblXltzVuN33F_LWRYssb67oGOX1wFvm9qDvbBqOBSYMq0RqYoiMVAJOJBhaB-fSYa9XaMtvZh8up05kSSZFf-q-anUsLf6eVlPZaNK4kq4uB6BDNEyE1QoQyBjHCmiqhRSghEh6XDIGhmdLpczhQ5xFZkxOZxK-5nf62d-rL5f5c6-D4BgB8d-",
     "state-is-a-prefix":
       "sg1.i1byKvSPdKtwNw-syFZAzm3FJYklqbqZxbqJugVFqWmZFUpwa1HCzcjc0sBAwRBMGJhbKFhYWIADrrKstMIj08kFFoDIwQXyjW5-eZ4uqsuI81esjhI44-UZ2hoaVDgYaJsUwxObg4mxoZGlQWmxtpmBgU5BYlFJJsixVnlGsPRsrJ1s6GBoZGZubGoBUYY9BaKlO1jKAhU76dDQxciA4ExVbKBQYKBQYKgUCwAElWX",
   },
   "recover=trust-length": {
+    "acknowledged-writes-survive":
+      "sg1.nZPdCoJAEIVfZdhbFWYcdbcgyKeIiC5KVytFwfVnHz_SEIuI6HYuhnMO33cQcdye7d7edkMBS9tOSVHVQ6nTXKfe-MF4pmv6a6_FHOBlQSIfEXyJCIwhSGJYRQoIaSVcYUOwxGBJgR0PCY878rcp8Y96v_SeoGRSDiHN0D5RRUkOR-qNYB8pcBS6o_SVv2G7JUSHzWeCl9zyI1Ojk7rXjViLtulM65W6ytvLJGJGkAWQScgIxfEOb_XH",
     converges:
       "sg1.i1ZyBIE0i-Jc12wF5NyWnJ9XllqUnlqsBLcOJbyMDIoVjMwMDJR0lMAoOlZHCZ4QIJFuZmFobl5ajBbF8GhLzYFEkJKVkakBctSCnF6UmpxfllqkZKVUUlRaXKKbk5qXXpIBSbdpRkqxAA9zbf",
+    "every-successor-is-complete":
+      "sg1.dZPNCsIwEAZfJew1DWx-aoggWF9DPIXECrGRJJX69pIWpUK97uFjGWbO0HUlnUIvCiJZ11ZTeLE8WutyjondMrPx_ghuntoiaDQi4QKRKGyhgUlXePIvp59PFk1Ui1QZ_dXoc-VUGtXMvQ3iIKcjUpm31VkLIyuE5Gx8ugR7KGnMhQU3XEu_FOA58YL4HVzeB3tT",
     "logs-agree":
       "sg1.i1ZyBIHk9ILKolAFlNyWn16sm5helJqqBLcPJcAMzc0MDBSMDAyUdJTAKDpWRwmeFCDRbmZhaG5eWowWyfCIS82BRJGSlZGpAXLkghxflJqcX5ZapGSlVFJUWlyim5Oal16SAUm5aUZKsQAF0JC",
+    "monotonic-reads":
+      "sg1.i1ZydAwtSo0yj7c0yldAzm25-Xn5Jfl5mcm6ILuLleCWooSapaGBgYKZgYECiDa0MFPQTc7NAUVqhYVChaGBQoUhKMaTjRXACGeQEeNVI6LUxOoowZKjMTTpGRgbWhqWFmNPacjpyxhkQ1Fqcn5ZapGSlVJJUWlxiW5Oal56SQYkw6QZKcUCAA8CRM",
+    "one-primary-per-epoch":
+      "sg1.i1ZydCwzzy6qcA-yiFRAzm35eam6BUWZuYlFlboFqUW6qQX5yRlKcKtRws4QFG6mBgYKuklZBeVKOkoVFqBwwx1EKI6ApBBTc0ttQzMLeAqCiloYaBtZWuqAs1qeoa1xhYOhgYG2cTFUxAghgj0lGSOlE1jyQE1GOSDnmYDDqyg1Ob8stUjJSqmkqLS4RDcnNS-9JEOpNhYADbe2",
+    "read-your-writes":
+      "sg1.i1ZydCz2DXXNCkk0c1RAzm0gG3Ur80uLdMHai5XgtqIEm6WpgYGCYbGCsaGJgm52rkmhko5ShZlChQUo4PAGkwFRQYDkWEhKMjY01zYyMceebpBTCzhoilKT88tSi5SslEqKSotLdHNS89JLMpRqYwE4dKL",
     "state-is-a-prefix":
       "sg1.i1ZyBIHIEjNXYwMF5NxWXJJYkqqbWaybqFtQlJqWWaEEtxYl3AzNLQ0MFEwNDJR0lMAoOlZHCZ4iILFvZmFobl5ajBbX8PhLzYHElJKVkakBchyD_FCUmpxfllqkZKVUUlRaXKKbk5qXXpIBScBpRkqxAARnz6",
   },
@@ -89,5 +113,15 @@ export const counterexamples: Counterexamples = {
       "sg1.XZQ_D8IgEMW_CmGlTYACOZxY3Ls5mA6mqaYmAilS47c39F_AhYl77-7xO664beks5r4PlzPKty051l8Xp3opD_hwLWLjAJQivhxa4Ao78ez9PcVWJLTIuY-ty2aKUboK-9v0HpPByTKyUZjgI1YQKw1oDjwGwjilVXZXHKwSK9c6owGYhhiIonSnURqmZNMIHQOBP4mc-FXFcAZSKLUZZqgiK5CVJbA5pjuI6Zd6bI8xDU832iWKEF_DuoKeIs-Q58g3uPsB2DXQ",
     "reads-return-written-values":
       "sg1.i1by8q8qMnYx9jMocFVAzm0gG4t1i1JLSovydEEmlKTm6ZYl5pSmFivBHYASgkbmRgYGCoYgQjffPLlCQTe5tLJEQdeosKgAHJaOjqEWPtkeVb4unmVI4YockLjCCz0sdPPLIa5KxRYqJrg8bwjyPCRv5hk6GBoYaBsWY0-BaOkOlrJAxU46mIYmOpBNRalZ-Zl5YJcVl-amQjJXgYFSLAANQzV",
+  },
+  "vote=in-memory": {
+    "acknowledged-writes-survive":
+      "sg1.dZTBDoIwEER_ZdMrbTLtFsRbf8KT8UCAEILBxir-vikoVqKXbbKZbraTNz2K3W1APjT-0FhK01bVw3h5nNumaxs1Twgq3K9TP7ViXeDLQQ0LEO8BUrq81kXkNZba_vVq3ibBSQNZAcglP6NxOmQ6yFXBThsgywGZ3iq3PXYm3_aMM2_d6_3smIGEXzYWv4nkD13x6-nmc6XRRrenJY39qNbQQQoP8pq8Ic_kLfmcfEEVxOkJaKZN",
+    converges:
+      "sg1.fZTBCsIwEER_Zcm1KUx2k1Zv-Q_xIKUUFdJgpeDfS6zGWNTTwrAhyeyb3an2eoY7haYeLZVp68Yw95ehn1S-7sMvYyxAdguQsDgSdm0C1NAtDbkT6vinRf9fV-BlgKoB9JKnwN5MlZl07hBvGKgcoMtTm7Umnt1aY8-vvqcf4kWAgmdhi--Eypu2tIqGR81EZkwlfXReYnoMdU4jtIqgaCgyRaFoKTqKDR2g9ncYbJh",
+    "logs-agree":
+      "sg1.fZTBCsIwDIZfJfS6Dv4k6-axCN58A_EwxhgizOJk4NtLndZtqJcUQkqbP9-fg6luZ7h-t92PF1q47dINed1d29ak9xaCMQQgrWIQdaTiqkgo0z1OuVFq5KdG_78344uBrATsZKhePA8ZDzZVqGcBMgfY-a3NOqde3DonXt51L0HUqwIzoFUKfEdUP7jFXdQ9z4Rk4lRjo-Pk01OfJzvCmgAKTEEoKIWCgqNQUg1zfAA3q7b",
+    "state-is-a-prefix":
+      "sg1.fZTBCsIwEER_Zem1CUx2k1Zv-Q_xUEqVKtRgiujfS63GWNTTwrAhyeyb3RT1eIQ7DJU-WcrTFsdm7HQfdaPDudv11yJd--GbMRYguwZIWBwJu3oC1dBtGnYr1PJPq_6_MsPMAGUFqDlXA3sTSxNV6hBvGCgdoPJTq6Umnt1SY8-vvqcv4kWAjGthi--kypu6aSXtHzWRmXCV6aOXOa79oFMqoYoACoYCUxAKloKjUFGDYnsHdfx_",
   },
 }
