@@ -47,6 +47,10 @@ export const counterexamples: Counterexamples = {
   "commit=any-epoch": {
     converges:
       "sg1.bZPBCoJAEIZfZfG6CTPrrlIQeOnUCxjRIRYrQXc3R6vHj9FIja7Dwvzz7fcfI7NPD0VRW5_txLxt1rtH2V5Lir7rFryYlSaBGX-hV-ai78xqgYVTx_7p4mWCWX7NaYYeOdwivHKQmlbjQE2DcG67itdvXDKZaTHPEgOgepKoAObPUH4cHtRVAKlZ655kCvBfuR_Raj5ggGh901TdWKu4DN7exvYQCEIRQASMTm808Dd",
+    "monotonic-reads":
+      "sg1.pZM9C8IwEIb_ytG1Bi4fheDkorvgpDhoqDRDcsEEtP56iZWaip2cb3jvnnufQ7XeqJ23j7hvt1Da5shTIm8Ny9mxGkMn1DhqRFASEUQEHkFyFCB1kx9N-mLPCUg4192hR-h1xjmwVGBUiTCnMLp5NmU5w2P21v9glmgaxJrHRThdk803L72oP17IFY9fY1kb_nbGiJV4jUcfZPzd9LLfaux0XtaQczYNOrM2kOkGawNC4BAEBFkdnw5rIA",
+    "read-your-writes":
+      "sg1.dZPBCsIwEER_Zcm1DWw2EYsnLwrePQjiQYPSHNKEbkX795K21FbseVhm5zFzFru9OVbsDu2JYbq25Cjb8Kxld85idJ1hU7hGBEOIQAyKwShjRC5C8XC3BgJ5X76hLRLHAeIUXOcSXpWcE1ygsJhwCQ_Nwq4QM8V5vNaNSyE2FWXfpuut4h9ZZ1YNK7C0pU4eG675f3f12Mz0oA3eu6YfpbzHYMt-exEhKogEUYvLBwNwiM",
     "reads-return-written-values":
       "sg1.jZQ_D4IwEMW_SsOKTdprgeLkJBNORk2MA8FGiVIa2urXN-WPAcPg0i6Xd3cvv3fnIOc7dciO2z3P0TRtvqPBrbSuVdgrWKnwq3g6aYLvADMHQQAhCLqHpShKOwMf11MmiHSjkX_bhpt331guGcj9GrpobeVnWCsWlnQAtoQNZylEzJlQJMAT4cxqUkoHnimjNGHgTMggiYDMq-aCNB4VeSo4jZ1ZBvcH1xFIf61u3T-w6nctm7qubJ9XLHVT3vtYaoI0RRqCywc1_RN",
   },
@@ -121,6 +125,10 @@ export const counterexamples: Counterexamples = {
       "sg1.fZTBCsIwEER_Zcm1KUx2k1Zv-Q_xIKUUFdJgpeDfS6zGWNTTwrAhyeyb3an2eoY7haYeLZVp68Yw95ehn1S-7sMvYyxAdguQsDgSdm0C1NAtDbkT6vinRf9fV-BlgKoB9JKnwN5MlZl07hBvGKgcoMtTm7Umnt1aY8-vvqcf4kWAgmdhi--Eypu2tIqGR81EZkwlfXReYnoMdU4jtIqgaCgyRaFoKTqKDR2g9ncYbJh",
     "logs-agree":
       "sg1.fZTBCsIwDIZfJfS6Dv4k6-axCN58A_EwxhgizOJk4NtLndZtqJcUQkqbP9-fg6luZ7h-t92PF1q47dINed1d29ak9xaCMQQgrWIQdaTiqkgo0z1OuVFq5KdG_78344uBrATsZKhePA8ZDzZVqGcBMgfY-a3NOqde3DonXt51L0HUqwIzoFUKfEdUP7jFXdQ9z4Rk4lRjo-Pk01OfJzvCmgAKTEEoKIWCgqNQUg1zfAA3q7b",
+    "monotonic-reads":
+      "sg1.pVRbasMwELzK4F_bsNpd2XK-fIMcoPSjDTS4D1uN3RbdvqxDHDc00AcIhGZXLMzszE1WT0_kD2_b3VaxdtvL0A_T0He70maP2TL0C2uOGiKoEkFYA0quurGHcN2g5Pr5w6DgXiuIlxl63N9DWQgqVbCNJiSHxEiC5JEaJGeQR3K1sa-wI6fD89PEuCoA_YGU3xbcvwo_kfNaD5uAKwc6orwiKo6R03PrxtyNxdIhrWOi3BMV61_hEpOW_SXGLZ_6ziYXVpt2mDpbhY3lgwVFKxxCrqTfW1rO9rTs3s_3Ymdd7GwMvB9zrevLJb6oyCIhOkRGFERF9LgjPLjs9hMKqgr",
+    "reads-return-written-values":
+      "sg1.dZRNC8IwDIb_Sth1G-SjncNTr4K_QPGwwxxDGXVf4L-XOO3mcJcWQtK8Cc_bc7Trb2gf1ak8HmDpNu3YpW3ZD22T6gt92aRjcR_KLgoCfjZIKIgguR6MAmIlU2QFnmQ-ezSbW9sUTCp4QRwhxhliMlmsYUddTF0SMsQRI8YWMVlW5euYOLbrGDv-5s1QCxvt1va1jrtXP6gxnIjhWDLzH2GZcdS_qnrfAV8T8NWxx8nHdZMGu2ISeQRP4Bm8gDfgLRQIV4ouLwxB68",
     "state-is-a-prefix":
       "sg1.fZTBCsIwEER_Zem1CUx2k1Zv-Q_xUEqVKtRgiujfS63GWNTTwrAhyeyb3RT1eIQ7DJU-WcrTFsdm7HQfdaPDudv11yJd--GbMRYguwZIWBwJu3oC1dBtGnYr1PJPq_6_MsPMAGUFqDlXA3sTSxNV6hBvGCgdoPJTq6Umnt1SY8-vvqcv4kWAjGthi--kypu6aSXtHzWRmXCV6aOXOa79oFMqoYoACoYCUxAKloKjUFGDYnsHdfx_",
   },
