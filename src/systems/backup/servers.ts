@@ -23,7 +23,7 @@ export const primary = (place: NodeSelf) =>
       const log = [...file.restored]
       const since = (from: number): Segment => ({ timeline: timeline.value, from, changes: log.slice(from) })
 
-      // The primary cannot always tell that its disk has lost something, so it also compares its log with the archive.
+      // The primary cannot always detect that its disk has lost something, so it also compares its log with the archive.
       const kept = yield* patiently(archive.read())
       let archived = kept.timeline === timeline.value ? kept.end : 0
       if (file.isDamaged || timeline.value < kept.timeline || log.length < kept.end) {

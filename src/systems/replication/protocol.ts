@@ -14,7 +14,7 @@ export const Write = Schema.TaggedStruct("Write", {
   request: Schema.String,
   key: Schema.String,
   value: Schema.String,
-  /** Marks a deliberate retry after `Busy`, so that the primary can tell it from a duplicate of the rejected message. */
+  /** Marks a deliberate retry after `Busy`, so that the primary can distinguish it from a duplicate of the rejected message. */
   afterBusy: Schema.optionalKey(Schema.Literal(true)),
 })
 export const Written = Schema.TaggedStruct("Written", { epoch: Epoch, lsn: Lsn })
