@@ -17,6 +17,12 @@ export const Message = Schema.Struct({
 })
 export type Message = typeof Message.Type
 
+/** A worker fails on a message with this content. */
+export const poisonBody = "poison"
+
+/** The content that a producer publishes. It differs for each operation, so that a mix-up shows. */
+export const bodyOf = (op: string, isPoison: boolean): string => (isPoison ? poisonBody : `image ${op}`)
+
 /** A message for a worker: which try of which group this is. */
 const Delivery = Schema.Struct({ group: Schema.String, attempt: Schema.Int, message: Message })
 export type Delivery = typeof Delivery.Type
@@ -66,7 +72,7 @@ export const Producer = RpcGroup.make(
 )
 
 /** The effect of a message, on account of a group. */
-const effect = { key: Schema.String, op: Schema.String, group: Schema.String }
+const effect = { key: Schema.String, op: Schema.String, group: Schema.String, body: Schema.String }
 const Effect = Schema.Struct(effect)
 export const Effects = journal("/effects", Effect)
 

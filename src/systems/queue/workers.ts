@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { client, serve } from "#kit"
 import { consume } from "./consumer.ts"
 import { groupsOf, type QueuePlace } from "./design.ts"
-import { Database, type Delivery, Effects } from "./protocol.ts"
+import { Database, type Delivery, Effects, poisonBody } from "./protocol.ts"
 
 /** A worker of a service: services take turns. */
 export const worker = ({ index, nodes, parameters, design }: QueuePlace) => {
@@ -18,9 +18,10 @@ export const worker = ({ index, nodes, parameters, design }: QueuePlace) => {
     { brokers: nodes.broker, groups, lease, acks: design.settle === "after-effect" },
     Effect.fnUntraced(function* ({ message: { id, op, body } }: Delivery) {
       yield* Effect.sleep(work)
-      if (body === "poison") return false
+      if (body === poisonBody) return false
       if (design.dedupe === "memory" && seen.has(id)) return true
-      yield* database.write({ key: `${service}/${id}`, op, group: service, once: design.dedupe === "with-effect" })
+      const once = design.dedupe === "with-effect"
+      yield* database.write({ key: `${service}/${id}`, op, group: service, body, once })
       seen.add(id)
       return true
     }),

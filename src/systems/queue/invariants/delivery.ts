@@ -15,7 +15,7 @@ import {
   undisturbed,
 } from "#kit"
 import { groupsOf } from "../design.ts"
-import { Effects, Full, Moved, Producer, Taken, Tried } from "../protocol.ts"
+import { bodyOf, Effects, Full, Moved, Producer, Taken, Tried } from "../protocol.ts"
 
 const published = answers(Producer, "publish")
 const effects = appended(Effects)
@@ -107,12 +107,17 @@ export const delivery = {
     },
   ),
   "effects-happen-once": always(
-    "The effect of a message happens at most once in each consumer group.",
+    "The effect of a message happens at most once in each consumer group, and stores the published content.",
     ({ on, check }) => {
       const first = new Map<string, At>()
       const tried = new Map<string, At>()
       on(facts(Tried), ({ group, id }, at) => void tried.set(`${group}/${id}`, at))
-      on(effects, ({ op, group, key }, at) => {
+      const bodies = new Map<string, string>()
+      on(calls(Producer), ({ id, call }) => void bodies.set(id, bodyOf(id, call.poison)))
+      on(effects, ({ op, group, key, body }, at) => {
+        const sent = bodies.get(op)
+        if (body !== sent)
+          check(false, () => `${at.node} stores "${body}" for ${op}, but its content is "${sent ?? ""}"`)
         const name = `consumer group ${group} processes message ${op}`
         const before = first.get(name)
         check(before === undefined, () => ({

@@ -1,9 +1,11 @@
 /** Where the messages of a queue are, how many may wait, and that it ends. */
-import { type At, always, eventually, facts, returns, starts } from "#kit"
+import { type At, always, calls, eventually, facts, responses, returns, starts } from "#kit"
 import { leadership } from "#systems/replication"
 import {
+  Broker,
   Cleared,
   Failed,
+  Full,
   type MessageState,
   Moved,
   messageStates,
@@ -20,6 +22,8 @@ const openIn = ([ready = 0, leased = 0, delayed = 0]: readonly number[]): number
 /** The messages of one group on one broker, counted from their moves alone. */
 class Ledger {
   readonly states = new Map<string, MessageState>()
+  /** How often each message was delayed, which every failed attempt but the last causes. */
+  readonly delays = new Map<string, number>()
   readonly #counts = new Map<MessageState, number>()
 
   /** Moves a message, and says where it was. */
@@ -28,6 +32,7 @@ class Ledger {
     if (from !== undefined) this.#counts.set(from, this.count(from) - 1)
     this.#counts.set(to, this.count(to) + 1)
     this.states.set(id, to)
+    if (to === "delayed") this.delays.set(id, (this.delays.get(id) ?? 0) + 1)
     return from
   }
 
@@ -37,7 +42,7 @@ class Ledger {
 }
 
 const accounted = always(
-  "On every broker, each message is always in exactly one state: ready, leased, delayed, done, dead or dropped.",
+  "On every broker, each message is in exactly one state (ready, leased, delayed, done, dead or dropped), and acks and nacks take effect.",
   ({ on, check }) => {
     /** By broker: what it has taken, and by group where it is. */
     const taken = new Map<string, Set<string>>()
@@ -73,26 +78,61 @@ const accounted = always(
         `${id} for ${group} is ${sayState(end.state)} on ${end.at.node}, and ${sayState(to)} on ${node}`
       check(end.state === to, other, end.at)
     })
+    on(responses(Broker, "ack", "nack"), (each, { node }) => {
+      const { group, id } = each.request
+      const ledger = ledgers.get(node)?.get(group)
+      const state = ledger?.states.get(id)
+      if (!each.isOk || state === undefined || isFinal(state)) return
+      check(
+        each._tag === "nack" && (ledger?.delays.get(id) ?? 0) >= each.request.attempt,
+        () => `${node} confirms the ${each._tag} of ${each.from}, but ${id} for ${group} is still ${sayState(state)}`,
+        each.arrived,
+      )
+    })
   },
 )
 
 const bounded = always(
-  "The queue never exceeds its depth limit, and a producer learns when its message is rejected.",
+  "The queue never exceeds its depth limit. It rejects or drops a message only when it is full, and reports that to the producer.",
   ({ on, check, near, parameters: { depth = 0 } }) => {
     const taken = new Set<string>()
     const refused = new Map<string, At>()
     const toldRefused = new Map<string, At>()
-    on(facts(Taken), ({ op }) => {
+    /** By broker: the open messages of each group, and the messages that it has dropped for the next one. */
+    const brokers = new Map<string, { readonly open: Map<string, number>; dropped: string[] }>()
+    const replaced = new Map<string, string>()
+    const clear = (_: unknown, { node }: At) => void brokers.set(node, { open: new Map(), dropped: [] })
+    on(starts, clear)
+    on(facts(Cleared), clear)
+    on(facts(Taken), ({ id, op }, { node }) => {
       taken.add(op)
+      replaced.set(`${node} ${id}`, brokers.get(node)?.dropped.splice(0).join(" and ") ?? "")
       const before = toldRefused.get(op)
       if (before !== undefined) check(false, () => `${op} was rejected, but accepted later`, before)
     })
-    on(facts(Refused), ({ op }, at) => void refused.set(op, at))
-    on(facts(Moved), ({ group, counts }, { node }) => {
+    on(facts(Refused), ({ op }, at) => {
+      refused.set(op, at)
+      const most = Math.max(0, ...(brokers.get(at.node)?.open.values() ?? []))
+      check(most >= depth, () => `${at.node} rejects ${op}, but it has ${most} messages and room for ${depth}`)
+    })
+    on(facts(Moved), ({ id, group, to, counts }, { node }) => {
       const open = openIn(counts)
+      brokers.get(node)?.open.set(group, open)
+      if (to === "dropped") {
+        brokers.get(node)?.dropped.push(id)
+        check(open + 1 >= depth, () => `${node} drops ${id}, but it has ${open + 1} messages and room for ${depth}`)
+      }
       const what = () => `${node} has ${open} messages for ${group}, and the limit is ${depth}`
       near(depth - open, "messages", what)
       if (open >= depth) check(open === depth, what)
+    })
+    on(responses(Broker, "enqueue"), (each, { node }) => {
+      const { id } = each.request.message
+      const dropped = replaced.get(`${node} ${id}`)
+      if (!each.isOk || dropped === undefined) return
+      const reported = each.response.dropped.join(" and ")
+      if (reported === dropped) return
+      check(false, () => `${node} dropped ${dropped || "nothing"} for ${id}, but reports ${reported || "nothing"}`)
     })
     on(returns(Producer, "publish"), ({ id, outcome }, at) => {
       const before = refused.get(id)
@@ -102,6 +142,8 @@ const bounded = always(
       }
       if (outcome._tag !== "refused") return
       toldRefused.set(id, at)
+      if (outcome.reason === new Full()._tag)
+        check(before !== undefined, () => `message ${id} of ${at.node} was rejected, but the queue was not full`)
       check(!taken.has(id), () => `${id} was rejected, but the queue had accepted it`)
     })
   },
@@ -113,6 +155,15 @@ const parked = always(
     const failures = new Map<string, readonly At[]>()
     let epochs = 0
     on(leadership, (epoch) => void (epoch !== null && epochs++))
+    const poison = new Set<string>()
+    on(calls(Producer), ({ id, call }) => void (call.poison && poison.add(id)))
+    on(facts(Moved), ({ id, group, to }, { node }) => {
+      if (!poison.has(id) || !isFinal(to)) return
+      check(
+        to !== "done",
+        () => `${node} marks the poison message ${id} for ${group} as done, and never dead-letters it`,
+      )
+    })
     on(facts(Failed), ({ id, group }, at) => {
       const message = `${id} for ${group}`
       const all = [...(failures.get(message) ?? []), at]

@@ -1,0 +1,196 @@
+/** What workers receive and report, compared with what producers published. Workers are the queue's consumers. */
+import {
+  type At,
+  always,
+  calls,
+  ends,
+  eventually,
+  facts,
+  faults,
+  requests,
+  responses,
+  returns,
+  undisturbed,
+  type Watch,
+} from "#kit"
+import { faultShape } from "#world"
+import { Broker, bodyOf, Database, Moved, Producer, poisonBody } from "../protocol.ts"
+
+/** Messages as brokers send them to workers. An attempt counts even if the network loses the message. */
+const delivered = responses(Broker, "receive").map((each) =>
+  each.isOk && each.response !== null
+    ? { ...each.response, worker: each.from, groups: each.request.groups }
+    : undefined,
+)
+
+const intact = always(
+  "Workers receive and process only messages that were published and not rejected, with the published content.",
+  ({ on, check }) => {
+    const published = new Map<string, { readonly body: string; readonly at: At }>()
+    const rejected = new Map<string, At>()
+    const received = new Map<string, At>()
+    const compare = (op: string, body: string, what: string, at: At) => {
+      const sent = published.get(op)
+      check(sent?.body === body, () => ({
+        because: `${what} ${op} with the content "${body}", but ${sent ? `${sent.at.node} published "${sent.body}"` : "no producer published it"}`,
+        reason: "wrong content",
+        steps: [
+          [sent?.at, `${sent?.at.node} publishes "${sent?.body}"`],
+          [at, `${what} "${body}"`],
+        ],
+      }))
+    }
+    const checkNotRejected = (op: string) => {
+      const [rejection, delivery] = [rejected.get(op), received.get(op)]
+      if (rejection === undefined || delivery === undefined) return
+      const because = `the queue rejected message ${op} of ${rejection.node}, but also delivered it`
+      check(false, () => because, rejection, delivery)
+    }
+    on(calls(Producer), ({ id, call }, at) => void published.set(id, { body: bodyOf(id, call.poison), at }))
+    on(returns(Producer), ({ id, outcome }, at) => {
+      if (outcome._tag === "refused") rejected.set(id, at)
+      checkNotRejected(id)
+    })
+    on(delivered, ({ worker, groups, group, message: { op, body } }, at) => {
+      compare(op, body, `${worker} receives`, at)
+      check(groups.includes(group), () => `${worker} consumes ${groups.join(", ")}, but receives ${op} for ${group}`)
+      received.set(op, at)
+      checkNotRejected(op)
+    })
+    on(requests(Database), ({ from, request: { op, body } }, at) => compare(op, body, `${from} processes`, at))
+  },
+)
+
+interface Attempt {
+  /** The first delivery. A new leader may deliver the same attempt again, so there can be several leases. */
+  readonly at: At
+  readonly leases: { readonly broker: string; readonly worker: string; until: number }[]
+  readonly body: string
+  isNacked: boolean
+}
+
+/** Brokers read their clocks in whole milliseconds. */
+const resolution = 1
+
+/** Follows the attempts of each message through the requests of workers and the responses of brokers. */
+const followAttempts = ({ on, now, parameters: { lease = 0 } }: Watch) => {
+  const attempts = new Map<string, Attempt[]>()
+  const of = (group: string, id: string): readonly (Attempt | undefined)[] => attempts.get(`${group}/${id}`) ?? []
+  let areClocksRight = true
+  on(faults, ({ kind }) => {
+    areClocksRight &&= faultShape(kind).class !== "time"
+  })
+  on(delivered, ({ worker, group, attempt, message: { id, body } }, at) => {
+    const all = attempts.get(`${group}/${id}`) ?? []
+    attempts.set(`${group}/${id}`, all)
+    all[attempt] ??= { at, leases: [], body, isNacked: false }
+    all[attempt].leases.push({ broker: at.node, worker, until: at.time + lease - resolution })
+  })
+  on(requests(Broker, "extend", "nack"), ({ from, request }, { node, time }) => {
+    const all = of(request.group, request.id)
+    if (request._tag === "nack") {
+      const failed = all[request.attempt]
+      if (failed !== undefined) failed.isNacked = true
+      return
+    }
+    for (const held of all.flatMap((each) => each?.leases ?? [])) {
+      if (held.broker === node && held.worker === from && time < held.until) held.until = time + lease - resolution
+    }
+  })
+  return {
+    of,
+    areClocksRight: () => areClocksRight,
+    /** With a wrong clock, a lease may expire at any time. */
+    hasFailed: ({ isNacked, leases }: Attempt) =>
+      isNacked || !areClocksRight || leases.some(({ until }) => until <= now()),
+  }
+}
+
+const notEarly = always(
+  "While clocks are right, a message is delivered only after its delay, and retried only after a nack or an expired lease.",
+  (watch) => {
+    const { on, check } = watch
+    const attempts = followAttempts(watch)
+    const published = new Map<string, { readonly delay: number; readonly at: At }>()
+    on(calls(Producer), ({ id, call: { delay } }, at) => void published.set(id, { delay, at }))
+    on(delivered, ({ worker, group, attempt, message: { id, op } }, at) => {
+      const sent = published.get(op)
+      if (sent === undefined || !attempts.areClocksRight()) return
+      const waited = at.time - sent.at.time
+      const early = () =>
+        `${sent.at.node} published ${op} with a delay of ${sent.delay} ms, but ${worker} receives it after ${Math.round(waited)} ms`
+      check(waited >= sent.delay - resolution, early, sent.at)
+      if (attempt === 1) return
+      const before = attempts.of(group, id)[attempt - 1]
+      check(before !== undefined && attempts.hasFailed(before), () => ({
+        because: `${worker} receives attempt ${attempt} of ${id} for ${group}, but attempt ${attempt - 1} has not failed`,
+        steps: [
+          [before?.at, `${before?.leases[0]?.worker} receives attempt ${attempt - 1}`],
+          [at, `${worker} receives attempt ${attempt}`],
+        ],
+      }))
+    })
+  },
+)
+
+/** For how many milliseconds a request that was sent during a fault can still make an attempt fail. */
+export const aftermath = 1000
+
+const lastAttempt = always(
+  "A message is dead-lettered only after its last attempt has failed, and without faults only if it is a poison message.",
+  (watch) => {
+    const { on, check, parameters } = watch
+    const { tries = 0 } = parameters
+    const attempts = followAttempts(watch)
+    const faultless = undisturbed(watch)
+    on(facts(Moved), ({ id, group, to }, at) => {
+      if (to !== "dead") return
+      const all = attempts.of(group, id)
+      const made = all.filter((each) => each !== undefined)
+      const explain = (but: string) => () => ({
+        because: `${at.node} dead-letters ${id} for ${group}${but}`,
+        steps: [
+          ...made.map((each) => [each.at, `${each.leases[0]?.worker} receives attempt ${all.indexOf(each)}`] as const),
+          [at, `${at.node} moves ${id} to the dead-letter queue`] as const,
+        ],
+      })
+      check(made.length >= tries, explain(` after ${made.length} of ${tries} attempts`))
+      const last = made.at(-1)
+      if (last === undefined) return
+      check(attempts.hasFailed(last), explain(", but its last attempt has not failed"))
+      if (last.body === poisonBody) return
+      const wasDisturbed = faultless() < at.time - last.at.time + aftermath
+      check(wasDisturbed, explain(", but it is not a poison message and no fault hit its last attempt"))
+    })
+  },
+)
+
+const reports = ["extend", "ack", "nack"] as const
+
+const responsive = eventually(
+  "After faults stop, every healthy broker has responded to each ack, nack and lease extension that it received.",
+  requests(Broker, ...reports),
+  ({ on, core }) => {
+    const open = new Map<number, { readonly what: string; readonly at: At }>()
+    on(requests(Broker, ...reports), ({ from, request: { _tag, id } }, at) => {
+      if (core.includes(at.node)) open.set(at.entry, { what: `the ${_tag} request of ${from} for ${id}`, at })
+    })
+    on(responses(Broker, ...reports), ({ arrived }) => void open.delete(arrived.entry))
+    on(ends, (_, { node }) => {
+      for (const [entry, { at }] of open) if (at.node === node) open.delete(entry)
+    })
+    return () => {
+      const [first] = open.values()
+      if (first === undefined) return undefined
+      const { what, at } = first
+      return { because: `${at.node} has not responded to ${what}`, steps: [[at, `${at.node} receives ${what}`]] }
+    }
+  },
+)
+
+export const consuming = {
+  "messages-arrive-intact": intact,
+  "no-early-delivery": notEarly,
+  "dead-letter-after-last-attempt": lastAttempt,
+  "workers-get-responses": responsive,
+}
