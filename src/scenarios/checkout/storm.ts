@@ -17,6 +17,7 @@ export const checkoutStorm = defineStory(
     lines: [
       every(250, 12, (at, nth) => ({ at, client: 1, call: { _tag: "order", declines: declined[nth % 4] } }), 110),
       every(200, 15, (at) => ({ at, client: 2, call: { _tag: "pay" } }), 130),
+      every(700, 4, (at) => ({ at, client: 1, call: { _tag: "statement" } }), 950),
     ],
     faults:
       "crash:b1=torn@800+300,crash:w1@1200+500,loss:*->*=10%@1500+600,pause:w2@1800+500,crash:db@2400+300,cut:db->c2@2700+300",

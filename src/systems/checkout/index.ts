@@ -1,9 +1,9 @@
 /**
  * A shop whose orders go through four services: it writes an order down, hands it to a message queue, and workers carry it through stock,
- * payment, shipping and notification. Customers also pay directly.
+ * payment, shipping and notification. Customers also pay directly, and request a statement of all steps.
  *
- * Guarantees: the queue has an order if and only if the shop has its row; an order ends, complete or undone; nothing is shipped that is not
- * paid for; nobody pays twice.
+ * Guarantees: the queue has an order if and only if the shop has its row. An acknowledged order is completed, or undone if a step is
+ * declined. Nothing is shipped unpaid, and no customer pays twice. A statement is up to date, and lists only what customers requested.
  * Does not guarantee: that an order which got no answer has not been placed.
  * Breaks when: row and event are written one after the other (`outbox=…`), nobody undoes what was done (`saga=…`), or a
  * time-out is taken for a failure (`payment=timeout-is-failure`).
@@ -65,12 +65,14 @@ export const checkout = defineSystem({
   },
   clients: "clients",
   calls: Customer,
+  weights: { order: 3, pay: 3, statement: 1 },
   client: ({ nodes, parameters: { patience }, design }) => {
     const { order } = client(Shop, nodes.shop[0], { timeout: 1500 })
     const bank = client(Services, nodes.services[0], { timeout: patience, deadline: paymentDeadline })
     const hasty = client(Services, nodes.services[0], { timeout: patience })
     return {
       order: ({ declines }, id) => order({ id, declines }),
+      statement: () => bank.statement(),
       pay: (_, id) => {
         const payment = { kind: "pay", op: id, declines: "" } as const
         if (design.payment === "idempotency-key") return bank.do({ ...payment, key: `pay/${id}` })

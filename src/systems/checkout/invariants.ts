@@ -1,6 +1,7 @@
-/** Row and event of an order agree, nothing is shipped unpaid, each order ends, and nobody pays twice. */
-import { type At, always, appended, calls, eventually, facts } from "#kit"
-import { Moved, Taken } from "#systems/queue"
+/** Row and event of an order agree, nothing is shipped unpaid, each order ends, no customer pays twice, and statements are right. */
+import { type At, always, answers, appended, calls, eventually, facts, merge, returns, undisturbed } from "#kit"
+import { aftermath, Moved, Taken } from "#systems/queue"
+import { lease } from "./design.ts"
 import { Customer, GaveUp, type Kind, rows, Steps } from "./protocol.ts"
 
 const steps = appended(Steps)
@@ -17,6 +18,51 @@ const unsettled = (done: ReadonlySet<Kind>): string | undefined => {
   if (done.has("reserve") && !done.has("release")) return "still reserves an item that is never shipped"
   return undefined
 }
+
+/** The sequential model: the steps of an order, by the step that is declined. */
+const sagas: Readonly<Record<"" | "charge" | "ship", readonly Kind[]>> = {
+  "": ["reserve", "charge", "ship", "notify"],
+  charge: ["reserve", "release"],
+  ship: ["reserve", "charge", "refund", "release"],
+}
+
+const statements = always(
+  "A statement lists every acknowledged payment and every step of earlier statements, and only the requested steps, once each and in order.",
+  ({ on, check }) => {
+    const expected = new Map<string, readonly Kind[]>()
+    /** Steps that a client knows to be done, and how many of them were known when each statement was requested. */
+    const known = new Map<string, At>()
+    const required = new Map<string, number>()
+    on(calls(Customer), ({ id, call }) => {
+      if (call._tag === "statement") required.set(id, known.size)
+      else expected.set(id, call._tag === "pay" ? ["pay"] : sagas[call.declines])
+    })
+    on(answers(Customer, "pay"), ({ id }, at) => void known.set(`pay ${id}`, known.get(`pay ${id}`) ?? at))
+    on(answers(Customer, "statement"), ({ id, answer }, at) => {
+      const listed = new Map<string, Kind[]>()
+      for (const { kind, op } of answer) listed.set(op, [...(listed.get(op) ?? []), kind])
+      for (const [op, kinds] of listed) {
+        const model = expected.get(op) ?? []
+        if (kinds.every((kind, nth) => kind === model[nth])) continue
+        check(false, () => ({
+          because: `the statement of ${at.node} lists ${kinds.join(", ")} for ${op}, but its steps are ${model.join(", ") || "none"}`,
+          reason: "wrong steps",
+        }))
+      }
+      const names = new Set(answer.map(({ kind, op }) => `${kind} ${op}`))
+      const [missing, since] = [...known].slice(0, required.get(id)).find(([name]) => !names.has(name)) ?? []
+      check(missing === undefined, () => ({
+        because: `the statement of ${at.node} lacks "${missing}"`,
+        reason: "missing step",
+        steps: [
+          [since, `${since?.node} learns that "${missing}" is done`],
+          [at, `${at.node} receives a statement without it`],
+        ],
+      }))
+      for (const name of names) known.set(name, known.get(name) ?? at)
+    })
+  },
+)
 
 export const orders = {
   "no-event-without-row": always(
@@ -72,27 +118,57 @@ export const orders = {
         if (kind === "ship") {
           check(has("charge"), () => `${op} is shipped, but not paid for`)
           check(!has("refund"), () => `${op} is shipped after it was refunded`)
+          check(has("reserve") && !has("release"), () => `${op} is shipped, but no item is reserved for it`)
         }
         if (kind === "refund" && has("ship")) check(false, () => `${op} is refunded after it was shipped`)
       })
     },
   ),
   "orders-settle": eventually(
-    "After faults stop, each order is complete or fully undone, unless it was dead-lettered or dropped.",
-    facts(Moved).filter(({ to }) => to === "done"),
-    ({ on }) => {
+    "After faults stop, each order is complete, or fully undone because a step was declined, unless a fault dead-lettered it.",
+    merge(
+      answers(Customer, "order"),
+      facts(Moved).filter(({ to }) => to === "done"),
+    ),
+    (watch) => {
+      const { on, parameters } = watch
+      const { stock = 0 } = parameters
+      const faultless = undisturbed(watch)
       const done = new Map<string, Set<Kind>>()
       /** What has become of the message of each order. */
       const ends = new Map<string, string>()
-      on(steps, ({ kind, op }) => void done.set(op, (done.get(op) ?? new Set()).add(kind)))
-      on(events, (op) => void ends.set(op, ends.get(op) ?? "open"))
-      on(facts(Moved), ({ id, to }) => {
-        if ((to === "done" && ends.get(id) === "open") || to === "dead" || to === "dropped") ends.set(id, to)
+      const placed = new Map<string, { readonly model: readonly Kind[]; readonly time: number }>()
+      let reserved = 0
+      /** The last time at which no item was left. */
+      let soldOutUntil = stock === 0 ? Number.POSITIVE_INFINITY : -1
+      on(
+        calls(Customer, "order"),
+        ({ id, call }, { time }) => void placed.set(id, { model: sagas[call.declines], time }),
+      )
+      on(steps, ({ kind, op }, { time }) => {
+        done.set(op, (done.get(op) ?? new Set()).add(kind))
+        if (kind === "reserve" && ++reserved === stock) soldOutUntil = Number.POSITIVE_INFINITY
+        if (kind === "release" && reserved-- === stock) soldOutUntil = time
       })
+      const open = (op: string) => void ends.set(op, ends.get(op) ?? "open")
+      on(events, open)
+      on(answers(Customer, "order"), ({ id }) => open(id))
+      on(facts(Moved), ({ id, to }) => {
+        const isExcused = to === "dead" && faultless() < lease + aftermath
+        if (ends.get(id) === "open" && (to === "done" || isExcused)) ends.set(id, to)
+      })
+      /** Why a finished order differs from the model. An order without steps was declined for lack of stock. */
+      const differs = (op: string, kinds: ReadonlySet<Kind>): string | undefined => {
+        const { model = [], time = 0 } = placed.get(op) ?? {}
+        if (kinds.size === 0) return soldOutUntil >= time ? undefined : "was never processed, but its item was in stock"
+        if (kinds.size === model.length && model.every((kind) => kinds.has(kind))) return undefined
+        return `has the steps ${[...kinds].join(", ")}, but needs ${model.join(", ")}`
+      }
       return () => {
         for (const [op, end] of ends) {
           if (end === "open") return `${op} was ordered, and is not done`
-          const why = end === "done" ? unsettled(done.get(op) ?? new Set()) : undefined
+          const kinds = done.get(op) ?? new Set()
+          const why = end === "done" ? (unsettled(kinds) ?? differs(op, kinds)) : undefined
           if (why !== undefined) return `${op} ${why}`
         }
         return undefined
@@ -100,12 +176,12 @@ export const orders = {
     },
   ),
   "charged-at-most-once": always(
-    "A customer is never charged twice for one payment, or charged for a payment reported as failed.",
+    "A customer is never charged twice for one payment or order, or charged for a payment reported as failed.",
     ({ on, check }) => {
       const payments = new Map<string, At>()
       const failures = new Map<string, At>()
       const asked = new Map<string, At>()
-      on(calls(Customer, "pay"), ({ id }, at) => void asked.set(id, at))
+      on(calls(Customer, "pay", "order"), ({ id }, at) => void asked.set(id, at))
       const told = (op: string, charged: At | undefined, at: At, what: string) => () => ({
         because: `the card was charged for ${op}, and ${what}`,
         reason: what,
@@ -116,18 +192,22 @@ export const orders = {
         ],
       })
       on(steps, ({ kind, op }, at) => {
-        if (kind !== "pay") return
+        if (kind !== "pay" && kind !== "charge") return
         const before = payments.get(op)
         check(before === undefined, told(op, before, at, "it is charged again"))
         payments.set(op, before ?? at)
         const failure = failures.get(op)
         if (failure !== undefined) check(false, told(op, at, failure, "the client has reported the payment as failed"))
       })
-      on(facts(GaveUp), ({ op }, at) => {
+      const rejected = returns(Customer, "pay").map(({ id, outcome }) =>
+        outcome._tag === "refused" ? { op: id } : undefined,
+      )
+      on(merge(facts(GaveUp), rejected), ({ op }, at) => {
         const charged = payments.get(op)
         failures.set(op, at)
         if (charged !== undefined) check(false, told(op, charged, at, "the client reports the payment as failed"))
       })
     },
   ),
+  "statements-are-accurate": statements,
 }

@@ -7,8 +7,6 @@ import { journal, type Labels, labels, says, stored, table, Unknown } from "#kit
 /** Which step of an order is declined; "" for none. */
 const declines = Schema.Literals(["", "charge", "ship"])
 
-export const Customer = RpcGroup.make(Rpc.make("order", { payload: { declines } }), Rpc.make("pay"))
-
 export const Shop = RpcGroup.make(Rpc.make("order", { payload: { id: Schema.String, declines }, error: Unknown }))
 
 /** The orders that the shop has written down. Where there is an outbox, a row says whether its event is still to be published. */
@@ -31,10 +29,16 @@ export class Declined extends Schema.TaggedError<Declined>()("Declined", {}) {}
 /** A customer takes a payment for failed. */
 export const GaveUp = Schema.TaggedStruct("GaveUp", { op: Schema.String })
 
-export const Services = RpcGroup.make(Rpc.make("do", { payload: { ...step, declines }, error: Declined }))
+/** Lists every step that the services have done for orders and payments, oldest first. */
+const statement = Rpc.make("statement", { success: Schema.Array(Schema.Struct({ kind, op: Schema.String })) })
+
+export const Services = RpcGroup.make(Rpc.make("do", { payload: { ...step, declines }, error: Declined }), statement)
+
+export const Customer = RpcGroup.make(Rpc.make("order", { payload: { declines } }), Rpc.make("pay"), statement)
 
 export const words: readonly Labels[] = [
   labels(Services, { do: ({ kind, op }) => `${kind} ${op}` }),
+  labels(Customer, {}, { statement: (steps) => (steps.length === 1 ? "1 step" : `${steps.length} steps`) }),
   says(Order, ({ isWaiting }) => (isWaiting ? "to be queued" : "written")),
   says(Step, ({ kind, op }) => `${kind} ${op}`),
 ]

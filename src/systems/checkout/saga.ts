@@ -49,9 +49,11 @@ export const services = ({ parameters: { stock } }: Place) =>
     Services,
     Effect.map(Steps, (done) => {
       const keys = new Set<string>()
+      const statement: { readonly kind: Kind; readonly op: string }[] = []
       let reserved = 0
-      const know = ({ kind, key }: (typeof done.restored)[number]) => {
+      const know = ({ kind, key, op }: (typeof done.restored)[number]) => {
         keys.add(key)
+        statement.push({ kind, op })
         if (kind === "reserve") reserved++
         if (kind === "release") reserved--
       }
@@ -63,6 +65,7 @@ export const services = ({ parameters: { stock } }: Place) =>
             return Effect.fail(new Declined())
           return Effect.map(done.append(step), () => know(step))
         },
+        statement: () => Effect.succeed(statement),
       }
     }),
     { concurrency: 1 },
