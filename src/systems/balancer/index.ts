@@ -2,7 +2,8 @@
  * Two load balancers before some web servers (004:64 to 88, 331 to 376): who gets a request, who gets it next where nobody answers,
  * and where the cart is meanwhile.
  *
- * Guarantees: a request is answered as long as one server answers; an order happens once, and a cart keeps what is put into it.
+ * Guarantees: a request is answered as long as one server answers; an acknowledged order happens exactly once; a cart keeps
+ * every item that its user added, and has no others.
  * Does not guarantee: that nobody has to wait. A dead server does not refuse what it is sent, it is silent.
  * Breaks when: balancers judge servers by probes alone or by one failure (`health`), or servers keep carts themselves (`cart`).
  */
@@ -57,14 +58,15 @@ const isWarmingUp = ({ isOut, open, answered }: Seen) => !isOut && open > 0 && a
 
 /** What balancers do, and what they had seen until then of that server and of all. */
 const observed = merge(starts, facts(Sent, Heard, TimedOut, TakenOut, PutBack)).mapAccum(
-  () => new Map<string, ReadonlyMap<string, Seen>>(),
+  () => new Map<string, Map<string, Seen>>(),
   (balancers, fact, at) => {
-    const all = balancers.get(at.node)
-    if ("again" in fact || all === undefined) return [balancers.set(at.node, new Map()), []]
-    const seen = all.get(fact.server) ?? { open: 0, silent: 0, answered: warmUp, isOut: false, last: {} }
+    const servers = balancers.get(at.node)
+    if ("again" in fact || servers === undefined) return [balancers.set(at.node, new Map()), []]
+    const all = [...servers.values()]
+    const seen = servers.get(fact.server) ?? { open: 0, silent: 0, answered: warmUp, isOut: false, last: {} }
     const last = { ...seen.last, [fact._tag]: at }
-    balancers.set(at.node, new Map(all).set(fact.server, { ...seen, ...changes[fact._tag](seen), last }))
-    return [balancers, [{ fact, seen, all: [...all.values()] }]]
+    servers.set(fact.server, { ...seen, ...changes[fact._tag](seen), last })
+    return [balancers, [{ fact, seen, all }]]
   },
 )
 
@@ -255,7 +257,7 @@ export const balancer = defineSystem({
       },
     ),
     "returning-servers-start-slowly": always(
-      "A server that returns to rotation gets one request at a time until it has served 100, as long as other servers are available.",
+      "A server that returns to rotation gets one new request at a time until it has served 100, as long as other servers are available.",
       ({ on, check, parameters: { servers = 1 } }) =>
         on(choices, ({ fact: { server }, seen, all }, at) => {
           const busy = all.filter(isWarmingUp).length
@@ -272,13 +274,33 @@ export const balancer = defineSystem({
     ),
     "pages-stay-available": always(
       "A balancer fails a request only after it has tried every server.",
-      ({ on, check, parameters: { servers = 1 } }) =>
-        on(facts(GaveUp), ({ asked }) =>
-          check(asked === servers, () => `the balancer gave up after trying ${asked} of ${servers} servers`),
-        ),
+      ({ on, check, parameters: { servers = 1 } }) => {
+        const tried = new Map<string, Set<string>>()
+        on(facts(Sent), ({ server }, { node, operation }) => {
+          const request = `${node} ${operation}`
+          tried.set(request, (tried.get(request) ?? new Set<string>()).add(server))
+        })
+        on(facts(GaveUp), (_, { node, operation }) => {
+          const count = tried.get(`${node} ${operation}`)?.size ?? 0
+          check(count === servers, () => `the balancer gave up after trying ${count} of ${servers} servers`)
+        })
+      },
     ),
-    "orders-happen-once": always("No order is executed twice, however often it is sent.", ({ on, check }) =>
-      on(stored(Orders), ({ key, value }) => check(value === 1, () => `order ${key} is executed ${value} times`)),
+    "orders-happen-once": always(
+      "An acknowledged order is executed exactly once, and no order is executed twice or without a request.",
+      ({ on, check }) => {
+        const placed = new Set<string>()
+        const executed = new Set<string>()
+        on(calls(Site, "order"), ({ id }) => void placed.add(id))
+        on(stored(Orders), ({ key, value }) => {
+          executed.add(key)
+          check(placed.has(key), () => `order ${key} is executed, but no client placed it`)
+          check(value === 1, () => `order ${key} is executed ${value} times`)
+        })
+        on(answers(Site, "order"), ({ id }, { node }) =>
+          check(executed.has(id), () => `${node} gets an acknowledgement for order ${id}, which was not executed`),
+        )
+      },
     ),
     "cart-changes-are-kept": always(
       "A cart contains every item whose addition was acknowledged, whichever server responds.",
@@ -298,6 +320,35 @@ export const balancer = defineSystem({
             }
           }),
         )
+      },
+    ),
+    "carts-are-consistent": always(
+      "A cart contains only items that its user added, each once, and keeps every item that an earlier read returned (monotonic reads).",
+      ({ on, check }) => {
+        const owners = new Map<string, number>()
+        /** By user, the items that reads have returned. By read, how many of them there were when it began. */
+        const shown = new Map<number, Map<string, At>>()
+        const required = new Map<string, number>()
+        on(calls(Site, "add"), ({ id, call: { user } }) => void owners.set(id, user))
+        on(calls(Site, "cart"), ({ id, call: { user } }) => void required.set(id, shown.get(user)?.size ?? 0))
+        on(answers(Site, "cart"), ({ id, call: { user }, answer }, at) => {
+          const items = new Set(answer)
+          const read = `${at.node} reads the cart of user ${user}`
+          const foreign = answer.find((item) => owners.get(item) !== user)
+          check(foreign === undefined, () => `${read} with the item "${foreign}", which that user never added`)
+          check(items.size === answer.length, () => `${read} with a duplicate item: ${answer.join(", ")}`)
+          const before = shown.get(user) ?? new Map<string, At>()
+          const [lost = "", since] = [...before].slice(0, required.get(id)).find(([item]) => !items.has(item)) ?? []
+          check(since === undefined, () => ({
+            because: `${read} without the item of ${operationName(lost)}, which an earlier read returned`,
+            steps: [
+              [since, `${since?.node} reads the cart with that item`],
+              [at, `${at.node} reads the cart without it`],
+            ],
+          }))
+          for (const item of items) if (!before.has(item)) before.set(item, at)
+          shown.set(user, before)
+        })
       },
     ),
   },
