@@ -3,11 +3,12 @@
  * told what to run until they do.
  *
  * Guarantees: whoever is being served is answered; a bad release stops at the first server; most servers are kept, whatever seems to be
- * wrong with them.
+ * wrong with them. Users get the last good release, and the backlog counts every uploaded image until a server has converted it.
  * Does not guarantee: that a server that fails its health check is replaced. If all of them fail, it is hardly their own fault.
  * Breaks when: servers stop before others have started (`surge=none`), or each is replaced for itself (`heal=unlimited`).
  */
 
+import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
 import {
   type At,
@@ -23,6 +24,7 @@ import {
   labels,
   latest,
   list,
+  merge,
   type Step,
   says,
   sends,
@@ -33,8 +35,21 @@ import { counterexamples } from "./counterexamples.ts"
 import { designs, parameters } from "./design.ts"
 import { machine } from "./machine.ts"
 import { customers, database, orchestrator, queue } from "./nodes.ts"
-import { capacity, Order, Plan, Release, Status, serversFor } from "./plan.ts"
-import { Fleet, Images, Machine, Orchestrator, Planned, Queried, Queue, Serving, Stopped, Users } from "./protocol.ts"
+import { accepted, demanded, observations } from "./observations.ts"
+import { capacity, first, Order, Plan, Release, Status, serversFor } from "./plan.ts"
+import {
+  Fleet,
+  Images,
+  Machine,
+  Oldest,
+  Orchestrator,
+  Planned,
+  Queried,
+  Queue,
+  Serving,
+  Stopped,
+  Users,
+} from "./protocol.ts"
 
 const isStatus = Schema.is(Status)
 
@@ -50,38 +65,50 @@ const orders = stored(Planned).mapAccum(
   },
 )
 
-/**
- * Whenever a server is stopped: for each machine that has served, why it was stopped, if it was, until it serves again; and what led
- * to that.
- */
-const onStop = (
-  { on }: Watch,
-  see: (stopped: typeof Stopped.Type, machines: readonly (Order["why"] | undefined)[], steps: readonly Step[]) => void,
-) => {
+const polls = sends.map(({ message }, { time }) => (Predicate.isTagged(message, "obey") ? time : undefined))
+
+type Stop = typeof Stopped.Type & {
+  /** For each machine that has served: why it was stopped, or undefined if it was not or serves again. */
+  readonly machines: readonly (Order["why"] | undefined)[]
+  /** The servers that still run. One that crashed after the orchestrator began to decide counts, because it could not know. */
+  readonly left: number
+}
+
+/** Calls `see` whenever a server is stopped, with the steps that led to it. */
+const onStop = ({ on }: Watch, see: (stop: Stop, steps: readonly Step[]) => void) => {
   const out = new Map<string, Order["why"] | undefined>()
   const since = new Map<string, At>()
   const told = new Map<string, At>()
-  on(orders, ({ machine: id }, at) => void told.set(id, at))
+  const crashed = new Map<string, number>()
+  /** When the orchestrator last polled the machines, and when it did so before each machine's last order. */
+  let polled = 0
+  const decided = new Map<string, number>()
+  on(polls, (time) => {
+    polled = time
+  })
+  on(orders, ({ machine: id }, at) => {
+    told.set(id, at)
+    decided.set(id, polled)
+  })
+  on(ends, (_, { node, time }) => void (crashed.has(node) || crashed.set(node, time)))
   on(facts(Serving), (_, at) => {
+    crashed.delete(at.node)
     out.set(at.node, undefined)
     since.set(at.node, at)
   })
   on(facts(Stopped), (stopped, at) => {
     const { node } = at
     out.set(node, stopped.why)
-    const left = [...out.values()].filter((why) => why === undefined).length
-    see(
-      stopped,
-      [...out.values()],
+    const wasDown = (id: string) => (crashed.get(id) ?? Number.POSITIVE_INFINITY) < (decided.get(node) ?? 0)
+    const left = [...out].filter(([id, why]) => why === undefined && !wasDown(id)).length
+    see({ ...stopped, machines: [...out.values()], left }, [
+      [since.get(node), `${node} serves requests`],
+      [told.get(node), `the orchestrator orders ${node} to stop`],
       [
-        [since.get(node), `${node} serves requests`],
-        [told.get(node), `the orchestrator orders ${node} to stop`],
-        [
-          at,
-          `${node} stops, and ${left === 0 ? "no server is left" : left === 1 ? "1 server is left" : `${left} servers are left`}`,
-        ],
+        at,
+        `${node} stops, and ${left === 0 ? "no server is left" : left === 1 ? "1 server is left" : `${left} servers are left`}`,
       ],
-    )
+    ])
   })
 }
 
@@ -111,6 +138,10 @@ export const fleet = defineSystem({
       answers(Fleet, "release"),
       ({ on }) => {
         let plan: Plan | null = null
+        let declared = 0
+        on(answers(Fleet, "release"), ({ answer }) => {
+          declared = Math.max(declared, answer)
+        })
         const runs = new Map<string, number>()
         on(stored(Planned), ({ value }) => {
           plan = value
@@ -119,9 +150,13 @@ export const fleet = defineSystem({
         on(facts(Stopped), (_, { node }) => void runs.delete(node))
         on(ends, (_, { node }) => void runs.delete(node))
         return () => {
-          const { next, orders } = plan ?? { next: null, orders: {} }
+          const { next, newest, stable, orders } = plan ?? { next: null, newest: 0, stable: first, orders: {} }
+          if (newest < declared) return `the rollout of release ${declared} has not begun`
           if (next !== null)
             return { because: `the rollout of release ${next.number} has not finished`, reason: "under way" }
+          const [straggler, other] = [...runs].find(([, number]) => number !== stable.number) ?? []
+          if (straggler !== undefined)
+            return `${straggler} runs release ${other}, but the rollout ended with ${stable.number}`
           const wrong = Object.entries(orders).find(([id, { release }]) => release?.number !== runs.get(id))
           return (
             wrong && `${wrong[0]} should run ${wrong[1].release ? `release ${wrong[1].release.number}` : "nothing"}`
@@ -131,24 +166,30 @@ export const fleet = defineSystem({
     ),
     "accepted-requests-are-answered": always(
       "A server responds to every request that it has accepted, unless it crashes.",
-      ({ on, check }) =>
-        on(facts(Stopped), ({ unanswered }, { node }) =>
-          check(unanswered === 0, () => `${node} stops and drops ${unanswered} open requests`),
-        ),
+      ({ on, check }) => {
+        const stops = new Map<string, At>()
+        on(facts(Stopped), ({ unanswered }, at) => {
+          stops.set(at.node, at)
+          check(unanswered === 0, () => `${at.node} stops and drops ${unanswered} open requests`)
+        })
+        // The server's own count may be wrong. The requests of a cohort arrive over a whole slice, so most come after its first third.
+        on(accepted, ({ arrived, request: { size, slice } }, { node }) => {
+          const stop = stops.get(node)
+          if (stop === undefined || stop.entry < arrived.entry || stop.time > arrived.time + slice / 3) return
+          check(false, () => `${node} accepts ${size} requests, and stops before it has served them`, arrived, stop)
+        })
+      },
     ),
     "service-stays-up": always("The orchestrator never stops the last running server.", (watch) =>
-      onStop(watch, (_, machines, steps) =>
-        watch.check(machines.includes(undefined), () => ({ because: "no server is left", steps })),
-      ),
+      onStop(watch, ({ left }, steps) => watch.check(left > 0, () => ({ because: "no server is left", steps }))),
     ),
     "no-overload-during-deploys": always(
       "A deploy never stops a server if the remaining servers cannot handle the load.",
       (watch) =>
-        onStop(watch, ({ why, demand }, machines, steps) => {
+        onStop(watch, ({ why, demand, left }, steps) => {
           if (why !== "release") return
-          const kept = machines.filter((out) => out === undefined).length
-          const because = `${kept} servers are left for ${demand} requests per second`
-          watch.check(kept * capacity >= demand, () => ({ because, steps }))
+          const because = `${left} servers are left for ${demand} requests per second`
+          watch.check(left * capacity >= demand, () => ({ because, steps }))
         }),
     ),
     "bad-releases-stop-at-the-canary": always(
@@ -175,13 +216,26 @@ export const fleet = defineSystem({
     ),
     "rollback-stays-possible": always(
       "The database has the columns that every running release needs.",
-      ({ on, check }) =>
-        on(facts(Queried), ({ release, oldest }) =>
-          check(
-            release >= oldest,
-            () => `a server runs release ${release}, but the schema supports only release ${oldest} and later`,
-          ),
-        ),
+      ({ on, check }) => {
+        const runs = new Map<string, number>()
+        let oldest = first.number
+        const checkAll = () => {
+          for (const [id, release] of runs) {
+            const because = () =>
+              `${id} runs release ${release}, but the schema supports only release ${oldest} and later`
+            check(release >= oldest, because)
+          }
+        }
+        on(merge(facts(Stopped), ends), (_, { node }) => void runs.delete(node))
+        on(facts(Serving), ({ release }, { node }) => {
+          runs.set(node, release.number)
+          checkAll()
+        })
+        on(stored(Oldest), ({ value }) => {
+          oldest = value
+          checkAll()
+        })
+      },
     ),
     "fleet-size-fits-the-load": always(
       "The number of servers is at least the minimum, and at most 1.5 × N + 1 if the peak load needs N servers.",
@@ -223,10 +277,13 @@ export const fleet = defineSystem({
       },
     ),
     "backlogs-get-servers": eventually(
-      "Within 2 minutes after the faults end, the fleet has enough servers to process the queue's backlog.",
-      answers(Fleet, "upload"),
+      "Within 2 minutes after the faults end, the fleet has enough servers for the request rate and the queue's backlog.",
+      answers(Fleet, "upload", "demand"),
       ({ on, parameters: size }) => {
-        let [images, most, running] = [0, 0, 0]
+        let [images, most, running, requests] = [0, 0, 0, 0]
+        on(demanded(size), (rate) => {
+          requests = rate
+        })
         let [fullest, latest, told]: (At | undefined)[] = []
         on(stored(Images), ({ value }, at) => {
           images = value
@@ -240,6 +297,9 @@ export const fleet = defineSystem({
           told = at
         })
         return () => {
+          const forRequests = serversFor({ requests, images: 0 }, size)
+          if (running < forRequests)
+            return `${requests} requests per second need ${forRequests} servers, but have ${running}`
           const needed = serversFor({ requests: 0, images }, size)
           return images === 0 || running >= needed
             ? undefined
@@ -258,13 +318,14 @@ export const fleet = defineSystem({
     "most-servers-are-kept": always(
       "Failed health checks never remove more than 25 % of the servers (rounded up) at a time.",
       (watch) =>
-        onStop(watch, ({ why }, machines, steps) => {
+        onStop(watch, ({ why, machines }, steps) => {
           const ill = machines.filter((out) => out === "health").length
           const all = machines.filter((out) => out === undefined).length + ill
           const because = `${ill} of ${all} servers are being replaced`
           if (why === "health") watch.check(ill <= Math.ceil(all / 4), () => ({ because, steps }))
         }),
     ),
+    ...observations,
   },
   labels: [
     labels(Machine, {

@@ -105,7 +105,7 @@ export const machine = (place: NodeSelf) =>
           if (!mine?.isOpen) return yield* new NotServing()
           mine.unanswered += cohort.size
           const leave = () => void mine.unanswered--
-          return yield* crowd(worker, cohort, ({ at, chance, served }) =>
+          const outcome = yield* crowd(worker, cohort, ({ at, chance, served }) =>
             worker.join({
               at: at + mine.waits,
               work: 1000 / capacity,
@@ -120,6 +120,7 @@ export const machine = (place: NodeSelf) =>
               },
             }),
           )
+          return { ...outcome, release: mine.release.number }
         }),
       }
     }),

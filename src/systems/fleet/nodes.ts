@@ -1,18 +1,19 @@
 /** Who tells machines what to run, and what lies around them: a database, a queue, and customers with their load balancer. */
 import * as Effect from "effect/Effect"
-import * as Schema from "effect/Schema"
-import { type Cohort, client, durable, monotonicClock, record, serve, users } from "#kit"
+import { type Cohort, client, monotonicClock, record, serve, users } from "#kit"
 import { Processor } from "#world"
 import type { NodeSelf } from "./design.ts"
-import { first, initialPlan, type Order, replan, requestsOf, serversFor } from "./plan.ts"
+import { initialPlan, type Order, replan, requestsOf, serversFor } from "./plan.ts"
 import {
   customerTimeout,
   Database,
   Declared,
   Images,
+  imageLease,
   Machine,
   NoSuchColumn,
   NotServing,
+  Oldest,
   Orchestrator,
   Planned,
   Queried,
@@ -22,8 +23,6 @@ import {
 
 /** Milliseconds that a query takes the database. */
 const queryTime = 10
-/** For how many milliseconds a machine may keep an image. */
-const lease = 60_000
 /** The requests of so many milliseconds are one message. */
 const slice = 500
 /** For how many milliseconds a machine is asked for nothing after it has said that it does not serve. */
@@ -70,7 +69,10 @@ export const orchestrator = (place: NodeSelf) =>
       yield* Effect.forkScoped(Effect.forever(looks))
       return {
         release: ({ failsPercent }) =>
-          Effect.asVoid(declared.update(({ number }) => ({ number: number + 1, failsPercent }))),
+          Effect.map(
+            declared.update(({ number }) => ({ number: number + 1, failsPercent })),
+            ({ number }) => number,
+          ),
       }
     }),
   )
@@ -80,7 +82,7 @@ export const database = serve(
   Database,
   Effect.gen(function* () {
     const { speed } = yield* Processor
-    const oldest = yield* durable("/oldest", Schema.Int, first.number)
+    const oldest = yield* Oldest
     return {
       query: Effect.fnUntraced(function* ({ release }) {
         yield* Effect.sleep(queryTime / speed())
@@ -102,13 +104,13 @@ export const queue = serve(
     /** Until when nobody else gets the image that a machine has. */
     const taken = new Map<string, number>()
     return {
-      upload: ({ images: more }) => Effect.asVoid(images.update((left) => left + more)),
+      upload: ({ images: more }) => images.update((left) => left + more),
       length: () => Effect.sync(() => images.value),
       take: Effect.fnUntraced(function* ({ isDone }, { from }) {
         if (taken.delete(from) && isDone) yield* images.update((left) => left - 1)
         for (const [other, until] of taken) if (until < now()) taken.delete(other)
         if (images.value <= taken.size) return false
-        taken.set(from, now() + lease)
+        taken.set(from, now() + imageLease)
         return true
       }),
     }

@@ -8,13 +8,18 @@ import { first, Order, Plan, Release, Status } from "./plan.ts"
 /** For how many milliseconds a customer waits for an answer. */
 export const customerTimeout = 5000
 
+/** For how many milliseconds a machine may keep an image. */
+export const imageLease = 60_000
+
 export class NotServing extends Schema.TaggedError<NotServing>()("NotServing", {}) {}
 export class NoSuchColumn extends Schema.TaggedError<NoSuchColumn>()("NoSuchColumn", {}) {}
 
-const release = Rpc.make("release", { payload: { failsPercent: Schema.Literals([0, 50]) } })
+/** Returns the number of the new release. */
+const release = Rpc.make("release", { payload: { failsPercent: Schema.Literals([0, 50]) }, success: Schema.Int })
 const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
 const demand = Rpc.make("demand", { payload: { percent: between(10, 90) } })
-const upload = Rpc.make("upload", { payload: { images: between(1, 200) } })
+/** Returns the backlog, which includes the new images. */
+const upload = Rpc.make("upload", { payload: { images: between(1, 200) }, success: Schema.Int })
 /** What people do: they write a release, ask more or less, and upload images that wait for somebody to convert them. */
 export const Fleet = RpcGroup.make(release, demand, upload)
 export const Orchestrator = RpcGroup.make(release)
@@ -27,7 +32,12 @@ export const Queue = RpcGroup.make(
 )
 export const Machine = RpcGroup.make(
   Rpc.make("obey", { payload: { order: Schema.NullOr(Order) }, success: Status }),
-  Rpc.make("answer", { payload: Cohort, success: Served, error: NotServing }),
+  /** The response names the release that served the requests, like a version header. */
+  Rpc.make("answer", {
+    payload: Cohort,
+    success: Schema.Struct({ ...Served.fields, release: Schema.Int }),
+    error: NotServing,
+  }),
 )
 export const Database = RpcGroup.make(
   Rpc.make("query", { payload: { release: Schema.Int }, error: NoSuchColumn }),
@@ -45,4 +55,5 @@ export const Stopped = Schema.TaggedStruct("Stopped", {
 export const Queried = Schema.TaggedStruct("Queried", { release: Schema.Int, oldest: Schema.Int })
 export const Declared = durable("/declared", Release, first)
 export const Planned = durable("/plan", Schema.NullOr(Plan), null)
+export const Oldest = durable("/oldest", Schema.Int, first.number)
 export const Images = durable("/images", Schema.Int, 0)
