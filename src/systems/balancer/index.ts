@@ -12,6 +12,7 @@ import {
   type At,
   always,
   answers,
+  available,
   calls,
   client,
   defineSystem,
@@ -351,6 +352,7 @@ export const balancer = defineSystem({
         })
       },
     ),
+    available: available("Without faults, every request succeeds.", Site),
   },
   figures: {
     "requests that a server left unanswered": facts(TimedOut).map(({ as }) => Number(as !== "probe")),

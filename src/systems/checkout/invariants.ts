@@ -1,5 +1,17 @@
 /** Row and event of an order agree, nothing is shipped unpaid, each order ends, no customer pays twice, and statements are right. */
-import { type At, always, answers, appended, calls, eventually, facts, merge, returns, undisturbed } from "#kit"
+import {
+  type At,
+  always,
+  answers,
+  appended,
+  available,
+  calls,
+  eventually,
+  facts,
+  merge,
+  returns,
+  undisturbed,
+} from "#kit"
 import { aftermath, Moved, Taken } from "#systems/queue"
 import { lease } from "./design.ts"
 import { Customer, GaveUp, type Kind, rows, Steps } from "./protocol.ts"
@@ -210,4 +222,5 @@ export const orders = {
     },
   ),
   "statements-are-accurate": statements,
+  available: available("Without faults, every order, payment and statement succeeds.", Customer),
 }

@@ -4,6 +4,7 @@ import {
   type At,
   always,
   answers,
+  available,
   calls,
   type Events,
   eventually,
@@ -161,4 +162,5 @@ export const observations = {
   "load-metrics-are-accurate": metrics,
   "backlogs-make-progress": progress,
   "users-get-a-good-release": served,
+  available: available("Without faults, every release, upload and change of demand succeeds.", Fleet),
 }

@@ -15,7 +15,7 @@ import type { Group } from "./group.ts"
 import { BrokerState, type Command, type Settings } from "./state.ts"
 
 /** Milliseconds. */
-const timing = {
+export const timing = {
   /** A worker is kept waiting for a message, and a producer for room. */
   hold: 500,
   room: 300,

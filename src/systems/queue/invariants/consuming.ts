@@ -14,6 +14,7 @@ import {
   type Watch,
 } from "#kit"
 import { faultShape } from "#world"
+import { timing } from "../broker/broker.ts"
 import { Broker, bodyOf, Database, Moved, Producer, poisonBody } from "../protocol.ts"
 
 /** Messages as brokers send them to workers. An attempt counts even if the network loses the message. */
@@ -66,14 +67,15 @@ interface Attempt {
   readonly at: At
   readonly leases: { readonly broker: string; readonly worker: string; until: number }[]
   readonly body: string
-  isNacked: boolean
+  /** When the first nack arrived. */
+  nacked: number
 }
 
 /** Brokers read their clocks in whole milliseconds. */
 const resolution = 1
 
 /** Follows the attempts of each message through the requests of workers and the responses of brokers. */
-const followAttempts = ({ on, now, parameters: { lease = 0 } }: Watch) => {
+const followAttempts = ({ on, parameters: { lease = 0 } }: Watch) => {
   const attempts = new Map<string, Attempt[]>()
   const of = (group: string, id: string): readonly (Attempt | undefined)[] => attempts.get(`${group}/${id}`) ?? []
   let areClocksRight = true
@@ -83,14 +85,14 @@ const followAttempts = ({ on, now, parameters: { lease = 0 } }: Watch) => {
   on(delivered, ({ worker, group, attempt, message: { id, body } }, at) => {
     const all = attempts.get(`${group}/${id}`) ?? []
     attempts.set(`${group}/${id}`, all)
-    all[attempt] ??= { at, leases: [], body, isNacked: false }
+    all[attempt] ??= { at, leases: [], body, nacked: Number.POSITIVE_INFINITY }
     all[attempt].leases.push({ broker: at.node, worker, until: at.time + lease - resolution })
   })
   on(requests(Broker, "extend", "nack"), ({ from, request }, { node, time }) => {
     const all = of(request.group, request.id)
     if (request._tag === "nack") {
       const failed = all[request.attempt]
-      if (failed !== undefined) failed.isNacked = true
+      if (failed !== undefined) failed.nacked = Math.min(failed.nacked, time)
       return
     }
     for (const held of all.flatMap((each) => each?.leases ?? [])) {
@@ -100,16 +102,17 @@ const followAttempts = ({ on, now, parameters: { lease = 0 } }: Watch) => {
   return {
     of,
     areClocksRight: () => areClocksRight,
-    /** With a wrong clock, a lease may expire at any time. */
-    hasFailed: ({ isNacked, leases }: Attempt) =>
-      isNacked || !areClocksRight || leases.some(({ until }) => until <= now()),
+    /** The earliest time at which an attempt can have failed. With a wrong clock, a lease may expire at any time. */
+    failedAt: ({ at, nacked, leases }: Attempt) =>
+      areClocksRight ? Math.min(nacked, ...leases.map(({ until }) => until)) : at.time,
   }
 }
 
 const notEarly = always(
-  "While clocks are right, a message is delivered only after its delay, and retried only after a nack or an expired lease.",
+  "While clocks are right, a message is delivered only after its delay, and retried only after a nack or an expired lease, plus the backoff.",
   (watch) => {
-    const { on, check } = watch
+    const { on, check, design } = watch
+    const { backoff, longestBackoff } = timing
     const attempts = followAttempts(watch)
     const published = new Map<string, { readonly delay: number; readonly at: At }>()
     on(calls(Producer), ({ id, call: { delay } }, at) => void published.set(id, { delay, at }))
@@ -122,8 +125,13 @@ const notEarly = always(
       check(waited >= sent.delay - resolution, early, sent.at)
       if (attempt === 1) return
       const before = attempts.of(group, id)[attempt - 1]
-      check(before !== undefined && attempts.hasFailed(before), () => ({
-        because: `${worker} receives attempt ${attempt} of ${id} for ${group}, but attempt ${attempt - 1} has not failed`,
+      const pause = before === undefined ? -1 : at.time - attempts.failedAt(before)
+      // Jitter takes up to half of the delay away.
+      const least = design.backoff === "fixed" ? backoff : Math.min(backoff * 2 ** (attempt - 2), longestBackoff) / 2
+      const but = () =>
+        pause < 0 ? "has not failed" : `failed ${Math.round(pause)} ms ago, and the backoff is at least ${least} ms`
+      check(pause >= least - resolution, () => ({
+        because: `${worker} receives attempt ${attempt} of ${id} for ${group}, but attempt ${attempt - 1} ${but()}`,
         steps: [
           [before?.at, `${before?.leases[0]?.worker} receives attempt ${attempt - 1}`],
           [at, `${worker} receives attempt ${attempt}`],
@@ -157,7 +165,7 @@ const lastAttempt = always(
       check(made.length >= tries, explain(` after ${made.length} of ${tries} attempts`))
       const last = made.at(-1)
       if (last === undefined) return
-      check(attempts.hasFailed(last), explain(", but its last attempt has not failed"))
+      check(attempts.failedAt(last) <= at.time, explain(", but its last attempt has not failed"))
       if (last.body === poisonBody) return
       const wasDisturbed = faultless() < at.time - last.at.time + aftermath
       check(wasDisturbed, explain(", but it is not a poison message and no fault hit its last attempt"))

@@ -94,12 +94,12 @@ const accounted = always(
 
 const bounded = always(
   "The queue never exceeds its depth limit. It rejects or drops a message only when it is full, and reports that to the producer.",
-  ({ on, check, near, parameters: { depth = 0 } }) => {
+  ({ on, check, near, design, parameters: { depth = 0 } }) => {
     const taken = new Set<string>()
     const refused = new Map<string, At>()
     const toldRefused = new Map<string, At>()
-    /** By broker: the open messages of each group, and the messages that it has dropped for the next one. */
-    const brokers = new Map<string, { readonly open: Map<string, number>; dropped: string[] }>()
+    /** By broker: the open messages of each group, oldest first, and the messages that it has dropped for the next one. */
+    const brokers = new Map<string, { readonly open: Map<string, Set<string>>; readonly dropped: string[] }>()
     const replaced = new Map<string, string>()
     const clear = (_: unknown, { node }: At) => void brokers.set(node, { open: new Map(), dropped: [] })
     on(starts, clear)
@@ -112,16 +112,24 @@ const bounded = always(
     })
     on(facts(Refused), ({ op }, at) => {
       refused.set(op, at)
-      const most = Math.max(0, ...(brokers.get(at.node)?.open.values() ?? []))
+      const most = Math.max(0, ...Array.from(brokers.get(at.node)?.open.values() ?? [], ({ size }) => size))
+      if (design.full === "drop-oldest")
+        check(false, () => `${at.node} rejects ${op}, but should drop the oldest message`)
       check(most >= depth, () => `${at.node} rejects ${op}, but it has ${most} messages and room for ${depth}`)
     })
     on(facts(Moved), ({ id, group, to, counts }, { node }) => {
       const open = openIn(counts)
-      brokers.get(node)?.open.set(group, open)
+      const ids = brokers.get(node)?.open.get(group) ?? new Set<string>()
+      brokers.get(node)?.open.set(group, ids)
       if (to === "dropped") {
+        const [oldest] = ids
+        check(design.full === "drop-oldest", () => `${node} drops ${id}, but should reject the new message`)
+        check(id === oldest, () => `${node} drops ${id}, but ${oldest} is older`)
         brokers.get(node)?.dropped.push(id)
         check(open + 1 >= depth, () => `${node} drops ${id}, but it has ${open + 1} messages and room for ${depth}`)
       }
+      if (isFinal(to)) ids.delete(id)
+      else ids.add(id)
       const what = () => `${node} has ${open} messages for ${group}, and the limit is ${depth}`
       near(depth - open, "messages", what)
       if (open >= depth) check(open === depth, what)
