@@ -37,6 +37,7 @@ const sagas: Readonly<Record<"" | "charge" | "ship", readonly Kind[]>> = {
   charge: ["reserve", "release"],
   ship: ["reserve", "charge", "refund", "release"],
 }
+const outOfStock: readonly Kind[] = ["decline"]
 
 const statements = always(
   "A statement lists every acknowledged payment and every step of earlier statements, and only the requested steps, once each and in order.",
@@ -54,7 +55,8 @@ const statements = always(
       const listed = new Map<string, Kind[]>()
       for (const { kind, op } of answer) listed.set(op, [...(listed.get(op) ?? []), kind])
       for (const [op, kinds] of listed) {
-        const model = expected.get(op) ?? []
+        const model =
+          kinds[0] === "decline" && expected.get(op)?.[0] === "reserve" ? outOfStock : (expected.get(op) ?? [])
         if (kinds.every((kind, nth) => kind === model[nth])) continue
         check(false, () => ({
           because: `the statement of ${at.node} lists ${kinds.join(", ")} for ${op}, but its steps are ${model.join(", ") || "none"}`,
@@ -149,18 +151,14 @@ export const orders = {
       const done = new Map<string, Set<Kind>>()
       /** What has become of the message of each order. */
       const ends = new Map<string, string>()
-      const placed = new Map<string, { readonly model: readonly Kind[]; readonly time: number }>()
+      const models = new Map<string, readonly Kind[]>()
       let reserved = 0
-      /** The last time at which no item was left. */
-      let soldOutUntil = stock === 0 ? Number.POSITIVE_INFINITY : -1
-      on(
-        calls(Customer, "order"),
-        ({ id, call }, { time }) => void placed.set(id, { model: sagas[call.declines], time }),
-      )
-      on(steps, ({ kind, op }, { time }) => {
+      on(calls(Customer, "order"), ({ id, call }) => void models.set(id, sagas[call.declines]))
+      on(steps, ({ kind, op }) => {
         done.set(op, (done.get(op) ?? new Set()).add(kind))
-        if (kind === "reserve" && ++reserved === stock) soldOutUntil = Number.POSITIVE_INFINITY
-        if (kind === "release" && reserved-- === stock) soldOutUntil = time
+        if (kind === "reserve") reserved++
+        if (kind === "release") reserved--
+        if (kind === "decline" && reserved >= stock) models.set(op, outOfStock)
       })
       const open = (op: string) => void ends.set(op, ends.get(op) ?? "open")
       on(events, open)
@@ -169,12 +167,10 @@ export const orders = {
         const isExcused = to === "dead" && faultless() < lease + aftermath
         if (ends.get(id) === "open" && (to === "done" || isExcused)) ends.set(id, to)
       })
-      /** Why a finished order differs from the model. An order without steps was declined for lack of stock. */
       const differs = (op: string, kinds: ReadonlySet<Kind>): string | undefined => {
-        const { model = [], time = 0 } = placed.get(op) ?? {}
-        if (kinds.size === 0) return soldOutUntil >= time ? undefined : "was never processed, but its item was in stock"
+        const model = models.get(op) ?? []
         if (kinds.size === model.length && model.every((kind) => kinds.has(kind))) return undefined
-        return `has the steps ${[...kinds].join(", ")}, but needs ${model.join(", ")}`
+        return `has ended with the steps [${[...kinds].join(", ")}] instead of [${model.join(", ")}]`
       }
       return () => {
         for (const [op, end] of ends) {

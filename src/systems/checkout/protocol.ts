@@ -14,8 +14,8 @@ const Order = Schema.Struct({ declines, isWaiting: Schema.Boolean })
 export const Orders = table("/orders", Order, Schema.String)
 export const rows = stored(Orders).map(({ key }) => key)
 
-/** What the services do for an order, and undo; and a payment by itself. */
-const kind = Schema.Literals(["reserve", "charge", "ship", "notify", "release", "refund", "pay"])
+/** The steps of an order, their compensations, a direct payment, and the rejection of an order that is out of stock. */
+const kind = Schema.Literals(["reserve", "charge", "ship", "notify", "release", "refund", "pay", "decline"])
 export type Kind = typeof kind.Type
 
 /** `key` names it: what is asked for twice is done once. */

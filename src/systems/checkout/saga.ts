@@ -43,27 +43,30 @@ export const worker = ({ nodes, parameters, design }: Place) => {
   )
 }
 
-/** Stock, bank, carrier and post. What is asked for under a key that is known was done already. */
+/** Stock, bank, carrier and post. A request with a known key gets the same response as the first one. */
 export const services = ({ parameters: { stock } }: Place) =>
   serve(
     Services,
     Effect.map(Steps, (done) => {
-      const keys = new Set<string>()
+      const keys = new Map<string, Kind>()
       const statement: { readonly kind: Kind; readonly op: string }[] = []
       let reserved = 0
       const know = ({ kind, key, op }: (typeof done.restored)[number]) => {
-        keys.add(key)
+        keys.set(key, kind)
         statement.push({ kind, op })
         if (kind === "reserve") reserved++
         if (kind === "release") reserved--
       }
+      const store = (step: (typeof done.restored)[number]) => Effect.map(done.append(step), () => know(step))
       for (const step of done.restored) know(step)
       return {
         do: ({ declines, ...step }) => {
+          if (step.kind === declines || keys.get(step.key) === "decline") return Effect.fail(new Declined())
           if (keys.has(step.key)) return Effect.void
-          if (step.kind === declines || (step.kind === "reserve" && reserved >= stock))
-            return Effect.fail(new Declined())
-          return Effect.map(done.append(step), () => know(step))
+          // The rejection is stored too. Otherwise a late duplicate could reserve an item after the saga has ended.
+          if (step.kind === "reserve" && reserved >= stock)
+            return Effect.andThen(store({ ...step, kind: "decline" }), Effect.fail(new Declined()))
+          return store(step)
         },
         statement: () => Effect.succeed(statement),
       }
