@@ -1,3 +1,49 @@
 import type { Mutant } from "../mutant.ts"
 
-export const mutants: readonly Mutant[] = []
+export const mutants: readonly Mutant[] = [
+  {
+    description: "a server reads the cart of the wrong user",
+    kind: "blatant",
+    violates: "carts-are-consistent",
+    file: "systems/balancer/server.ts",
+    original: "answer(carts.items(user))",
+    mutated: "answer(carts.items(0))",
+  },
+  {
+    description: "a server acknowledges an order without sending it to the database",
+    kind: "blatant",
+    violates: "orders-happen-once",
+    file: "systems/balancer/server.ts",
+    original: "answer(db.order())",
+    mutated: "answer(Effect.void)",
+  },
+  {
+    description: "a server never responds to a request for a page",
+    kind: "blatant",
+    violates: "available",
+    file: "systems/balancer/server.ts",
+    original: "page: () => work",
+    mutated: "page: () => Effect.never",
+  },
+  {
+    description: "a retried addition puts its item into the cart twice",
+    kind: "subtle",
+    file: "systems/balancer/server.ts",
+    original: "items.includes(item) ? items : [...items, item]",
+    mutated: "[...items, item]",
+  },
+  {
+    description: "a balancer retries on the server that has just timed out",
+    kind: "subtle",
+    file: "systems/balancer/balancer.ts",
+    original: "left = others",
+    mutated: "left = [server, ...others]",
+  },
+  {
+    description: "the session store checks a version while another write is in progress",
+    kind: "subtle",
+    file: "systems/balancer/server.ts",
+    original: "{ concurrency: 1 }",
+    mutated: "{}",
+  },
+]

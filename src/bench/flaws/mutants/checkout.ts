@@ -2,7 +2,38 @@ import type { Mutant } from "../mutant.ts"
 
 export const mutants: readonly Mutant[] = [
   {
-    description: "an event is ticked off before the queue has it",
+    description: "a statement is always empty",
+    kind: "blatant",
+    violates: "statements-are-accurate",
+    file: "systems/checkout/saga.ts",
+    original: "Effect.succeed(statement)",
+    mutated: "Effect.succeed([])",
+  },
+  {
+    description: "the shop acknowledges an order without storing it",
+    kind: "blatant",
+    violates: "orders-settle",
+    file: "systems/checkout/shop.ts",
+    original: "orders.get(id) !== undefined",
+    mutated: "orders.get(id) === undefined",
+  },
+  {
+    description: "the services decline every order as out of stock",
+    kind: "blatant",
+    file: "systems/checkout/saga.ts",
+    original: "reserved >= stock",
+    mutated: "reserved >= 0",
+  },
+  {
+    description: "the bank declines every payment",
+    kind: "blatant",
+    violates: "available",
+    file: "systems/checkout/saga.ts",
+    original: "step.kind === declines ||",
+    mutated: 'step.kind === declines || step.kind === "pay" ||',
+  },
+  {
+    description: "the relay marks an event as published before the queue has it",
     kind: "subtle",
     file: "systems/checkout/shop.ts",
     original: `yield* Effect.retry(again, Schedule.spaced("50 millis"))
@@ -11,10 +42,17 @@ export const mutants: readonly Mutant[] = [
         yield* Effect.retry(again, Schedule.spaced("50 millis"))`,
   },
   {
-    description: "an answer comes before what it speaks of is synced",
+    description: "a journal acknowledges a write before it syncs the write",
     kind: "subtle",
     file: "kit/storage/journal.ts",
     original: "return patiently(wal.write(entries))",
     mutated: "return Effect.andThen(patiently(wal.append(entries)), Effect.forkDetach(patiently(wal.sync)))",
+  },
+  {
+    description: "the services forget their idempotency keys when they restart",
+    kind: "subtle",
+    file: "systems/checkout/saga.ts",
+    original: "for (const step of done.restored) know(step)",
+    mutated: 'for (const step of done.restored) know({ ...step, key: "" })',
   },
 ]
