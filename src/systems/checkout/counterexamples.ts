@@ -1,4 +1,25 @@
 /** Runs in which a flawed design violates more than its `breaks`. `npm run counterexamples -- checkout` writes this file. */
 import type { Counterexamples } from "#kit"
 
-export const counterexamples: Counterexamples = {}
+export const counterexamples: Counterexamples = {
+  "outbox=enqueue-then-write": {
+    available:
+      "sg1.i1bK9TE1805z0q0MK1dAzm2JZYmZOdCslpyRmpydX1oCDywjM0NDSwUwNjBQ0lHKt6y0SDMGhxVysIBzopKOUkpqMijzFitZKRVnZBYogZygpKOUZKSQZKyQkqRQnJFfoFBuqFBuBEoDiPgG-SG_tCQpv0LJSik1DxyRuiUZqXm6EC_VxgIANizq",
+    "row-and-event-agree":
+      "sg1.bZPBCsIwEER_ZdlzA03EHvoBXqqXggcRkaZdmyImoU2NCP67bATtwcOelh2GtzNHvG3XRbWvq3rYwbJto4uisZ2gO9kgmn4klmgNtVc3hy82VUglIU2eg8xVonbwz8059he-YHRLVqmemGFHLTd6whJxYfbPejKDR7aNGWoFegWdhsk4D1FCVJybX0ZYys1BuweWSDY9XwRDVnwwvE5vA37N",
+  },
+  "outbox=write-then-enqueue": {
+    available:
+      "sg1.i1bK9TE1804xKPTStVBAzm2JZYmZOdCslpyRmpydX1oCDywjM0NzAwUwNrFU0lHKNy7NzAU5EDVYwDlRSUcpJTUZlHmLlayUlEDWK-koJRkpJBkrpCQpFGfkFyiUGyqUG4HiHxG_IPfnl5Yk5VfAfKBbkpGap5uaB45PpdpYAAam8S",
+  },
+  "payment=timeout-is-failure": {
+    "statements-are-accurate":
+      "sg1.TZNPC8IwDMW_SsjVFfpHJ-wgDjx4FbyJh7Tr2JijY22ZfnvppmOBHHLIS_jx3gPLVPf39XYpYZs2HyjYPsFmNFpGxsSRZhnTWNO5GFZ08ig4h31qBerAMcNB5uCV-NPbshposeNvXO_g_FgMRaXZycgz3ymepLQALUErqDT4xg0wCZgkZjxlgD7zaoGh7a2LgbWe1dS-4mgXj9c5Pr8eo6H",
+  },
+  "saga=fire-and-forget": {
+    "orders-settle":
+      "sg1.VZM5DsIwEEWvMvp1LDmmwelo0nEAFFF4i40QGNlGqbg7Ghcsc4Cv-ctbcOA7pfk2H-mXtk5RFTW01nFzKbhrfrZPYGqvpSalpCaJAZmr_U-lS2CAD47ZrZjgkikxgH_AADuSVWR35C3VlB-0jbQp3sG3Z_ZRTTSYsF5KEObuxZpLDA2v8xs-Oag",
+    "statements-are-accurate":
+      "sg1.XZM7C8JAEIT_yjJ1Du5OIZrO0lbsLOSeiYie3IP8fdkUMbj17uzHMHPDiefa7pd4pm3bSjU1vNhsYXIQxrmWzSLjpuCeqdXVOt33UpIqpKSk416iQ1JU9IGX_61a2okOPjgudMEAbFjXt2BOdLCKrCa7I2-pTOlDs6JZc1Z-WeD7YkaDAfHBsG8vYspjYJUvX3OU",
+  },
+}
