@@ -11,6 +11,8 @@ export const counterexamples: Counterexamples = {
   "outbox=write-then-enqueue": {
     available:
       "sg1.i1bK9TE1804xKPTStVBAzm2JZYmZOdCslpyRmpydX1oCDywjM0NzAwUwNrFU0lHKNy7NzAU5EDVYwDlRSUcpJTUZlHmLlayUlEDWK-koJRkpJBkrpCQpFGfkFyiUGyqUG4HiHxG_IPfnl5Yk5VfAfKBbkpGap5uaB45PpdpYAAam8S",
+    "orders-settle":
+      "sg1.TZNBC8IwDIX_Sgh4soWk22WCwx79A17ES7tCUVwH7Zwg_ndpQN01gffIy_vOaK21x_t4fZxaWNMmFGWdQymCm4_B39JcfoGZjonAtETARKgwsYS1zkVEUOEQfKU34w6x-v9x9Ub3OaZpz0SbA20bIlUrVme6d7Vgnag7BmfANTA4qEtYGBaDitQL01xcen4v1SWGUYdR_o7vywct6NP",
   },
   "payment=timeout-is-failure": {
     "statements-are-accurate":

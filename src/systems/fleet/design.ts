@@ -71,7 +71,6 @@ export const designs = {
       "with-release": {
         description: "The database drops old columns as soon as the rollout starts.",
         breaks: ["rollback-stays-possible"],
-        // Whoever still runs an older one fails from then on, and nothing else goes on either.
       },
     },
   },

@@ -29,7 +29,7 @@ export const designs = {
       auto: {
         description: "The broker marks a message as done on delivery (auto-ack, at-most-once).",
         breaks: ["acknowledged-messages-are-processed"],
-        // What is done as soon as it is handed out is never handed out again.
+        unspecified: { "redelivery-under-load": "At-most-once delivery never redelivers a message." },
       },
     },
   },

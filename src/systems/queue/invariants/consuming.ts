@@ -5,6 +5,7 @@ import {
   calls,
   ends,
   eventually,
+  everything,
   facts,
   faults,
   requests,
@@ -13,7 +14,7 @@ import {
   undisturbed,
   type Watch,
 } from "#kit"
-import { faultShape } from "#world"
+import { faultShape, Kind } from "#world"
 import { timing } from "../broker/broker.ts"
 import { Broker, bodyOf, Database, Moved, Producer, poisonBody } from "../protocol.ts"
 
@@ -176,12 +177,18 @@ const lastAttempt = always(
 const reports = ["extend", "ack", "nack"] as const
 
 const responsive = eventually(
-  "After faults stop, every healthy broker has responded to each ack, nack and lease extension that it received.",
+  "After faults stop, every healthy broker has responded to each ack, nack and lease extension that it received before then.",
   requests(Broker, ...reports),
   ({ on, core }) => {
     const open = new Map<number, { readonly what: string; readonly at: At }>()
+    // Later requests do not count: one of them may always be in progress.
+    let haveFaultsStopped = false
+    on(everything(Kind.calm), () => {
+      haveFaultsStopped = true
+    })
     on(requests(Broker, ...reports), ({ from, request: { _tag, id } }, at) => {
-      if (core.includes(at.node)) open.set(at.entry, { what: `the ${_tag} request of ${from} for ${id}`, at })
+      if (haveFaultsStopped || !core.includes(at.node)) return
+      open.set(at.entry, { what: `the ${_tag} request of ${from} for ${id}`, at })
     })
     on(responses(Broker, ...reports), ({ arrived }) => void open.delete(arrived.entry))
     on(ends, (_, { node }) => {
