@@ -30,7 +30,7 @@ describe("a release", () => {
 
   it("that is bad fails half of all requests in the end, or some hundred of them at the canary", () => {
     const result = play("bad-release")
-    expect(violated(result)).toEqual(scenario("bad-release").about)
+    expect(violated(result)).toEqual([...scenario("bad-release").about, "users-get-a-good-release"])
     expect(errors(result)).toBeGreaterThan(30_000)
     expect(errors(play("bad-release", { design: { rollout: "canary" } }))).toBeLessThan(500)
   })

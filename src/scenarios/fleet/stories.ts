@@ -55,7 +55,7 @@ export const badRelease = defineScenario({
     question: "machine14 runs a bad release. Does anybody else get it?",
     selects: "machine14",
   },
-  story: { lines: [release(50)], calmAt: 310 * second, until: 311 * second },
+  story: { lines: [release(50)], calmAt: 310 * second, until: 12 * minute },
   storm,
 })
 
