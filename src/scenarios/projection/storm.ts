@@ -34,6 +34,8 @@ export const projectionStorm = defineStory(
       every(190, 10, (at, nth) => ask(at, 4, { _tag: "bill", order: nth % 4 }), 70),
       every(280, 8, (at, nth) => ask(at, 2, { _tag: "label", product: nth % 3 }), 30),
       every(310, 8, (at, nth) => ask(at, 2, { _tag: "look", product: nth % 3 }), 90),
+      // Items are added during this report, before the first fault.
+      ask(100, 4, { _tag: "report" }),
       // A user is renamed while a view is down that does not have the latest of their payments.
       add(740, 4, 4),
       ask(800, 4, { _tag: "rename", user: 1 }),

@@ -187,8 +187,7 @@ export const application = ({
     report: Effect.fnUntraced(function* (_, id) {
       const to = design.report === "sink" ? nodes.sink[0] : nodes.store[0]
       if (to === undefined) return yield* new Refused({ reason: "there is no store for reports" })
-      const { rows } = yield* client(Reports, to, { timeout: 10 * parameters.report + 1000 }).revenue({ id })
-      return rows
+      return yield* client(Reports, to, { timeout: 10 * parameters.report + 1000 }).revenue({ id })
     }),
     look: ({ product }) => look(productOf(product)),
 

@@ -102,7 +102,7 @@ export const did = <const S extends readonly Sort[]>(...wanted: S): Events<S[num
 /** Everything that is done, and what is found. */
 export const everyFact: Events<Fact> = facts(...sorts, Opened)
 
-const commands = ["add", "settle", "rename", "label", "withdraw"] as const
+export const commands = ["add", "settle", "rename", "label", "withdraw"] as const
 const written = answers(Application, ...commands).map(({ answer: { wrote } }) => ({
   key: wrote.key,
   wrote: wrote.position,

@@ -2,7 +2,7 @@
  * What a view would show if nothing could go wrong and nobody had to fold anything: the write side's tables, and a join over
  * them for each row that is asked for.
  */
-import { type Event, isPayment, payerOf } from "./events.ts"
+import { type Event, isPayment, payerOf, productOf } from "./events.ts"
 import type { Changes, Row } from "./views/row.ts"
 
 /** What an event says that somebody has bought for euros, in cents. */
@@ -81,6 +81,22 @@ export class Tables {
       at,
       receipt,
     }
+  }
+}
+
+/** Items whose product was withdrawn. The catalogue has its own code for this, which the invariants must not trust. */
+export class Dangling {
+  readonly #withdrawn = new Set<string>()
+  #items: readonly { readonly item: string; readonly payment: string; readonly product: string }[] = []
+  items = this.#items
+
+  take({ stream, body }: Event): void {
+    if (body._tag === "withdrawn") this.#withdrawn.add(stream)
+    if (body._tag === "struck") this.#items = this.#items.filter(({ item }) => item !== body.item)
+    if (body._tag === "added") {
+      this.#items = [...this.#items, { item: body.item, payment: stream, product: productOf(body.product) }]
+    }
+    this.items = this.#items.filter(({ product }) => this.#withdrawn.has(product))
   }
 }
 

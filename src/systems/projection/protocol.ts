@@ -14,6 +14,8 @@ const ordinal = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 /** Where an event was written, or up to where a store had come that was asked. */
 const Sighting = Schema.Struct({ key: Schema.String, position })
 const Wrote = Schema.Struct({ wrote: Sighting })
+/** What each user has bought, in cents, according to the first `rows` events. */
+const Revenue = Schema.Struct({ rows: Schema.Int, sums: Schema.Record(Schema.String, Schema.Int) })
 
 export const Application = RpcGroup.make(
   /** An item for a payment; an old build of the application writes an old event, and nobody knows a rate for test money. */
@@ -40,8 +42,7 @@ export const Application = RpcGroup.make(
     payload: { users: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 1000 })) },
     success: Schema.Int,
   }),
-  /** What each user has bought; the answer is from how many rows. */
-  Rpc.make("report", { success: Schema.Int }),
+  Rpc.make("report", { success: Revenue }),
   Rpc.make("label", { payload: { product: ordinal }, success: Wrote }),
   Rpc.make("withdraw", { payload: { product: ordinal }, success: Wrote }),
   Rpc.make("look", {
@@ -154,13 +155,7 @@ export const Views = RpcGroup.make(
   Rpc.make("replay", { payload: { view: Schema.String }, error: Busy }),
 )
 
-export const Reports = RpcGroup.make(
-  /** What each user has bought, in cents, by so many rows. */
-  Rpc.make("revenue", {
-    payload: { id: Schema.String },
-    success: Schema.Struct({ rows: Schema.Int, sums: Schema.Record(Schema.String, Schema.Int) }),
-  }),
-)
+export const Reports = RpcGroup.make(Rpc.make("revenue", { payload: { id: Schema.String }, success: Revenue }))
 
 /** An application writes to a second store what it has written to the first. */
 export const Copies = RpcGroup.make(Rpc.make("copy", { payload: { event: Event } }))

@@ -121,7 +121,7 @@ export const words: readonly Labels[] = [
       show: ({ shows }) => shows,
       rebuild: () => "rebuilt",
       act: (counted) => `${counted} counted`,
-      report: (rows) => `${rows} rows`,
+      report: ({ rows }) => `${rows} rows`,
       look: ({ label, agrees }) =>
         `${label || "nothing"}${agrees === false ? ", and the new store says otherwise" : ""}`,
       price: () => "done",

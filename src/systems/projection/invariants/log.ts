@@ -1,9 +1,19 @@
 /** What must hold of the write side: what was acknowledged stays, and nobody's change is overwritten by one who had not seen it. */
-import { type At, always } from "#kit"
-import { upcast } from "../events.ts"
-import { concluded, did, Happened, opened } from "../facts.ts"
+import { type At, always, calls } from "#kit"
+import { type Event, upcast } from "../events.ts"
+import { commands, concluded, did, Happened, opened } from "../facts.ts"
+import { Application } from "../protocol.ts"
+import { type Command, streamOf } from "./clients.ts"
 
 const at = (position: number | undefined): string => (position === undefined ? "nowhere" : `at position ${position}`)
+
+const eventTags = { add: "added", settle: "settled", rename: "named", label: "labelled", withdraw: "withdrawn" }
+
+/** Whether an event records a command. Queries check the remaining fields: amounts, names and labels. */
+const records = ({ stream, body, request }: Event, call: Command): boolean =>
+  stream === streamOf(call) &&
+  body._tag === eventTags[call._tag] &&
+  (body._tag !== "added" || (call._tag === "add" && body.product === call.product && body.item === request))
 
 export const log = {
   "acknowledged-events-survive": always(
@@ -32,7 +42,15 @@ export const log = {
         })
       }
       on(opened, (part) => void (part === "store" && events.clear()))
-      on(did(Happened), ({ event: { request, position } }, now) => {
+      const sent = new Map<string, Command>()
+      on(calls(Application, ...commands), ({ id, call }) => void sent.set(id, call))
+      on(did(Happened), ({ event }, now) => {
+        const { request, position, stream, body } = event
+        const call = sent.get(request)
+        if (call !== undefined && !records(event, call)) {
+          const command = `${call._tag} of ${streamOf(call)} (${request})`
+          check(false, () => `event ${position}, "${body._tag}" in ${stream}, does not match the ${command}`)
+        }
         const before = events.get(request)
         events.set(request, { position, at: now })
         if (before === undefined) compare(request, now)
@@ -68,13 +86,13 @@ export const log = {
         const before = totals.get(stream)
         const total = (before?.total ?? 0) + (body._tag === "added" ? body.amount : 0)
         totals.set(stream, { total, at: now, request })
-        if (before === undefined) return
+        if (before === undefined && body.total === total) return
         check(body.total === total, () => ({
-          because: `${request} did not see ${before.request}: it gives ${stream} a total of ${body.total}, but the correct total is ${total}`,
+          because: `${request}${before ? ` did not see ${before.request}: it` : ""} gives ${stream} a total of ${body.total}, but the correct total is ${total}`,
           required: `${total} cents`,
           seen: `${body.total} cents`,
           steps: [
-            [before.at, `${before.request} is in ${stream}`],
+            [before?.at, `${before?.request} is in ${stream}`],
             [now, `${request} is appended next, based on the earlier state`],
           ],
         }))

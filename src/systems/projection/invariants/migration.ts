@@ -1,5 +1,5 @@
 /** What must hold of a table that gets a new shape while it is used. */
-import { type At, always, answers, calls, eventually, facts, sometimes, type Unnamed, undisturbed } from "#kit"
+import { type At, always, calls, eventually, facts, returns, sometimes, type Unnamed, undisturbed } from "#kit"
 import { parameters as usual } from "../design.ts"
 import { did, Looked, opened, Stepped, Wrote } from "../facts.ts"
 import { lastRelease } from "../migration/plan.ts"
@@ -44,12 +44,15 @@ const showsTheLatest = (description: string, whoIs: (release: number) => string 
 export const migration = {
   "old-and-new-shape-agree": always(
     "From the end of the backfill until writes to the old column stop, each row's old and new columns agree.",
-    ({ on, check }) => {
+    ({ on, check, parameters: { orders = 0 } }) => {
       const rows = new Map<number, { readonly order: Order; readonly at: At; readonly before: At | undefined }>()
       let isFilled = false
       const compare = (nth: number, now: At): void => {
         const row = rows.get(nth)
-        if (row === undefined) return
+        if (row === undefined) {
+          check(false, () => `the backfill is done, but has skipped row ${nth}`)
+          return
+        }
         const { order, at, before } = row
         // Where the old shape is gone, there is nothing to compare.
         check(order.euros === null || agree(order), () => ({
@@ -78,7 +81,7 @@ export const migration = {
         if (step.does === "contract" || (step.does === "release" && step.release === lastRelease)) isFilled = false
         if (step.does !== "backfill") return
         isFilled = true
-        for (const nth of rows.keys()) compare(nth, at)
+        for (let nth = 0; nth < orders; nth++) compare(nth, at)
       })
     },
   ),
@@ -103,7 +106,7 @@ export const migration = {
         stepped = { does: step.does, at }
       })
       on(calls(Application, "price"), ({ id }, at) => void asked.set(id, at))
-      on(answers(Application, "price"), ({ id, call }, at) => {
+      on(returns(Application, "price"), ({ id, call, outcome }, at) => {
         const since = asked.get(id)
         if (migration === 0 || since === undefined) return
         const waited = at.time - since.time
@@ -115,7 +118,7 @@ export const migration = {
           steps: [
             [since, `${at.node} starts to write row ${call.order}`],
             [stepped?.at, `the migration finishes a step: ${stepped?.does}`],
-            [at, `${at.node} has written it`],
+            [at, outcome._tag === "ok" ? `${at.node} has written it` : `${at.node} gives up`],
           ],
         }))
       })

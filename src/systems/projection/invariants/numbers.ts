@@ -1,7 +1,8 @@
 /** What must hold of numbers that everybody increments: they are right, and nobody waits for ever, or for a report. */
 import { type At, always, answers, calls, eventually, requests, returns, undisturbed } from "#kit"
+import { countersOf } from "../counters.ts"
 import { timing } from "../design.ts"
-import { Counted, did, GaveUp, Got, opened, Reported, Waits } from "../facts.ts"
+import { Counted, did, GaveUp, Got, opened, Waits } from "../facts.ts"
 import { Application, EventStore } from "../protocol.ts"
 
 /** Milliseconds that somebody waits for something small, and does not mind. */
@@ -52,8 +53,9 @@ export const numbers = {
   }),
   "acknowledged-actions-are-counted": always(
     "An acknowledged action is counted, and stays counted after a restart.",
-    ({ on, check }) => {
-      const counted = new Set<string>()
+    ({ on, check, parameters: { counters = 0 } }) => {
+      /** The counters that each action has incremented. */
+      const counted = new Map<string, readonly string[]>()
       const acknowledged = new Map<string, At>()
       const isCounted = (id: string, at: At, told: At | undefined): void =>
         check(counted.has(id), () => ({
@@ -66,15 +68,20 @@ export const numbers = {
           ],
         }))
       on(opened, (part) => void (part === "store" && counted.clear()))
-      on(did(Counted), ({ id }) => void counted.add(id))
+      on(did(Counted), ({ id, sums }) => void counted.set(id, Object.keys(sums)))
       // Here all is known again that a store has found on its disk.
       on(opened, (part, at) => {
         if (part === "store") for (const [id, told] of acknowledged) isCounted(id, at, told)
       })
-      on(answers(Application, "act"), ({ id, answer }, at) => {
-        for (let nth = 1; nth <= answer; nth++) {
-          acknowledged.set(`${id}.${nth}`, at)
-          isCounted(`${id}.${nth}`, at, undefined)
+      on(answers(Application, "act"), ({ id, call: { users }, answer }, at) => {
+        check(answer === users, () => `${at.node} sent ${users} actions (${id}), but the response counts ${answer}`)
+        for (let nth = 0; nth < users; nth++) {
+          const action = `${id}.${nth + 1}`
+          acknowledged.set(action, at)
+          isCounted(action, at, undefined)
+          const required = countersOf(nth, action, counters).toSorted().join(", ")
+          const seen = counted.get(action)?.toSorted().join(", ")
+          check(seen === required, () => `${action} should increment ${required}, but increments ${seen || "nothing"}`)
         }
       })
     },
@@ -109,7 +116,6 @@ export const numbers = {
       const asked = new Map<string, At>()
       watch.on(calls(Application, "report"), ({ id }, at) => void reports.set(id, at))
       watch.on(returns(Application, "report"), ({ id }) => void reports.delete(id))
-      watch.on(did(Reported), () => watch.check(true))
       watch.on(calls(Application, "add"), ({ id }, at) => void asked.set(id, at))
       const appended = new Set<string>()
       watch.on(requests(EventStore, "append"), ({ request: { request: id } }) => {
@@ -128,7 +134,8 @@ export const numbers = {
         if (running === undefined || since === undefined) return
         const [name, report] = running
         const waited = at.time - since.time
-        if (waited + catchingUp > calm()) return
+        const hadFaults = calm() < watch.now()
+        if (hadFaults && waited + catchingUp > calm()) return
         watch.check(waited <= unnoticed, () => ({
           because: `${id} took ${Math.round(waited)} ms while the report ${name} was running`,
           required: `a response within ${unnoticed} ms`,

@@ -1,9 +1,8 @@
 /** What must hold between two stores: the second has what the first has, in its order, and nobody refers to what is gone. */
-import { type At, always, answers, type Explanation, eventually, sends, undisturbed } from "#kit"
-import { References } from "../catalogue/products.ts"
-import type { Event } from "../events.ts"
-import { did, Happened, Kept, opened, Reported, Sunk } from "../facts.ts"
-import { boughtIn } from "../model.ts"
+import { type At, always, answers, calls, type Explanation, eventually, sends, undisturbed } from "#kit"
+import { type Event, isPayment, payerOf } from "../events.ts"
+import { did, Happened, Kept, opened, Sunk } from "../facts.ts"
+import { boughtIn, Dangling } from "../model.ts"
 import { Application } from "../protocol.ts"
 
 /** So many of the products that differ are told of. */
@@ -24,10 +23,10 @@ const labelled = did(Happened).map(({ event: { stream, position, body } }) =>
 )
 /** Events after which an item refers to a product that is gone, or is struck for that. */
 const withdrawals = did(Happened).mapAccum(
-  () => new References(),
+  () => new Dangling(),
   (known, { event }) => {
     known.take(event)
-    return [known, event.body._tag === "struck" || known.dangling.length > 0 ? [event] : []]
+    return [known, event.body._tag === "struck" || known.items.length > 0 ? [event] : []]
   },
 )
 
@@ -39,21 +38,23 @@ export const stores = {
       let committed: At[] = []
       let rows = 0
       let last: At | undefined
-      let sums: Record<string, number> = {}
+      /** For each running report, the fewest rows that the analytical store has had since the call. */
+      const reports = new Map<string, number>()
       on(opened, (part) => {
         if (part === "store") [log, committed] = [[], []]
-        if (part === "sink") [rows, sums] = [0, {}]
+        if (part !== "sink") return
+        rows = 0
+        for (const id of reports.keys()) reports.set(id, 0)
       })
       on(did(Happened), ({ event }, at) => {
         log.push(event)
         committed.push(at)
       })
-      on(did(Sunk), ({ sale: { position, stream, user } }, at) => {
+      on(did(Sunk), ({ sale: { position, stream, user, cents } }, at) => {
         const event = log[rows]
         const before = last
         last = at
         rows++
-        if (user !== "") sums[user] = (sums[user] ?? 0) + (event === undefined ? 0 : boughtIn(event))
         const explain = () => ({
           because: `row ${rows} of the analytical store is event ${position} of the log`,
           required: `event ${rows}, ${event?.request ?? "which does not exist yet"}`,
@@ -65,50 +66,93 @@ export const stores = {
           ] as const,
         })
         check(position === rows && event?.stream === stream, explain, ...(before === undefined ? [] : [before]))
+        if (event === undefined) return
+        const required = `${boughtIn(event)} cents of ${isPayment(stream) ? payerOf(stream) : "no user"}`
+        const seen = `${cents} cents of ${user || "no user"}`
+        check(seen === required, () => `row ${rows} of the analytical store has ${seen}, but its event has ${required}`)
       })
-      on(did(Reported), (report) => {
-        if (report.rows !== rows) return
-        const user = Object.keys(sums).find((each) => sums[each] !== report.sums[each])
-        if (user === undefined) return
-        check(false, () => ({
-          because: `a report says that ${user} has spent ${report.sums[user] ?? 0}, but the correct sum is ${sums[user]}`,
-          required: `${sums[user]}`,
-          seen: `${report.sums[user] ?? 0}`,
-        }))
+      on(calls(Application, "report"), ({ id }) => void reports.set(id, rows))
+      on(answers(Application, "report"), ({ id, answer }, at) => {
+        const least = reports.get(id) ?? 0
+        reports.delete(id)
+        check(
+          answer.rows >= least && answer.rows <= log.length,
+          () =>
+            `${at.node} gets a report on ${answer.rows} rows, but the analytical store had ${least} and the log has ${log.length}`,
+        )
+        const sums: Record<string, number> = {}
+        for (const event of log.slice(0, answer.rows).filter(({ stream }) => isPayment(stream))) {
+          sums[payerOf(event.stream)] = (sums[payerOf(event.stream)] ?? 0) + boughtIn(event)
+        }
+        for (const user of Object.keys({ ...sums, ...answer.sums })) {
+          const [required, seen] = [`${sums[user] ?? 0}`, `${answer.sums[user] ?? 0}`]
+          check(seen === required, () => ({
+            because: `a report says that ${user} has spent ${seen}, but the correct sum is ${required}`,
+            required,
+            seen,
+          }))
+        }
       })
     },
   ),
+  "the-sink-catches-up": eventually(
+    "After faults stop, the analytical store has a row for every event in the log.",
+    did(Sunk),
+    ({ on, parameters: { sink = 0 } }) => {
+      let head = 0
+      const stored = new Set<number>()
+      on(opened, (part) => {
+        if (part === "store") head = 0
+        if (part === "sink") stored.clear()
+      })
+      on(did(Happened), ({ event }) => {
+        head = event.position
+      })
+      on(did(Sunk), ({ sale }) => void stored.add(sale.position))
+      return () =>
+        sink === 0 || stored.size >= head ? undefined : `the analytical store has ${stored.size} of ${head} events`
+    },
+  ),
   "two-stores-agree": eventually(
-    "Reads that have switched to the new store match the log. After faults stop, both stores agree.",
+    "Reads from the new store match the log. After faults stop, both stores agree.",
     labelled,
     ({ on, parameters: { catalogue = 0 } }) => {
       const old = new Map<string, readonly Label[]>()
       const anew = new Map<string, string>()
       const kept = new Map<string, At>()
+      const withdrawn = { old: new Set<string>(), anew: new Set<string>() }
+      /** A shadow read that differed although the product had not changed since. */
+      let mismatch: Explanation | undefined
       /** What the new store has shown when it was asked alone, and was not so in the log when it had come so far. */
       let wrong: Explanation | undefined
       on(opened, (part) => {
-        if (part === "store") old.clear()
-        if (part === "catalogue") anew.clear()
+        if (part === "store") for (const known of [old, withdrawn.old]) known.clear()
+        if (part === "catalogue") for (const known of [anew, withdrawn.anew]) known.clear()
       })
+      on(did(Happened), ({ event }) => void (event.body._tag === "withdrawn" && withdrawn.old.add(event.stream)))
       on(labelled, ({ product, position, label }, at) => {
         old.set(product, [...(old.get(product) ?? []), { label, position, at }])
       })
       on(did(Kept), ({ product, as }, at) => {
         anew.set(product, as.label)
         kept.set(product, at)
+        withdrawn.anew[as.withdrawn ? "add" : "delete"](product)
       })
-      on(answers(Application, "look"), ({ answer: { moved, saw, label } }, at) => {
+      on(answers(Application, "look"), ({ answer: { moved, saw, label, agrees } }, at) => {
         const then = old.get(saw.key)?.findLast((each) => each.position <= saw.position)
-        if (!moved || then === undefined || then.label === label || wrong !== undefined) return
-        const is = label || "nothing"
+        const [was, is] = [then?.label ?? "nothing", label || "nothing"]
+        if (agrees === false && then === old.get(saw.key)?.at(-1)) {
+          const because = `${at.node} reads ${was} for ${saw.key}, but a shadow read of the new store returns another label`
+          mismatch ??= { because, steps: [[at, `${at.node} compares both stores`]] }
+        }
+        if (!moved || was === is || wrong !== undefined) return
         wrong = {
-          because: `${saw.key} is ${then.label} in the log, but the new store returns ${is}`,
-          required: then.label,
+          because: `${saw.key} is ${was} in the log, but the new store returns ${is}`,
+          required: was,
           seen: is,
           since: at,
           steps: [
-            [then.at, `${saw.key} is ${then.label} from now on`],
+            [then?.at, `${saw.key} is ${was} from now on`],
             [kept.get(saw.key), `the new store saves it as ${is}`],
             [at, `a read from only the new store returns ${is}`],
           ],
@@ -121,7 +165,14 @@ export const stores = {
           return last === undefined || anew.get(product) === last.label ? [] : [[product, last] as const]
         })
         const [first] = differing
-        if (first === undefined) return undefined
+        if (first === undefined) {
+          const [extra] = [...anew].find(([product, label]) => label !== "" && !old.has(product)) ?? []
+          if (extra !== undefined) return `${extra} has a label only in the new store`
+          const gone = [...withdrawn.old, ...withdrawn.anew].find(
+            (one) => withdrawn.old.has(one) !== withdrawn.anew.has(one),
+          )
+          return gone === undefined ? mismatch : `${gone} is withdrawn in only one of the two stores`
+        }
         const [product, { label }] = first
         return {
           because: `${product} is ${label} in the old store and ${anew.get(product) ?? "missing"} in the new one`,
@@ -133,14 +184,14 @@ export const stores = {
     },
   ),
   "references-dangle-briefly": always(
-    "Without faults, an item whose product was withdrawn is removed within 1 s.",
+    "Without faults, an item whose product was withdrawn is removed within 1 s. No other item is ever removed.",
     (watch) => {
       const calm = undisturbed(watch)
-      let known = new References()
+      let known = new Dangling()
       const since = new Map<string, At>()
       const look = (at: At) => {
         if (watch.parameters.catalogue === 0 || since.size === 0) return
-        for (const { item, payment, product } of known.dangling) {
+        for (const { item, payment, product } of known.items) {
           const gone = since.get(item) ?? at
           const age = at.time - gone.time
           if (age === 0 || age > calm()) continue
@@ -156,12 +207,22 @@ export const stores = {
         }
       }
       watch.on(opened, (part) => {
-        if (part === "store") known = new References()
+        if (part === "store") known = new Dangling()
       })
       watch.on(did(Happened), ({ event }, at) => {
+        const { body, stream } = event
+        if (
+          body._tag === "struck" &&
+          !known.items.some(({ item, payment }) => item === body.item && payment === stream)
+        ) {
+          watch.check(
+            false,
+            () => `${body.item} is removed from ${stream}, which has no such item of a withdrawn product`,
+          )
+        }
         look(at)
         known.take(event)
-        for (const { item } of known.dangling) since.set(item, since.get(item) ?? at)
+        for (const { item } of known.items) since.set(item, since.get(item) ?? at)
       })
       // Where nobody strikes it, nothing else may ever happen.
       watch.on(sends, (_, at) => look(at))
@@ -171,13 +232,13 @@ export const stores = {
     "After faults stop, every item whose product was withdrawn is removed from its payment.",
     withdrawals,
     ({ on, parameters: { catalogue = 0 } }) => {
-      let known = new References()
+      let known = new Dangling()
       on(opened, (part) => {
-        if (part === "store") known = new References()
+        if (part === "store") known = new Dangling()
       })
       on(did(Happened), ({ event }) => known.take(event))
       return () => {
-        const [first] = catalogue === 0 ? [] : known.dangling
+        const [first] = catalogue === 0 ? [] : known.items
         return first && `${first.item} of ${first.payment} refers to ${first.product}, which is withdrawn`
       }
     },

@@ -1,8 +1,23 @@
 /** What must hold of the read side: a view is a fold of the log, event by event, however often it is interrupted or built anew. */
-import { type At, always, eventually, facts, merge, monotonicReads, readYourWrites, sometimes, undisturbed } from "#kit"
+import {
+  type At,
+  always,
+  answers,
+  calls,
+  eventually,
+  everything,
+  facts,
+  merge,
+  monotonicReads,
+  readYourWrites,
+  sometimes,
+  undisturbed,
+} from "#kit"
+import { Kind } from "#world"
 import { viewsOf } from "../design.ts"
 import { accesses, did, Folded, found, Happened, Lost, opened, Regained, Resumed, Switched } from "../facts.ts"
 import { Tables } from "../model.ts"
+import { Application } from "../protocol.ts"
 import type { Changes, Row } from "../views/row.ts"
 
 type Fields = Readonly<Record<string, unknown>>
@@ -65,6 +80,23 @@ export const views = {
       watch.on(did(Happened), ({ event }, at) => {
         happened[event.position] = at
       })
+      /** How long a view may take for an event that happened `late` ms ago. */
+      const limit = (view: string, late: number, now: number): number =>
+        recent + (busy.get(view) ?? []).filter((time) => time >= now - late).length * work * views
+      const reached = new Map(viewsOf({ views }).map((view) => [view, 0]))
+      watch.on(did(Folded), ({ view, position }) => void reached.set(view, Math.max(position, reached.get(view) ?? 0)))
+      // An event may never be applied. Waiting for twice the limit lets an event that is only late be reported with its delay.
+      watch.on(everything(Kind.send), (_, at) => {
+        for (const [view, position] of reached) {
+          const since = happened[position + 1]
+          const late = at.time - (since?.time ?? at.time)
+          if (late <= 2 * recent || late > calm() || late <= 2 * limit(view, late, at.time)) continue
+          watch.check(false, () => ({
+            because: `${view} has not applied event ${position + 1} after ${Math.round(late)} ms`,
+            steps: [[since, `event ${position + 1} happens`]],
+          }))
+        }
+      })
       watch.on(facts(Folded), ({ view, position }, at) => {
         const times = busy.get(view) ?? []
         busy.set(view, times)
@@ -72,8 +104,7 @@ export const views = {
         const since = happened[position]
         const late = at.time - (since?.time ?? at.time)
         if (late > calm()) return
-        const done = times.length - times.findIndex((time) => time >= at.time - late)
-        const most = recent + done * work * views
+        const most = limit(view, late, at.time)
         watch.check(late <= most, () => ({
           because: `${view} applies event ${position} ${Math.round(late)} ms after it happened`,
           required: `at most ${most} ms`,
@@ -175,8 +206,8 @@ export const views = {
     },
   ),
   "rebuild-equals-live": always(
-    "A rebuilt view has exactly the same rows as the view that it replaces.",
-    ({ on, check }) => {
+    "An acknowledged rebuild replaces the view, and the new view has exactly the same rows as the old one.",
+    ({ on, check, parameters: { views = 1 } }) => {
       const live = new Map<string, Changes>()
       /** Brings a view up to date, and returns what it showed before. */
       const follow = (fact: (typeof Folded | typeof Resumed | typeof Switched)["Type"]): Changes => {
@@ -187,6 +218,17 @@ export const views = {
         return before
       }
       on(opened, (part) => void live.delete(part))
+      const called = new Map<string, At>()
+      const replaced = new Map<string, At>()
+      on(calls(Application, "rebuild"), ({ id }, at) => void called.set(id, at))
+      on(facts(Resumed, Switched), (fact, at) => {
+        if (fact._tag === "Switched" || fact.emptied) replaced.set(fact.view, at)
+      })
+      on(answers(Application, "rebuild"), ({ id, call }, at) => {
+        const view = `p${(call.view % views) + 1}`
+        if ((replaced.get(view)?.entry ?? -1) > (called.get(id)?.entry ?? 0)) return
+        check(false, () => `${at.node} gets an acknowledgement for a rebuild of ${view}, but ${view} was not rebuilt`)
+      })
       on(found(Folded, Resumed, Switched), (fact) => void follow(fact))
       on(facts(Folded, Resumed, Switched), (fact, at) => {
         const before = follow(fact)
