@@ -3,7 +3,8 @@
  * order through a sharded store, a queue and a log of events, and shows the page that a view has made of it. Pictures come from the
  * nearest edge, and stocks through a cache. It keeps nothing itself: it uses the other systems of its run.
  *
- * Guarantees: an order that was confirmed is in the store, in the queue and in the log; and the page that confirms it shows it.
+ * Guarantees: an order that was confirmed is in the store, in the queue and in the log; and the page that confirms it shows it,
+ * with the total of all orders for the same payment. Customers get the region, picture and stock that the other systems returned.
  * Does not guarantee: that an order which got no answer has not been placed, or that half of one is undone.
  * Breaks when: a customer is told before the other systems were asked (`confirm=at-once`), or the page comes through a session
  * that has not seen the order (`page=other-session`).
@@ -16,19 +17,24 @@ import {
   type At,
   always,
   answers,
+  calls,
   client,
   defineSystem,
   deliveries,
   eventually,
+  type Forward,
   type Forwarded,
   labels,
   latest,
   monotonicClock,
   neighbour,
   type Refused,
+  returns,
+  sends,
   serve,
   sometimes,
   Unknown,
+  type Watch,
 } from "#kit"
 import { everyRegion } from "#systems/geodns"
 import { counterexamples } from "./counterexamples.ts"
@@ -47,7 +53,10 @@ const Event = {
 }
 const Events = RpcGroup.make(
   Rpc.make("add", { payload: Event, success: Schema.Struct({ wrote: Position }) }),
-  Rpc.make("show", { payload: { payment: Schema.Int, view: Schema.Int }, success: Schema.Struct({ saw: Position }) }),
+  Rpc.make("show", {
+    payload: { payment: Schema.Int, view: Schema.Int },
+    success: Schema.Struct({ saw: Position, shows: Schema.String }),
+  }),
 )
 const cache = Schema.Literals(["hit", "miss"])
 const Pictures = RpcGroup.make(
@@ -56,26 +65,35 @@ const Pictures = RpcGroup.make(
     success: Schema.Struct({ hits: Schema.Int }),
   }),
 )
-const Stocks = RpcGroup.make(Rpc.make("read", { payload: { player: Schema.Int }, success: Schema.Struct({ cache }) }))
+const Stocks = RpcGroup.make(
+  Rpc.make("read", { payload: { player: Schema.Int }, success: Schema.Struct({ cache, score: Schema.Int }) }),
+)
 /** In the order in which an order comes to them. */
 const stages = ["store", "orders", "events"]
 
-/** Where the event of an order stands, and up to where the view had come that was shown; 0 where nobody has asked yet. */
-const sightings = { position: Schema.Int, shown: Schema.Int }
+/** The position of an order's event, the position of the view, and the page that the view returned; 0 and "" before the requests. */
+const sightings = { position: Schema.Int, shown: Schema.Int, page: Schema.String }
 /** Whether something was cached, and how many milliseconds it took. */
 const Loaded = Schema.Struct({ cache, millis: Schema.Int })
+const Stock = Schema.Struct({ ...Loaded.fields, count: Schema.Int })
 const Server = RpcGroup.make(
   Rpc.make("place", { success: Schema.Struct(sightings), error: Unknown }),
-  Rpc.make("stock", { success: Loaded, error: Unknown }),
+  Rpc.make("stock", { success: Stock, error: Unknown }),
 )
 const Shop = RpcGroup.make(
   Rpc.make("order", { success: Schema.Struct({ region: Schema.String, ...sightings }) }),
   /** A customer looks at a product. */
-  Rpc.make("browse", { success: Schema.Struct({ picture: Loaded, stock: Loaded }) }),
+  Rpc.make("browse", { success: Schema.Struct({ picture: Loaded, stock: Stock }) }),
 )
 
 /** Which in a row an operation is: that decides what it is about. A few of everything, so that customers meet. */
 const nthOf = (id: string): number => Number(/\d+/.exec(id)?.[0] ?? 0)
+
+/** What an operation orders or looks at. Clients of the event log use payments 0 to 3, so only the shop writes to these. */
+const itemOf = (id: string) => {
+  const nth = nthOf(id)
+  return { key: nth % 8, payment: 4 + (nth % 4), product: nth % 3, euros: 5 + (nth % 1000) }
+}
 
 /** Says how many milliseconds something took. */
 const timed = Effect.fnUntraced(function* <A, E, R>(effect: Effect.Effect<A, E, R>) {
@@ -114,6 +132,33 @@ const taken = deliveries.map(({ from, message }) => {
   const { id, outcome } = message as Forwarded & { readonly outcome: { readonly _tag: string } }
   return outcome._tag === "ok" ? { id, stage: from.split(".")[0] ?? "" } : undefined
 })
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** Looks up a request to another system and its response, by the id of the request and the name of the system. */
+const exchanges = (on: Watch["on"]) => {
+  const all = new Map<string, { readonly request: Fields; response?: Fields | undefined }>()
+  const keyOf = (id: string, proxy: string) => `${id} ${proxy.split(".")[0]}`
+  on(sends, ({ to, message }) => {
+    const { _tag: tag, id, call } = (message ?? {}) as Forward
+    if (tag === "Forward") all.set(keyOf(id, to), { ...all.get(keyOf(id, to)), request: call as Fields })
+  })
+  on(deliveries, ({ from, message }) => {
+    const { _tag: tag, id, outcome } = (message ?? {}) as Forwarded
+    const exchange = tag === "Forwarded" ? all.get(keyOf(id, from)) : undefined
+    if (exchange !== undefined) exchange.response = (outcome as { readonly value?: Fields }).value
+  })
+  return (id: string, system: string) => all.get(`${id} ${system}`)
+}
+
+/** The fields that a request to a stage must have in order to save an order. */
+const requiredBy = (stage: string, id: string): Fields => {
+  const { key, ...item } = itemOf(id)
+  return { store: { key }, orders: { declines: "" }, events: item }[stage] ?? {}
+}
+
+const totalOf = (ids: readonly string[]): string =>
+  `${ids.length} items for ${ids.reduce((sum, id) => sum + itemOf(id).euros, 0)}`
 
 export const shop = defineSystem({
   name: "shop",
@@ -164,24 +209,30 @@ export const shop = defineSystem({
         const stocks = neighbour(Stocks, through("cache"), patience)
 
         /** Hands an order to the queue and to the log of events, and shows it. */
-        const complete = Effect.fnUntraced(function* (id: string, nth: number) {
-          const [payment, product] = [nth % 4, nth % 3]
+        const complete = Effect.fnUntraced(function* (id: string) {
+          const { payment, product, euros } = itemOf(id)
           yield* orders.order({ declines: "" }, id)
-          const { wrote } = yield* events.add({ payment, product, euros: 5 + nth, build: 2, currency: "EUR" }, id)
-          const { saw } = yield* page.show({ payment, view: 0 }, `${id}.page`)
-          return { position: wrote.position, shown: saw.position }
+          const { wrote } = yield* events.add({ payment, product, euros, build: 2, currency: "EUR" }, id)
+          const { saw, shows } = yield* page.show({ payment, view: 0 }, `${id}.page`)
+          return { position: wrote.position, shown: saw.position, page: shows }
         })
         const place = Effect.fnUntraced(function* (id: string) {
-          const nth = nthOf(id)
-          yield* store.put({ key: nth % 8 }, id)
-          if (design.confirm === "when-done") return yield* complete(id, nth)
-          yield* Effect.forkDetach(complete(id, nth))
-          return { position: 0, shown: 0 }
+          yield* store.put({ key: itemOf(id).key }, id)
+          if (design.confirm === "when-done") return yield* complete(id)
+          yield* Effect.forkDetach(complete(id))
+          return { position: 0, shown: 0, page: "" }
         })
         const orUnknown = Effect.mapError(({ reason }: Refused | Unknown) => new Unknown({ reason }))
         return serve(Server, {
           place: (_, { id }) => orUnknown(place(id)),
-          stock: (_, { id }) => orUnknown(timed(stocks.read({ player: nthOf(id) % 3 }, id))),
+          stock: (_, { id }) =>
+            orUnknown(
+              Effect.map(timed(stocks.read({ player: itemOf(id).product }, id)), ({ score, cache, millis }) => ({
+                cache,
+                millis,
+                count: score,
+              })),
+            ),
         })
       },
     },
@@ -217,7 +268,12 @@ export const shop = defineSystem({
       ({ on }) => {
         const has = new Set<string>()
         const confirmed = new Map<string, At>()
-        on(taken, ({ id, stage }) => void has.add(`${id} ${stage}`))
+        const exchange = exchanges(on)
+        on(taken, ({ id, stage }) => {
+          const request = exchange(id, stage)?.request
+          const isRight = Object.entries(requiredBy(stage, id)).every(([name, value]) => request?.[name] === value)
+          if (isRight) has.add(`${id} ${stage}`)
+        })
         on(answers(Shop, "order"), ({ id }, at) => void confirmed.set(id, at))
         return () => {
           for (const [id, at] of confirmed) {
@@ -242,7 +298,7 @@ export const shop = defineSystem({
         const told = new Map<string, At>()
         on(taken, ({ id, stage }, at) => void (stage === "events" && told.set(id, at)))
         on(answers(Shop, "order"), ({ id, answer: { position, shown } }, at) => {
-          if (position === 0) return
+          if (position === 0) return check(false, () => `${at.node} gets a confirmation for ${id} without a page`, at)
           check(shown >= position, () => ({
             because: `the event of ${id} is at position ${position}, but the page shows position ${shown}`,
             required: `a page at position ${position} or later`,
@@ -253,6 +309,57 @@ export const shop = defineSystem({
               [at, `the customer gets a confirmation page without ${id}`],
             ],
           }))
+        })
+      },
+      { assumes: [] },
+    ),
+    "pages-match-the-orders": always(
+      "A confirmation page shows the number and total of the payment's orders up to the page's position. An unconfirmed order may be included.",
+      ({ on, check }) => {
+        /** The position of each order that may have an event; undefined while it is unknown. */
+        const positions = new Map<string, number | undefined>()
+        on(calls(Shop, "order"), ({ id }) => void positions.set(id, undefined))
+        on(returns(Shop, "order"), ({ id, outcome }, at) => {
+          if (outcome._tag === "refused") positions.delete(id)
+          // `confirmed-orders-are-shown` reports a confirmation without a page.
+          if (outcome._tag !== "ok" || outcome.value.position === 0) return
+          const { position, shown, page } = outcome.value
+          const [rival] = [...positions].find(([, other]) => other === position) ?? []
+          check(rival === undefined, () => `${rival} and ${id} are both confirmed at position ${position}`)
+          positions.set(id, position)
+          const { payment } = itemOf(id)
+          const orders = [...positions].filter(([other]) => itemOf(other).payment === payment)
+          const certain = orders.flatMap(([other, place]) => (place !== undefined && place <= shown ? [other] : []))
+          const possible = new Map([[totalOf(certain), certain]])
+          for (const [other] of orders.filter(([, place]) => place === undefined)) {
+            for (const ids of [...possible.values()]) possible.set(totalOf([...ids, other]), [...ids, other])
+          }
+          const total = page === "nothing" ? totalOf([]) : (page.split(" of ")[0] ?? "")
+          check(possible.has(total), () => ({
+            because: `${at.node}'s page for ${id} shows "${page}", but the orders for payment ${payment} come to ${totalOf(certain)}`,
+            reason: "a wrong total",
+            required: totalOf(certain),
+            seen: total,
+          }))
+        })
+      },
+    ),
+    "responses-match-their-sources": always(
+      "A customer gets the region that GeoDNS chose, the CDN's result for the picture, and the product's stock from the cache.",
+      ({ on, check }) => {
+        const exchange = exchanges(on)
+        on(answers(Shop), ({ id, answer }, at) => {
+          const compare = (what: string, seen: unknown, required: unknown) =>
+            check(seen === required, () => `${at.node} gets ${seen} as ${what} (${id}), but the source has ${required}`)
+          if ("region" in answer)
+            return compare("the region", answer.region, exchange(`${id}.name`, "names")?.response?.region)
+          const { request, response } = exchange(id, "cache") ?? {}
+          const { product } = itemOf(id)
+          compare("the product", request?.player, product)
+          compare(`the stock of product ${product}`, answer.stock.count, response?.score)
+          compare("the cache status of the stock", answer.stock.cache, response?.cache)
+          const hits = exchange(`${id}.picture`, "cdn")?.response?.hits
+          compare("the number of cached pictures", answer.picture.cache === "hit" ? 1 : 0, hits)
         })
       },
       { assumes: [] },
