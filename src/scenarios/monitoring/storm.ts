@@ -16,6 +16,12 @@ export const monitoringStorm = defineStory(
   {
     lines: [
       every(20_000, 80, (at, nth) => ({ at, client: 1 + (nth % 3), call: { _tag: calls[nth % calls.length] ?? "" } })),
+      every(
+        110_000,
+        16,
+        (at, nth) => ({ at, client: 1, call: { _tag: nth % 2 === 0 ? "servers" : "slowest" } }),
+        105_000,
+      ),
     ],
     faults: "pause:server1@2m+12m,skew:server2=+5s@5m+5m,crash:collector@20m+1m",
     calmAt: 30 * minute,

@@ -2,8 +2,8 @@
  * Metrics, logs, alerts and traces of a few servers, and what a dashboard makes of them (004:657 to 850).
  *
  * Guarantees: a percentile is that of all requests; a log stands in the order of causes and says what it lacks; whoever is woken has a
- * reason, and whoever has to be is.
- * Does not guarantee: that anything is known of the time in which nobody looked.
+ * reason, and whoever has to be is. Without faults, the log, the dashboard and the traces show the orders that clients sent.
+ * Does not guarantee: that anything is known of the time in which nobody looked, or that log lines survive a crash.
  * Breaks when: percentiles are averaged, lines are ordered by clocks that differ, or each sample wakes somebody.
  */
 import {
@@ -14,29 +14,56 @@ import {
   calls,
   client,
   defineSystem,
+  deliveries,
   facts,
   labels,
   latest,
+  requests,
   starts,
+  undisturbed,
   type Watch,
 } from "#kit"
 import { agent } from "./agent.ts"
+import { clients, ordersSent, pathLength } from "./clients.ts"
 import { collector, sayRow } from "./collector.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { designs } from "./design.ts"
 import { DashboardPicture } from "./picture.ts"
-import { Alerted, Collector, type LogLine, Looked, Monitoring, nameOf, Took } from "./protocol.ts"
+import { Alerted, Collector, type LogLine, Looked, Monitoring, nameOf, type Report, Took } from "./protocol.ts"
 import { Server, server } from "./server.ts"
 
+/** Reports as they reach the collector. Decoding their log lines would cost more than all checks together. */
+const reported = deliveries.map(({ from, message }) => {
+  const { _tag: tag, payload } = (message ?? {}) as { readonly _tag?: string; readonly payload?: Report }
+  return tag === "report" && payload !== undefined ? { from, processor: payload.processor } : undefined
+})
+
+/** Health checks, corrected by the reports that reached the collector. Its own verdict counts only where timing could decide. */
+const healthChecks = (watch: Watch, see: (name: string, isWell: boolean, at: At) => void): void => {
+  const pause = (watch.parameters.interval ?? 0) * 1000
+  const calm = undisturbed(watch, ({ target }) => !/^server\d+$/.test(target))
+  const reports = new Map<string, { readonly time: number; readonly isBusy: boolean }>()
+  watch.on(reported, ({ from, processor }, { time }) => void reports.set(from, { time, isBusy: processor > 90 }))
+  watch.on(facts(Looked), ({ server: name, isWell }, at) => {
+    const { time = 0, isBusy = false } = reports.get(name) ?? {}
+    const age = (at.time - time) / pause
+    const isClear = reports.has(name) && calm() > 3 * pause && age > 0 && Math.abs(age - 1.5) > 0.25
+    see(name, isClear ? age < 1.5 && !isBusy : isWell, at)
+  })
+}
+
 /** For how many looks a server has been ill, as far as there was no gap between them. */
-const illness = ({ on, parameters }: Watch) => {
+const illness = (watch: Watch, see: Parameters<typeof healthChecks>[1]) => {
+  const { on, parameters } = watch
   const pause = (parameters.interval ?? 0) * 1000
   const looks = new Map<string, { readonly illSince: number | undefined; readonly time: number }>()
   on(starts, (_, { node }) => void (node.endsWith("collector") && looks.clear()))
-  on(facts(Looked), ({ server: name, isWell }, { time }) => {
+  healthChecks(watch, (name, isWell, at) => {
+    const { time } = at
     const before = looks.get(name)
     const isGap = before === undefined || time - before.time > 2 * pause
     looks.set(name, { illSince: isWell ? undefined : ((isGap ? undefined : before.illSince) ?? time), time })
+    see(name, isWell, at)
   })
   return (name: string, time: number) => (time - (looks.get(name)?.illSince ?? time)) / pause
 }
@@ -53,6 +80,9 @@ const traces = (lines: readonly LogLine[]): { readonly kept: number; readonly wh
   const kept = all.filter((own) => own.some(({ isKept }) => isKept))
   return { kept: kept.length, whole: kept.filter((own) => own.every(({ isKept }) => isKept)).length }
 }
+
+/** Sampling is random, so only an outcome that is less likely than this counts as a violation. */
+const implausible = 1e-8
 
 const sumOf = (all: readonly number[]): number => all.reduce((sum, each) => sum + each, 0)
 
@@ -93,11 +123,18 @@ export const monitoring = defineSystem({
   invariants: {
     "percentiles-are-accurate": always(
       "The p99 on the dashboard is within 20 % of the true p99 of all requests.",
-      ({ on, check }) => {
+      (watch) => {
+        const { on, check } = watch
+        const { calm, due } = ordersSent(watch)
+        const arrived = new Map<string, number>()
+        on(requests(Server, "handle"), (_, at) => void arrived.set(`${at.node} ${at.operation}`, at.time))
         const took = new Map<string, number[]>()
         let slowest: { readonly millis: number; readonly at: At } | undefined
         const asked = lastCall(on, "p99")
-        on(facts(Took), ({ process, millis }, at) => {
+        on(facts(Took), ({ process, millis: claimed }, at) => {
+          // A server's own measurement counts only where a fault may have disturbed its clock or paused it.
+          const measured = at.time - (arrived.get(`${at.node} ${at.operation}`) ?? Number.NaN)
+          const millis = measured < calm() ? measured : claimed
           if (millis > (slowest?.millis ?? 0)) slowest = { millis, at }
           const all = took.get(process) ?? []
           all.push(millis)
@@ -106,7 +143,15 @@ export const monitoring = defineSystem({
         on(answers(Monitoring, "p99"), ({ answer: { millis, of } }, at) => {
           const all = Object.entries(of).flatMap(([name, many]) => took.get(name)?.slice(0, many) ?? [])
           const truth = all.toSorted((one, other) => one - other)[Math.ceil(0.99 * all.length) - 1]
-          if (truth === undefined) return
+          const least = due(at).length * pathLength
+          check(
+            all.length >= least,
+            () => `the p99 covers ${all.length} requests, but servers have handled at least ${least}`,
+          )
+          // The requests of other systems' servers are not recorded.
+          if (watch.parameters.servers === 0) return
+          if (truth === undefined)
+            return check(millis === 0, () => `the dashboard shows ${Math.round(millis)} ms for no requests`)
           check(millis >= truth * 0.8 && millis <= truth * 1.2, () => ({
             because: `the dashboard shows ${Math.round(millis)} ms, but the true p99 is ${Math.round(truth)} ms`,
             steps: [
@@ -132,36 +177,52 @@ export const monitoring = defineSystem({
       )
     }),
     "dropped-lines-are-reported": always(
-      "The log contains every line, or reports how many were dropped.",
-      ({ on, check }) =>
-        on(logs, ({ lines, dropped }) => {
+      "The log contains every line, or reports how many were dropped. Only a crash may lose a server's latest lines unnoticed.",
+      (watch) => {
+        const { on, check } = watch
+        const { due } = ordersSent(watch)
+        on(logs, ({ lines, dropped }, at) => {
+          const orders = new Set(due(at).map(({ id }) => id))
+          const least = 2 * pathLength * orders.size
+          const accounted = lines.filter(({ request }) => orders.has(request)).length + sumOf(Object.values(dropped))
+          if (least > 0)
+            check(
+              accounted >= least,
+              () => `${orders.size} orders wrote ${least} lines, but the log accounts for ${accounted}`,
+            )
           for (const [name, own] of Map.groupBy(lines, (line) => line.process)) {
             const written = Math.max(...own.map(({ number }) => number))
             const known = own.length + (dropped[name] ?? 0)
             check(known === written, () => `${name} wrote ${written} lines, but the log accounts for ${known}`)
           }
-        }),
+        })
+      },
     ),
-    "traces-are-complete": always("A trace is sampled either completely or not at all.", ({ on, check }) => {
-      const [ordered, asked] = [lastCall(on, "order"), lastCall(on, "log")]
-      on(logs, ({ lines }, at) => {
-        const { kept, whole } = traces(lines)
-        check(whole === kept, () => ({
-          because: `${whole} of ${kept} sampled traces are complete`,
-          steps: [
-            [ordered(), "an order passes through several servers, and each decides whether to sample it"],
-            [asked(), "an operator queries the traces"],
-            [at, `${whole} of ${kept} sampled traces are complete`],
-          ],
-        }))
-      })
-    }),
+    "traces-are-complete": always(
+      "A trace is sampled either completely or not at all, and some traces are sampled but not all.",
+      ({ on, check, parameters: { sample = 2 } }) => {
+        const [ordered, asked] = [lastCall(on, "order"), lastCall(on, "log")]
+        on(logs, ({ lines }, at) => {
+          const { kept, whole } = traces(lines)
+          const all = new Set(lines.map(({ request }) => request)).size
+          const chance = kept === 0 ? (1 - 1 / sample) ** all : whole === all ? (1 / sample) ** all : 1
+          check(chance > implausible, () => `${kept} of ${all} traces are sampled, although the rate is 1 in ${sample}`)
+          check(whole === kept, () => ({
+            because: `${whole} of ${kept} sampled traces are complete`,
+            steps: [
+              [ordered(), "an order passes through several servers, and each decides whether to sample it"],
+              [asked(), "an operator queries the traces"],
+              [at, `${whole} of ${kept} sampled traces are complete`],
+            ],
+          }))
+        })
+      },
+    ),
     "no-false-alerts": always(
       "No alert fires unless a server has been unhealthy for 10 check intervals in a row.",
       (watch) => {
-        const illFor = illness(watch)
         const courses = new Map<string, Course<boolean>>()
-        watch.on(facts(Looked), ({ server: name, isWell }, at) => {
+        const illFor = illness(watch, (name, isWell, at) => {
           const course =
             courses.get(name) ?? new Course((isWell) => `${name} ${isWell ? "is healthy" : "looks unhealthy"}`)
           courses.set(name, course)
@@ -179,10 +240,9 @@ export const monitoring = defineSystem({
     "no-missed-alerts": always(
       "An alert fires for every server that is unhealthy for 20 check intervals in a row.",
       (watch) => {
-        const illFor = illness(watch)
         const alerted = new Set<string>()
         watch.on(facts(Alerted), ({ server: name }) => void alerted.add(name))
-        watch.on(facts(Looked), ({ server: name, isWell }, { time }) => {
+        const illFor = illness(watch, (name, isWell, { time }) => {
           if (isWell) alerted.delete(name)
           if (illFor(name, time) < 20) return
           watch.check(
@@ -192,6 +252,7 @@ export const monitoring = defineSystem({
         })
       },
     ),
+    ...clients,
   },
   labels: labels(
     Monitoring,
