@@ -24,8 +24,10 @@ import {
   eventually,
   type Forward,
   type Forwarded,
+  faults,
   labels,
   latest,
+  leadsTo,
   monotonicClock,
   neighbour,
   type Refused,
@@ -135,27 +137,42 @@ const taken = deliveries.map(({ from, message }) => {
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Looks up a request to another system and its response, by the id of the request and the name of the system. */
+/** A request to another system. The outcome is missing until the response arrives. */
+interface Exchange {
+  readonly request: Fields
+  readonly sent: number
+  received?: number
+  response?: Fields | undefined
+  isOk?: boolean
+}
+
+/** Looks up an exchange by the id of the request and the name of the system. */
 const exchanges = (on: Watch["on"]) => {
-  const all = new Map<string, { readonly request: Fields; response?: Fields | undefined }>()
+  const all = new Map<string, Exchange>()
   const keyOf = (id: string, proxy: string) => `${id} ${proxy.split(".")[0]}`
-  on(sends, ({ to, message }) => {
+  on(sends, ({ to, message }, { time }) => {
     const { _tag: tag, id, call } = (message ?? {}) as Forward
-    if (tag === "Forward") all.set(keyOf(id, to), { ...all.get(keyOf(id, to)), request: call as Fields })
+    if (tag === "Forward" && !all.has(keyOf(id, to))) all.set(keyOf(id, to), { request: call as Fields, sent: time })
   })
-  on(deliveries, ({ from, message }) => {
+  on(deliveries, ({ from, message }, { time }) => {
     const { _tag: tag, id, outcome } = (message ?? {}) as Forwarded
     const exchange = tag === "Forwarded" ? all.get(keyOf(id, from)) : undefined
-    if (exchange !== undefined) exchange.response = (outcome as { readonly value?: Fields }).value
+    if (exchange === undefined) return
+    const { _tag: result, value } = outcome as { readonly _tag: string; readonly value?: Fields }
+    Object.assign(exchange, { received: time, response: value, isOk: result === "ok" })
   })
   return (id: string, system: string) => all.get(`${id} ${system}`)
 }
 
-/** The fields that a request to a stage must have in order to save an order. */
-const requiredBy = (stage: string, id: string): Fields => {
+/** Whether a request has the fields that a system needs in order to save an order. */
+const isRequestFor = (id: string, system: string, request: Fields | undefined): boolean => {
   const { key, ...item } = itemOf(id)
-  return { store: { key }, orders: { declines: "" }, events: item }[stage] ?? {}
+  const required: Fields = { store: { key }, orders: { declines: "" }, events: item }[system] ?? {}
+  return Object.entries(required).every(([name, value]) => request?.[name] === value)
 }
+
+/** A system that takes longer than this to respond counts as failed, in milliseconds. */
+const tooSlow = 4000
 
 const totalOf = (ids: readonly string[]): string =>
   `${ids.length} items for ${ids.reduce((sum, id) => sum + itemOf(id).euros, 0)}`
@@ -176,7 +193,7 @@ export const shop = defineSystem({
         "at-once": {
           description:
             "The server confirms an order once the store has saved it, before the queue and the event log have it.",
-          breaks: ["confirmed-orders-are-everywhere"],
+          breaks: ["confirmed-orders-are-everywhere", "confirmed-orders-are-shown"],
         },
       },
     },
@@ -270,9 +287,7 @@ export const shop = defineSystem({
         const confirmed = new Map<string, At>()
         const exchange = exchanges(on)
         on(taken, ({ id, stage }) => {
-          const request = exchange(id, stage)?.request
-          const isRight = Object.entries(requiredBy(stage, id)).every(([name, value]) => request?.[name] === value)
-          if (isRight) has.add(`${id} ${stage}`)
+          if (isRequestFor(id, stage, exchange(id, stage)?.request)) has.add(`${id} ${stage}`)
         })
         on(answers(Shop, "order"), ({ id }, at) => void confirmed.set(id, at))
         return () => {
@@ -289,7 +304,7 @@ export const shop = defineSystem({
           return undefined
         }
       },
-      { assumes: ["absence", "damage"] },
+      { assumes: ["damage"] },
     ),
     "confirmed-orders-are-shown": always(
       "The confirmation page for an order includes that order.",
@@ -363,6 +378,40 @@ export const shop = defineSystem({
         })
       },
       { assumes: [] },
+    ),
+    "calls-return": leadsTo(
+      "After faults stop, every call returns.",
+      calls(Shop).map(({ id }) => id),
+      returns(Shop).map(({ id }) => id),
+    ),
+    // The kit's `available` does not fit: the invariants of one system do not see the faults of the others.
+    available: always(
+      "Without faults, a customer's call fails only if another system has failed a correct request.",
+      (watch) => {
+        let hadFault = false
+        watch.on(faults, () => {
+          hadFault = true
+        })
+        const exchange = exchanges(watch.on)
+        watch.on(returns(Shop), ({ id, call, outcome }, at) => {
+          if (hadFault) return
+          const hasFailed = (one: Exchange | undefined) =>
+            one !== undefined && (one.isOk === false || (one.received ?? at.time) - one.sent > tooSlow)
+          const reads = [
+            exchange(`${id}.name`, "names"),
+            exchange(`${id}.picture`, "cdn"),
+            exchange(id, "cache"),
+            exchange(`${id}.page`, "events"),
+          ]
+          const writes = stages
+            .filter((stage) => isRequestFor(id, stage, exchange(id, stage)?.request))
+            .map((stage) => exchange(id, stage))
+          watch.check(
+            outcome._tag === "ok" || [...reads, ...writes].some(hasFailed),
+            () => `the ${call._tag} call of ${at.node} (${id}) fails, although no other system has failed`,
+          )
+        })
+      },
     ),
     "an-order-comes-back": sometimes(
       "An order passes through the store, the queue and the event log, and is confirmed to its customer.",
