@@ -2,7 +2,7 @@
  * Black-box invariants: they compare what operators see with the orders that clients sent. Monitoring may lose data during a
  * fault, so an order must appear only if no fault has happened since shortly before it.
  */
-import { type At, always, answers, calls, returns, undisturbed, type Watch } from "#kit"
+import { type At, always, answers, available, calls, leadsTo, returns, undisturbed, type Watch } from "#kit"
 import { type LogLine, Monitoring, nameOf } from "./protocol.ts"
 
 /** An order passes through this many servers, and each writes two log lines. */
@@ -79,6 +79,12 @@ const sum = (all: readonly (number | null)[]): number => all.reduce<number>((tot
 const shown = 10
 
 export const clients = {
+  "calls-return": leadsTo(
+    "After faults stop, every call returns.",
+    calls(Monitoring).map(({ id }) => id),
+    returns(Monitoring).map(({ id }) => id),
+  ),
+  available: available("Without faults, every order and every query succeeds.", Monitoring, { recovery: "10 seconds" }),
   "logs-match-the-orders": always(
     "Every log line belongs to an order that a client sent, comes from a server on its path, appears once and names its cause.",
     (watch) => {

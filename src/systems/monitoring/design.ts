@@ -31,6 +31,7 @@ export const designs = {
       daily: {
         description: "No alert ever fires, and an operator checks the dashboard once a day.",
         breaks: ["no-missed-alerts"],
+        unspecified: { "no-false-alerts": "This design has no alerts that could be false." },
       },
     },
   },

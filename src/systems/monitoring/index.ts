@@ -177,7 +177,7 @@ export const monitoring = defineSystem({
       )
     }),
     "dropped-lines-are-reported": always(
-      "The log contains every line, or reports how many were dropped. Only a crash may lose a server's latest lines unnoticed.",
+      "The log reports how many lines are missing in each gap. Without faults, it accounts for every line after one interval.",
       (watch) => {
         const { on, check } = watch
         const { due } = ordersSent(watch)
