@@ -23,7 +23,8 @@ export const deadlock = defineStory(
       every(400, 5, (at) => ask(at, 2, { _tag: "act", users: 2 }), 305),
     ],
     calmAt: 2500,
-    until: 6000,
+    // The run ends before the first client gives up, so the report is about the locks and not about the timeout.
+    until: 2750,
   },
   storms,
 )

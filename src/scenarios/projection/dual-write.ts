@@ -10,7 +10,8 @@ export const dualWrite = defineStory(
     summary: "Dual write: concurrent writes reach the old and the new store in different orders.",
     parts: part({
       design: { extract: "dual-write" },
-      parameters: { views: 0, catalogue: 1, clients: 3 },
+      // Reads stay with the old store, so the difference shows only when the two stores are compared.
+      parameters: { views: 0, catalogue: 1, clients: 3, shadow: 100 },
       // The new store is in another region: the way there takes longer than the disk of the old one.
       topology: { clients: ["east"], sync: [100, 300] },
     }),

@@ -36,6 +36,10 @@ export const projectionStorm = defineStory(
       every(310, 8, (at, nth) => ask(at, 2, { _tag: "look", product: nth % 3 }), 90),
       // Items are added during this report, before the first fault.
       ask(100, 4, { _tag: "report" }),
+      // A payment is settled and shown before the first fault.
+      add(240, 4, 6),
+      ask(280, 4, { _tag: "settle", payment: 6 }),
+      ask(320, 4, { _tag: "show", payment: 6, view: 0 }),
       // A user is renamed while a view is down that does not have the latest of their payments.
       add(740, 4, 4),
       ask(800, 4, { _tag: "rename", user: 1 }),

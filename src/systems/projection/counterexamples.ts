@@ -1,4 +1,155 @@
 /** Runs in which a flawed design violates more than its `breaks`. `npm run counterexamples -- projection` writes this file. */
 import type { Counterexamples } from "#kit"
 
-export const counterexamples: Counterexamples = {}
+export const counterexamples: Counterexamples = {
+  "capture=dual-write": {
+    "queries-match-the-log":
+      "sg1.hZNNa8JAEIb_yjBXNzCbKIGCIIKnerGaCi0e1mTVlKQ77gdY-ufLbiqk7aGXOezAC_O8-7zi5nG7O5He7dcVjG27Bm1b7bJe-fqS-YvOOnNGMQZ7R5eXMyKQcUypBFkUBJLKxK963h55fwovb7yMLAd4xRieauJprD56_e4TJramCbVP5epgzVDzMbRdM_yCYG10Hx9wVT3hD05srB-__ErP_0mXf9MPApPpplM8l3Rb0KRwKDCer4ElcA5xB9_BDgw7FCQ-sVbsg42ONkF12VBEcs9JPHwBZG6C",
+    "the-sink-catches-up":
+      "sg1.TZPBCsMgDIZfJeSsUFu6w25j9AUGPYyxg1NBmW2DVUoZe_dh24E5hRCS_B_5H3jJce-vjeugdFu0hs9ufHMlo7Jm5omQlVj_4LixpE7ARev1CqKqgLtqyPtkDYtomwNhXQKTOsshuQ5mjBsaCpNOas9NCtP-Ba_kvN5qKoWQ_Y5n7PoblvJctDrIBcshWSUyzEcaIAFUw-QlwdExw0Qzsop9UEmKKWQf6SQ932F9nz8ZCi4",
+  },
+  "capture=updated-at": {
+    "queries-match-the-log":
+      "sg1.rZRPS8QwEMW_SsjVFibttgsFFz0I4sHDgidPs2nclk2bmD8W_fQySVeKV-0plMwM8_J775Xf03f8en58kmzrtveo3Kh8OWGQQxkGVWpz5sVW2Kt0-wqAiRaA7aFhAipgbQNMNADEoQCGYs9wVzPXEACrghWT9VZE7GlFi5-TmkNa0zrTR5nPKjqTyTjFUfeZhugcZQDv-MPLkW9W_tVL_GOv-i-9nLLGBU5vcM0vWZUHUlLdigomf9cA3KzSpd_MaLTkjR_264J_jGrxaf5i3CUd_IzWDybwbldwP86XK3E0sGuh4PSkmR-JAbU5R5UrB-zNkr1m4hyUy0MGs-7jtVn9N41nl3yTClPSkvWqgp-Ik1T2NmqdLqcQ5N0usSjRhugorqLtMai-RNLhGwIo0F",
+    "the-sink-catches-up":
+      "sg1.lVQ9TwQhEP0rZFohAXbvNJtotLCwNWdlruAAj82xC_LhxsL_boA73dhJNSHMDO_Ne_MKD-XsnrjeUbR2WzKaxHE-ESmSNDqS7AGvab0Qd72lFPGIGGMbRCbThSI-foNEvy3sFerWXAlVkHjxOek5VTQ-OJVli3UOrgngkEer2tBzCMXqMMDjyzOskP2p1f2_1v53kUhO7goofcs4neI9o_SKbSgFDPUaOSt8EemPCDsMH6NeYu22uHCqQZyFj8YlGHoMhcLL6F1IMGwphvesQxukFElYd8y6ZRqh3NJE7_KcdGhNjDv_Plp3NsI0HkMVcE2sK694gGM4lHnVtLfR2vq4biMY-ioKKXzKoeyN7JVIWhGR4Gv_DQd0Ta",
+  },
+  "checkpoint=after": {
+    "positions-never-go-back":
+      "sg1.pZTNasMwDMdfRei6GCxnSbeeusFeYFAYjB0cx2lDu1jY9aH05YeSdXjHbr7YCPG39NPHOz7J2Q5v_BygnDYOaRRASU0yFWoXVCcdVJVor_BMbbSGB62BtAa1miyBemzsHpRrOoncGrBEYEnu-99US5K2F2-2508_nWZmHEOf3fL2OYalPbo8HvvZ5nKMsghwjS_bVyzyvlHL3KBlCi3zT60_5PhTQqZN3bSrlnK6M1pfR5Fp07Y0m7FCqZIHJmAD4WgZvr9LEDhhpasLur13Bw6jxIN2OPm4rIjBwFDjxxcFWHJ",
+    "queries-match-the-log":
+      "sg1.pVTBTsQgEP2VyVwtCUPZpHpaE_0BoyfjgVJqm-0uCMVq_HnDYg32ZLIcgHB4b3jvzTzjbVqP8u5jp6Hstrdo_GgCO6pZD2weDJvsK1alsKt0opacAwUgzoGpmRpguiULrD0tOu8pkDUoIlAkIMh0SpnUpVVdAi1LUVWXvuzU59Gc5rPRztsu6nw30duclDaOU5fTEb1PMwFv8P7pAQsJNlhUYNGFWBfVFQa7bMDeR7P89W9DKAtC_j_CX8sd7XdcUtPEcCU4X1vX0b7h1-dnrDD5asAROAF2Ug5-6AJYF7Di1RfqweiDs2OqB1U_G59HSi-gr_HlGwme3g",
+    "rebuild-equals-live":
+      "sg1.pZTNTsMwDMdfxfKVVrLTlgxO47AXQOKAJg4hTUW1jph0GZr28lPaTQoTAiFyyumn_4ftNT6k97za-DsL-bYF9xr7oS3dRzTDWA79PiGyWC_BqaohAmYiSJ9GE9zWBHpBUG5N1aRRZALDDIYVGK4hcK2vg1V5nqZNbsUctu59NzmW4Nto57-Lwc9DMkmckrUxhHQO8B5XT4-Yub9iccbib1jqDyyVsdQ_Wb_p-tHjuSwscN-7zy8lCy8bTTeK6LKnwsuFTrWkBh0IgyjwgxE4CxjBy4gFFUe0b85uxPdJIZpu58J8OjoFXYUvJwgphE",
+    "views-are-folds":
+      "sg1.pZRBb8IwDIX_iuUrRbJDS4ETOyBt10kcENohtClUdMRK6BDiz6PQgcKENCFyyumz37Ofl_gW3uJ9NV5_QJy2n9ocfF87069sU3pMYkuvpqlBSgTsISOCLCcYpgT5iML6MYFmBs0KNKf3Psbe6TIoE338Nrv9RZ04W7ZF9zets91CrNq6KS8uFq1zIfo4wdn8EyOlf1gcsfgBSz3BUhFLvcj6r68HGm9DE55mOfUU0TV3wtNRnmGCYSoGhEEU2EYL_BbxYMVjQskJi40ptmLr0AXqam9cdwoqBdUAv84wIsx",
+  },
+  "checkpoint=before": {
+    "copied-names-follow":
+      "sg1.XZPLCsJADEV_Zch6hE591LpTcCs-0EVFpI8UB9smzHQQ8edlaoXqJtvcnJtzhrpMVok-oN7dxdC2nFhjMWrSGu2opKqiB8gh1i-4MIoiJVQ3gkDEk6ADx8vTZtvoqwc4_sOVFv4YTp81Nm3XMRsqXN52kNAZ8n1OJWROV8WneGeM1x0WsD7u4QeNzwgSnEXT39d_JKuBgfFMhfPYWZDgo6NgJTgUVKUs-vVWEFuQgXxBfsP8zqR9PsiwJIMfaTIFlzci-E3",
+    "queries-match-the-log":
+      "sg1.pVTBTsQgEP2VyVwtCUMxqZ52Yzx4NTEejAdKqTTbXRCKjfHnDVtrsCeT5QCEw3vDe2_mBfd5Kbu_e36AstvekwmDieyoJm3ZZA0b3RtWpbCrdKKWnANFIM6BqYkaYLolB6w9zXrZcyBrUESgSECU-ZQyq0urugRalqKqLn_Zq8-jOU1no31wXdLL3aTglqS0aRi7JR0phDwT8Bbvnx6xkGCDRQUWXYh1UV3RunkD9jGY-a9_G0JZEPL_Ef5a7ml3zSU1TYpXgvO1dT3tGn5zfsYKs68GPIEX4Ebl4YcugvMRK159obZGH7wbcj3Ymt4Fs8yUXkBf4-s3FTEa",
+    "rebuild-equals-live":
+      "sg1.tZQxT8MwEIX_yskriXTnOKJiKgMDayRYKgYnuYgoaW2culXVP48upsKwMWBZlqend9-9u516lNM8vzbHCfJpC9zGce5L_oh2Xsp5PIlEhvUGTlcaETaIQIigCUHXCBUhlDy1tSRxA5YILBkDgUwtz_03WLNenfO0vVTr7WXPh-NKzgfXxy79OQaXQrJaTMGIIcg6UA_q6aVRWfX_qGUyLfyrVuCD3QvTuHD4nZokUKjTyOcfPfO01YR3GvE2dp62NQlmaQiDJ_Aa3Gw9fHlbwPlFFVhcVffO3eTdKOZVy4MLnFbBoGGo1NsnuWVx",
+    "views-are-folds":
+      "sg1.pZRBSwMxEIX_yjBXtzCTZpviqR56KngQBEFE0s0sXdw2ITGK-OclXSuhiCLmlNObed-bmXu8Ku_u2j1uPNTb9jLIa5rZKLPejy5hUyM9QVNzTQScoCWC1hAsNIFZEiwMlRFkAssMlhVY1hBZt-dAdc3RuuIy2Le9HJ6PTkP0LnfTX3L003Bs8zC6I9Eux1jOAF7i-vYGK9dnWlxp8Tda6g9aqtJS_9T6ra8fPUY52H2JNieJZRq-sg28ag1dKKLTegZeLU3BX8ITCAxBgR9tgM_6CXxI2FDzjt1Ouqfgh9IgbqX3UaaT0Svo5_jwAQHWXn",
+  },
+  "checkpoint=memory": {
+    "queries-match-the-log":
+      "sg1.XZPBCsIwEER_JezVFNJopXr2KD1oQUGK1CSa2NbENLGKPy-pisXLHoedN7wdrPLHni822ZRXaGjb1QurRBs1pWMyclJEtT4BHoL9oqNpTAii4RAUJ7NpT87eK3VbbrMPwfGQV8lDG1M-GnFx_YbGau6Z69sJb3UYlGI4eFXzHh3z1gbfYQ7bfA2Deq3U3V_aTYkuwCkwvG2-aOvk28EJTUfxOCGAIRQQyMTIUKTr0qDPFy3SpgVM8BOYFKwyWoXgn0wEw5Hyc3qA4gUK9mb",
+    "rebuild-equals-live":
+      "sg1.VZPBDoIwDIZfpenVkXQTFDnpwRfQeNF4QJhhiDI3BjG-vBlohJ6b9v-_9j_hxtex7Pg-hnHajLw4VeWBfLq0skGlWj9ihPUHTswFEcREwIkguJa28N_HQw6Gh0sPMIRMjHGluTej09ddPhpMFv3c3GVNb046Uw8_0CsY7u6M8WnHBLeHHU7IDF0MWyW7iT_N1yKKVnHo7EwQIUOvWYLmoAXUVarhu9dCrS0yYm_MCpnddK28sH96iOFV4PkD9kR6",
+  },
+  "commit=buffered": {
+    "commands-match-the-log":
+      "sg1.TZO9DsIgFIVfhdyZJlBrNd0cdNA4-LsYB1qoNQEhLWiML28u1oThLtxwwvkO5wK7zeHYvhbPbFqQtG2NNUY85JAZ4Zsu853KtL0BTcn-2eVlyRjB4XlJOGMRnZHn9bZbYcQIrEiBCYl2nHgb9fAxRNdbGRofManQW0y0oFCHu5bxsAl9j4WHCpanPST-tKiVhkQiehx_Jb5RJUXkfD6b5GEACnFFHCcuJ1YLR0aBgVg3AGX0A0jh7qGCOrQt3v81p2Zw_QIrN82",
+    "copied-names-follow":
+      "sg1.XZRPi8IwEMW_yjBXU0hq1dqTexB6VXGXRTz0Twplk05Imy6rX35JqlC9DMNcHu838-aC-Wf5vT58jCo5wDxtFZlW1lFXaNlHDSlFv8jmWJ_g4s12m4IIJU4FiPUKBOeBXkennzzR5vZ1yx8kE6iSOTorvQQydL20r4aK2ns2xZ-W3RD4GUu1q6ZeOkt-7YJh6VpVT_fhrPVfATPcn4_4QvBN58owRNX7kDuxXPJFuvH3GAZgBJgYSBUGHqo9kOmRcXbHirRuB8ywdE3j8z0FqhnTgeP1HwVSeM",
+    "monotonic-reads":
+      "sg1.fZNNC8IwDIb_SsjVCu3chO2kB_HiaaAwxMO-hOG6lHY9iPjfJZtKD2Ih0BLa5n2S94xbXsX-kJ8KCN2maaCRhq5e8t8ORYj0Ay1aOVhLCYojlpCkEgWSAoqAYmb3A1bZsBRT3nU7jJMcY6nx9bxvvaV5Airf9c3cdW8tex0z3B1zDKT1RDcMH_ib-yrn-tuNSuUi4YKnIxgFJgLqSwPvOw7IOBRSPLAmrbsRM6z89cqOxuflBQ0RuO",
+    "no-reference-dangles":
+      "sg1.VZPLasMwEEV_Rcw2CoyMnSZZhVLostAUmlKykKVxbNAL2SKE_nyQ2lJ1M4t5MfcM9xPa1-NTcvhoxg9Wu835daSBIjlFay3dxdAMvOb6S67ZdrhlTQ5ig8hEhvjQFXxJvQ8vVoTnzVX-oWxrdlJnZUHeLLmlUArR66SWopRS9Pm5yKFPk9GlQaWY77rBHk5vR6ikGtmTgXpFzWFaRh3l9X_9zKFYNsuhg8Bds2oxX18SLAgWGuaNDOxnaGY-zMCRf4Hy1k4L7KFPQ2alv401dCiDhfMdCcqY",
+    "positions-never-go-back":
+      "sg1.VZM9D8JACIb_CmH1muD5MXSqg0NXEwdjHPppGttC7nqDGv-7odVYGQiEAXjhOeNO7XR7pCnDnDZh36hAPuqViujKUa4fZObSfsWzKw9bIlgSoUFW9y9QVur4kt27qh_GFcRxGYoproLj6ep5aNpyunRwTvnGGPfHA_6m1p5VYokWGzIjoGKT9ZiiwbEKsgSxwG0m8OnjgcWjIfPEgruuGTDGPNS1womvyxsGfT4",
+    "queries-match-the-log":
+      "sg1.XZNNawIxEIb_SphrdyFZ1K2eRHoRD5ZaaKGIZLOz3UBi0nwopX--JFWMvcwhE2Z4n-H5gMnL7im6zUGePClt-4roJPpa8yDGOoxYK_MJVQn2iq5pW0oJy2WWiids1j5mflG8DVvN7Hr1zG8s7-DxPkWz_FvjMWRM1pk-ipCjYnQmXZdW0EWp-vxBROeS_LCA99cdFFkV71BBOaJo-tGc_606STxfoGRxUyZcMjpvHiZ0CvnVIbGM2IYYxS25TPbEWA8VrX5AGK1lgAV0cRiS7X96DVPKrYb9LwYBw3",
+    "read-your-writes":
+      "sg1.i1ZyBIE03aIUX1cF5NwGslG3Mr-0SBesvVhJBzlMYaFmZGxoYKBgbmCgAKLNDAyUdJTyDRTyQfGMEUo5iUmpORBzUkqTS1AdmZOfn40qB3cnyLJUByMDA21TkPlgrkKBoUKBkUJ-TmKBAlRPsUJ-QbGSjoFOtVJyfm5uZomSlVJSaVoaKP8p1cYCAAx4of",
+    "rebuild-equals-live":
+      "sg1.VZTLCsIwEEV_ZZitFSZ9ia504QcouBBxkbapBFMb00YRf16mqVKzmoFhHod7c8INv-vlqIsdTN3mVOG1qebq7qXp5kY_uMUE6xdcnAgiWBCByAk4zhNif4p4CVJkMTiRZSPHFMp0Cs7IQpnQt_Jl_w9GVnyzla9G3fpBFL8yilB51wapDIsGeXjn-FPAFW4Pe_wDGKoifGj1ZHA_DHyIWouEZiLjxYccrAAbQ2ukhXFqB63tMKLojWXbNLrHFRa-rtnfwVB1iucPz6ce",
+    "references-dangle-briefly":
+      "sg1.dZO7bsMwDEV_heAaGZAU-dFMHeoUXdPXUHSQJTkx4ldlC4HTny-kNImDogsHgjgCj3g_UGyeH9ywTI5fGczTZk1prGmVGSIt221tosJWpqz9ac3knvXxLKYUeCgiSSFyx2kElvK7oPExOch4_5Y_vaQ7r1SAWoISNw6rcaetPJz42qnxdgupvYFeTo1px_Dv1zGCxtnOH0FCsHBVrYNu5axfYcIV5q8b_B9GZzB2hcUXGP8Lu2j0Csx9xugiFSSk_9RhcSYWgsZIMDSgZ9Bz6GrZw-9rA3T9gISSb1Rd01QjrrBwpTevzxnN32u2XQ8Jfv4AV2jf",
+    "the-sink-is-a-prefix":
+      "sg1.VZPLCsIwEEV_ZZh1AkkbLHXlQsGVK11JF-mLBq0JncQq_rzEtlC3w-UwXM694v54OL-9uJjTCOu1-a7hZB43bohr7oamNS9k616X5pKMQBJIIZChzb15xmul_goyvqsHPU6EOlQ-_l4wnN2JrGYnRZamSaDFKHvXbvInV2qj8kDI8BcFJ8ElEAMwAwmsI2SCfbCyfW88brEMbRvnN_muBZQSiy8ZNOM",
+    "two-stores-agree":
+      "sg1.TZPBCsMgDIZfJeSsoK7QslcYO6zrbeygnY6BRanKGHv5kdaBl1xCvoSP_De8nK6T4-vIpzO0acvvwMmNTVw_V0vzjdO_NTV0qgdFRSZkGOTHFEfSutaP18b6nfAoc65X1L_ZtjRRkUIO_UEV4m09iBKiguB1hEpIEGJCJtgX57Asr4xHNMU5AuzPbQTefwyd5w",
+    "views-are-folds":
+      "sg1.VZS7bsMwDEV_heBsA6YfjZ09HRJk6HsoOsgWjRqQIlWymj5-vpCaAuqigQIueA95-Yw3h7v7-evq-FSeIU_b-8JnXwrH5WyU9FjkSP-g1T1VFdTxKanviYG6YQDqNk2i99G8kZaP--PrdSxMbULX5ugcn4SO3QXP7j8YIaNnKz41n9Y0aeuMDNOaWHJwJo69LXAMi5KpOAXn4lXALe4ebjETU2JkhZlEAnFZ3eiHs7RSN9CmqUO0nf7AEtgajBIWLgoejPVYVMU3TkbrZcUtjmGeo8BvvsYKX34AaMgv",
+  },
+  "conflict=last-wins": {
+    "commands-match-the-log":
+      "sg1.hVTBCsIwDP2VkHMLXXcYePPg0YvgSXaoXaeDtilth4j479J14m4GAoFAyHsvLxfclxjbbjpq2LpNk3PKD4k7lfWd57vhlm7Itsx-uZOyEwJaIaARAmRNZEgCqAEqoq-syS1raiiYgno64_OCK0QaZl1rM0eqp3CdJztU-ecYi-lxh4fzCTcYk8l5eQu_cX-6PUNkWCAYCA0ECWRVgHWFBBQSMsFeqMmPdipboVUp88fkE777Dw5BfK",
+  },
+  "extract=dual-write": {
+    "queries-match-the-log":
+      "sg1.nZPJCsIwEIZfZZirCUxSBfUg9hk8iofYxgWjE5vUBfHdJdZK9STOYWB2_g9mjnmylbrOQg7dbzvWttraIPcmFhsZN1Y6XqPogm3R6WxABEolRwRSj8wBpC7Op2esAgpkAlbAGjgD7ieqb5L6C6Zj3jWHyrqIn1L-rpmldb8PJkR1HBdaTl7ZMKXekAgFJtUWvAKvgZ3x0HYA-4CCxA3tJVYmbcKyNk42_O-LBwXQQu",
+  },
+  "locks=wait": {
+    available:
+      "sg1.i1bKzDHJz3CNMsz0N1FAzm2JZYmZOdCshhSYsOAyMrO0NFIAYUMDAyUdpfzCMtN0cGAhh0tiMihZlhanFhUrWZmAbFbSUQIZkapQYKhQYKSQn5NYoFBQlJ9SmlxSrJBfUKykY6BTDUqk2cUglydmlijVxgIAdW8A",
+  },
+  "migrate=backfill-first": {
+    "every-release-works":
+      "sg1.XZPNCsIwEAZfZdlzAm1ptfoAXkT8P6iIxJpKaDQxmyIivrskIATvCzvMxxxwOV1v2pPZ74YzSGsLKby4k1oKkvxpXEfIUq0_cUVNUBDkg6wEnlej6h7FTRZ-nlWrbRBY_umyTjUBKJYaJ5S9M4TjUZ1gP3rj06sAjgzDXwk2B1uA0cKCdebSN57AWEKWsTfe1NWJmMZZNF2rtOatcuTxc_wCfIGA",
+    "other-services-work-on":
+      "sg1.TZOxCsIwFEV_5fHmBJJatHTTgs4udRCHNk01NJrw0tqC-O_SgJDlLne4lwPninVdtdX5tJsvClLb3PjQxIOmt1E68NnRwN0LWUr2zy4rpBCQxRBCggyR3f6wHLul364Mc1B5Sqw11iLD6CqWm-StJ6N0UjHUE7mAZRGvI8N1VoOX4DNwtvHgyXWTGgM4H5AJ9sGnuVMT5WgbNfTGWt4bCiN-bz85zr0",
+    "prices-are-linearizable":
+      "sg1.XZOxCsIwFEV_5fHmBJJYtHTTgs4udRCHJE0kGElIWiyI_y4NCMHlLne4lwPnisPQq_582r0uGmrbYnLaZCqToX_iVWh_8ETLGQNRgjEOPBd4-8NyHBe7XSE2oJsamXLeI8EiK3ab6m5ZriqCZk4hY9eW70hwnTUQOUQBwcsIMYVx1lOGEDMSRt74dPckix1K6od13lPrUp7wc_sCcaEJ",
+  },
+  "migrate=contract-first": {
+    "other-services-work-on":
+      "sg1.TZPBCsIwDIZfJeRqC1kHc3oSvAieRG_iYaudVreltJ07-PLSyWCXHBII4cv_XfF0PF-a3L4O-wBL2zg-jZfB-I_VJsiR_Vtyj2JJdmanyoII1FRok37K3Vg8E7t8iam2bZuGSVDc5umSOUppldll6zIjpYawKohQ4NQFl4FTwG3lwHm-DzoGYBdQkPhiZx--mjTQ3Edf6Sgb60P8R7xWePsBMgE5",
+    "prices-are-linearizable":
+      "sg1.XZNBCgIxEAS_Msw5gclGkD0K_sCLIHuIMUpAndlJ9iDi3yUBYbEf0DRF1wl3LefDcbtnWNsmmmMqNmiyf-Kt0P7gDRtPBG4kAuv8K2c0ODsaGz2_BjUv3Kd0R9v8ySAabD0JxIEMwPcgIMqXJdYCLAUNmTc-8k1Dv3vkZ9UQq71mLRU_0xcPJQX",
+  },
+  "names=by-hand": {
+    "queries-match-the-log":
+      "sg1.bdRNC8IwDAbgvxJy3mArKM67Hvy4-HEQ8VDX6AbrWtt1Q8H_LpkKKt5DQ5686R5vU7Gc7Vw71zv4vLZLIFeSj7Vs8iJuCoorc8boE_ZNJ0YeBMtlAtIkgTQbDHq8dXqyNKTNcpEHhvwj5wvT8avyqqlu-n23JXXfA0ilfmqsMyrkTY9BwRnefxbhMZSVegYlOMffA45xsl3hF2UtNXMET-7lgRHyMAQ2BSvAVNLCq4UHYz1GCYdTao4kHq9xIWuF98MDDXnw",
+  },
+  "neighbour=table": {
+    "prices-are-linearizable":
+      "sg1.XZM9D4IwEIb_Crm5JAWEGDZXdybjUKDShsphP2Tyv5seYIgdmg69r-fe9waXeJpShWuTHN02W91Jlwor0z_jHdDu8LJzxnlSVPEqcw4M2iwrI7viiKnVxgADMujWCTCISWSCs4sC-C24YPDWcnE074J2pIebxOwUeqhPDJyexh0HWg91xRm8grQrpE54YXAIco1UosdlFRSGyUu7FlFoelKRM7iJ7KkHS-KgnVG3UV85g1b4TlHYI44SP5PToc45EZ-kHlSLwUINnnh97l8IUWD",
+  },
+  "order=newer": {
+    "copied-names-follow":
+      "sg1.VZRPC8IwDMW_SsjVDmrZdPOkyE6e_IeoeOi2CEJda7si4peXdgrzEkIOj7xfeDnjerXdXcVheTwtYJi2WpsbNUkr7-SSq1ZKP5ENsf7AibxIMxChZJxDNp1EcIuqfHTmkASAKdRiiMtSkEWG3pH9NyGb4NPI153aLjIzVje-7nvyVodTC4aVv6kmDmtvbfgEOMNyv8Hgr49f2JDmGS9SkXs3Eg4ZxhmYMRgBWkkDX3kH2jhknL0x_g-cYUtPsn1SKo6XDwo1mi",
+    "queries-match-the-log":
+      "sg1.fZRLS8QwFIX_SrjbpJBHO1NnpcKgCx-oCIK4iGm0xbZJk9Qi-uMl0XGiCzdZhJscznc55x5WR6cX1Ez11Z1BedqmWbtO-2KQQbVFaHXRm2cgOdgdOl6vyxrxeFSUooJVB8OIWC0Y4hUXiePZsS1v5Ppkejp_uVzoNnIViahAqsxZyiY6tfJt0GNI-7XONLMKiaCenYnLXhF4nLu-SZdqdi52AWxge3sNmXXfmiX_jRJ47fTym88fRZop8r0i-1Hk_yrqEFI_7R1E4la60EVqsR-cxilhWAmsyg_LsOXY9NLib2GPjfWHrKS0XovZY-aBQHqILEOWoziMdsPIWA-EkndI1QcbGPWi3VfILYOHTwcycX",
+    "rebuild-equals-live":
+      "sg1.rVTBCsIwDP2VkKsdpJ3C8CAK-gEKnsRDdREGc62t3RDx36XdBjt4NKckhyTvJS8n3ES7bffSe5iqzfElVHWZ8SPo2md11cYSE1pH4lS-IAIpiSAngnkMPAo0EowCEzf8izJdRkBWv-7cPBMo60wZrr3PwZn-DtIU_e6Dc1HxuMTd8YATgP-sNeBGgW3F3chXiOo2jrOVlWtV0KwgFJhSYCVYBabWFoa2Hoz1KEi8MT0jXGLDHTv8nL8tFO4",
+    "views-are-folds":
+      "sg1.VZRNC8IwDIb_SsnVDWrZ5vSkh508-YWgeOi2DCbbWtvVIf55SacwDwkhh5D3CW-usNsejlV4uQsZsanbnjUONpQGw0o1pYVgivQHTaQJ50xQiikWiYe2ybNHr88hwYtYIaaoDHaypW2cRfMvQJakUctXi13veWmjSleMNTqj6MwigNzVTembhTOGvgCsIDvtgbSN1qMNcR3zZSRSZ2eCBPge03OmBVON1Ow73jKlLQQ8eIP_HbCCDgc0o0tyDrcPN2Fx",
+  },
+  "order=on-arrival": {
+    "copied-names-follow":
+      "sg1.VZRPC8IwDMW_SsjVDmrZ1O3kkJ08-Y-h4qHbOhhsa21XRfzy0k5hXkLI4ZH3Cy9X3G0Px5rlm_MlhWnaSqkaUQU974QJatm28olkivUHjq3iMALmSkQpRMuFB5cW2X1QeeAAhlCyKS4tnCwStEbofxO8cj4Vf3WiHzwzpWVly7EXVkt3akawsE1b-WFptXafABPMTnt0_sb4uQ3FOqJxyFbWzJhBgn4Gag6KgWy5gq-8AakMEkre6P8HJij7gGvdPH5xKSjePgC6XO",
+    "positions-never-go-back":
+      "sg1.1VVNS8QwEP0rj1xtYSZN2-2e9OBBvC14EPGQfiCLtQmJFRb_vMzW1SC4IuvFHIaBgUfmzXszd-pC3ubqOu5ukbrNu7gVgmI-iSvyB5e3oqAspfZAni4KIjREMJpgGkJZEaqCUBOhrgl5_9gSmAgFE8qGkJcru0JtSLRaw65gG1gmWGZY1rBViZG1kbDPKlg2UjNGxsL4nMwSi8OUNDqDzqQjsr0Q6O3uaZie9yT64Pq5W_JhDm7RXTtvx37R2hyCbBi1Vpc3G5UQ-gWLEyw-EUsnWPpErJ965H_ZYyebbo5DiGptksJo22FUacvHinysqL__e_WHujG_x_rwrvPx3BCdaRL_iA8HeIbXcKP1eMeNcD6qjLJXtb-Kaq3clNsQti9yBO7fAAxoS0",
+    "queries-match-the-log":
+      "sg1.XZSxbsQgDIZfJfJMJHIKJ5WtQ1-gUqeqA5fQgI7g1MBFffvKkFZRmTzYwP_5t9_hmc8cnxRN3Xnavoolb1O_mjy5PjvbB1xAnMH-obtK2Q0XKTvFwaAk2091aVSMj9mdYZmZpWzme7UxVzkb4VymFttC2BxwKz7MreuFiGcdNLy8vcJJWnK4_7vs4e1-yAQB_EfbbQOb62wkzmqm2ZHutTBFsyWHGfQoIPl4_0WNlEFfpQBm0howmWwCLsW2Smdm3JtZscRsqTnX4SEgBTzeXf1C1Xi1sK4q_sZFwI1B17JPH0JNrlsE9FibWXNBA8beEPkHT_HHDwNDeG",
+    "rebuild-equals-live":
+      "sg1.VZTBCsIwDIZfJeS8QlvnnLvt4E0QFE_iodt6KNS1dutEfHlJN2HmHJL8X_LnhjVFczkdawdrtwXdRGM7pp9R2YFZM1GJFdYfOLkpOAchOQe2LVUJzEu9pwMUuYAg8h0xzKGVa2KqIz1evR-6H7EqUukutmPSp2Nw8xmkIebVxxDI8Fjh4XrGPzhzVoaT0a9FImZIE2rwArwEZ5WHpcUAzg-Y8eyD6Vdgha5nKgQzkTXuXwjDhs",
+  },
+  "poison=stop": {
+    available:
+      "sg1.jZPLCsIwEEV_ZZh1FunLVpdC3UnBF4K4SNtAA7ETmj5w4b9LaoVsBDezPMM9l3tDpWNqipLn7R78tYlRKL1MzZP51RVmPMogdCfgHKI4hmS1npXZ9LKt0p3lkyicvsWd70vULo0Rz4ds-7lD01E9VP1sSQ4duUI5w3JQuv40P3Sd2ztu8Ho6ohfvL1jyg5WfDz7LNjT5sIDhqOS0aEOGLr8EE4AJgbQwsPyyQMYi426YpCy1DtaTwdf9DQvLkD",
+    "copied-names-follow":
+      "sg1.fZNLC8IwEIT_yrLnCElbEHstoiAefEFBPMQ2aiF2Y9IoCv53SX1QD3rZ0zLLfLOzxls2yVajg7xM99BtW0GmUmWvlkflejvSmi7Iuljf4KJ-whMQzxGD4BzEIG7h6fFoljXLwUnk5wBSQJFAEXfJyTL4MvJ6VHXTxm0slb5oWl7KWwoZc4ZbX-ny-QPe2tB8TDFfLrBj9I9Y9BETyQ-x4WqOX8iDd2TonbIvbsgw2FZgBJgISEsDrxMOyDhkPDSTKkc1pmHX4H3zAA77_g",
+    "views-are-recent":
+      "sg1.TVPBCsIwDP2VkmsnrN3UuZOC3gQPCgrioXadDKaJrXMofrxkU9gll5eEl5f3jvBelvfVZq_Xi4sYpu1ZuTaMjHcj76y7sb0Gmv5V01mcJkJzUZMshghwTKaDbDJUyBTMn8zryrv4BvJYNPbR6eIaj_zCcQTnpqqL_teN95xwyOGw2wLzJuMfFRPISUnS8rcjSDZsIm36YWJOYm1IIgVp9VwprWSWzCCCDhSkBGnBLeI_L5ACRDGnCquAN8i5l_qYlClm0xZOXwtASa",
+  },
+  "rebuild=in-place": {
+    "views-are-recent":
+      "sg1.i1YqSgk3NLcwKjQpilRAzm1lmanlxbqJRam6RanJqXmg5IUUprBQM7KwMDBQMAITZoYGCoYGBuBgy02Pctct8QRxwGGHHFhFqUmlmTkg74DsQPNDZklGSlFiOcS2lNLkEpB8rI6Sko4SyM5UhQJDhQIjhfycxAIFqIpihfyCYiUdA51quNFWSpl5ugU5icmpSrWxAAzFMa",
+  },
+  "rebuild=no-catch-up": {
+    "copied-names-follow":
+      "sg1.XZTRSsMwFIZfJZzbJdC0TVcHwkAcuxCGSgUdMrI0w7q2OaSLU3x5OZnT6k1ITiAn-fi_rGH5sH0sdjdPV0nOxrYZh42tRa87O4ida1t3BD7GegaXTlWWMUlDKQsmE5myJLLr3f1-san2y7zDX475GJy31AA4hMH6_-i2oWnp1W-NPf7d0zXVUX90tj9EsuhdHcxpboN3FAjJ4XRETE7wnv4LmMF1dQdEgfwVBgMp6-1lqt7nShaTiyzjUeJYnpeFmpRTCmpcM5QMU-Zajey76cAcDsAT_vlz6Rn0Thh9MC8i4Nm2281qtXhVFTx_AQ5arA",
+    "positions-never-go-back":
+      "sg1.XZPBCgIxDER_JfTcQttdWfHm0W8QD223aLVsgt0qIv67BKss5pDbTIZHZi-2PPEyhh3Csm2EJTGgoiZuhTqi8vxBcon2C892g9ZgOl6mX4HCx5nzZmPXcDX90DDaJbTsfMwfv7GG-R-crymzxy3Fe4stpOCLEcgAWcDsCJq6AFIRUsvnT7oRE6rg5nBSlcTr8AYJJMM",
+    "queries-match-the-log":
+      "sg1.5ZXfSsMwFMZf5SPXLZyTJv3jnRe-gDpQxIvjGtyks1m7OlR8d8mqoytjTOaNWMJHIIffyZdzmtyp8_Bd3TYX6wmGf9uyc83ctfFCVtNZvJq5uKofVTQ82O-j00lOBDZE0EzQOSGxBKMJpiDYlJAmhIwIWUaI67fFKwomxMsyfQKTJcStsSWYCAkTbEHIQ6jNJUfstSvAOqHQ1gZiISkkg-SQAsIEYYawhnACYQNhC-EUrclQsTZBbJA0SBZiGA2bzSzfKfIxuh2m12EvSBkq5eV14Z5Xm2r5pi67aT93XVP3Df7Qzauyb-quacJVps7UxeRSDSo3YvGAxSey9ICl97D4B6y_6lH_okf-Bx53WTfXVyd45D_hccRqZ_V6tLGXuVvvXreVPLhKDdMcWuRDi_pY7MhkeorJxvVR-7yN8tif57mPlIpUeDocPMNr1JV4fGFa1L5VEUXv222cqec6nm5eoc6rj_tP54Mo",
+    "views-are-folds":
+      "sg1.5ZbfTsIwFMZf5Uuvt-Scrt0f7rzwBUSMieHiCDWSDLZ0TIPGdzcFhUoCGuGOpfmyrdvv7PR8bfegrsIxvLrzsxHi2fYyc69dKt6lT0097VQSD-n3oOmsJAIbIqSmyEpoJuiSkFmC0QRTEWxOyDNCQYSiIKTN23wFJkLGBFsRynDXllKu3y0MIWDTVrsKrDMC69wGS2cQA7GQHFJASkgFYYIwQ1hDOEPN2gSxQfIgBYQNo2MTnjAGno0Nsu4og1ShzoxdqQ_ptpmofV3GjpBpqFcrq7lbLNcubX0z7Sebc9f7ZmPzx35WTzfW7r0PC5oaqOvRjYrqt8eiiEUnsjhi8Yms33LkC8jxnHXkC8jxJ-v-dhizanl0tYoJxzr5WKf-K3bv-_NTfNi55XL9q7LDHY5kTonk3ULmIVLfOb-_A20AiQor-tFk7Rkn3T9Y40SpRIWtxaFltBpNLS2-MB2atlMJJe_blAZq0aQTWU6e075VH-NPflvL",
+    "views-converge":
+      "sg1.VZRPS8QwEMW_yjDXNtC0lkhPHlw9yLIieBKRNE231drM5k9l1Q8vybpSr2HeC-83eXnCz-v-sNnuX4Tewrpty6g_HFNmXrTdR_WK6JkZG4TvemD88DoLYKbqFmDjUQioiyLhc6Z9G-_4_e72ZhdRXoCqQFVrdla3YZxiunjl_0iyi-ckj-969mnXZE0XlE8UdLDGYSNyPDmkBxKsjd8CNrh5fMCV1yRbPeHKgUcSJK0fY6jYW6szM0nKfkdcZsh9E8-ovLoUNa94cBkv6xpzTNNAHKiEqIGzBgw5zIv86y9Yg7NhSno1sECn5vVlGYYen38AgGrU",
+  },
+  "sync=nightly": {
+    available:
+      "sg1.TZM9D4IwEIb_yuXmDhSsUTYHBgc_QjTGGIcKRGqANi0FifG_mwImXS433d3zXN4bXi89r9lhc1rvwE8b77io5qh5Mv-6wtWCMghdoUEAlC1HXVuxT5Pj--W0RZBFviSeOwTFh7po2hFDaZnbbOoLq6X7IiP4sKLKp3dbrV3IMcbknKLHZErZ-9MowU4U_cyHBN2hBSgKKgRZcQXzMgNSGSQB-aAZmgxjbMSzbKsBv_cfODxI",
+  },
+  "upcast=none": {
+    "queries-match-the-log":
+      "sg1.XZPLCsIwEEV_ZZh1A2kqXXSn4AcouhIXMY1tMW1iHhYR_13SBwRnNcxiZu7h3gtuYx3up12zgTRtzyBtJx3puRct8a0kSjeYpWBXdIyVlAKjFHJKgRSPUkX_MXBFsfJLafE6ajH83cvBT1yM1XUQcy-D1bMFbqFT9TQTwdoYdqxwfz5ios21evxb9urkuOjEDOOTEkwOhoFW3MByy4E2DjOafTAYwZ3HCgc9SPxefwtEI-",
+  },
+}

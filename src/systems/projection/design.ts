@@ -9,7 +9,6 @@ export const designs = {
       buffered: {
         description: "The store acknowledges from memory, before the event is on disk.",
         breaks: ["acknowledged-events-survive"],
-        // Whoever has followed the log further than it reaches after a crash has seen another one.
       },
     },
   },
@@ -33,11 +32,11 @@ export const designs = {
       nightly: {
         description: "A batch job applies all new events at long intervals (3 s stands for a night).",
         breaks: ["views-are-recent"],
-        // Most of the time it does nothing.
+        unspecified: { "rebuilt-under-load": "The batch job is idle during almost every rebuild." },
       },
       trigger: {
         description: "A trigger updates the view in the command's transaction, so the command waits for it.",
-        // Nothing happens in the store while it builds a view.
+        unspecified: { "rebuilt-under-load": "The store accepts no event while it rebuilds a view." },
       },
     },
   },
@@ -121,7 +120,10 @@ export const designs = {
       "in-place": {
         description: "The live view is emptied and then refilled from the log.",
         breaks: ["positions-never-go-back"],
-        // There is never another to compare it with, and until it is full again it lacks events, however old they are.
+        unspecified: {
+          "rebuild-equals-live": "No second view exists to compare with the live view.",
+          "rebuilt-under-load": "No live view exists during the rebuild.",
+        },
       },
       "no-catch-up": {
         description: "A new view replaces the live view without the events that arrived during the rebuild.",
@@ -158,16 +160,17 @@ export const designs = {
       "one-row": "The counter is one row, which each increment locks until it is on disk.",
       append: {
         description: "Each action appends a row, and a read counts the rows.",
-        // Nobody waits for anybody.
+        unspecified: { "transactions-end": "This design takes no locks." },
       },
       buffered: {
         description: "The counter is kept in memory and flushed to disk periodically.",
         breaks: ["acknowledged-actions-are-counted"],
-        // Nobody waits for anybody.
+        unspecified: { "transactions-end": "This design takes no locks." },
       },
       unlocked: {
         description: "Increments read and write one row without a lock.",
         breaks: ["counts-add-up"],
+        unspecified: { "transactions-end": "This design takes no locks." },
       },
     },
   },

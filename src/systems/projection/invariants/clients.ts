@@ -4,7 +4,18 @@
  */
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { illegal, type Model } from "#consistency"
-import { type At, always, answers, calls, linearizable, type Operation, returns, type Watch } from "#kit"
+import {
+  type At,
+  always,
+  answers,
+  available,
+  calls,
+  leadsTo,
+  linearizable,
+  type Operation,
+  returns,
+  type Watch,
+} from "#kit"
 import { isPayment, payerOf, paymentOf, productOf, userOf } from "../events.ts"
 import { accesses, commands } from "../facts.ts"
 import { Application } from "../protocol.ts"
@@ -80,6 +91,21 @@ const mayBeRejected = (command: Sent, others: readonly Sent[]): boolean =>
   isMalformed(command) ||
   others.some(closes) ||
   (command.call._tag === "settle" && !others.some((one) => precedes(one, command)))
+
+/** A rebuild is rejected only while another one may be running. */
+const checkRebuilds = (on: Watch["on"], check: Watch["check"]): void => {
+  const running = new Set<string>()
+  const overlapped = new Set<string>()
+  on(calls(Application, "rebuild"), ({ id }) => {
+    running.add(id)
+    if (running.size > 1) for (const each of running) overlapped.add(each)
+  })
+  on(returns(Application, "rebuild"), ({ id, outcome }, { node }) => {
+    if (outcome._tag !== "unknown") running.delete(id)
+    if (outcome._tag !== "refused" || outcome.reason !== "Busy") return
+    check(overlapped.has(id), () => `${node}'s rebuild (${id}) is rejected, although no other rebuild is running`)
+  })
+}
 
 // Queries
 
@@ -171,6 +197,7 @@ export const clients = {
     ({ on, check }) => {
       const sent = commandsSent(on)
       const taken = new Map<number, Sent>()
+      checkRebuilds(on, check)
       on(returns(Application, ...commands), ({ id, outcome }, at) => {
         const command = sent.get(id)
         if (command === undefined || outcome._tag === "unknown") return
@@ -255,5 +282,21 @@ export const clients = {
   ),
   "prices-are-linearizable": linearizable(prices, Application, ({ call, outcome }) =>
     "order" in call ? { input: call, outcome } : undefined,
+  ),
+  "calls-return": leadsTo(
+    "After faults stop, every call returns.",
+    calls(Application).map(({ id }) => id),
+    returns(Application).map(({ id }) => id),
+  ),
+  available: available(
+    "Without faults, every call gets a response, and only invalid calls are rejected.",
+    Application,
+    {
+      recovery: "500 millis",
+      // `commands-match-the-log` checks the reasons for these rejections.
+      mayFail: ({ call, outcome }) =>
+        outcome._tag === "refused" &&
+        (outcome.reason === "Busy" ? call._tag === "rebuild" : commands.some((tag) => tag === call._tag)),
+    },
   ),
 }

@@ -11,6 +11,9 @@ const mostSteps = 6
 /** So many milliseconds after its product is gone an item is still being looked for, where nothing is broken. */
 const reconciled = 1000
 
+/** The new store has caught up this many milliseconds after the last fault, and after the last event. */
+const [recovery, lag] = [1500, 250]
+
 /** What a product was called from an event on. */
 interface Label {
   readonly label: string
@@ -116,12 +119,18 @@ export const stores = {
   "two-stores-agree": eventually(
     "Reads from the new store match the log. After faults stop, both stores agree.",
     labelled,
-    ({ on, parameters: { catalogue = 0 } }) => {
+    (watch) => {
+      const {
+        on,
+        parameters: { catalogue = 0 },
+      } = watch
+      const calm = undisturbed(watch)
+      let lastEvent = 0
       const old = new Map<string, readonly Label[]>()
       const anew = new Map<string, string>()
       const kept = new Map<string, At>()
       const withdrawn = { old: new Set<string>(), anew: new Set<string>() }
-      /** A shadow read that differed although the product had not changed since. */
+      /** A shadow read that differed or failed without a reason. */
       let mismatch: Explanation | undefined
       /** What the new store has shown when it was asked alone, and was not so in the log when it had come so far. */
       let wrong: Explanation | undefined
@@ -129,7 +138,10 @@ export const stores = {
         if (part === "store") for (const known of [old, withdrawn.old]) known.clear()
         if (part === "catalogue") for (const known of [anew, withdrawn.anew]) known.clear()
       })
-      on(did(Happened), ({ event }) => void (event.body._tag === "withdrawn" && withdrawn.old.add(event.stream)))
+      on(did(Happened), ({ event }, { time }) => {
+        lastEvent = time
+        if (event.body._tag === "withdrawn") withdrawn.old.add(event.stream)
+      })
       on(labelled, ({ product, position, label }, at) => {
         old.set(product, [...(old.get(product) ?? []), { label, position, at }])
       })
@@ -144,6 +156,10 @@ export const stores = {
         if (agrees === false && then === old.get(saw.key)?.at(-1)) {
           const because = `${at.node} reads ${was} for ${saw.key}, but a shadow read of the new store returns another label`
           mismatch ??= { because, steps: [[at, `${at.node} compares both stores`]] }
+        }
+        if (agrees === null && !moved && calm() > recovery && at.time - lastEvent > lag) {
+          const because = `${at.node}'s shadow read of ${saw.key} failed, although the new store had time to catch up`
+          mismatch ??= { because, steps: [[at, `${at.node} reads only the old store`]] }
         }
         if (!moved || was === is || wrong !== undefined) return
         wrong = {
