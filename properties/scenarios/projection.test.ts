@@ -192,7 +192,7 @@ describe("two transactions in opposite orders", () => {
     const [wait, detect, ordered] = ["wait", "detect", "ordered"].map((locks) =>
       play("deadlock", { design: { locks } }),
     )
-    expect(wait && violated(wait)).toEqual(["transactions-end"])
+    expect(wait && violated(wait)).toEqual(["transactions-end", "calls-return"])
     expect(detect && [violated(detect), figure(detect, "deadlocks") > 0, figure(detect, "unknown")]).toEqual([
       [],
       true,
