@@ -3,7 +3,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { LinearizabilityMonitor, type Model, type Outcome, unknown } from "#consistency"
 import { type At, calls, type Ended, returns } from "./events.ts"
-import { always, type Unnamed } from "./invariant.ts"
+import { always, type Unnamed, type Watch } from "./invariant.ts"
 
 /** An operation in the words of a model. */
 export interface Modelled<Input, Output> {
@@ -19,29 +19,33 @@ export interface Modelled<Input, Output> {
 export const linearizable = <R extends Rpc.Any, State, Input, Output>(
   model: Model<State, Input, Output>,
   group: RpcGroup.RpcGroup<R>,
-  read: (operation: Ended<R>) => Modelled<Input, Output> | undefined = ({ call, outcome }) => ({
+  read: (operation: Ended<R>, parameters: Watch["parameters"]) => Modelled<Input, Output> | undefined = ({
+    call,
+    outcome,
+  }) => ({
     input: call as Input,
     outcome: outcome as Outcome<Output>,
   }),
 ): Unnamed =>
   always(
     `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
-    ({ on, check }) => {
+    ({ on, check, parameters }) => {
       const monitor = new LinearizabilityMonitor(model)
       const ended = new Map<string, At>()
       on(calls(group), ({ id, call }, { node, time }) => {
-        const operation = read({ id, call, outcome: unknown("it has not returned") } as unknown as Ended<R>)
+        const operation = read({ id, call, outcome: unknown("it has not returned") } as unknown as Ended<R>, parameters)
         if (operation !== undefined) monitor.called(id, node, time, operation.input)
       })
       on(returns(group), (returned, at) => {
-        const operation = read(returned)
+        const operation = read(returned, parameters)
         if (operation === undefined) return
         const { id } = returned as { readonly id: string }
         ended.set(id, at)
         const broken = monitor.returned(id, at.time, operation.outcome)
         if (operation.outcome._tag === "ok")
           check(broken === undefined, () => ({
-            because: `${broken?.anomaly}: no order explains what clients saw`,
+            because: `${broken?.anomaly}: no order of the calls explains "${model.say(operation.input, operation.outcome)}" of ${at.node}`,
+            reason: `${broken?.anomaly}`,
             steps: (broken?.evidence ?? []).map(({ id, process, input, outcome }) => [
               ended.get(id),
               `${process}: ${model.say(input, outcome)} (${id})`,
