@@ -41,9 +41,11 @@ export const ringStorm = tell(
       resize(900, 3, 4),
       resize(1900, 3, 5),
       { at: 2500, client: 3, call: { _tag: "route", key: 0, apart: true } },
+      // Posts are due in every feed 1 s after the last fault.
+      every(20, 2, (at, nth) => ({ at, client: 3, call: { _tag: "feed", reader: 2 + nth } }), 3320),
     ],
     faults: "crash:s2@950+400,isolate:m1@1200+500,latency:*->*=exponential/5ms@1500+800,loss:*->*=10%@1800+300",
-    calmAt: 3000,
+    calmAt: 3400,
     until: 20_000,
   },
   stormOptions,

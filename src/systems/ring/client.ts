@@ -8,7 +8,7 @@ import { type Account, opening, settledBalance } from "./account.ts"
 import { type Place, timing } from "./design.ts"
 import { accountName, inboxName, keyName, likesName, partName, postsName, transferName } from "./keys.ts"
 import { mostShards, shardNames } from "./map.ts"
-import type { Found, Pages, Store } from "./protocol.ts"
+import { type Found, type Pages, type Read, type Store, usersPerLike } from "./protocol.ts"
 import { Router } from "./router.ts"
 import { type Change, unwritten } from "./row.ts"
 import { entriesOf, followedBy, isPushed } from "./timeline.ts"
@@ -25,9 +25,6 @@ const wanted = (die: number, keys: number, hot: number): number => {
   }
   return keys - 1
 }
-
-/** Every so many people like what they read. */
-const likers = 15
 
 export const store = (place: Place): ClientHandlers<RpcGroup.Rpcs<typeof Store>> => {
   const { id: client, design } = place
@@ -63,7 +60,7 @@ export const store = (place: Place): ClientHandlers<RpcGroup.Rpcs<typeof Store>>
   const accounts = Array.from({ length: people }, (_, nth) => accountName(nth, people))
   const accountOf = ({ content }: Found): Account | undefined => (content?._tag === "account" ? content : undefined)
 
-  /** What all accounts hold together, and the versions of all that was looked at for it. */
+  /** The balances once every committed transfer is applied, and the versions of the rows that were read for them. */
   const addUp = Effect.gen(function* () {
     const found = yield* Effect.forEach(accounts, (name) => router.read(name), { concurrency: "unbounded" })
     const pending = new Set(found.flatMap((each) => Object.keys(accountOf(each)?.pending ?? {})))
@@ -74,9 +71,9 @@ export const store = (place: Place): ClientHandlers<RpcGroup.Rpcs<typeof Store>>
       const content = transfers.get(name)?.content
       return content?._tag === "transfer" && content.decision === "committed"
     }
-    const sum = found.reduce((all, each) => all + settledBalance(accountOf(each), isCommitted), 0)
+    const balances = found.map((each) => settledBalance(accountOf(each), isCommitted))
     const versions = [...found, ...transfers.values()].map(({ version: { epoch, lsn } }) => `${epoch}.${lsn}`)
-    return { sum, versions: versions.join() }
+    return { balances, versions: versions.join() }
   })
 
   /** Goes over all shards, one after the other. Whoever does not answer is passed over: the script has the next one to do. */
@@ -147,14 +144,14 @@ export const store = (place: Place): ClientHandlers<RpcGroup.Rpcs<typeof Store>>
     audit: Effect.fnUntraced(function* () {
       if (design.audit === "balances") {
         const found = yield* Effect.forEach(accounts, (name) => router.read(name))
-        return found.reduce((sum, each) => sum + (accountOf(each)?.balance ?? opening), 0)
+        return found.map((each) => accountOf(each)?.balance ?? opening)
       }
       const now = yield* monotonicClock
       const deadline = now() + timing.readDeadline
       let last = yield* addUp
       while (now() < deadline) {
         const next = yield* addUp
-        if (next.versions === last.versions) return next.sum
+        if (next.versions === last.versions) return next.balances
         last = next
       }
       return yield* new Unknown({ reason: "the accounts changed all the time" })
@@ -180,12 +177,16 @@ export const store = (place: Place): ClientHandlers<RpcGroup.Rpcs<typeof Store>>
     // Many people behind one router, evenly spread over some time, each of whom reads a key; some like it.
     crowd: Effect.fnUntraced(function* ({ people, hot, millis }) {
       const dice = yield* Effect.forEach(Array.from({ length: people }), () => Random.next)
+      const reads = new Map<string, Read>()
+      const note = ({ key, saw: version, text }: Effect.Success<ReturnType<typeof look>>) =>
+        reads.set(`${key} ${version.epoch}.${version.lsn} ${text}`, { key, version, text })
       const visit = (die: number, nth: number): Effect.Effect<boolean, never, Network> => {
         const ordinal = wanted(die, keys, hot)
-        if (nth % likers > 0) return Effect.isSuccess(look(ordinal))
+        if (nth % usersPerLike > 0) return Effect.isSuccess(Effect.map(look(ordinal), note))
         const likes = likesName(keyName(ordinal, keys))
         const name = design.hot === "split" && isHot(ordinal) ? partName(likes, nth % timing.parts) : likes
-        return Effect.isSuccess(update(name, { _tag: "count" }))
+        // A shard drops an update that arrives after a later one from its source, so concurrent users are separate sources.
+        return Effect.isSuccess(router.update(name, `${client} user ${nth}`, ++updates, { _tag: "count" }))
       }
       const served = yield* Effect.filter(
         dice.entries(),
@@ -193,7 +194,7 @@ export const store = (place: Place): ClientHandlers<RpcGroup.Rpcs<typeof Store>>
         { concurrency: "unbounded" },
       )
       if (served.length < people) return yield* new Unknown({ reason: `${served.length} of ${people} were served` })
-      return people
+      return { served: people, reads: [...reads.values()] }
     }),
 
     resize: ({ shards }, id) => router.reconfigure(id, { _tag: "resize", shards }),

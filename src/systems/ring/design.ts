@@ -16,13 +16,14 @@ export const designs = {
         breaks: ["moves-only-what-must"],
       },
       doubling: {
-        description: "Linear hashing takes the hash modulo a power of 2, and splits one shard at a time.",
-        // Between two powers of two, some shards have twice as much as others.
+        description:
+          "Linear hashing splits one shard at a time. Between powers of 2, some shards own twice as many keys.",
       },
       rendezvous: "Rendezvous hashing selects the shard with the highest hash of key and shard.",
       jump: "Jump consistent hashing selects a key's shard.",
       bounded: {
-        description: "Bounded-load consistent hashing skips shards that hold 1.25× the mean or more.",
+        description:
+          "Bounded-load consistent hashing skips shards that hold 1.25× the mean, so a resize moves extra keys.",
       },
       range: "Each shard owns a key range, and a range is split in half when a shard joins.",
       directory: "A lookup table maps keys to shards, and is rebalanced when a shard joins.",
@@ -34,7 +35,7 @@ export const designs = {
       epoch: "A shard rejects a request that was routed with a stale shard map, and sends its own map to the router.",
       cached: {
         description: "A shard serves every request, even one routed by a stale cached map.",
-        breaks: ["acknowledged-writes-are-read", "resharding-settles"],
+        breaks: ["acknowledged-writes-are-read", "resharding-settles", "keys-are-linearizable"],
       },
     },
   },
@@ -45,7 +46,7 @@ export const designs = {
         "The old shard copies versioned rows and forwards new writes. The map switches once the copy is verified.",
       "flip-first": {
         description: "The shard map switches first, and the data moves afterwards.",
-        breaks: ["acknowledged-writes-are-read", "reads-do-not-go-back"],
+        breaks: ["acknowledged-writes-are-read", "reads-do-not-go-back", "keys-are-linearizable"],
       },
       unversioned: {
         description: "Copies and dual writes have no versions, so a late copy can overwrite a newer write.",
@@ -57,7 +58,7 @@ export const designs = {
       },
       "no-double-write": {
         description: "Writes made during the copy stay on the old shard when the map switches.",
-        breaks: ["acknowledged-writes-are-read"],
+        breaks: ["acknowledged-writes-are-read", "keys-are-linearizable"],
       },
     },
   },
@@ -69,7 +70,7 @@ export const designs = {
         description:
           "Each router keeps its own list of celebrity keys, and sends requests for those keys to a dedicated shard.",
         aliases: ["if-in-list"],
-        breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch"],
+        breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch", "keys-are-linearizable"],
       },
     },
   },
@@ -93,7 +94,7 @@ export const designs = {
       saga: "A saga debits one account and credits the other. It refunds the debit if the credit fails.",
       naive: {
         description: "The application makes 2 separate updates, with no transaction.",
-        breaks: ["transfers-keep-the-total", "every-audit-finds-the-total"],
+        breaks: ["transfers-keep-the-total", "every-audit-finds-the-total", "accounts-are-linearizable"],
       },
     },
   },
@@ -103,7 +104,7 @@ export const designs = {
       snapshot: "The audit sums balances and pending transfers, and reads them again until 2 passes in a row agree.",
       balances: {
         description: "The audit sums balances one by one, without a snapshot.",
-        breaks: ["every-audit-finds-the-total"],
+        breaks: ["every-audit-finds-the-total", "accounts-are-linearizable"],
       },
     },
   },
@@ -135,7 +136,7 @@ export const designs = {
       push: "A worker copies each post to every follower's inbox (fan-out on write).",
       pull: {
         description: "Readers fetch posts from every author they follow (fan-out on read).",
-        // Nothing is sent to anybody, so nothing has to reach them.
+        unspecified: { "posts-reach-followers": "No post is copied to an inbox." },
       },
       "memory-cursor": {
         description:
@@ -156,8 +157,7 @@ export const designs = {
         breaks: ["load-is-within-capacity"],
       },
       replicate: {
-        description: "The hot key has several copies, which are updated one by one before a write is acknowledged.",
-        // Two copies may lie on one shard, and whoever reads the first one written is ahead of whoever reads the last.
+        description: "The hot key has several copies, which can differ during a write and can be on the same shard.",
       },
       split: {
         description: "The hot key's counter is split over several keys, but reads still go to one shard.",

@@ -30,6 +30,7 @@ export const Served = Schema.TaggedStruct("Served", {
 export const SentAway = Schema.TaggedStruct("SentAway", {})
 /** A shard sent rows to the one that will own them, and that one has them on disk. */
 export const Moved = Schema.TaggedStruct("Moved", {
+  epoch: Schema.Int,
   to: Schema.String,
   keys: Keys,
   by: Schema.Literals(["copy", "mirror"]),

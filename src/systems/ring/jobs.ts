@@ -11,6 +11,7 @@ import type { Network } from "#world"
 import type { Transfer } from "./account.ts"
 import { type Place, timing } from "./design.ts"
 import { inboxName, personOf } from "./keys.ts"
+import type { KeyMigrator } from "./migrator.ts"
 import { Router } from "./router.ts"
 import type { ShardState } from "./state.ts"
 import { entriesOf, followersOf, isPushed, type Posts } from "./timeline.ts"
@@ -27,17 +28,24 @@ export class BackgroundJobs {
   readonly #design: Place["design"]
   readonly #people: number
   readonly #state: ShardState
+  readonly #migrator: KeyMigrator
   readonly #leads: () => boolean
   readonly #news = Latch.makeUnsafe(false)
   readonly #underWay = new Set<string>()
   /** How many posts of an author a follower is known to have; forgotten in a crash, and then found out again. */
   readonly #delivered = new Map<string, number>()
 
-  constructor(place: Pick<Place, "nodes" | "design" | "parameters">, state: ShardState, leads: () => boolean) {
+  constructor(
+    place: Pick<Place, "nodes" | "design" | "parameters">,
+    state: ShardState,
+    migrator: KeyMigrator,
+    leads: () => boolean,
+  ) {
     this.#design = place.design
     this.#router = new Router(place)
     this.#people = place.parameters.people
     this.#state = state
+    this.#migrator = migrator
     this.#leads = leads
   }
 
@@ -123,7 +131,10 @@ export class BackgroundJobs {
       const millis = isForgetful ? timing.attempt : timing.writeDeadline
       const inbox = inboxName(follower, this.#people)
       const remembered = Effect.sync(() => this.#delivered.set(name, all.length))
-      const delivery = Effect.andThen(this.#router.update(inbox, name, all.length, change, millis), remembered)
+      // A post that the author's next shard does not have yet could be lost when the map flips, and its number used again.
+      const delivery = this.#migrator
+        .mirror(key, this.#state.map.epoch)
+        .pipe(Effect.andThen(this.#router.update(inbox, name, all.length, change, millis)), Effect.andThen(remembered))
       return [[name, isForgetful ? Effect.ensuring(delivery, remembered) : delivery] as const]
     })
   }

@@ -90,7 +90,7 @@ export class KeyMigrator {
     return Effect.map(Effect.isSuccess(take({ epoch, rows })), (isTaken) => {
       if (!isTaken) return false
       if (this.#state.map.epoch === epoch) for (const { key, row } of rows) this.#given(key, row.version)
-      this.#record(Moved, { to, keys: rows.map(({ key }) => key), by })
+      this.#record(Moved, { epoch, to, keys: rows.map(({ key }) => key), by })
       return true
     })
   }

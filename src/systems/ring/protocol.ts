@@ -13,6 +13,11 @@ const count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
 const Known = Schema.Array(Schema.Struct({ key, version: Version }))
 
+/** A key with its value and the version of that value. The text is null if the key was never written. */
+const Read = Schema.Struct({ key, version: Version, text: Schema.NullOr(Schema.String) })
+export type Read = typeof Read.Type
+const Reads = Schema.Array(Read)
+
 // Clients
 
 /** Ordinals: which key, which person. */
@@ -20,10 +25,13 @@ const nthKey = below("keys")
 const person = below("people")
 
 /** All keys that there are, page by page, and the shards that are missing from it. */
-const Pages = Schema.Struct({ pages: Schema.Array(Known), missing: Schema.Array(Schema.String) })
+const Pages = Schema.Struct({ pages: Schema.Array(Reads), missing: Schema.Array(Schema.String) })
 export type Pages = typeof Pages.Type
 
 const Post = Schema.Struct({ author: Schema.Int, nth: Schema.Int })
+
+/** In a crowd, the first user and every 15th after that like a key instead of reading it. */
+export const usersPerLike = 15
 
 export const Store = RpcGroup.make(
   /** Writes the operation's own id, so no two texts are alike. */
@@ -42,15 +50,23 @@ export const Store = RpcGroup.make(
     payload: { from: person, to: person, amount: count },
     success: Schema.Literals(["committed", "aborted"]),
   }),
-  /** What all accounts hold together. */
-  Rpc.make("audit", { success: Schema.Int }),
+  /** The balance of every account. */
+  Rpc.make("audit", { success: Schema.Array(Schema.Int) }),
   Rpc.make("scan", { success: Pages }),
   /** All keys, so many a page. */
   Rpc.make("list", { payload: { size: Schema.Int.check(Schema.isGreaterThanOrEqualTo(1)) }, success: Pages }),
+  /** Posts the id of the operation, as `put` does. */
   Rpc.make("post", { payload: { author: person }, success: Post }),
-  Rpc.make("feed", { payload: { reader: person }, success: Schema.Array(Post) }),
+  Rpc.make("feed", {
+    payload: { reader: person },
+    success: Schema.Array(Schema.Struct({ ...Post.fields, text: Schema.String })),
+  }),
   /** So many people within so many milliseconds; `hot` percent want the first key, or Zipf's law says what they want. */
-  Rpc.make("crowd", { payload: { people: count, hot: count, millis: count }, success: count }),
+  Rpc.make("crowd", {
+    payload: { people: count, hot: count, millis: count },
+    // Equal reads are listed once.
+    success: Schema.Struct({ served: count, reads: Reads }),
+  }),
 )
 
 // Shards
@@ -70,7 +86,7 @@ export type Found = typeof Found.Type
 export const Shard = RpcGroup.make(
   // For clients, whose routers go by the map of an epoch
 
-  /** Changes a row, and answers with the version that it made, or left. Source and number make a retry harmless. */
+  /** Changes a row, and returns the version that it wrote. Source and number make a retry harmless. */
   Rpc.make("update", {
     payload: { key, epoch, source: Schema.String, nth: Schema.Int, change: Change },
     success: Version,
@@ -80,7 +96,7 @@ export const Shard = RpcGroup.make(
   /** So many plain keys behind one, in order, after passing some over; a limit of 0 asks for all. */
   Rpc.make("range", {
     payload: { epoch, after: key, skip: Schema.Int, limit: Schema.Int },
-    success: Known,
+    success: Reads,
     error: errors,
   }),
 

@@ -15,6 +15,7 @@ import { firstMap, isNewer, ownerIn, ownersIn, type ShardMap, shardApart, shardO
 import {
   Coordinator,
   type Found,
+  type Read,
   type Reconfiguration,
   type RetryLater,
   Shard,
@@ -189,7 +190,7 @@ export class Router {
     return Effect.gen({ self: this }, function* () {
       const now = yield* monotonicClock
       const deadline = now() + millis
-      const found = new Map<string, readonly { readonly key: string; readonly version: Version }[]>()
+      const found = new Map<string, readonly Read[]>()
       let { epoch } = this.map
       for (;;) {
         const missing = ownersIn(this.map.now).filter((shard) => !found.has(shard))

@@ -24,8 +24,8 @@ export const Row = Schema.Struct({
   version: Version,
   /** The format in which it is written: which version of the schema. */
   format: Schema.Int,
-  /** The last update of each source: an update that comes again, or too late, is not carried out again. It moves with the row. */
-  seen: Schema.Record(Schema.String, Schema.Int),
+  /** The last update of each source and the version that it wrote. A retry returns that version, also after the row has moved. */
+  seen: Schema.Record(Schema.String, Schema.Struct({ nth: Schema.Int, version: Version })),
   content: Content,
 })
 export type Row = typeof Row.Type

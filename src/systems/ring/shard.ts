@@ -49,8 +49,8 @@ export const shard = (place: Place) =>
         dropped: (epoch, keys) => record(Dropped, { epoch, keys }),
         migrated: (format, left) => record(Migrated, { format, left }),
       })
-      const jobs = new BackgroundJobs(place, state, log.leads)
       const migrator = new KeyMigrator(place, state, record)
+      const jobs = new BackgroundJobs(place, state, migrator, log.leads)
 
       /** Refuses what this shard does not answer for, or not yet. */
       const admit = (standing: Standing): Effect.Effect<void, WrongShard | RetryLater> => {
@@ -104,7 +104,12 @@ export const shard = (place: Place) =>
               Effect.gen(function* () {
                 yield* confirmed
                 yield* admit(state.standingForAll(epoch))
-                return state.list(after).slice(skip, limit === 0 ? undefined : skip + limit)
+                const rows = state.list(after).slice(skip, limit === 0 ? undefined : skip + limit)
+                const { epoch: current, phase } = state.map
+                // The copy moves the rows of earlier epochs. A newer row could be lost when the map flips.
+                const recent = phase === "announced" ? rows.filter(({ version }) => version.epoch === current) : []
+                for (const { key } of recent) yield* migrator.mirror(key, current)
+                return rows
               }),
             ),
 

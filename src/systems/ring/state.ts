@@ -7,6 +7,7 @@ import { isBefore } from "#consistency"
 import { type Place, type RingDesign, timing } from "./design.ts"
 import { isPlain } from "./keys.ts"
 import { firstMap, isNewer, ownershipOf, type ShardMap, shardApart, wayOf } from "./map.ts"
+import type { Read } from "./protocol.ts"
 import { type Change, changed, type Row, unwritten, type Version } from "./row.ts"
 
 /** An entry of a shard's log. */
@@ -111,11 +112,12 @@ export class ShardState {
   #update({ key, epoch, source, nth, change }: Command & { readonly _tag: "update" }): Result {
     if (this.standing(key, epoch) !== "serve") return misrouted
     const row = this.rows.get(key)
-    if (row !== undefined && (row.seen[source] ?? 0) >= nth) return { _tag: "done", version: row.version }
+    const last = row?.seen[source]
+    if (last !== undefined && last.nth >= nth) return { _tag: "done", version: last.version }
     const content = changed(row?.content, change)
     if (typeof content === "string") return { _tag: "refused", reason: content }
     const version = { epoch: this.map.epoch, lsn: (row?.version.lsn ?? 0) + 1 }
-    this.#hold(key, { version, format: this.format, seen: { ...row?.seen, [source]: nth }, content })
+    this.#hold(key, { version, format: this.format, seen: { ...row?.seen, [source]: { nth, version } }, content })
     return { _tag: "done", version }
   }
 
@@ -193,11 +195,11 @@ export class ShardState {
   }
 
   /** Its own plain keys behind one, in order. */
-  list(after: string): readonly { readonly key: string; readonly version: Version }[] {
-    const listed: { readonly key: string; readonly version: Version }[] = []
-    for (const [key, { version }] of this.rows) {
+  list(after: string): readonly Read[] {
+    const listed: Read[] = []
+    for (const [key, { version, content }] of this.rows) {
       if (key > after && isPlain(key) && (this.owns(key) || this.#design.check === "cached"))
-        listed.push({ key, version })
+        listed.push({ key, version, text: content._tag === "text" ? content.text : null })
     }
     return listed.sort((a, b) => (a.key < b.key ? -1 : 1))
   }

@@ -67,11 +67,12 @@ export const words: readonly Labels[] = [
       resize: announced,
       route: announced,
       migrate: announced,
+      audit: (balances) => `${balances.join(" + ")} = ${balances.reduce((sum, each) => sum + each, 0)}`,
       scan: formatPages,
       list: formatPages,
       post: ({ author, nth }) => `post ${nth} of person ${author}`,
       feed: ({ length }) => `${length} posts`,
-      crowd: (served) => `${served} served`,
+      crowd: ({ served }) => `${served} served`,
     },
   ),
   labels(Shard, {

@@ -1,7 +1,7 @@
 /** The newest version of each key that somebody was told of, and who was. */
 import { isBefore, type Version } from "#consistency"
 import { type At, answers } from "#kit"
-import { Store } from "../protocol.ts"
+import { type Read, Store } from "../protocol.ts"
 
 export interface Newest {
   readonly version: Version
@@ -19,6 +19,17 @@ export const learn = (all: Map<string, Newest>, key: string, told: Newest): bool
 
 /** What clients were told of a key: that it is saved, or what it is. */
 export const acknowledged = answers(Store, "put").map(({ id, answer: { key, wrote } }) => ({ id, key, version: wrote }))
-export const seen = answers(Store, "get").map(({ id, answer: { key, saw } }) => ({ id, key, version: saw }))
+
+/** The calls that return keys with their values. */
+export const readCalls = ["get", "scan", "list", "crowd"] as const
+
+/** Every key that a response returns, with its value and version. */
+export const seen = answers(Store, ...readCalls).mapAccum<null, Read & { readonly id: string }>(
+  () => null,
+  (_, { id, answer }) => {
+    if ("saw" in answer) return [null, [{ id, key: answer.key, version: answer.saw, text: answer.text }]]
+    return [null, ("pages" in answer ? answer.pages.flat() : answer.reads).map((read) => ({ id, ...read }))]
+  },
+)
 
 export const format = ({ epoch, lsn }: Version): string => (lsn === 0 ? "nothing" : `version ${epoch}.${lsn}`)

@@ -64,21 +64,21 @@ export const ownership = {
   "moves-only-what-must": always(
     "Keys move only to shards that join or from shards that leave. Moving a celebrity key moves no other key.",
     ({ on, check }) => {
-      /** Each shard's own map, and since when. */
+      /** The map of each shard in each epoch, and when the shard adopted it. */
       const maps = new Map<string, { readonly map: ShardMap; readonly at: At }>()
-      on(facts(Adopted), ({ map }, at) => void maps.set(at.node, { map, at }))
-      on(facts(Moved), ({ keys, to }, at) => {
-        const adopted = maps.get(at.node)
+      on(facts(Adopted), ({ map }, at) => void maps.set(`${at.node} ${map.epoch}`, { map, at }))
+      on(facts(Moved), ({ epoch, keys, to }, at) => {
+        const adopted = maps.get(`${at.node} ${epoch}`)
         if (adopted === undefined) return
         const { phase, now, other } = adopted.map
         const [before, after] = phase === "announced" ? [now, other] : [other, now]
         const from = shardOf(at.node)
-        const stayers = shardNames(Math.min(before.shards, after.shards))
+        const guests = shardNames(Math.max(before.shards, after.shards)).slice(Math.min(before.shards, after.shards))
         const needless = keys.find((key) => before.routes[key] === after.routes[key])
-        check(needless === undefined || !stayers.includes(from) || !stayers.includes(to), () => {
-          const guests = shardNames(Math.max(before.shards, after.shards)).slice(stayers.length)
+        check(needless === undefined || guests.includes(after.shards > before.shards ? to : from), () => {
+          if (guests.length === 0) return `moving a celebrity key also moved ${needless} from ${from} to ${to}`
           return {
-            because: `resizing from ${before.shards} to ${after.shards} shards moved ${needless} from ${from} to ${to}, although neither shard joined or left`,
+            because: `resizing from ${before.shards} to ${after.shards} shards moved ${needless} from ${from} to ${to}, although ${to} did not join and ${from} did not leave`,
             required: `keys move only ${after.shards > before.shards ? "to" : "from"} ${guests.join(", ")}`,
             seen: `${needless} moves from ${from} to ${to}`,
             steps: [

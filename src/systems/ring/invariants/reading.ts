@@ -1,12 +1,12 @@
 /** What must hold of what clients read: of one key, of many, and while rows come to have a new format. */
-import { isBefore, type Version } from "#consistency"
+import { isBefore, type Outcome, type Version } from "#consistency"
 import { type At, always, answers, calls, facts, returns, type Unnamed, undisturbed, type Watch } from "#kit"
-import { opening } from "../account.ts"
+import { limit, opening } from "../account.ts"
 import { timing } from "../design.ts"
 import { Holds, Migrated, Published, Served } from "../facts.ts"
 import { isPlain } from "../keys.ts"
 import { type Pages, Store } from "../protocol.ts"
-import { acknowledged, format, learn, type Newest, seen } from "./newest.ts"
+import { acknowledged, format, learn, type Newest, readCalls, seen } from "./newest.ts"
 
 /** When a client asked, and what had been told by then. */
 interface Begun {
@@ -15,13 +15,13 @@ interface Begun {
 }
 
 /** Nobody may read less of a key than somebody was told before the read began. */
-const nothingIsTakenBack = (description: string, told: typeof seen, how: string): Unnamed =>
+const nothingIsTakenBack = (description: string, told: typeof acknowledged, how: string): Unnamed =>
   always(description, ({ on, check }) => {
     const newest = new Map<string, Newest>()
     /** When each read began, and what had been told by then. */
     const begun = new Map<string, Begun>()
     let snapshot: ReadonlyMap<string, Newest> | undefined
-    on(calls(Store, "get"), ({ id }, at) => {
+    on(calls(Store, ...readCalls), ({ id }, at) => {
       snapshot ??= new Map(newest)
       begun.set(id, { at, known: snapshot })
     })
@@ -41,22 +41,22 @@ const nothingIsTakenBack = (description: string, told: typeof seen, how: string)
         ],
       }))
     })
-    on(returns(Store, "get"), ({ id }) => void begun.delete(id))
+    on(returns(Store, ...readCalls), ({ id }) => void begun.delete(id))
   })
 
 /** Answers that saw many keys, each with what had been acknowledged when it was asked for. */
 const gathered = (
   { on }: Watch,
   tag: "scan" | "list",
-  judge: (id: string, answer: Pages, begun: Begun, at: At) => void,
+  judge: (id: string, answer: Pages, begun: Begun, at: At, pageSize: number) => void,
 ): void => {
   const newest = new Map<string, Newest>()
   const begun = new Map<string, Begun>()
   on(calls(Store, tag), ({ id }, at) => void begun.set(id, { at, known: new Map(newest) }))
   on(acknowledged, ({ id, key, version }, at) => void learn(newest, key, { version, id, at }))
-  on(answers(Store, tag), ({ id, answer }, at) => {
+  on(answers(Store, tag), ({ id, call, answer }, at) => {
     const asked = begun.get(id)
-    if (asked !== undefined) judge(id, answer, asked, at)
+    if (asked !== undefined) judge(id, answer, asked, at, "size" in call ? call.size : Number.POSITIVE_INFINITY)
   })
 }
 
@@ -66,6 +66,9 @@ const patience = 250
 /** Milliseconds without a fault after which nothing is left of it: queues are short, and somebody leads. */
 const aftermath = 500
 
+/** Milliseconds after a fault within which the coordinators have a leader, and a reshard that it interrupted has resumed. */
+export const recovery = 1000
+
 /** A scan may be late by the question that it is at, by a look at the map, and by a clock that is slow. */
 const scanLimit = 3 * timing.gather
 
@@ -73,14 +76,14 @@ const scanLimit = 3 * timing.gather
 const lasted = (
   { on }: Pick<Watch, "on">,
   tag: "get" | "scan",
-  judge: (id: string, millis: number, asked: At, at: At) => void,
+  judge: (id: string, millis: number, asked: At, at: At, outcome: Outcome) => void,
 ): void => {
   const begun = new Map<string, At>()
   on(calls(Store, tag), ({ id }, at) => void begun.set(id, at))
-  on(returns(Store, tag), ({ id }, at) => {
+  on(returns(Store, tag), ({ id, outcome }, at) => {
     const asked = begun.get(id)
     begun.delete(id)
-    if (asked !== undefined) judge(id, at.time - asked.time, asked, at)
+    if (asked !== undefined) judge(id, at.time - asked.time, asked, at, outcome)
   })
 }
 
@@ -94,10 +97,10 @@ export const reading = {
       watch.on(facts(Published), ({ step }, at) => {
         moving = step === "settled" ? undefined : (moving ?? at)
       })
-      lasted(watch, "get", (id, millis, asked, at) => {
+      lasted(watch, "get", (id, millis, asked, at, { _tag: ended }) => {
         if (calm() < millis + aftermath) return
-        watch.check(millis <= patience, () => ({
-          because: `${id} took ${Math.round(millis)} ms, although no fault was active`,
+        watch.check(millis <= patience && ended === "ok", () => ({
+          because: `${id} ${ended === "ok" ? "took" : "failed after"} ${Math.round(millis)} ms, although no fault was active`,
           required: `a response within ${patience} ms`,
           seen: `${Math.round(millis)} ms`,
           steps: [
@@ -109,22 +112,33 @@ export const reading = {
       })
     },
   ),
-  "scans-end-in-time": always("A scan returns within 1.2 s, even if a shard is slow or unresponsive.", (watch) =>
-    lasted(watch, "scan", (id, millis, asked, at) =>
-      watch.check(millis <= scanLimit, () => ({
-        because: `${id} took ${Math.round(millis)} ms: it waited for the slowest shard`,
-        required: `a response within ${scanLimit} ms, partial if necessary`,
-        seen: `${Math.round(millis)} ms`,
-        steps: [
-          [asked, `${asked.node} scans all shards (${id})`],
-          [at, `${at.node} gets a response after ${Math.round(millis)} ms`],
-        ],
-      })),
-    ),
+  "scans-end-in-time": always(
+    "A scan returns within 1.2 s, even if a shard is slow or unresponsive. Without faults, no shard is missing from it.",
+    (watch) => {
+      const calm = undisturbed(watch)
+      lasted(watch, "scan", (id, millis, asked, at, outcome) => {
+        watch.check(millis <= scanLimit, () => ({
+          because: `${id} took ${Math.round(millis)} ms: it waited for the slowest shard`,
+          required: `a response within ${scanLimit} ms, partial if necessary`,
+          seen: `${Math.round(millis)} ms`,
+          steps: [
+            [asked, `${asked.node} scans all shards (${id})`],
+            [at, `${at.node} gets a response after ${Math.round(millis)} ms`],
+          ],
+        }))
+        const missing = outcome._tag === "ok" ? (outcome.value as Pages).missing : []
+        if (missing.length > 0 && calm() >= millis + recovery)
+          watch.check(
+            false,
+            () => `the scan of ${at.node} lacks ${missing.join(", ")}, although no fault was active`,
+            asked,
+          )
+      })
+    },
   ),
   "every-audit-finds-the-total": always(
-    "Every audit finds the initial total of all accounts, even during transfers.",
-    ({ on, check, parameters: { people = 0 } }) => {
+    "Every audit finds the initial total, even during transfers. Except with sagas, each balance is from 0 to 200.",
+    ({ on, check, design, parameters: { people = 0 } }) => {
       const asked = new Map<string, At>()
       /** The account that has changed last. */
       let changed: { readonly key: string; readonly balance: number; readonly at: At } | undefined
@@ -132,8 +146,9 @@ export const reading = {
         if (content._tag === "account") changed = { key, balance: content.balance, at }
       })
       on(calls(Store, "audit"), ({ id }, at) => void asked.set(id, at))
-      on(answers(Store, "audit"), ({ id, answer }, at) => {
+      on(answers(Store, "audit"), ({ id, answer: balances }, at) => {
         const total = people * opening
+        const answer = balances.reduce((sum, each) => sum + each, 0)
         check(answer === total, () => ({
           because: `${id} finds ${answer} in all accounts, but the initial total was ${total}`,
           required: `${total}`,
@@ -144,6 +159,9 @@ export const reading = {
             [at, `${at.node} has found ${answer} of ${total}`],
           ],
         }))
+        // Sagas are not isolated: a transfer can spend money that another transfer has not committed yet.
+        const account = design.transfer === "saga" ? -1 : balances.findIndex((each) => each < 0 || each > limit)
+        if (account >= 0) check(false, () => `${at.node} finds a balance of ${balances[account]} in account ${account}`)
       })
     },
   ),
@@ -190,11 +208,13 @@ export const reading = {
     },
   ),
   "a-partial-answer-says-so": always(
-    "A scan that reports no missing shard includes every write acknowledged before it began, or a later version.",
+    "A scan that reports no missing shard has each key once, with every write acknowledged before it began or a later one.",
     (watch) =>
       gathered(watch, "scan", (id, { missing, pages }, { at: asked, known }, answered) => {
         if (missing.length > 0) return
-        const seen = new Map<string, Version>(pages.flat().map(({ key, version }) => [key, version]))
+        const rows = pages.flat()
+        const seen = new Map<string, Version>(rows.map(({ key, version }) => [key, version]))
+        if (seen.size < rows.length) watch.check(false, () => `the scan of ${answered.node} returns a key twice`, asked)
         for (const [key, { version, id: writer, at }] of known) {
           if (!isPlain(key)) continue
           const found = seen.get(key)
@@ -213,18 +233,21 @@ export const reading = {
       }),
   ),
   "pages-neither-skip-nor-repeat": always(
-    "Pagination returns keys in order and once each, and skips no key that existed when it began.",
+    "Pagination returns full pages of keys, in order and once each, and skips no key that existed when it began.",
     (watch) =>
-      gathered(watch, "list", (id, { pages }, { known }) => {
+      gathered(watch, "list", (id, { pages }, { known }, _, size) => {
         const keys = pages.flat().map(({ key }) => key)
         const shown = new Set(keys)
         const repeated = keys.find((key, nth) => nth > 0 && key <= (keys[nth - 1] as string))
         const skipped = [...known].find(([key]) => isPlain(key) && !shown.has(key))
+        const wrongSize = pages.find(({ length }, nth) => (nth < pages.length - 1 ? length !== size : length > size))
         const [key, saved] = skipped ?? []
         if (repeated !== undefined) watch.check(false, () => `${id} returns ${repeated} twice or out of order`)
         else if (saved !== undefined) {
           const explain = () => `${saved.id} wrote ${key}, but the later listing ${id} skips it`
           watch.check(false, explain, saved.at)
+        } else if (wrongSize !== undefined) {
+          watch.check(false, () => `${id} requests pages of ${size} keys, and gets a page of ${wrongSize.length}`)
         } else if (pages.length > 1) watch.check(true)
       }),
   ),

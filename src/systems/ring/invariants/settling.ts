@@ -1,21 +1,36 @@
 /** What must have come true once faults have stopped. */
 import { isBefore } from "#consistency"
-import { type At, calls, type Explanation, eventually, facts, merge, returns, sometimes, type Watch } from "#kit"
+import {
+  type At,
+  answers,
+  calls,
+  type Events,
+  type Explanation,
+  eventually,
+  facts,
+  merge,
+  returns,
+  sometimes,
+  type Watch,
+} from "#kit"
 import { opening } from "../account.ts"
 import { Holds, Published, Served } from "../facts.ts"
-import { inboxName, postsName } from "../keys.ts"
-import { ownerIn, shardOf } from "../map.ts"
+import { inboxName, keyName, postsName } from "../keys.ts"
+import { type Layout, ownerIn, shardOf } from "../map.ts"
 import { Store } from "../protocol.ts"
-import { followersOf } from "../timeline.ts"
+import { followersOf, isPushed } from "../timeline.ts"
 import { holdings, newestIn } from "./holdings.ts"
 import { acknowledged, format, learn, type Newest } from "./newest.ts"
 
 const published = facts(Published)
+/** The reconfigurations that the coordinators acknowledged, each with the epoch of its announcement. */
+const accepted = answers(Store, "resize", "route", "migrate").map(({ call, answer }) => ({
+  call,
+  announced: answer ?? 0,
+}))
+type Accepted = typeof accepted extends Events<infer Each> ? Each : never
 const accounts = facts(Holds).filter(({ content }) => content._tag === "account")
-/** Authors whose posts are pushed to others. */
-const pushing = facts(Holds).map(({ content }) =>
-  content._tag === "inbox" && content.entries.length > 0 ? content.entries : undefined,
-)
+const posted = facts(Holds).filter(({ content }) => content._tag === "posts")
 
 /** Transfers, and the accounts that each has changed. */
 class Transfers {
@@ -104,15 +119,12 @@ export const settling = {
   ),
   "posts-reach-followers": eventually(
     "After faults stop, every follower's inbox has all posts of each author whose posts fan out on write.",
-    pushing,
+    posted,
     (watch) => {
       const { people = 0 } = watch.parameters
       const held = holdings(watch)
-      /** Whoever ever pushed. */
-      const authors = new Set<number>()
-      watch.on(pushing, (entries) => {
-        for (const { author } of entries) authors.add(author)
-      })
+      const everyone = Array.from({ length: people }, (_, author) => author)
+      const authors = everyone.filter((author) => isPushed(watch.design.fanout ?? "", author, people))
       return () => {
         const rows = newestIn(held)
         for (const author of authors) {
@@ -130,26 +142,50 @@ export const settling = {
     },
   ),
   "resharding-settles": eventually(
-    "After faults stop, every announced reshard or migration is finished, and every call has returned.",
-    published.filter(({ step }) => step !== "settled"),
-    ({ on }) => {
+    "After faults stop, every announced reshard or migration is finished as requested, and every call has returned.",
+    merge(
+      published.filter(({ step }) => step !== "settled"),
+      accepted,
+    ),
+    ({ on, design, parameters: { keys = 1 } }) => {
       const open = new Set<string>()
       on(calls(Store), ({ id }) => void open.add(id))
       on(returns(Store), ({ id }) => void open.delete(id))
       let epoch = 0
-      const settled = new Set<number>()
+      /** The layout in which each reshard ended, by its last epoch. */
+      const settled = new Map<number, Layout>()
+      const requested: (Accepted & { readonly client: string })[] = []
+      on(accepted, (operation, { node }) => {
+        // A router's own list of celebrities never reaches the coordinators.
+        if (operation.call._tag !== "route" || design.route !== "router-list")
+          requested.push({ ...operation, client: node })
+      })
       /** The format that all rows have, and the one that they are to have. */
       let [format, wanted] = [1, 1]
       on(published, ({ map, step }) => {
         epoch = Math.max(epoch, map.epoch)
-        if (step === "settled") settled.add(map.epoch)
+        if (step === "settled") settled.set(map.epoch, map.now)
         format = Math.max(format, map.format)
         if (step === "migrating") wanted = Math.max(wanted, map.format + 1)
       })
       return () => {
         for (const id of open) return `${id} has not returned`
         if (format < wanted) return `not every row is in format ${wanted}`
-        return epoch > 0 && !settled.has(epoch) ? `the reshard of epoch ${epoch} is not done` : undefined
+        if (epoch > 0 && !settled.has(epoch)) return `the reshard of epoch ${epoch} is not done`
+        let migrations = 0
+        for (const { client, call, announced } of requested) {
+          // A reshard ends in the epoch after its announcement, or in the same epoch if the map flips first.
+          const layouts = [announced, announced + 1].flatMap((each) => settled.get(each) ?? [])
+          if (call._tag === "migrate") {
+            if (++migrations >= format)
+              return `${client} started migration ${migrations}, but rows are in format ${format}`
+          } else if (call._tag === "resize") {
+            if (!layouts.some(({ shards }) => shards === call.shards))
+              return `${client} started a resize to ${call.shards} shards in epoch ${announced}, which has no such effect`
+          } else if (!layouts.some(({ routes }) => keyName(call.key, keys) in routes === call.apart))
+            return `${client} started to move ${keyName(call.key, keys)} in epoch ${announced}, but the key does not move`
+        }
+        return undefined
       }
     },
   ),
