@@ -2,7 +2,8 @@
  * A cache that is full. A crowd asks for what is popular; now and then somebody reads every key once; and some groups of keys are
  * pinned, because they have to be there when somebody needs them.
  *
- * Guarantees: there are never more entries than there is room for, what is pinned is there, and a scan does not cost the crowd its hits.
+ * Guarantees: a read returns the origin's value, the cache never exceeds its capacity, pinned keys always hit, and a scan does not
+ * evict the popular keys. Without faults, every call succeeds, except a pin for which there is no room.
  * Does not guarantee: that anything else is there.
  * Breaks when: what was asked for last counts for most (`evict=lru`), as a scan asks last for what nobody wants.
  */
@@ -15,6 +16,7 @@ import {
   type At,
   always,
   answers,
+  available,
   bars,
   bounded,
   calls,
@@ -22,10 +24,12 @@ import {
   defineSystem,
   durable,
   facts,
+  faults,
   labels,
   merge,
   Refused,
   record,
+  returns,
   type Self,
   serve,
   share,
@@ -42,7 +46,15 @@ const keysOf = (group: number, keys: number): readonly number[] => {
   return Array.from({ length: many }, (_, nth) => keys - 1 - group * many - nth)
 }
 
-const Hits = Schema.Struct({ hits: Schema.Int, of: Schema.Int })
+/** The value that the origin has for a key. It never changes, and no two keys have the same value. */
+const originOf = (key: number): number => 100_000 + key
+
+const Hits = Schema.Struct({
+  hits: Schema.Int,
+  of: Schema.Int,
+  /** One key of each batch and the value that the client received for it. All values would make traces 100× larger. */
+  samples: Schema.Array(Schema.Tuple([Schema.Int, Schema.NullOr(Schema.Int)])),
+})
 const sayHits = ({ hits, of }: typeof Hits.Type): string => `${hits} of ${of} keys were there`
 
 const Site = RpcGroup.make(
@@ -56,8 +68,11 @@ const Site = RpcGroup.make(
 )
 
 const Cache = RpcGroup.make(
-  /** How many of these keys are there; the others may be from now on. */
-  Rpc.make("get", { payload: { keys: Schema.Array(Schema.Int) }, success: Schema.Int }),
+  /** Returns the value of each key and the number of hits. The cache loads a missing value from the origin (read-through). */
+  Rpc.make("get", {
+    payload: { keys: Schema.Array(Schema.Int) },
+    success: Schema.Struct({ hits: Schema.Int, values: Schema.Array(Schema.Int) }),
+  }),
   Rpc.make("pin", { payload: { group }, error: Refused }),
 )
 
@@ -105,20 +120,30 @@ const cache = ({ design, parameters: { keys, room } }: NodeSelf) =>
       const slots = new Slots(design.evict, room, () => random.nextDoubleUnsafe())
       const pinned = yield* Pinned
       const stay = (group: number) => {
-        for (const key of keysOf(group, keys)) slots.pin(key)
+        for (const key of keysOf(group, keys)) slots.pin(key, originOf(key))
       }
       pinned.value.forEach(stay)
       const tell = Effect.suspend(() => record(Filled, { entries: slots.size, room }))
+      const read = (keys: readonly number[]) => {
+        let hits = 0
+        const values = keys.map((key) => {
+          const cached = slots.get(key)
+          if (cached === undefined) slots.fill(key, originOf(key))
+          else hits++
+          return cached ?? originOf(key)
+        })
+        return { hits, values }
+      }
       return {
         get: Effect.fnUntraced(function* ({ keys }) {
-          const hits = keys.filter((key) => slots.ask(key)).length
+          const found = read(keys)
           yield* tell
-          return hits
+          return found
         }),
         pin: Effect.fnUntraced(function* ({ group }) {
           const its = keysOf(group, keys)
           const groups = [...new Set(pinned.value).add(group)]
-          if (design.pin === "touch") for (const key of its) slots.ask(key)
+          if (design.pin === "touch") read(its)
           else if (design.pin === "bounded" && groups.length * its.length > room / 2)
             return yield* new Refused({ reason: "others need the room" })
           else {
@@ -150,9 +175,16 @@ export const cacheEviction = defineSystem({
     const { get, pin } = client(Cache, "cache")
     const ask = Effect.fnUntraced(function* (asked: readonly number[]) {
       let hits = 0
-      for (let from = 0; from < asked.length; from += batch)
-        hits += yield* get({ keys: asked.slice(from, from + batch) })
-      return { hits, of: asked.length }
+      const samples: (typeof Hits.Type)["samples"][number][] = []
+      for (let from = 0; from < asked.length; from += batch) {
+        const keys = asked.slice(from, from + batch)
+        const found = yield* get({ keys })
+        hits += found.hits
+        // The position differs from batch to batch, beginning with the last.
+        const nth = keys.length - 1 - (samples.length % keys.length)
+        samples.push([keys[nth] as number, found.values[nth] ?? null])
+      }
+      return { hits, of: asked.length, samples }
     })
     return {
       browse: Effect.fnUntraced(function* () {
@@ -222,6 +254,60 @@ export const cacheEviction = defineSystem({
         })
       },
     ),
+    "reads-return-origin-values": always(
+      "A read returns the origin's value of its key, whether it hits or misses.",
+      ({ on, check }) =>
+        on(answers(Site, "browse", "scan", "need"), ({ call, answer: { samples } }, { node }) => {
+          const [key, value] = samples.find(([key, value]) => value !== originOf(key)) ?? []
+          check(samples.length > 0 && key === undefined, () =>
+            key === undefined
+              ? `the ${call._tag} call of ${node} returns no value`
+              : `${node} reads ${value} for key ${key}, but the origin has ${originOf(key)}`,
+          )
+        }),
+    ),
+    "hit-counts-are-plausible": always(
+      "Popular keys get at least 25 % of an ideal cache's hits. An empty cache misses, and a scan hits at most the capacity.",
+      ({ on, check, parameters: { keys = 1, room = 0 } }) => {
+        /** The share of requests that go to the most popular keys that fit. */
+        const ideal = Math.min(1, room / keys) ** 0.25
+        let [begun, ended] = [0, 0]
+        /** The call that has had the cache to itself. Other calls, and late or duplicated messages, can load its keys. */
+        let alone: string | undefined
+        let hasFaults = false
+        on(faults, () => {
+          hasFaults = true
+        })
+        on(calls(Site), ({ id }) => {
+          alone = begun++ === ended ? id : undefined
+        })
+        on(returns(Site), () => void ended++)
+        on(answers(Site, "browse", "scan", "need"), ({ id, call: { _tag: tag }, answer: { hits, of } }, { node }) => {
+          const got = `the ${tag} call of ${node} has ${hits} hits in ${of} requests`
+          if (tag === "browse") check(hits >= 0.25 * ideal * of, () => `${got}, although its keys are popular`)
+          if (hits > of) check(false, () => got)
+          if (hasFaults || alone !== id) return
+          if (begun === 1)
+            check(tag === "browse" ? hits < of : hits === 0, () => `${got}, although the cache was empty`)
+          if (tag === "scan") check(hits <= room, () => `${got}, although the capacity is ${room}`)
+        })
+      },
+    ),
+    "pins-are-accepted": always(
+      "The cache accepts a pin if the pinned keys fill at most 50 % of its capacity.",
+      ({ on, check, parameters: { keys = 1, room = 0 } }) => {
+        const requested = new Set<number>()
+        on(calls(Site, "pin"), ({ call: { group } }) => void requested.add(group))
+        on(returns(Site, "pin"), ({ call: { group }, outcome }, { node }) => {
+          if (outcome._tag !== "unknown" && requested.size * keysOf(group, keys).length <= room / 2)
+            check(outcome._tag === "ok", () => `${node} cannot pin group ${group}, although there is room for it`)
+        })
+      },
+    ),
+    available: available("Without faults, every call succeeds, except that a pin may be rejected.", Site, {
+      recovery: "500 millis",
+      mayFail: ({ call, outcome }) => call._tag === "pin" && outcome._tag === "refused",
+    }),
   },
   figures: {
     "hit rate of the crowd": share(answers(Site, "browse").map(({ answer: { hits, of } }) => [hits, of])),
@@ -230,7 +316,7 @@ export const cacheEviction = defineSystem({
   labels: labels(
     Cache.merge(Site),
     { get: ({ keys }) => `get ${keys.length} keys` },
-    { get: (hits) => `${hits} are there`, browse: sayHits, scan: sayHits, need: sayHits },
+    { get: ({ hits }) => `${hits} are there`, browse: sayHits, scan: sayHits, need: sayHits },
   ),
   state: { room: bars(facts(Filled).map(({ entries, room }) => ({ entries: entries / room }))) },
   tolerates: { drift: 200_000, jump: 3_600_000_000 },

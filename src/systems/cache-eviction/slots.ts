@@ -11,6 +11,8 @@ export class Slots {
   readonly #uses: Sketch | undefined
   /** They do not go. */
   readonly #pinned = new Set<number>()
+  /** The value of each entry, by key. */
+  readonly #values: (number | undefined)[] = []
 
   constructor(policy: Policy, room: number, draw: () => number) {
     this.#room = room
@@ -22,27 +24,40 @@ export class Slots {
     return this.#pinned.size + this.#order.size
   }
 
-  /** Says whether a key is there. If it is not, it may be from now on. */
-  ask(key: number): boolean {
+  /** The cached value of a key, or undefined on a miss. */
+  get(key: number): number | undefined {
     this.#uses?.add(key)
-    if (this.#pinned.has(key)) return true
-    if (this.#order.has(key)) {
-      this.#order.touch(key)
-      return true
-    }
-    if (this.size >= this.#room) {
-      const next = this.#order.next()
-      if (next === undefined || (this.#uses && this.#uses.of(next) >= this.#uses.of(key))) return false
-      this.#order.delete(next)
-    }
-    this.#order.add(key)
-    return false
+    if (this.#order.has(key)) this.#order.touch(key)
+    return this.#values[key]
   }
 
-  pin(key: number): void {
+  /** Offers a value after a miss. The policy decides whether the cache admits it, and which entry it evicts. */
+  fill(key: number, value: number): void {
+    if (this.size >= this.#room) {
+      const next = this.#order.next()
+      if (next === undefined || (this.#uses && this.#uses.of(next) >= this.#uses.of(key))) return
+      this.#evict(next)
+    }
+    this.#order.add(key)
+    this.#store(key, value)
+  }
+
+  pin(key: number, value: number): void {
     this.#order.delete(key)
     this.#pinned.add(key)
+    this.#store(key, value)
     const next = this.size > this.#room ? this.#order.next() : undefined
-    if (next !== undefined) this.#order.delete(next)
+    if (next !== undefined) this.#evict(next)
+  }
+
+  #store(key: number, value: number): void {
+    // V8 turns an array with large gaps into a hash table, which is slower.
+    while (this.#values.length <= key) this.#values.push(undefined)
+    this.#values[key] = value
+  }
+
+  #evict(key: number): void {
+    this.#order.delete(key)
+    this.#values[key] = undefined
   }
 }

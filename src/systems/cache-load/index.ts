@@ -1,27 +1,32 @@
 /**
  * Caches under load: a thousand requests a second, of which caches answer most, before a database that can answer three hundred.
  *
- * Guarantees: whatever happens to a cache, requests are answered in time again. Whoever asks the database waits no longer than a client
- * does, and a key moves only where it must.
+ * Guarantees: a read returns the database's value, and a miss fills the cache. After any fault of a cache, requests succeed in time
+ * again. No query waits longer than a client does, and a key moves only if its cache fails or returns.
  * Does not guarantee: that everybody is answered while a cache is empty.
  * Breaks when: the database works for clients that have left, and what it finds for them is thrown away: then the caches stay empty
  * (`overload=queue` with `late=discard`).
  */
+import * as fc from "fast-check"
 import {
   type At,
   always,
+  answers,
+  available,
   bounded,
+  calls,
   client,
   defineSystem,
   ends,
   facts,
+  faults,
   latest,
   loadFigures,
   recoversUnderLoad,
   share,
 } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
-import { cache, database, Looked, Placed, patience, Site, Waited, web } from "./nodes.ts"
+import { cache, database, Looked, Placed, patience, rowOf, Site, Waited, web } from "./nodes.ts"
 
 /** How many per cent of the requests of some seconds caches have answered. */
 const hits = (from: number, until = Number.POSITIVE_INFINITY) =>
@@ -90,7 +95,12 @@ export const cacheLoad = defineSystem({
   },
   clients: 1,
   calls: Site,
-  client: client(Site, "web"),
+  client: client(Site, "web", { timeout: patience }),
+  arbitraries: {
+    // Few keys, so that reads repeat: two that are almost always cached, and two that the load never requests.
+    read: () => fc.record({ key: fc.constantFrom(0, 1, 9000, 9001) }),
+  },
+  weights: { read: 4 },
   invariants: {
     "database-queue-stays-short": bounded(
       "No query waits for the database longer than the client's timeout.",
@@ -125,6 +135,41 @@ export const cacheLoad = defineSystem({
       },
     ),
     "recovers-after-faults": recoversUnderLoad,
+    "reads-return-database-values": always(
+      "A read returns the database's value of its key, whether it hits or misses.",
+      ({ on, check }) =>
+        on(answers(Site, "read"), ({ call: { key }, answer: { value } }, { node }) =>
+          check(
+            value === rowOf(key),
+            () => `${node} reads ${value} for key ${key}, but the database has ${rowOf(key)}`,
+          ),
+        ),
+    ),
+    "misses-fill-the-cache": always(
+      "Before the first fault, a key that missed is a hit for the next 10 s.",
+      ({ on, check }) => {
+        const missed = new Map<number, At>()
+        const missedBefore = new Map<string, At | undefined>()
+        let hasFaults = false
+        on(faults, () => {
+          hasFaults = true
+        })
+        on(calls(Site, "read"), ({ id, call: { key } }) => void missedBefore.set(id, missed.get(key)))
+        on(answers(Site, "read"), ({ id, call: { key }, answer: { hit } }, at) => {
+          const miss = missedBefore.get(id)
+          if (!hasFaults && miss !== undefined && at.time - miss.time <= 10_000)
+            check(
+              hit,
+              () =>
+                `${at.node} misses key ${key}, which was read from the database ${Math.round(at.time - miss.time)} ms before`,
+              miss,
+            )
+          if (!hit) missed.set(key, at)
+        })
+      },
+    ),
+    // A cold cache overloads the database long after the fault, which `recovers-after-faults` checks.
+    available: available("Before the first fault, every call succeeds.", Site),
   },
   figures: {
     ...loadFigures,

@@ -4,7 +4,19 @@ import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { Answered, chanceOf, client, count, durable, memory, monotonicClock, record, serve, stations } from "#kit"
+import {
+  Answered,
+  chanceOf,
+  client,
+  count,
+  durable,
+  memory,
+  monotonicClock,
+  Refused,
+  record,
+  serve,
+  stations,
+} from "#kit"
 import { modulo, rendezvous } from "#systems/ring/placement"
 import { join } from "#world"
 
@@ -19,21 +31,32 @@ const workers = 30
 /** How long everybody asks for the same new key, in milliseconds. */
 const rushTime = 1000
 
+/** The value that the database has for a key. It never changes, and no two keys have the same value. */
+export const rowOf = (key: number): number => 100_000 + key
+
 const Keys = Schema.Array(Schema.Int)
+const Pairs = Schema.Array(Schema.Tuple([Schema.Int, Schema.Int]))
+const Found = Schema.Struct({ value: Schema.Int, hit: Schema.Boolean })
+type Pair = (typeof Pairs.Type)[number]
+type Found = typeof Found.Type
+
 export const Site = RpcGroup.make(
   /** For a second everybody asks for one key that is new. */
   Rpc.make("rush"),
+  /** Reads one key. The request joins the next slice of the load, and takes the same path. */
+  Rpc.make("read", { payload: { key: Schema.Int }, success: Found, error: Refused }),
 )
 const Cache = RpcGroup.make(
-  /** Stores what was found, and says which of the keys that are asked for are missing. */
-  Rpc.make("look", { payload: { found: Keys, asked: Keys }, success: Keys }),
+  /** Stores the keys and values in `found`. Returns the value of each key in `asked`, or null for a miss. */
+  Rpc.make("look", { payload: { found: Pairs, asked: Keys }, success: Schema.Array(Schema.NullOr(Schema.Int)) }),
 )
-const Queries = Schema.Array(Schema.Int)
+/** The number of a query, its key, and the value. */
+const Result = Schema.Tuple([Schema.Int, Schema.Int, Schema.Int])
 const Database = RpcGroup.make(
-  /** Takes queries by their numbers, and says which have ended since it was asked last. */
+  /** Takes queries as number and key. Returns those that have ended since the last exchange. */
   Rpc.make("exchange", {
-    payload: { queries: Queries },
-    success: Schema.Struct({ found: Queries, refused: Queries }),
+    payload: { queries: Pairs },
+    success: Schema.Struct({ found: Schema.Array(Result), refused: Schema.Array(Schema.Int) }),
   }),
 )
 
@@ -62,7 +85,11 @@ interface NodeSelf {
 }
 
 /** What a cache holds, and until when. It is saved every so often. */
-const Saved = durable("/held", Schema.Array(Schema.Tuple([Schema.Int, Schema.Finite])), [])
+const Saved = durable(
+  "/held",
+  Schema.Array(Schema.Tuple([Schema.Int, Schema.Struct({ value: Schema.Int, until: Schema.Finite })])),
+  [],
+)
 const saveEvery = "5 seconds"
 
 /** Many numbers from 0 to 1 for one draw. */
@@ -90,19 +117,19 @@ export const database = ({ design }: NodeSelf) =>
       const { queries: station } = yield* stations({
         queries: { workers, ...(design.overload === "shed" && { patience: patience / 2 }) },
       })
-      let [found, refused, waited]: [number[], number[], number] = [[], [], 0]
+      let [found, refused, waited]: [(typeof Result.Type)[], number[], number] = [[], [], 0]
       return {
         exchange: Effect.fnUntraced(function* ({ queries }) {
           const { now, advance } = station.group
           const at = now()
-          for (const query of queries) {
+          for (const [query, key] of queries) {
             station.join({
               at,
               work: 50 + 100 * draw(),
               begins: (begun) => {
                 waited = Math.max(waited, begun - at)
               },
-              ends: () => void found.push(query),
+              ends: () => void found.push([query, key, rowOf(key)]),
               givesUp: () => void refused.push(query),
             })
           }
@@ -122,23 +149,27 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
     Effect.gen(function* () {
       const now = yield* monotonicClock
       const draw = yield* dice
-      /** Until when a key is held. Those that came together do not go together. */
-      const held = new Map<number, number>()
-      const add = (key: number, at: number) => void held.set(key, at + ttl * (0.5 + draw()))
-      const has = (key: number, at: number) => (held.get(key) ?? Number.NEGATIVE_INFINITY) > at
+      /** TTLs have jitter, so that entries that were stored together do not expire together. */
+      const held = new Map<number, { readonly value: number; readonly until: number }>()
+      const add = (key: number, value: number, at: number) =>
+        void held.set(key, { value, until: at + ttl * (0.5 + draw()) })
+      const get = (key: number, at: number): number | null => {
+        const entry = held.get(key)
+        return entry !== undefined && entry.until > at ? entry.value : null
+      }
       const owner = placed(nodes.cache, design)
       // When a run begins, the site has been there for a while.
       const booted = now()
       const isOwn = Array.from({ length: bootstrap ? keys : 0 }, (_, key) => owner(key) === id)
       for (let ago = bootstrap ? 3 * ttl : 0; ago > 0; ago -= 1000 / parameters.requests) {
         const key = popular(draw)
-        if (isOwn[key] && !has(key, booted - ago)) add(key, booted - ago)
+        if (isOwn[key] && get(key, booted - ago) === null) add(key, rowOf(key), booted - ago)
       }
       const snapshots = Effect.gen(function* () {
         const saved = yield* Saved
-        for (const [key, until] of saved.value) if (!held.has(key)) held.set(key, until)
+        for (const [key, entry] of saved.value) if (!held.has(key)) held.set(key, entry)
         for (;;) {
-          yield* saved.set([...held].filter(([, until]) => until > now()))
+          yield* saved.set([...held].filter(([, { until }]) => until > now()))
           yield* Effect.sleep(saveEvery)
         }
       })
@@ -147,7 +178,7 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
       /** What it has, and how much of what it was asked for in the last second it had. */
       const show = Effect.sync(() => {
         const at = now()
-        for (const [key, until] of held) if (until <= at) held.delete(key)
+        for (const [key, { until }] of held) if (until <= at) held.delete(key)
         shown.set("entries", `${held.size}`)
         shown.set("hit rate", asks === 0 ? "nobody asked" : `${Math.round(100 * (1 - misses / asks))} %`)
         ;[asks, misses] = [0, 0]
@@ -158,11 +189,12 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
       return {
         look: ({ asked, found }) =>
           Effect.sync(() => {
-            for (const key of found) add(key, now())
-            const missing = asked.filter((key) => !has(key, now()))
+            const at = now()
+            for (const [key, value] of found) add(key, value, at)
+            const values = asked.map((key) => get(key, at))
             asks += asked.length
-            misses += missing.length
-            return missing
+            for (const value of values) if (value === null) misses++
+            return values
           }),
       }
     }),
@@ -204,6 +236,9 @@ class Flights {
   }
 }
 
+type Reply = (response: Effect.Effect<Found, Refused>) => void
+const overloaded = Effect.suspend(() => Effect.fail(new Refused({ reason: "the database is overloaded" })))
+
 export const web = ({ nodes, parameters, design }: NodeSelf) =>
   serve(
     Site,
@@ -214,29 +249,48 @@ export const web = ({ nodes, parameters, design }: NodeSelf) =>
       const caches = nodes.cache.map((name) => ({ name, ...client(Cache, name), isAway: false }))
       const flights = new Flights()
       const rush = { key: keys, until: 0 }
-      let [toStore, known]: [number[], number] = [[], 0]
+      let [toStore, known]: [Pair[], string] = [[], ""]
+      /** The `read` calls that join the next slice, and those that have missed and wait for a query, by key. */
+      let readers = new Map<number, Reply[]>()
+      const waiting = new Map<number, Reply[]>()
+      const respond = (all: Map<number, Reply[]>, key: number, response: Effect.Effect<Found, Refused>): void => {
+        for (const reply of all.get(key) ?? []) reply(response)
+        all.delete(key)
+      }
 
-      /** Hands what was found to the caches, and asks them. Whoever does not answer has nothing. */
-      const look = Effect.fnUntraced(function* (asked: readonly number[], found: readonly number[]) {
+      /** Stores `found` in the caches, looks up `asked`, and returns the keys that miss. A cache that times out has none. */
+      const look = Effect.fnUntraced(function* (
+        asked: readonly number[],
+        found: readonly Pair[],
+        onHit: (key: number, value: number) => void,
+      ) {
         const alive = caches.filter(({ isAway }) => !isAway)
         const names = alive.map(({ name }) => name)
         if (names.length === 0) return asked
         const owner = placed(names, design)
-        if (names.length !== known) {
+        if (names.join() !== known) {
           yield* record(Placed, { alive: names, owners: Array.from({ length: 100 }, (_, key) => owner(key)) })
         }
-        known = names.length
-        const own = new Map(names.map((name) => [name, { asked: [] as number[], found: [] as number[] }]))
+        known = names.join()
+        const own = new Map(names.map((name) => [name, { asked: [] as number[], found: [] as Pair[] }]))
         for (const key of asked) own.get(owner(key))?.asked.push(key)
-        for (const key of found) own.get(owner(key))?.found.push(key)
+        for (const row of found) own.get(owner(row[0]))?.found.push(row)
         const missing = yield* Effect.forEach(
           alive,
           (each) => {
             const { name, look } = each
             const share = own.get(name) ?? { asked: [], found: [] }
-            return Effect.catch(look(share), () => {
-              each.isAway = true
-              return Effect.succeed(share.asked)
+            return Effect.match(look(share), {
+              onSuccess: (values) =>
+                share.asked.filter((key, nth) => {
+                  const value = values[nth] ?? null
+                  if (value !== null) onHit(key, value)
+                  return value === null
+                }),
+              onFailure: () => {
+                each.isAway = true
+                return share.asked
+              },
             })
           },
           { concurrency: "unbounded" },
@@ -250,8 +304,18 @@ export const web = ({ nodes, parameters, design }: NodeSelf) =>
         )
         const stored = toStore
         toStore = []
-        const missing = yield* look(asked, stored)
-        const queries = missing.flatMap((key) => flights.join(key, now(), design.miss === "single-flight") ?? [])
+        const reading = readers
+        readers = new Map()
+        asked.push(...reading.keys())
+        const missing = yield* look(asked, stored, (key, value) => {
+          if (reading.has(key)) respond(reading, key, Effect.succeed({ value, hit: true }))
+        })
+        for (const [key, replies] of reading) waiting.set(key, [...(waiting.get(key) ?? []), ...replies])
+        const queries: Pair[] = []
+        for (const key of missing) {
+          const query = flights.join(key, now(), design.miss === "single-flight")
+          if (query !== undefined) queries.push([query, key])
+        }
         const hits = asked.length - missing.length
         yield* record(Looked, { asked: asked.length, hits, queries: queries.length })
         const none = { found: [], refused: [] }
@@ -259,13 +323,19 @@ export const web = ({ nodes, parameters, design }: NodeSelf) =>
         const took: number[] = []
         for (let hit = 0; hit < hits; hit++) count(took, 0)
         let inTime = hits
-        for (const query of found) {
-          const { key, waited } = flights.land(query, now()) ?? { key: 0, waited: [] }
+        for (const [query, key, value] of found) {
+          // Query numbers start again after a restart, so only the result itself says which key it is for.
+          const flight = flights.land(query, now())
+          const waited = flight?.key === key ? flight.waited : []
+          if (waiting.has(key)) respond(waiting, key, Effect.succeed({ value, hit: false }))
           for (const millis of waited) count(took, millis)
           inTime += waited.length
-          if (waited.length > 0 || design.late === "store") toStore.push(key)
+          if (waited.length > 0 || design.late === "store") toStore.push([key, value])
         }
-        for (const query of refused) flights.land(query, now())
+        for (const query of refused) {
+          const key = flights.land(query, now())?.key
+          if (key !== undefined && waiting.has(key)) respond(waiting, key, overloaded)
+        }
         yield* record(Answered, { first: asked.length, again: 0, inTime, took })
       })
       /** A cache that did not answer is asked for nothing until it does. */
@@ -284,6 +354,8 @@ export const web = ({ nodes, parameters, design }: NodeSelf) =>
             rush.key++
             rush.until = now() + rushTime
           }),
+        read: ({ key }) =>
+          Effect.callback((reply: Reply) => void readers.set(key, [...(readers.get(key) ?? []), reply])),
       }
     }),
   )

@@ -14,16 +14,19 @@ export const database = serve(
   Database,
   Effect.map(Rows, (rows) => {
     const newest = () => Math.max(0, ...Array.from(rows.entries(), ([, { version }]) => version))
-    const done = new Set<string>()
+    /** The row that each operation wrote. A duplicate request returns that row, even after a later write. */
+    const done = new Map<string, Row>()
     return {
       query: ({ key }) => queried(rows.get(key)),
-      save: ({ key, value }, { id }) =>
-        rows.update(key, (row) => {
-          // A request that comes twice is done once.
+      save: ({ key, value }, { id }) => {
+        const saved = rows.update(key, (row) => {
           if (row !== undefined && done.has(id)) return row
-          done.add(id)
-          return { value, version: newest() + 1 }
-        }),
+          const next = { value, version: newest() + 1 }
+          done.set(id, next)
+          return next
+        })
+        return Effect.map(saved, (row) => done.get(id) ?? row)
+      },
       changes: ({ since }) =>
         Effect.sync(() => ({ rows: [...rows.entries()].filter(([, { version }]) => version > since), at: newest() })),
     }

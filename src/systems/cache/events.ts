@@ -1,20 +1,38 @@
 /** What invariants and figures read off a run. */
 import { type At, answers, facts, held, latest, merge, share, staleness, starts, stored } from "#kit"
 import { Rows } from "./database.ts"
-import { permissionOf, Site, scoreOf } from "./protocol.ts"
+import { granted, permissionOf, playerOf, revoked, Site, scoreOf, unwritten } from "./protocol.ts"
 import { Held } from "./rows.ts"
 import { Query, Served } from "./web.ts"
 
-const scores = answers(Site, "score", "read").map(({ call, answer }) => ({ key: scoreOf(call.player), ...answer }))
-/** Whoever is let in counts on a permission; who is not, on none. */
-export const permissions = answers(Site, "revoke", "enter").map(({ call, answer }) =>
-  "may" in answer && !answer.may ? undefined : { key: permissionOf(call.player), ...answer },
-)
-export const accesses = merge(scores, permissions)
+interface Observed {
+  readonly key: string
+  readonly value: number
+  readonly wrote?: number
+  readonly read?: number
+}
 
-/** The version that somebody has of a row, and since when; none where he has let go of it. */
+/** The value that a call writes. */
+export const valueWritten = (call: { readonly _tag: string; readonly score?: number }): number =>
+  call.score ?? (call._tag === "grant" ? granted : revoked)
+
+/** The row, value and version in each response. */
+export const accesses = answers(Site, "score", "read", "grant", "revoke", "enter").map((operation): Observed => {
+  const { call, answer } = operation
+  const key = call._tag === "score" || call._tag === "read" ? scoreOf(call.player) : permissionOf(call.player)
+  if ("wrote" in answer) return { key, wrote: answer.wrote, value: valueWritten(call) }
+  return { key, read: answer.read, value: "score" in answer ? answer.score : answer.may ? granted : revoked }
+})
+
+/** Revocations, and the reads that grant access. */
+export const permissions = accesses.filter(
+  ({ key, wrote, value }) => playerOf(key) === undefined && value === (wrote === undefined ? granted : revoked),
+)
+
+/** The row that a node has, and since when. Version and value are undefined once the node has dropped it. */
 interface Copy {
   readonly version: number | undefined
+  readonly value: number | undefined
   readonly at: At
 }
 
@@ -30,21 +48,23 @@ const staleOf = (copies: ReadonlyMap<string, ReadonlyMap<string, Copy>>): readon
   [...copies].flatMap(([node, entries]) =>
     [...entries].flatMap(([key, held]) => {
       const row = copies.get(rowsOf)?.get(key)
-      return held.version === undefined || held.version === (row?.version ?? 0) ? [] : [{ node, key, held, row }]
+      const { version, value } = row ?? unwritten
+      const matches = held.version === undefined || (held.version === version && held.value === value)
+      return matches ? [] : [{ node, key, held, row }]
     }),
   )
 const rowsOf = "the database"
 
 /** All entries of caches that are not as the database has them, told whenever there may be others than before. */
 export const staleEntries = merge(
-  starts.map((_, { node }) => ({ node, key: undefined, version: undefined })),
-  held(Held).map(({ key, value }, { node }) => ({ node, key, version: value?.version })),
-  stored(Rows).map(({ key, value }) => ({ node: rowsOf, key, version: value.version })),
+  starts.map((_, { node }) => ({ node, key: undefined, row: undefined })),
+  held(Held).map(({ key, value }, { node }) => ({ node, key, row: value })),
+  stored(Rows).map(({ key, value }) => ({ node: rowsOf, key, row: value })),
 ).mapAccum(
   () => new Map([[rowsOf, new Map<string, Copy>()]]),
-  (copies, { node, key, version }, at) => {
+  (copies, { node, key, row }, at) => {
     if (key === undefined) copies.set(node, new Map())
-    else copies.get(node)?.set(key, { version, at })
+    else copies.get(node)?.set(key, { version: row?.version, value: row?.value, at })
     return [copies, [staleOf(copies)]]
   },
 )

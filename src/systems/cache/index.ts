@@ -2,8 +2,9 @@
  * Caches between web servers and a database. Whoever caches has two copies of everything, and they can disagree (002:51): the
  * database knows all changes in one order, and whoever has a copy asks it what has changed, and knows since when it has not heard.
  *
- * Guarantees: what is revoked is void within a second, no client reads a row older than it knows it, and in the end a cache has what
- * the database has, or nothing.
+ * Guarantees: a read returns a value that was written to its row, and is at most 1 s stale, so a revocation takes effect within 1 s.
+ * Each client has read-your-writes and monotonic reads. After the faults, every cached row matches the database. Without faults,
+ * every call succeeds.
  * Does not guarantee: that anything is cached while the database does not answer.
  * Breaks when: a cache has to be told of a change by whoever makes it, who may be late, or never come to it (`update`).
  */
@@ -12,6 +13,7 @@ import {
   type At,
   always,
   answers,
+  available,
   boundedStaleness,
   calls,
   client,
@@ -25,23 +27,24 @@ import {
   says,
   starts,
   stored,
+  undisturbed,
 } from "#kit"
 import { modulo } from "#systems/ring/placement"
 import { cacheServer } from "./cache.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { database, Rows, replica } from "./database.ts"
 import { designs } from "./design.ts"
-import { accesses, figures, permissions, type StaleEntry, staleEntries } from "./events.ts"
+import { accesses, figures, permissions, type StaleEntry, staleEntries, valueWritten } from "./events.ts"
 import { leaderboard } from "./leaderboard.ts"
-import { Leaderboard, permissionOf, playerOf, Row, Server, Site, scoreOf } from "./protocol.ts"
+import { granted, Leaderboard, permissionOf, playerOf, Row, revoked, Server, Site, scoreOf } from "./protocol.ts"
 import { Held } from "./rows.ts"
 import { Query, Served, webServer } from "./web.ts"
 
 /** How long a client waits for a server, in milliseconds. */
 const patience = 1000
 
-/** Everybody may enter until that is revoked. */
-const [granted, revoked] = [0, 1]
+/** Milliseconds after a fault within which every node has polled the database again. */
+const recovery = 500
 
 const written = ({ wrote }: { readonly wrote: number }) => `version ${wrote}`
 
@@ -117,7 +120,7 @@ export const cache = defineSystem({
           const { node, key, held, row } = stale
           const client = asked.get(held.at.operation)
           return {
-            because: `${node} has version ${held.version} of ${key}, but the database has version ${row?.version}`,
+            because: `${node} has ${key} = ${held.value} (version ${held.version}), but the database has ${row?.value ?? 0} (version ${row?.version ?? 0})`,
             steps: [
               client === undefined
                 ? [started.get(node), `${node} restarts`]
@@ -136,8 +139,13 @@ export const cache = defineSystem({
     },
     "staleness-is-bounded": {
       // Clocks differ by a fifth, and a fill takes no longer than a client waits.
-      ...boundedStaleness(Site, accesses, ({ parameters }) => 1.25 * (parameters.ttl ?? 0) + patience),
-      description: "No read returns a row that has been stale for longer than 1.25× the TTL plus 1 s for the fill.",
+      ...boundedStaleness(Site, accesses, ({ design: { update, near, restart }, parameters: { ttl = 0 } }) => {
+        const follows = update === "change-feed" || update === "write-through"
+        const seesEveryChange = follows && near !== "broadcast" && restart !== "snapshot-only"
+        return (seesEveryChange ? 0 : 1.25 * ttl) + patience
+      }),
+      description:
+        "No read returns a row that has been stale for over 1 s, plus 1.25× the TTL in designs whose caches can miss changes.",
     },
     "monotonic-reads": monotonicReads(accesses),
     "read-your-writes": readYourWrites(accesses),
@@ -157,14 +165,31 @@ export const cache = defineSystem({
       },
     ),
     "leaderboard-matches-scores": always(
-      "The leaderboard lists every player once, ordered by score and then by player number.",
-      ({ on, check }) => {
+      "The leaderboard lists every player once, ordered by score and then by player number. Without faults, it lags by at most 500 ms.",
+      (watch) => {
+        const { on, check } = watch
+        const calm = undisturbed(watch)
+        /** The newest score that each call in progress must reflect. */
+        const due = new Map<string, (typeof changes)[number] | undefined>()
+        on(calls(Site, "top"), ({ id }, { time }) => {
+          if (calm() >= recovery)
+            due.set(
+              id,
+              changes.findLast(({ since }) => since.time <= time - recovery),
+            )
+        })
         const changes: (Record<"player" | "score" | "version", number> & { readonly since: At })[] = []
         on(stored(Rows), ({ key, value: { value: score, version } }, since) => {
           const player = playerOf(key)
           if (player !== undefined) changes.push({ player, score, version, since })
         })
-        on(answers(Site, "top"), ({ answer: { players, at } }, answered) => {
+        on(answers(Site, "top"), ({ id, answer: { players, at } }, answered) => {
+          const missed = due.get(id)
+          // A fault during the call may have restarted the leaderboard.
+          if (missed !== undefined && at < missed.version && calm() >= recovery) {
+            const because = `${answered.node} sees a leaderboard without the score ${missed.score} of player ${missed.player}, although no fault is active`
+            check(false, () => because, missed.since)
+          }
           const scores = new Map<number, number>()
           for (const { player, score, version } of changes.toSorted((one, other) => one.version - other.version))
             if (version <= at) scores.set(player, score)
@@ -187,6 +212,34 @@ export const cache = defineSystem({
         })
       },
     ),
+    "reads-return-written-values": always(
+      "Each write gets a new, higher version, and a read returns the value that was written to its row with that version.",
+      ({ on, check }) => {
+        const attempted = new Set<string>()
+        /** The first response that reported each version. */
+        const versions = new Map<number, { readonly row: string; readonly at: At }>()
+        let newest = 0
+        const newestAtCall = new Map<string, number>()
+        on(calls(Site, "score", "grant", "revoke"), ({ id, call }) => {
+          attempted.add(`${(call._tag === "score" ? scoreOf : permissionOf)(call.player)} = ${valueWritten(call)}`)
+          newestAtCall.set(id, newest)
+        })
+        on(accesses, ({ key, value, wrote, read = 0 }, at) => {
+          const version = wrote ?? read
+          const row = `${key} = ${value}`
+          const got = () => `${at.node} ${wrote === undefined ? "reads" : "writes"} ${row} with version ${version}`
+          const before = newestAtCall.get(at.operation)
+          if (before !== undefined) check(version > before, () => `${got()}, but version ${before} existed before`)
+          if (version === 0) return check(value === 0, () => `${got()}, which means that the row was never written`)
+          const first = versions.get(version) ?? { row, at }
+          versions.set(version, first)
+          newest = Math.max(newest, version)
+          check(attempted.has(row), () => `${got()}, but no client wrote that value`)
+          check(first.row === row, () => `${got()}, but that version is ${first.row}`, first.at)
+        })
+      },
+    ),
+    available: available("Without faults, every call succeeds.", Site, { recovery }),
   },
   figures,
   labels: [

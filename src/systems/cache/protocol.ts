@@ -62,6 +62,9 @@ export const Database = Replica.add(
   }),
 )
 
+/** The values of a permission. Everybody may enter until the permission is revoked. */
+export const [granted, revoked] = [0, 1]
+
 /** The rows of a player. */
 export const scoreOf = (player: number): string => `score/${player}`
 export const permissionOf = (player: number): string => `permission/${player}`
