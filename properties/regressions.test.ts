@@ -32,6 +32,30 @@ const found = {
     "static-pages-stay-fast",
     "sg1.rZPLCsIwFER_5XK3ppDctLG6ElEXVhRRdCEuUhtf2KpN6-PvJRYFdetmYGZ2h5kFHse9fjJZz6KwiwyvJn4TIT_gHKQT75ZmJ1BCQV0q8ASnM4FUAfgiBBIhPVnt01FZDHbbvSbtzaNOkdu2mJrNJBpeHEf5JChfHOUXxLisdvoHe9Ib8-uXDKtfWpNfTN4ialBAqrQ1QZyzjy7whVR1V1lkWIWQxFBak1u31MPRfU1xhjrTh3uxW1lsNpQ7lss4xByXDwtah7",
   ],
+  "concurrent likes of one client are all counted": [
+    "likes-are-counted",
+    "sg1.VZOxCsMwDER_RWh2QJabDtk69ge6dApGJWnsKEQJgX59sWmhHW47ccdDd8fbIxxy0dfVJvhf2yTW9Ks0Ufd5kxJfGX6B8ZmJoMgToUNlmsOz8vpFE1c9yu0iuiTBjsnhoBt2nshhHlMa7dMKHWYPmSEHMA_GYAHsBNbWf--jVOMbS2dK",
+  ],
+  "a put that is retried after a reshard returns its own version": [
+    "reads-return-written-values",
+    "sg1.bZO9CkIxDIVf5dBVC71pK3gndXJxF8ShaEHB3l6a1sGnlwhCBQOZQv6-nJzUVizo_XF3QP9t0pF1ibWVSUuFGif9DI8WWZQmNL_oSNCRMfDi3mBljFqqPCATspxYgFlcqGc2t_pv2BL5_pJp-RbKldXouuBPjuzR6shW9Lpxa7OgT980IBGSBQ9gAluwA3t1fgMx70J",
+  ],
+  "a scan does not return a write that is lost when the shard map flips": [
+    "reads-return-written-values",
+    "sg1.dZNBasNADEWv8pmtPfClGZdMFsY5QE9Qukgck3bhTLBsCDl9mUCCA6l2khD6_yF9uV2JQcPndYP1t5WN5o_Zn_PsT9kfyvnU7o7xwUwLMyXRkEgkxCCMhCrpapcFWZEDckRuCkpBH5401wQvy_xO-jTY761ot5_9dDS3javmPzPW789ulZ-G-dX8Mm9H8a1Jlz42lZB1KVnwrcUuJVaJrB833ksnDKxU7pZGwagYA0xgCguwCGvc9x8tRCC",
+  ],
+  "followers do not receive a post that is lost when the shard map flips": [
+    "feeds-show-what-was-posted",
+    "sg1.fZMxC8JADIX_Sri1PUhyrdoOUjdXZ3EoelLBEmmqBcH_LilW6mLGZMh7H-_t3cZmNzxku4N5284xntRrI4Mfmrr3Q63-JtpH0zHCnMixkWNEKBCBFGiFCMyILnVCIAwSQDIjGb4k5_S6qJenCdSm7k7qymwm3n5amu99I90vuD8nU_8pROxcGUbT975sya-VqmKRJ4SY2krZrzWrigKTJWI6ZftIFWHAhGk00hK0DG0AJVAGDaAZaD4WMcrtGl25eB3esLwH",
+  ],
+  "a query result from before a restart of the web server is not cached under another key": [
+    "reads-return-database-values",
+    "sg1.i1YKj0g38M_0SAmpMlBAzm0gG4t1i1JLSovydFMSSxKTEotTdcsSc0pTi0GBkpickaqbk5-YAg9BI2NTAwMFQxChW5qdBIrafJNCg7QMkHKU4ELxDcI95alJDoYGBtqmBmYWlqUgW1KSFMAWGSqUpyaB0geYVwwNy8LS1GJQWjA3MAClZwMdpQIjpVgA2cFP",
+  ],
+  "a duplicate write to the database returns its own version": [
+    "reads-return-written-values",
+    "sg1.dZTdCsIwDIVfJRS8mSv0R9gUNhz4FuJFuwYmjFXaTfHtJevQ3hhoDoTQnH6QXllH4Yb7pe4g3zaaGHnAeQkTpxtmnPjTjAtGYmL6Ab_sVKWFABnhKAUdVjJfga-pkcjlqGLvA5l5jOaNYX1NKp2qzPL_rpr8_9a94K2zjRRidxZ7Hcv0G1jeFs1hq7GSOQsbMlidyyQqiYYXWklJwYjGYbDeBMduHwmQz3",
+  ],
 } as const
 
 test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {
