@@ -1,3 +1,55 @@
 import type { Mutant } from "../mutant.ts"
 
-export const mutants: readonly Mutant[] = []
+export const mutants: readonly Mutant[] = [
+  {
+    description: "the database keeps the first value of a row under each new version",
+    kind: "blatant",
+    violates: "reads-return-written-values",
+    file: "systems/cache/database.ts",
+    original: "{ value, version: newest() + 1 }",
+    mutated: "{ value: row?.value ?? value, version: newest() + 1 }",
+  },
+  {
+    description: "the leaderboard never receives a change",
+    kind: "blatant",
+    file: "systems/cache/leaderboard.ts",
+    original: "yield* follow(0, add)",
+    mutated: "{ at: () => 0 }",
+  },
+  {
+    description: "the database never responds to a query",
+    kind: "blatant",
+    violates: "available",
+    file: "systems/cache/database.ts",
+    original: "Effect.delay(Effect.succeed(row), queryMillis)",
+    mutated: "Effect.never",
+  },
+  {
+    description: "a cache serves rows although it cannot poll the change feed",
+    kind: "subtle",
+    file: "systems/cache/database.ts",
+    original: "now() - asOf < goodFor",
+    mutated: "true",
+  },
+  {
+    description: "a client joins a query that began before its own write",
+    kind: "subtle",
+    file: "systems/cache/web.ts",
+    original: "found.version >= seen ? found : yield* query(key, database)",
+    mutated: "found",
+  },
+  {
+    description: "a snapshot records a feed position that is one change too new",
+    kind: "subtle",
+    file: "systems/cache/rows.ts",
+    original: "follower?.at() ?? 0",
+    mutated: "(follower?.at() ?? 0) + 1",
+  },
+  {
+    description: "a duplicate write returns the version of a later write",
+    kind: "subtle",
+    file: "systems/cache/database.ts",
+    original: "done.get(id) ?? row",
+    mutated: "row",
+  },
+]
