@@ -62,7 +62,7 @@ export const Database = Replica.add(
   }),
 )
 
-/** The values of a permission. Everybody may enter until the permission is revoked. */
+/** The values of a permission. A player may enter until the permission is revoked. */
 export const [granted, revoked] = [0, 1]
 
 /** The rows of a player. */

@@ -97,8 +97,8 @@ export const mutants: readonly Mutant[] = [
     description: "concurrent likes share one sequence of request numbers",
     kind: "subtle",
     file: "systems/ring/client.ts",
-    original: "`${client} user ${nth}`",
-    mutated: "client",
+    original: "router.update(name, ",
+    mutated: "((key, _, nth, change) => router.update(key, client, nth, change))(name, ",
   },
   {
     description: "a write is acknowledged before the next owner of its key has it",
