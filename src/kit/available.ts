@@ -11,7 +11,7 @@ export interface AvailableOptions<R extends Rpc.Any> {
   /** How long the system may take to recover from a fault. Without it, only the calls before the first fault are checked. */
   readonly recovery?: Duration.Input
   /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
-  readonly mayFail?: (operation: Ended<R>, design: Watch["design"]) => boolean
+  readonly mayFail?: (operation: Ended<R>, context: Pick<Watch, "design" | "parameters">) => boolean
 }
 
 /**
@@ -26,7 +26,7 @@ export const available = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   { recovery = Duration.infinity, mayFail = () => false }: AvailableOptions<R> = {},
 ): Unnamed =>
-  always(description, ({ on, check, design }) => {
+  always(description, ({ on, check, design, parameters }) => {
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()
     let recoveredAt = 0
@@ -45,7 +45,7 @@ export const available = <R extends Rpc.Any>(
       const { id, call, outcome } = operation as Returned & { readonly call: { readonly _tag: string } }
       const began = undisturbed.get(id)
       undisturbed.delete(id)
-      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation, design))) return
+      if (began === undefined || (outcome._tag !== "ok" && mayFail(operation, { design, parameters }))) return
       check(outcome._tag === "ok", () => {
         const why = outcome._tag === "ok" ? "" : outcome.reason
         return {

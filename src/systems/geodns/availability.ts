@@ -7,7 +7,7 @@ export const availability = {
     "Without faults, every call succeeds, unless a region sheds load or must wait for the user's own changes.",
     Site,
     {
-      mayFail: ({ call, outcome }, { address, merge, policy }) => {
+      mayFail: ({ call, outcome }, { design: { address, merge, policy } }) => {
         if (outcome._tag !== "refused") return false
         // Routers have no route until the first announcement arrives.
         if (outcome.reason === "the name leads nowhere") return address === "anycast"

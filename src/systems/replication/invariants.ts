@@ -48,16 +48,14 @@ const failoverUnderLoad = sometimes("A primary is replaced after it has acknowle
   })
 })
 
-const succeeds = (mayFail: boolean) =>
-  available("Without faults, every read and write succeeds, unless nodes take time to apply entries.", Log, {
-    mayFail: () => mayFail,
-  })
-
-/** Nodes that apply slowly reject writes (backpressure), and may not reach a session's token before its read times out. */
-const availableUnlessSlow: Unnamed = {
-  ...succeeds(false),
-  judge: (context) => succeeds((context.parameters.apply ?? 0) > 0).judge(context),
-}
+const availableUnlessSlow = available(
+  "Without faults, every read and write succeeds, unless nodes take time to apply entries.",
+  Log,
+  {
+    // Nodes that apply slowly reject writes (backpressure), and may not reach a session's token before its read times out.
+    mayFail: (_, { parameters }) => (parameters.apply ?? 0) > 0,
+  },
+)
 
 export const invariants = {
   "acknowledged-writes-survive": acknowledgedWritesSurvive,
