@@ -45,6 +45,8 @@ export const counterexamples: Counterexamples = {
       "sg1.bdPPCoMwDAbwV_nIuQX7R2W7DXbYZU8wPDhbWodaIQ7GYO8-lA0UzDGBBH58udFpLn9-XfQV62-bL7J0SQ5pkiHJ-xwfQQvj30yVRZZBMWQc3ADZ2tLhkGeQnXtEEhR0gdFodFYjWLvFXAMGP-3xjc_ddtcucef27eloVoPNmkoQCeoVeo3egBVYgw3YgvPlg-rG_6RimuhITd1ET5_qCwipE5",
   },
   "hot=replicate": {
+    "keys-are-linearizable":
+      "sg1.i1ZyBIH8inxfy0AF5NwGClTdxKJUXbRsBw5HWKCZmBkYKICwKQhbGCiYWpoq6SjlGynkmyvkW4ACDxpyyKFVUFqCzZnpqYSFYxH5HpROtWzNDHKLHUwsDbTNDAyUdJRyDRVyjRRyjRWKDRWKjRSKjRWKTRSKTcH5JTE5FWpyRn4JOEyhZYZSbSwAw_J6",
     "load-is-within-capacity":
       "sg1.VdPBCsIwDAbgVwk5t5B2OmG3PYI3UUS6WlxxtcVUhgffXVo20EOOgT8ff07IwyXuD0N_vPfw923RXKVnOfs8-oe0JhnrcylWlVzZdKuJoIwiQoHx9t69Ktqvj33GueRPLqbJYadUK3CMGTtFJDD4afK8ZEOBQUHQEBpgBayBG-AN8La23li3XFf3V4rs8HP-AgSoLe",
     "reads-do-not-go-back":
@@ -55,6 +57,10 @@ export const counterexamples: Counterexamples = {
       "sg1.XZPBCsJADER_JeRqC5tui6Un-w3iQcTDUre14G5kE4_-u2y1UMwh18y8zFywz3M6j82RYdu25OXu0m2OUyle9eElByxDXIkR7cnAd7VALRbIFrjOyOwfoDBPyanHjSpNLsroExY4Jg7LJ5UXey7wKyp21GSxa9qkOphdbQwWGAhCBcGCEEgFYkFqkGaphRv8z_56tEOOvpQhzU_F9_UDw8ul",
     "transfers-keep-the-total":
       "sg1.VZPPCsIwDMZfJeTqCv03HDvpA3j1Ih7K7NzQrqOpBwXfXVIdzBByzff98uWEe67jfG-eB1h_W05uot4nEjfvZ5EHL3LM7s4xY5QLN6W2SsJ3NNxWSawwGogWouYDd6YQM2tiYbwmlz2uZC4bscI-xVBOm2Px60J8TBlbVf8xofHFvmhw6cJRYGtLNknv5MZK1hIUBA3BACkgDWSALFBdnsh1_gdrUdRinLygLo1zxvf5Aw-srN",
+  },
+  "placement=bounded": {
+    "moves-only-what-must":
+      "sg1.VZPNqsJQDIRfZci6haS_6s6VG30CcXGwBxQ8tjhVUfDdJV6F3kB2gUy-mWxl6dUd11xtMP221N8i8_58euT3QxjzdP2LmGP8MatmqvA2VbSqkklv6N1kR1ROEQ3X8Seh1PrfaTw-XR4P4dK5ka1LlEySIRVIJWhgAZZgBdZgA7bgDJyDpqAZaAVoPlqBVoPWgNZ6pr7xUNXJjiYTDuESP7YMYR-_yIZT2McUz6MsxHPdxU5euzcrGVz",
   },
   "placement=doubling": {
     "load-is-balanced":
@@ -91,6 +97,8 @@ export const counterexamples: Counterexamples = {
       "sg1.fZTBSgNBDIZf5WeudiCZ2Vbbkx4F30CKrN3oWrpGJlsXC767ZK2468FATiHw50v-3Icbj_TwcXd7hanbnkQai9bqEIe27uNQW3xT68V1jDB_yDGtieCZibDkhLhr6IQohfaIz_vDe1gEZYLyCsqX0MTQVDnbjAneKdIi9nJy1dbWpbGwqSYTubjzvUuZ03SNfv3HvtUyB_SnK_9X2v4-GDfIzK-86uw6E12sicIidIwuocswhiVYhlWw5ejReifnXRQZBwmb8Kqx0ePjQeL3Yj63XwXwkw",
     "one-holder-afterwards":
       "sg1.bZPBasMwDIZfRehcQ203NM55hR66wdbDDmMHr3HatI1VJIdCYe8-7FFIx65C0i99-vWB_ftmZXn_FF-fYfptFIM60LkNrHyXAl89t5I9ljneoZlawAiovjUOdO00LJ0DVy2hnteF3_qy3ZLjo3mjk76e1val7x6YatjZKUoO0t_ytHIoig-o9iHd97CTcGIfpQuMM-yYhmKKRMU8fqAxJmzcJP0ypv9v9Ue5yqhwhoOGwYJoEANiQRYgVflAvwvY2EXuwaFUYYORVEvj1zmoX-7fnz8BG1q",
+    "pages-neither-skip-nor-repeat":
+      "sg1.bZPNCsIwDMdfJfSqhbbbxPUgevUJFPFQtzCL61qa7TLw3aWdwg7mEHLJx_-X5MZOyS7X-dwRrL8tmA6JD2jHJ0ZOLxv44COPGNDkW0s8f_CqWgiQyeWAQO6FYFvmJXgFPm25KRaKa2wRyc5pMnqa2BLT5WrqMI3_xPQ2n3pO1CqLmUbtJD-QPNa7aiNzZyfBKXAFkARSQAVQCVTlxzENfmtGzJ2ZZoPnrZ8ePfKF1vv-AQBQ1a",
     "posts-once-in-order":
       "sg1.hZTBCoJAEIZfZZhrLsy6pumpjkEPEEQHyzWFdGKnLkLvHmNFemphTsPAz8f_7QE3-la7_XZgmNp2Y7mL4f7sTdub0SltmFL8IrOUE4GOIwJTNXUN5jIkJWTZEiNkS8A2B45T4DhTlO6LcoYveGkHTShNGSrBIpmk1yBa58e94YCFm6xq76tP7X34c3X8_Rja-JmANu1k7YgWORFG2FnoYugciAWJQRxIArIcpSvP_gM3-DEtFtizqfhxunrzJv08vgAf80y",
     "posts-reach-followers":
@@ -113,6 +121,8 @@ export const counterexamples: Counterexamples = {
       "sg1.bdNNC8IwDAbgvxJyduDaTaY3v9CDeFNBESkzc6JdR9N5EPzv0qLoROg5TR7ed4f5tN8fd9fL9LSC77Y5qyouyHJ0IaojV1LkjFNXHzNP-XYTGYNgEHECadKDREAmoNcNePmkXpmhnm-KxUEP5Wix3cw8qITX-3U8kft3QG1CvFXjSmPbeO81sYOFNTooOxNyo7RpKoeDOGtB8vnuMbhU9sjtYT__SE-FHdQCtASOgQWwBE6A09BAldNrUUthHg6wqW5k-WwqOuLjU939Ew8ibK",
   },
   "route=router-list": {
+    "a-partial-answer-says-so":
+      "sg1.bZMxC8IwEIX_yuPmBpLUDro5CC7ODuJwlA6CaUpeSnHwv0tqhQzefrx737t3k2OZ6-Xswgl129RMmsp7Gh25DMlQXzQsQFaUP24d4QhnLTprsbdWGokO0SOWcDdavqaV4lzdU2LTlOWQ0zxUV09z_meGvY5SPEgjwSF4hBZ0oAdbcAd2azu0H7bFr9wmm8zzwSzv-wciypr",
     "one-holder-afterwards":
       "sg1.XZM9D4IwEED_yqUzTaCgGDYGdycX41DhGkjANndF4-B_N-XDVG--4eXdu4uow5zLvj4dIf42e0fZ2aFFktp4pKemlkNjweMmTd72D2dAZqo3JaQgmxeFnVKBK4vg7t8U2SliCSfT5EXlacKI2E3-h1ckYsxgVDDmwBmwAs6BC-BdiIa7ma0qEsFOE8aqlzC-2eRbLYdEOLRuwDk2NMYGDJWmaSKcbnA1uOCu2CSHnr14Xz8tvQB",
     "pages-neither-skip-nor-repeat":
