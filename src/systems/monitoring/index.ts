@@ -1,9 +1,9 @@
 /**
  * Metrics, logs, alerts and traces of a few servers, and what a dashboard makes of them (004:657 to 850).
  *
- * Guarantees: a percentile is that of all requests; a log stands in the order of causes and says what it lacks; whoever is woken has a
- * reason, and whoever has to be is. Without faults, the log, the dashboard and the traces show the orders that clients sent.
- * Does not guarantee: that anything is known of the time in which nobody looked, or that log lines survive a crash.
+ * Guarantees: a percentile covers all requests; the log is in causal order and reports its gaps; an alert fires only for a lasting
+ * problem, and for every such problem. Without faults, the log, the dashboard and the traces show the orders that clients sent.
+ * Does not guarantee: data for the time in which the collector was down, or that log lines survive a crash.
  * Breaks when: percentiles are averaged, lines are ordered by clocks that differ, or each sample wakes somebody.
  */
 import {
