@@ -148,7 +148,7 @@ describe("the picture of a run", () => {
       expect(lag > 0).toBe(position < log.events.length)
     }
     expect(table?.rows).toHaveLength(12)
-    expect([products.length, summaries.length]).toEqual([3, 5])
+    expect([products.length, summaries.length]).toEqual([3, 6])
     const roles = game.cast.map((_, node) => drawn.node(node)?.role)
     expect(roles.slice(0, 5)).toEqual(["store", "view", "view", "sink", "products"])
     expect(drawn.headline()).toMatch(/^\d+ events/)

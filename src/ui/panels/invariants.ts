@@ -81,12 +81,16 @@ const partRow = (part: string, standings: readonly InvariantStatus[]): Invariant
 }
 
 /** Those of a single system: what nobody has checked yet is one row, until somebody looks for it there. */
-const rowsOfOne = (scene: Scene): readonly InvariantRow[] => {
+const rowsOfOne = (scene: Scene, height: number): readonly InvariantRow[] => {
   const { standings, focus } = scene
   const later = standings.filter(({ state, isAbout }) => state === "untested" && !isAbout)
   if (focus === "invariants" || later.length < 2) return standings.map((each) => rowOf(each, scene))
   return [
-    ...standings.filter((each) => !later.includes(each)).map((each) => rowOf(each, scene)),
+    // The last row stays visible, because the count on the border leaves out the unchecked invariants.
+    ...standings
+      .filter((each) => !later.includes(each))
+      .slice(0, Math.max(1, height - 1))
+      .map((each) => rowOf(each, scene)),
     {
       ...looks.untested,
       name: `${later.length} others`,
@@ -104,7 +108,7 @@ const rowsOfOne = (scene: Scene): readonly InvariantRow[] => {
 const rowsOf = (scene: Scene, height: number): readonly InvariantRow[] => {
   const { standings, invariant, focus, view, selected } = scene
   const parts = Map.groupBy(standings, ({ part }) => part)
-  if (parts.size < 2) return rowsOfOne(scene)
+  if (parts.size < 2) return rowsOfOne(scene, height)
   const broken = standings.filter(({ state }) => state === "broken")
   const room = focus === "invariants" ? standings.length : Math.max(0, height - broken.length - parts.size)
   const open = focus === "invariants" ? standings[invariant]?.part : view.cast[selected]?.part

@@ -323,9 +323,17 @@ export class Session {
   }
 
   /** A story is told for the sake of some invariants, and others that its design breaks as well do not interrupt it. */
-  #matters({ name }: Break): boolean {
+  #matters({ name, entry }: Break): boolean {
     const { about, parts } = this.scenario
-    if (this.#changed || this.#actions.length > 0 || about.includes(name)) return true
+    if (about.includes(name)) return true
+    // One failure often violates several invariants in turn. Only the first one after each action of the user pauses the run.
+    const previous = this.breaks.findLast((each) => each.entry < entry)
+    if (
+      previous === undefined
+        ? this.#changed || this.#actions.length > 0
+        : this.#actions.some(({ at }) => at > previous.at)
+    )
+      return true
     // What any system must keep is no aside.
     return !Object.entries(parts).some(([as, { system }]) =>
       system.invariants.some((each) => inPart(as, each.name) === name),
