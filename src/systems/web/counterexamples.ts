@@ -18,6 +18,10 @@ export const counterexamples: Counterexamples = {
     "recovers-after-faults":
       "sg1.jVRdS8MwFP0rl7y6QPPRtH13KlhwwiY6kZG2qavL7Lxt103wv0s6XfswcZCH3IRzuR_nnGdy1Y6fJpeL6GY6g6Ha0KTl1mBFdV4bpLlubF2REWlNcpwZ97tZyUgB3a1UADSpDQfK9KdqgCkFdN-2GigPdlkGlBUiXAJlyuoEKGtUtQYWhAoo4-3aAVPRKOAykt3w4zkGM40YlFGNt_Fk0qLQ09muprGcJnbe3l-_LpvP_fzD8x_e7uJHXi64HW9-lia7wyEV0Ifs9_FwEcM1Js1BKadDNJsSncw2GjsKsmBE1oW1heOpkux8qJCyhzLmib-h_xXhiT4Tl1ydD-W-30N9waOzizgVHllVGdwaHFifCrwLP3RyOnxBlkBTGayc4G3pLCv0RkS_a7uvi9QV03WBpsa9S6_TVZnn5GtgfySPPMwy8vINhrae",
   },
+  "retry=circuit-breaker": {
+    "retries-stay-within-budget":
+      "sg1.TVPLCsIwEPyVsFcT2FRKoSDo0bMXsfTQNItGRWU3sfbgv8t6EIe5zzCPDjaK_XnnD1vz_zamzInESR5mN6V8SjcXSjySDm2i8AuuWjaIxjeIYOHLrreg33Djo7QxrDy-1rioBCwI8ZPYxGCKEItWfr3raOtaDavoDC2MiceSsgtMw4UY3v0HcvF-",
+  },
   "retry=immediate": {
     "recovers-after-faults":
       "sg1.TZPBCoMwDIZfpeS6CmWzm_M8d95VZIdqUyhUhaQqvr1UQYTcAj_k-7808F2q-vdRVR1ycf02wm6ckTgzLiJlzkwhMkhYsD2Z3XViBRL2ac5gRpqRLvY_X-qmi0T0WAnbiomROHUexmRtoSWYwYQ1-o6hzB_pAMJIK5Tg-x6tNxEPcd1bkbXw3wABRN2",

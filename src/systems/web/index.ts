@@ -94,14 +94,8 @@ export const web = defineSystem({
       description: "What does a client do when a request fails?",
       values: {
         budget: "Clients retry within a retry budget of 10 % of first attempts.",
-        "circuit-breaker": {
-          description:
-            "Clients retry, but after 20 failures in a row a circuit breaker opens for 1 s and then allows one trial request.",
-          unspecified: {
-            "retries-stay-within-budget":
-              "A circuit breaker has no retry budget; it limits load by pausing all requests.",
-          },
-        },
+        "circuit-breaker":
+          "Clients retry, but after 20 failures in a row a circuit breaker opens for 1 s and then allows one trial request.",
         immediate: {
           description: "Clients retry immediately, up to 3 times.",
           breaks: ["retries-stay-within-budget"],
