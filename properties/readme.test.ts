@@ -11,8 +11,8 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { faultKinds } from "#world"
 import { oneNode } from "../demos/register.ts"
+import { pages, placeOf, read, renewed } from "../src/dev/tools/parts.ts"
 import * as snowglobe from "../src/index.ts"
-import { pages, placeOf, read, renewed } from "../src/tools/parts.ts"
 import { ask } from "./cli/ask.ts"
 
 const { scripts } = JSON.parse(read("package.json"))

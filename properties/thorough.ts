@@ -1,6 +1,6 @@
 /** How much a test does. `npm run thorough` (thorough/main.ts) passes its settings in an environment variable. */
 import * as fc from "fast-check"
-import { drawValues } from "../src/run/draw-values.ts"
+import { drawValues } from "../src/run/scenario/draw-values.ts"
 
 export interface Settings {
   readonly seed: number

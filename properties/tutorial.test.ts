@@ -2,12 +2,13 @@
 /** The tutorial and the page on property-based testing show code that works, and its real output. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { drawValues, holds, run, scenarioOf } from "#run"
+import { drawValues, run, scenarioOf } from "#run"
+import { holds } from "#testing"
 import { findAndShrink, survivesOneCrash } from "../demos/property-based/properties.ts"
 import { stock } from "../demos/property-based/stock.ts"
 import { invoices } from "../demos/tutorial/final/invoices.ts"
-import { failureAfter, fix, pagesWithOutput, withOutput } from "../src/tools/guide-output.ts"
-import { read } from "../src/tools/parts.ts"
+import { failureAfter, fix, pagesWithOutput, withOutput } from "../src/dev/tools/guide-output.ts"
+import { read } from "../src/dev/tools/parts.ts"
 
 it.each(pagesWithOutput)("%s shows the output that `npm run readme` generates", async (page) => {
   expect(await withOutput(page)).toBe(read(page))

@@ -2,8 +2,9 @@
 
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { encodeToken, holds, matrix, Run, run, scenarioOf } from "#run"
-import { lookOf } from "../../src/share/page/words.ts"
+import { encodeToken, Run, run, scenarioOf } from "#run"
+import { holds, matrix } from "#testing"
+import { lookOf } from "../../src/export/page/words.ts"
 import { statusesOf } from "../../src/ui/session/invariant-status.ts"
 import { drifting, dying, escaping, waiting } from "../fixtures/errors.ts"
 import { ask, askJson } from "./ask.ts"

@@ -4,18 +4,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import { afterAll, describe, expect, it } from "vitest"
-import {
-  decodeToken,
-  type Input,
-  inputOfBatch,
-  inputOfRun,
-  named,
-  run,
-  type Scenario,
-  tokenOfRun,
-  withParameters,
-  wrongInput,
-} from "#run"
+import { inputOfBatch, inputOfRun } from "#explore"
+import { decodeToken, type Input, named, run, type Scenario, tokenOfRun, withParameters, wrongInput } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { Session } from "../../src/ui/session/session.ts"
 import { ask, askJson } from "./ask.ts"

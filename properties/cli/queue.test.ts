@@ -6,7 +6,7 @@
 import { type ChildProcess, spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { holds } from "#run"
+import { holds } from "#testing"
 import { oneNode } from "../../demos/register.ts"
 import { isThorough } from "../thorough.ts"
 import { ask } from "./ask.ts"

@@ -2,8 +2,9 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
+import { shake } from "#explore"
 import { type AvailableOptions, always, available, calls, client, defineSystem, Refused, serve } from "#kit"
-import { scenarioOf, shake } from "#run"
+import { scenarioOf } from "#run"
 import { play, verdictOf } from "./play.ts"
 
 const Door = RpcGroup.make(Rpc.make("open", { payload: { key: Schema.Boolean }, error: Refused }))

@@ -2,6 +2,7 @@
 import { Deferred, Effect, Fiber, FiberSet, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
+import { shake } from "#explore"
 import {
   always,
   answers,
@@ -21,8 +22,9 @@ import {
   type Unnamed,
   undisturbed,
 } from "#kit"
-import { holds, scenarioOf, shake } from "#run"
+import { scenarioOf } from "#run"
 import { Kind } from "#sim"
+import { holds } from "#testing"
 import { flawOf, outcomes, play, verdictOf } from "./play.ts"
 
 const Service = RpcGroup.make(Rpc.make("ask", { success: Schema.Int }), Rpc.make("fail"))

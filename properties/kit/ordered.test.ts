@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import { always, client, defineSystem, everything, record, serve } from "#kit"
-import { matrix } from "#run"
+import { matrix } from "#testing"
 import { Kind } from "#world"
 import { type Played, play } from "./play.ts"
 

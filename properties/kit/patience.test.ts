@@ -3,7 +3,8 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import { answers, client, defineSystem, type Events, eventually, facts, labels, record, serve } from "#kit"
-import { firstViolated, formatReport, formatRun, type RunResult, reportOf, run, scenarioOf } from "#run"
+import { formatReport, formatRun, reportOf } from "#report"
+import { firstViolated, type RunResult, run, scenarioOf } from "#run"
 
 const Numbers = RpcGroup.make(Rpc.make("keep", { payload: { n: Schema.Int, by: Schema.Int }, success: Schema.Int }))
 const Others = RpcGroup.make(Rpc.make("tell", { payload: { all: Schema.Array(Schema.Int) } }))

@@ -2,8 +2,9 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
+import { playOfBatch } from "#explore"
 import { always, client, defineSystem, durable, serve, starts } from "#kit"
-import { playOfBatch, Run, scenarioOf } from "#run"
+import { Run, scenarioOf } from "#run"
 import { play } from "./play.ts"
 
 const Service = RpcGroup.make(Rpc.make("ping"))

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, lessons, letterOf, Played } from "#lessons"
 import { scenarios } from "#scenarios"
-import { openPty } from "../../src/tools/pty.ts"
+import { openPty } from "../../src/dev/tools/pty.ts"
 import { isThorough } from "../thorough.ts"
 
 const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))

@@ -153,7 +153,7 @@ describe.concurrent("an install", { timeout }, () => {
     const options = ["--module", "nodenext", "--noEmit", "--allowImportingTsExtensions", "--strict", "--skipLibCheck"]
     await run(folder, "node", join(root, "node_modules/typescript/bin/tsc"), ...options, "register.test.ts")
     await run(folder, "npx", "--no", "--", "snowglobe", "run", "register/storm", "--load", "register.ts")
-    expect(readdirSync(join(folder, "node_modules/snowglobe/dist/share/page/scripts"))).toContain("replication.js")
+    expect(readdirSync(join(folder, "node_modules/snowglobe/dist/export/page/scripts"))).toContain("replication.js")
   })
 
   describe.each([

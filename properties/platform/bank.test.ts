@@ -8,7 +8,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
-import { holds } from "#run"
+import { holds } from "#testing"
 import { bank, bankWithKeys } from "../../demos/bank/simulation.ts"
 import { runs } from "../thorough.ts"
 

@@ -12,7 +12,7 @@ import * as Schema from "effect/Schema"
 import { expect, it } from "vitest"
 import { atEnd, client, defineSystem, serve } from "#kit"
 import { sqlite } from "#platform"
-import { breaks, holds } from "#run"
+import { breaks, holds } from "#testing"
 import { runs } from "../thorough.ts"
 import { enough, fault, globe, second } from "../world/globe.ts"
 

@@ -3,19 +3,10 @@ import { Clock, Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import { always, answers, client, defineSystem, serve } from "#kit"
-import {
-  entryDescriber,
-  type Finding,
-  formatReport,
-  formatRun,
-  type Input,
-  parseFaults,
-  reportOf,
-  run,
-  scenarioOf,
-} from "#run"
+import { type Finding, formatReport, formatRun, reportOf } from "#report"
+import { entryDescriber, type Input, parseFaults, run, scenarioOf } from "#run"
 import { epochMillis } from "#sim"
-import { legible } from "../../src/run/describe.ts"
+import { legible } from "../../src/run/text/describe.ts"
 
 /** One node that tells the time of day, and an invariant that it does not go back. */
 const Clocks = RpcGroup.make(Rpc.make("ask", { success: Schema.Finite }))

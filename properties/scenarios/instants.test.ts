@@ -4,7 +4,8 @@
  * withstands as much as it says that it tolerates, right after any step.
  */
 import { describe, expect, it } from "vitest"
-import { type BatchOptions, inputOfBatch, run, type Scenario, sizeOfBatch, variantsOf } from "#run"
+import { type BatchOptions, inputOfBatch, sizeOfBatch, variantsOf } from "#explore"
+import { run, type Scenario } from "#run"
 import { instants, scenarios } from "#scenarios"
 import { isLong, isThorough, sample } from "../thorough.ts"
 

@@ -3,11 +3,11 @@
  * exactly the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
+import { judgeVariant, replayCounterexample, shake, storiesOf, variantsOf } from "#explore"
 import { declarationOf, spellDesign, violatedBy } from "#kit"
-import { judgeVariant, replayCounterexample, shake, storiesOf, variantsOf } from "#run"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
-import { mutants } from "../../src/bench/flaws/mutants/index.ts"
+import { mutants } from "../../src/dev/bench/flaws/mutants/index.ts"
 import { isLong, isThorough, runs, sample } from "../thorough.ts"
 import { withoutStacks } from "./play.ts"
 

@@ -1,8 +1,9 @@
 /** The report of every scenario fits on one page. */
 import { describe, expect, it } from "vitest"
-import { firstViolated, formatReport, formatRun, inPart, reportOf, run } from "#run"
+import { formatReport, formatRun, reportOf } from "#report"
+import { firstViolated, inPart, run } from "#run"
 import { scenarios } from "#scenarios"
-import { effectiveWidth } from "../run/report/page.ts"
+import { effectiveWidth } from "../report/page.ts"
 import { isThorough } from "../thorough.ts"
 
 describe.runIf(isThorough)("thoroughly", () => {

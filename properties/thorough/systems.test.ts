@@ -4,17 +4,8 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import {
-  type BatchOptions,
-  drawValues,
-  judgeVariant,
-  type Scenario,
-  sizeOfBatch,
-  storiesOf,
-  sweep,
-  usualMatrixRuns,
-  variantsOf,
-} from "#run"
+import { type BatchOptions, judgeVariant, sizeOfBatch, storiesOf, sweep, usualMatrixRuns, variantsOf } from "#explore"
+import { drawValues, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { isThorough, millisLeft, seed, shuffled } from "../thorough.ts"

@@ -1,16 +1,8 @@
 /** What the commands say in JSON, and the plain facts behind it: pure functions of scenarios and results. */
 import type { InvariantKind, Verdict } from "#consistency"
+import type { ShakeResult, ViolationFound } from "#explore"
 import { type Design, isCorrect, type System } from "#kit"
-import {
-  formatFault,
-  inPart,
-  isMistaken,
-  type RunResult,
-  resolve,
-  type Scenario,
-  type ShakeResult,
-  type ViolationFound,
-} from "#run"
+import { formatFault, inPart, isMistaken, type RunResult, resolve, type Scenario } from "#run"
 
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }

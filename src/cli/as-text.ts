@@ -1,7 +1,9 @@
 /** What the commands say in plain text: pure functions from facts to lines. How a run is told is `#run`'s. */
 
+import type { ShakeResult } from "#explore"
 import type { Design } from "#kit"
-import { formatPass, type Scenario, type ShakeResult } from "#run"
+import { formatPass } from "#report"
+import type { Scenario } from "#run"
 import { designOf } from "./as-json.ts"
 
 /** How a batch went in which no violation was shrunk to a story. */

@@ -25,7 +25,7 @@ import {
   parseModel,
   pictureOf,
   type Reading,
-} from "#consistency"
+} from "#check"
 import { asciiOnly, instead, quote, trouble } from "#run"
 import { printable } from "#text"
 import { exitCodes } from "./as-json.ts"

@@ -2,7 +2,8 @@
 import { type ChildProcess, fork } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Schema from "effect/Schema"
-import { BatchOptions, type Break, type Input, type Judged, type Swept, type Variant, type ViolationFound } from "#run"
+import { BatchOptions, type Break, type Judged, type Swept, type Variant, type ViolationFound } from "#explore"
+import type { Input } from "#run"
 
 /** A batch that is swept piece by piece. */
 export const Batch = Schema.Struct({

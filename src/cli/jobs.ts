@@ -10,13 +10,13 @@ import {
   lostRun,
   nextRecording,
   runOfBatch,
-  type Scenario,
   type ShakeResult,
   type Sum,
   type Tally,
   toShrink,
   type ViolationFound,
-} from "#run"
+} from "#explore"
+import type { Scenario } from "#run"
 import { interrupted } from "./interrupted.ts"
 import { type Batch, type FromJob, Job, type Task } from "./job.ts"
 

@@ -1,7 +1,7 @@
 /** A matrix in plain text: a grid that fits 80 columns, then a line for each violation with the token that plays it. */
 
+import type { Cell } from "#explore"
 import { type Design, spellDesign } from "#kit"
-import type { Cell } from "#run"
 import { padEnd, printable, widthOf } from "#text"
 
 /** A cell, and the token of an input that breaks it. */

@@ -9,16 +9,8 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import {
-  asciiOnly,
-  type Cell,
-  formatOutside,
-  run as runInput,
-  type Scenario,
-  tokenOfRun,
-  usualMatrixRuns,
-  variantsOf,
-} from "#run"
+import { type Cell, formatOutside, usualMatrixRuns, variantsOf } from "#explore"
+import { asciiOnly, run as runInput, type Scenario, tokenOfRun } from "#run"
 import { defectCode } from "./as-json.ts"
 import { inCallback } from "./callback.ts"
 import { knownScenarios } from "./catalogue.ts"

@@ -4,7 +4,8 @@ import * as FetchHttpClient from "effect/http/FetchHttpClient"
 import * as HttpClient from "effect/http/HttpClient"
 import * as HttpClientRequest from "effect/http/HttpClientRequest"
 import * as OtlpSerialization from "effect/observability/OtlpSerialization"
-import { type RunResult, telemetryOf } from "#run"
+import { telemetryOf } from "#report"
+import type { RunResult } from "#run"
 import { note, refuse } from "./usage.ts"
 
 /** Sends them to where collectors expect each, below an address. */

@@ -3,7 +3,8 @@
  * even the correct design can miss a deadline, and that must not be reported as a bug in the design.
  */
 import * as Effect from "effect/Effect"
-import { type Input, inPart, inputOfRun, listed, named, parametersOf, Run, type Scenario } from "#run"
+import { inputOfRun } from "#explore"
+import { type Input, inPart, listed, named, parametersOf, Run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { note, refuse } from "./usage.ts"
 

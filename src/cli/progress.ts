@@ -1,5 +1,5 @@
 /** How something goes on that takes a while, in one line of a terminal that is written over and over. */
-import { requiredIn } from "#run"
+import { requiredIn } from "#explore"
 import { cut, printable } from "#text"
 import type { Progress } from "./jobs.ts"
 

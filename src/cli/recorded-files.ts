@@ -8,7 +8,7 @@ import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import { createGunzip } from "node:zlib"
 import * as Result from "effect/Result"
-import { type ModelChoice, type Reading, RecordingReader } from "#consistency"
+import { type ModelChoice, type Reading, RecordingReader } from "#check"
 import { quote, trouble } from "#run"
 import { heapSize, heapUsed } from "./heap.ts"
 

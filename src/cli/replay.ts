@@ -7,14 +7,13 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { formatRun, partingOf } from "#report"
 import {
   describeVersionChange,
-  formatRun,
   formatTime,
   ifTimeAllows,
   inPart,
   nodeRelease,
-  partingOf,
   quote,
   tokenOfRun,
   withoutVerdict,

@@ -1,15 +1,7 @@
 /** The report of a run that violates an invariant, as the commands print it: in colour where there is a terminal that wants it. */
-import {
-  firstViolated,
-  formatReport,
-  inPart,
-  loading,
-  type Report,
-  type RunResult,
-  reportOf,
-  versions,
-  withinTime,
-} from "#run"
+
+import { formatReport, loading, type Report, reportOf } from "#report"
+import { firstViolated, inPart, type RunResult, versions, withinTime } from "#run"
 import { heapUsed } from "./heap.ts"
 import { Styled, wantsColour } from "./output.ts"
 

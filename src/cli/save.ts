@@ -2,18 +2,8 @@
 import { extname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import {
-  formatReport,
-  quote,
-  type Report,
-  type RunResult,
-  saveInput,
-  shellWord,
-  versions,
-  violatedIn,
-  withLoaded,
-  writeText,
-} from "#run"
+import { formatReport, type Report } from "#report"
+import { quote, type RunResult, saveInput, shellWord, versions, violatedIn, withLoaded, writeText } from "#run"
 import { accept, note, refuse } from "./usage.ts"
 
 interface Saved {
@@ -27,7 +17,7 @@ interface Saved {
 export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { result, report, load }: Saved) {
   if (Option.isNone(file)) return
   const path = file.value
-  const { isForm, tellIn } = yield* Effect.promise(() => import("#share"))
+  const { isForm, tellIn } = yield* Effect.promise(() => import("#export"))
   const ending = extname(path).toLowerCase()
   if (!isForm(ending)) {
     yield* accept(saveInput(path, result.input, result.digest, report?.invariant ?? violatedIn(result)))

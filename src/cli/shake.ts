@@ -9,19 +9,9 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
+import { type EveryKind, everyKinds, readCorpus, Sum, sizeOfBatch } from "#explore"
 import { declarationOf } from "#kit"
-import {
-  type EveryKind,
-  everyKinds,
-  type Input,
-  inPart,
-  instead,
-  readCorpus,
-  resolve,
-  type Scenario,
-  Sum,
-  sizeOfBatch,
-} from "#run"
+import { type Input, inPart, instead, resolve, type Scenario } from "#run"
 import { invariantsOf } from "./as-json.ts"
 import { knownScenarios } from "./catalogue.ts"
 import * as flags from "./flags.ts"

@@ -2,21 +2,16 @@
 
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { keepInCorpus, outliving, type ShakeResult, unrepeatable } from "#explore"
+import { loading, type Report, reportOf } from "#report"
 import {
   encodeToken,
-  keepInCorpus,
-  loading,
-  outliving,
   plural,
   quote,
-  type Report,
   type RunResult,
-  reportOf,
   run as runInput,
   type Scenario,
-  type ShakeResult,
   tokenOfRun,
-  unrepeatable,
   withLoaded,
 } from "#run"
 import { exitCodes, shakeJson } from "./as-json.ts"

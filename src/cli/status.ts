@@ -1,7 +1,8 @@
 /** The exit code a command ends in. Kept beside the process, so that commands can run inside a test. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import { formatOutside, type RunResult } from "#run"
+import { formatOutside } from "#explore"
+import type { RunResult } from "#run"
 import { defectCode, exitCodeOf } from "./as-json.ts"
 import { note } from "./usage.ts"
 

@@ -3,18 +3,9 @@
  * one that the person talks to stays free to listen.
  */
 import * as Result from "effect/Result"
+import { inputOfBatch, judgeVariant, repeating, shrinkFound, storiesOf, sweep } from "#explore"
 import { Mistake } from "#kit"
-import {
-  inputOfBatch,
-  judgeVariant,
-  repeating,
-  run,
-  type Scenario,
-  shrinkFound,
-  storiesOf,
-  sweep,
-  withParameters,
-} from "#run"
+import { run, type Scenario, withParameters } from "#run"
 import { catalogue } from "./catalogue.ts"
 import type { Batch, FromJob, Task, ToJob } from "./job.ts"
 import { watchLoops } from "./watch.ts"

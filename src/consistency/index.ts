@@ -1,5 +1,4 @@
-/** What it means to be right, over a trace. */
-export * from "./guarantees/index.ts"
+/** What simulated runs are checked with: histories, the invariant interface, linearizability and session guarantees. */
 export {
   type Called,
   type History,
@@ -23,8 +22,20 @@ export type {
   Verdict,
   Violation,
 } from "./invariant.ts"
-export * from "./linearizable/index.ts"
-export * from "./recorded/index.ts"
+export { checkLinearizable, decideLinearizable, type Linearizability, type Linearizable } from "./linearizable/check.ts"
+export { explainLinearizability } from "./linearizable/explain.ts"
+export { illegal, type Model, type Value } from "./linearizable/model.ts"
+export { type CasRegisterInput, casRegister } from "./linearizable/models/cas-register.ts"
+export { type KeyValueInput, keyValue } from "./linearizable/models/key-value.ts"
+export { type ListAppendInput, listAppend } from "./linearizable/models/list-append.ts"
+export { type MutexInput, mutex } from "./linearizable/models/mutex.ts"
+export { empty, type QueueInput, queue, unorderedQueue } from "./linearizable/models/queue.ts"
+export { type RegisterInput, register } from "./linearizable/models/register.ts"
+export { sayAnswer, sayValue } from "./linearizable/models/words.ts"
+export { LinearizabilityMonitor } from "./linearizable/monitor.ts"
+export { drawTimeline } from "./linearizable/timeline.ts"
+export { replays } from "./linearizable/verify.ts"
+export { Memory, ownReads, ownWrites, type SessionRule } from "./session-rules.ts"
 export {
   formatEntry,
   isBefore,
@@ -34,6 +45,4 @@ export {
   readYourWrites,
   type Version,
 } from "./sessions.ts"
-export * from "./tallies/index.ts"
-export { historyOf, type Operated, type Understand } from "./trace-history.ts"
-export * from "./transactions/index.ts"
+export { historyOf, type Operated } from "./trace-history.ts"

@@ -4,9 +4,9 @@
  * A system says which version a call wrote or saw; versions of one key are ordered as its log orders them.
  */
 import { Kind } from "#sim"
-import { Memory, ownReads, ownWrites, type SessionRule } from "./guarantees/session-rules.ts"
 import type { Returned } from "./history.ts"
 import type { Invariant, Violation } from "./invariant.ts"
+import { Memory, ownReads, ownWrites, type SessionRule } from "./session-rules.ts"
 
 /** A place in a log: the epoch, and the position within it. */
 export interface Version {

@@ -1,17 +1,17 @@
 /** What is played for lessons. Nothing is played twice: several steps of a lesson ask for the same run. */
+
+import { inputOfRun, underBatch } from "#explore"
 import { type Design, declarationOf, isCorrect, Mistake } from "#kit"
 import {
   firstViolated,
   type Input,
   inPart,
-  inputOfRun,
   named,
   normalise,
   type RunResult,
   resolve,
   runInSteps,
   type Scenario,
-  underBatch,
   withFaults,
 } from "#run"
 import type { Lesson, Play, Repair } from "./lesson.ts"

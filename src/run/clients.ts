@@ -4,7 +4,7 @@ import type { Outcome, Returned } from "#consistency"
 import type { Machine } from "#kit"
 import { Cause, hashText, join, Kind } from "#sim"
 import type { World } from "#world"
-import type { Operation } from "./input.ts"
+import type { Operation } from "./input/input.ts"
 import { inPart, neighboursOf, type ResolvedPart } from "./resolve.ts"
 
 /** What clients check in the end is numbered from here on, however many operations there are. */

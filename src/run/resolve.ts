@@ -1,9 +1,9 @@
 /** The stage: a scenario and an input, worked out to systems, designs, sizes and names. */
 import type { Choice, Design, Neighbours, NodeSpec, Size, System } from "#kit"
 import type { Topology } from "#world"
-import type { Input } from "./input.ts"
-import { instead, type Targets } from "./notation.ts"
-import type { Scenario } from "./scenario.ts"
+import { instead, type Targets } from "./input/fault-syntax.ts"
+import type { Input } from "./input/input.ts"
+import type { Scenario } from "./scenario/scenario.ts"
 
 export interface ResolvedPart {
   /** Its name; empty for the only part. */

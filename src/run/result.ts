@@ -3,8 +3,8 @@ import type { Invariant, Margin, Verdict, Violation } from "#consistency"
 import type { Figure } from "#kit"
 import type { Trace } from "#sim"
 import type { Fault } from "#world"
-import type { Input } from "./input.ts"
-import type { Scenario } from "./scenario.ts"
+import type { Input } from "./input/input.ts"
+import type { Scenario } from "./scenario/scenario.ts"
 
 export interface InvariantResult {
   readonly name: string

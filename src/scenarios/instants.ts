@@ -2,7 +2,7 @@
  * Mechanisms that are there because of one instant: without them all goes well, unless something strikes right after a certain step. Each is
  * a line of `shake … --every … --after …`, which finds the step in a recorded run.
  */
-import type { EveryKind } from "#run"
+import type { EveryKind } from "#explore"
 
 export interface Instant {
   /** What a sound design does about it. */

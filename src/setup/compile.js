@@ -16,8 +16,8 @@ const modules = {
     "cli/worker": "src/cli/worker.ts",
     "cli/watcher": "src/cli/watcher.ts",
     // What the scripts of pages are put together from.
-    "share/page/index": "src/share/page/index.ts",
-    "share/page/node": "src/share/page/node.ts",
+    "export/page/index": "src/export/page/index.ts",
+    "export/page/node": "src/export/page/node.ts",
   },
   external: (id) => !/^[.#]/.test(id) && !isAbsolute(id),
   treeshake: false,

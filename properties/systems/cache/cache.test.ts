@@ -1,6 +1,7 @@
 /** Caches beside a database: what each story shows follows from what it sets. */
 import { describe, expect, it } from "vitest"
-import { type Input, shake } from "#run"
+import { shake } from "#explore"
+import type { Input } from "#run"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 
 const { named, play } = playing("cache")

@@ -1,6 +1,7 @@
 /** The list: what the article's way to flush it loses, which follows from how long it takes. */
 import { describe, expect, it } from "vitest"
-import { type Input, named, shake } from "#run"
+import { shake } from "#explore"
+import { type Input, named } from "#run"
 import { scenarios } from "#scenarios"
 import { list } from "#systems"
 import { figure, playing, violated, withoutStacks } from "../play.ts"

@@ -5,7 +5,7 @@ import { run } from "#run"
 import { type Entry, Kind } from "#sim"
 import { withAnswerer } from "../../../src/systems/replication/invariants/sessions.ts"
 import { Logs } from "../../../src/systems/replication/logs.ts"
-import { scenarioOf, smallestOf, unsound } from "../../run/report/findings.ts"
+import { scenarioOf, smallestOf, unsound } from "../../report/findings.ts"
 
 const broken = unsound.map((design) => {
   const { result, invariant } = smallestOf(design)

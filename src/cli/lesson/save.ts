@@ -2,9 +2,9 @@
 import { extname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import type { Teaching } from "#export"
 import { lessons } from "#lessons"
 import { quote, run, writeText } from "#run"
-import type { Teaching } from "#share"
 import { patiently, reportOn } from "../report.ts"
 import { save } from "../save.ts"
 import { accept, note, refuse } from "../usage.ts"
@@ -12,7 +12,7 @@ import { accept, note, refuse } from "../usage.ts"
 export const saveLesson = Effect.fnUntraced(function* (path: string, teaching: Teaching) {
   const { lesson, number, played, load } = teaching
   if (extname(path).toLowerCase() === ".html") {
-    const { teachIn } = yield* Effect.promise(() => import("#share"))
+    const { teachIn } = yield* Effect.promise(() => import("#export"))
     const page = yield* Effect.promise(() => teachIn(teaching))
     if (page._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${page.failure}`)
     yield* accept(writeText(path, page.success))

@@ -1,6 +1,7 @@
 /** `shake --queue`: others play the runs; what they find is shrunk here, in processes as ever. */
 import * as Effect from "effect/Effect"
-import { concluded, type Scenario } from "#run"
+import { concluded } from "#explore"
+import type { Scenario } from "#run"
 import { codeOf } from "../code.ts"
 import { type Shaken, type Shaking, shakeInJobs } from "../jobs.ts"
 import { type Aim, tellProgress } from "../progress.ts"

@@ -1,6 +1,6 @@
 /** How it goes on with what others play: a small screen on a terminal, else a line now and then. */
 
-import type { Discovery } from "#run"
+import type { Discovery } from "#explore"
 import { printable } from "#text"
 import { terminalLine } from "../progress.ts"
 import type { Crew } from "./tables.ts"

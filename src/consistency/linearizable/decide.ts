@@ -3,11 +3,11 @@
  * is searched.
  */
 import type { Recorded } from "../history.ts"
-import { search } from "./jit.ts"
 import { illegal, type Model } from "./model.ts"
 import type { Ordered } from "./ordered.ts"
 import type { Part } from "./part.ts"
-import { zones } from "./zones.ts"
+import { zones } from "./register-checker.ts"
+import { search } from "./search.ts"
 
 export type Decision =
   /** With the operations in the order in which they take effect; the pending that are missing never do. */

@@ -4,7 +4,7 @@
  *
  * Every operation that returns has a slot while it is open, so that a set of open operations is a set of few bits.
  */
-import { sortNearly } from "./nearly.ts"
+import { sortNearly } from "./insertion-sort.ts"
 import type { Part } from "./part.ts"
 
 /** Of an operation that never returns. */

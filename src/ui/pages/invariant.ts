@@ -1,7 +1,8 @@
 /** All about an invariant: its description, how its verdict came about, what other designs made of it, and the report where it broke. */
 
 import type { InvariantKind } from "#consistency"
-import { formatReport, inPart, reportOf } from "#run"
+import { formatReport, reportOf } from "#report"
+import { inPart } from "#run"
 import { grouped, inSeconds } from "../panels/figures.ts"
 import type { StyledLine } from "../scene.ts"
 import { type DesignRun, labelRuns } from "../session/design-runs.ts"

@@ -32,22 +32,22 @@ export class PreviousRun {
   readonly #snapshots: Snapshots
   readonly #other: Run
   /** How many entries the two are known to share, and the instant at which they part. */
-  #shared: number
+  #exportd: number
   #since: number | undefined
 
   /** The two runs are known to be the same for the first `shared` entries. */
   constructor(snapshots: Snapshots, other: Run, shared: number) {
     this.#snapshots = snapshots
     this.#other = other
-    this.#shared = shared
+    this.#exportd = shared
   }
 
   /** Looks for where the other run parts from this one, as far as both have come. */
   compare(): void {
     const [there, here] = [this.#snapshots.trace, this.#other.trace]
     const end = Math.min(there.length, here.length)
-    for (; this.#since === undefined && this.#shared < end; this.#shared++) {
-      const [one, other] = [there.entry(this.#shared), here.entry(this.#shared)]
+    for (; this.#since === undefined && this.#exportd < end; this.#exportd++) {
+      const [one, other] = [there.entry(this.#exportd), here.entry(this.#exportd)]
       const isSame =
         one.at === other.at &&
         one.kind === other.kind &&

@@ -8,10 +8,10 @@
  */
 
 import type { Design } from "#kit"
+import type { Finding } from "#report"
 import {
   type Describable,
   endedInError,
-  type Finding,
   type Input,
   type InvariantResult,
   inPart,

@@ -2,7 +2,7 @@
 import type { Outcome, Recorded } from "../../history.ts"
 import { illegal, type Model, type Value } from "../model.ts"
 import type { Ordered, Timed } from "../ordered.ts"
-import { orderQueue } from "../stays.ts"
+import { orderQueue } from "../queue-checker.ts"
 import { sayAnswer, sayValue } from "./words.ts"
 
 export type QueueInput =

@@ -1,4 +1,4 @@
-/** The land of the earth, from Natural Earth (public domain), as `rings.ts` reads it. Made by `src/tools/coast.ts`. */
+/** The land of the earth, from Natural Earth (public domain), as `rings.ts` reads it. Made by `src/dev/tools/coast.ts`. */
 export const coast: readonly string[] = [
   "BBBBBBBRUgjfjgffdgffdgehegdheheihgmehhghihiggfhe",
   "BBBBBBIXifffcgfffhihighh",

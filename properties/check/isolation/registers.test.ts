@@ -1,0 +1,139 @@
+/** Transactions over registers: every level says what all orders of versions say, and the evidence is told. */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import {
+  checkRegisterTransactions,
+  explainRegisterTransactions,
+  type IsolationLevel,
+  type RecordedRegisterTransaction,
+  type RegisterStep,
+} from "#check"
+import { ok, refused, unknown, type Value } from "#consistency"
+import { runs } from "../../thorough.ts"
+import { historyOf, isPossible, type Time, type ToyLevel, toys } from "./register-oracle.ts"
+
+const times: readonly Time[] = ["", "strong-session-", "strong-"]
+const toyLevels: readonly ToyLevel[] = ["read-committed", "snapshot-isolation", "serializable"]
+
+const nameOf = (level: ToyLevel, time: Time): IsolationLevel => {
+  if (level !== "serializable") return `${time}${level}`
+  return time === "strong-" ? "strict-serializable" : `${time}${level}`
+}
+
+describe("the verdict on a history", () => {
+  it("is at every level what all orders of versions say", { tags: "slow" }, async () => {
+    const seen = new Map<string, number>()
+    let unknown = 0
+    await fc.assert(
+      fc.property(toys, (all) => {
+        const history = historyOf(all)
+        const result = checkRegisterTransactions(history, { ladder: true })
+        for (const time of times) {
+          for (const level of toyLevels) {
+            const name = nameOf(level, time)
+            const verdict = result.ladder.find((rung) => rung.level === name)?.verdict
+            if (result.unknown === "no transaction read anything") {
+              expect([verdict, isPossible(all, level, time)]).toEqual(["unknown", true])
+              continue
+            }
+            // Where two open orders depend on each other, it may take a search to decide.
+            if (verdict === "unknown") unknown++
+            else expect([name, verdict]).toEqual([name, isPossible(all, level, time) ? "holds" : "violated"])
+            seen.set(`${name} ${verdict}`, (seen.get(`${name} ${verdict}`) ?? 0) + 1)
+          }
+        }
+        for (const line of explainRegisterTransactions(history, result)) expect(line.length).toBeLessThanOrEqual(80)
+      }),
+      { numRuns: runs(600) },
+    )
+    expect(unknown).toBeLessThan(runs(600) / 60)
+    for (const level of ["snapshot-isolation", "serializable", "strict-serializable"]) {
+      expect(Math.min(seen.get(`${level} holds`) ?? 0, seen.get(`${level} violated`) ?? 0)).toBeGreaterThan(50)
+    }
+  })
+})
+
+type Ended = "ok" | "refused" | "unknown"
+
+const endings = { ok, refused: () => refused("aborted"), unknown: () => unknown("timed out") }
+
+/** Transactions one after the other, or all at once: `r x 1` read 1 of x, `r x` nil, `w x 2` wrote. */
+const told = (isConcurrent: boolean, ...texts: readonly (readonly [steps: string, ended?: Ended])[]) =>
+  texts.map(([text, ended = "ok"], nth): RecordedRegisterTransaction => {
+    const steps = text.split(", ").map((step): RegisterStep => {
+      const [f, key = "", value] = step.split(" ")
+      const held: Value = value === undefined ? null : Number(value)
+      return f === "w" ? { _tag: "write", key, value: held } : { _tag: "read", key, saw: held }
+    })
+    return {
+      id: `${nth + 1}`,
+      process: `c${nth}`,
+      calledAt: isConcurrent ? 0 : 2 * nth,
+      returnedAt: isConcurrent ? 1 : 2 * nth + 1,
+      input: steps,
+      outcome: endings[ended](steps) as RecordedRegisterTransaction["outcome"],
+    }
+  })
+
+describe("an anomaly", () => {
+  it.each<readonly [name: string, weakest: IsolationLevel, operations: string, history: RecordedRegisterTransaction[]]>(
+    [
+      ["garbage-read", "read-uncommitted", "1", told(true, ["r x 7"])],
+      ["garbage-read", "read-uncommitted", "1 2", told(false, ["r x 7"], ["w x 7", "refused"])],
+      ["G1a", "read-committed", "2 1", told(true, ["w x 7", "refused"], ["r x 7"])],
+      ["G1b", "read-committed", "2 1", told(true, ["w x 7, w x 8"], ["r x 7"])],
+      ["internal", "read-atomic", "1", told(true, ["w x 7, r x"])],
+      ["future-read", "read-committed", "1", told(true, ["r x 7, w x 7"])],
+      ["G1c", "read-committed", "1 2", told(true, ["w x 1, r y 2"], ["w y 2, r x 1"])],
+      ["lost-update", "cursor-stability", "1 2 3", told(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"])],
+      ["lost-update", "cursor-stability", "1 2", told(true, ["r x, w x 2"], ["r x, w x 3"])],
+      ["G-single", "snapshot-isolation", "1 2", told(true, ["w x 1, w y 1"], ["r x 1, r y"])],
+      ["G2", "serializable", "1 2", told(true, ["r x, w y 1"], ["r y, w x 1"])],
+      [
+        "G-nonadjacent",
+        "snapshot-isolation",
+        "1 2 3 4",
+        told(true, ["w x 1"], ["w y 1"], ["r x 1, r y"], ["r x, r y 1"]),
+      ],
+      ["G-single-realtime", "strong-snapshot-isolation", "1 2", told(false, ["w x 1"], ["r x"])],
+    ],
+  )("%s is none at %s, as %s show", (name, weakest, operations, history) => {
+    const { verdict, violations, ladder } = checkRegisterTransactions(history)
+    expect(verdict).toBe("violated")
+    expect([violations[0]?.name, violations[0]?.operations.join(" ")]).toEqual([name, operations])
+    expect(ladder.find((rung) => rung.verdict === "violated")?.level).toBe(weakest)
+  })
+
+  it("is told in steps", () => {
+    const history = told(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"], ["w y 1"])
+    expect(explainRegisterTransactions(history, checkRegisterTransactions(history))).toEqual([
+      " NOT STRICT-SERIALIZABLE   lost-update: two read one version, and both wrote",
+      "                           over it",
+      "   3 of 4 transactions are enough",
+      "",
+      "   T1 = 1 of c0: write x = 1",
+      "   T2 = 2 of c1: read x = 1, write x = 2",
+      "   T3 = 3 of c2: read x = 1, write x = 3",
+      "",
+      "   why  1  T2 read x = 1, which T1 wrote. So T1 < T2.",
+      "        2  T3 read x = 1, and not yet T2's 2. So T3 < T2.",
+      "        3  T3 read x = 1, which T1 wrote. So T1 < T3.",
+      "        4  T2 read x = 1, and not yet T3's 3. So T2 < T3.",
+      "           T3 would come before itself: a contradiction.",
+      "",
+      "   ruled out   cursor-stability, and all stronger",
+      "   holds       strong-read-committed, and all weaker",
+    ])
+  })
+})
+
+it("a transaction of unknown outcome counts if somebody read what it wrote", () => {
+  const judged = (...texts: Parameters<typeof told>[1][]) => checkRegisterTransactions(told(false, ...texts)).verdict
+  expect(judged(["w x 1", "unknown"], ["r x"], ["r x 1"])).toBe("holds")
+  expect(judged(["w x 1", "unknown"], ["r x 1"], ["r x"])).toBe("violated")
+})
+
+it("what was written twice may have been written by either", () => {
+  const twice = told(false, ["w x 1"], ["w x 2"], ["w x 1"], ["r x 1"])
+  expect(checkRegisterTransactions(twice)).toMatchObject({ verdict: "unknown" })
+})

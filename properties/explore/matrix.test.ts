@@ -1,0 +1,128 @@
+/** The matrix tells what is declared from what is observed: a declaration that is wrong, either way, is a cell that disagrees. */
+import { describe, expect, it } from "vitest"
+import { type Cell, judgeVariant, type Variant, variantsOf } from "#explore"
+import type { Choice, Declaration, DesignValue } from "#kit"
+import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
+import { oneNode } from "../../demos/register.ts"
+import { askJson } from "../cli/ask.ts"
+
+const storm = scenarioOf(oneNode)
+
+const [part] = Object.values(storm.parts)
+if (part === undefined) throw new Error("The storm has no part.")
+const { system } = part
+const judge = (variant: Variant, runs = 60, scenario: Scenario = storm): readonly Cell[] =>
+  judgeVariant(scenario, variant, { seed: 1, runs }).cells
+
+describe("the matrix", () => {
+  it("has the default, each choice moved away from it, and the pairs that break something together", () => {
+    expect(variantsOf(system)).toEqual([
+      { design: {}, declared: { linearizable: "holds" } },
+      { design: { write: "in-memory" }, declared: { linearizable: "violated" } },
+    ])
+    const values = { write: "in-memory" }
+    const paired = { ...system, pairs: [{ values, breaks: [], canBreak: {}, unspecified: { linearizable: "No." } }] }
+    expect(variantsOf(paired).at(-1)).toEqual({ design: values, declared: { linearizable: "unspecified" } })
+  })
+
+  it("agrees where what is observed is what is declared", () => {
+    for (const variant of variantsOf(system)) {
+      const [cell] = judge(variant)
+      expect(cell).toMatchObject({ agrees: true, observed: cell?.declared })
+      if (cell?.declared !== "violated") expect(cell).toMatchObject({ runs: 60 })
+      else {
+        expect(cell.runs).toBeLessThan(60)
+        expect(cell.input && run(storm, cell.input).verdict).toBe("violated")
+      }
+    }
+  })
+
+  it("disagrees where a design breaks what it declares to hold, and where it keeps what it declares broken", {
+    tags: "slow",
+  }, () => {
+    const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
+    expect(judge(boast)).toMatchObject([{ observed: "violated", agrees: false }])
+    const shy: Variant = { design: {}, declared: { linearizable: "violated" } }
+    expect(judge(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
+  })
+
+  /** The register, with another declaration for its flawed design. */
+  const declaring = (declaration: Partial<Declaration>): Scenario => {
+    const write = system.designs.write as Choice
+    const flawed = { ...(write.values["in-memory"] as DesignValue), breaks: [], ...declaration }
+    const designs = { write: { ...write, values: { ...write.values, "in-memory": flawed } } }
+    return { ...storm, parts: { "": { ...part, system: { ...system, designs } } } }
+  }
+  const cellOf = (scenario: Scenario) =>
+    judge(variantsOf(scenario.parts[""]?.system ?? system)[1] as Variant, 5, scenario)[0]
+
+  it("replays the token of a cell that can break, and disagrees if the token shows no violation", () => {
+    const [{ input = storm.story(1) } = {}] = judge(variantsOf(system)[1] as Variant)
+    const withToken = (input: Input) => declaring({ canBreak: { linearizable: tokenOfRun(run(storm, input)) ?? "" } })
+    expect(cellOf(withToken(input))).toMatchObject({ declared: "can-break", observed: "violated", agrees: true, input })
+    expect(cellOf(withToken({ ...input, faults: [] }))).toMatchObject({ declared: "can-break", agrees: false })
+  })
+
+  it("gives the reason for an invariant that does not apply, and runs do not check it", () => {
+    const scenario = declaring({ unspecified: { linearizable: "It is a cache." } })
+    expect(cellOf(scenario)).toMatchObject({ declared: "unspecified", reason: "It is a cache.", agrees: true })
+    expect(run(scenario, { ...storm.story(1), design: { write: "in-memory" } }).invariants).toEqual([])
+  })
+
+  it("waits for no more tests of what has broken", () => {
+    const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
+    const [{ input } = { input: undefined }] = judge(boast)
+    const brokenAtOnce = { ...storm, story: (seed: number) => input ?? storm.story(seed) }
+    const played: number[] = []
+    judgeVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => played.push(run) })
+    expect(played).toEqual([0, 1])
+  })
+
+  it("plays all runs of an unsound design where it is to keep going: it may break something else", () => {
+    const played = (keepGoing: boolean) => {
+      let runs = 0
+      const [, unsound] = variantsOf(system) as readonly [Variant, Variant]
+      judgeVariant(storm, unsound, {
+        seed: 1,
+        runs: 40,
+        keepGoing,
+        onRun: (run) => {
+          runs = Math.max(runs, run + 1)
+        },
+      })
+      return runs
+    }
+    expect(played(true)).toBe(40)
+    expect(played(false)).toBeLessThan(40)
+  })
+
+  it("goes on until everything was put to the test, and does not take for kept what never was", () => {
+    const sound: Variant = { design: {}, declared: { linearizable: "holds" } }
+    expect(judge(sound, 2)).toMatchObject([{ observed: "holds", exercised: 3 }])
+    const idle = (input: Input): Input => ({ ...input, operations: [] })
+    const asksNothing = { ...storm, story: (seed: number) => idle(storm.story(seed)), inputs: storm.inputs.map(idle) }
+    expect(judge(sound, 2, asksNothing)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
+  })
+
+  it("is the same in any number of processes", { tags: "slow" }, async () => {
+    const load = new URL("../../demos/register.ts", import.meta.url).pathname
+    const told = await Promise.all(
+      ["1", "2"].map((jobs) => askJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),
+    )
+    expect(told[0]?.json).toMatchObject({ agrees: true, runs: 40 })
+    expect(told[1]?.json).toEqual(told[0]?.json)
+    expect(told.map(({ code }) => code)).toEqual([0, 0])
+    for (const each of told[0]?.json.cells ?? []) {
+      expect(Object.keys(each).slice(0, 8)).toEqual([
+        "system",
+        "design",
+        "invariant",
+        "declared",
+        "observed",
+        "runs",
+        "exercised",
+        "agrees",
+      ])
+    }
+  })
+})

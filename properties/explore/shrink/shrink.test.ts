@@ -1,0 +1,159 @@
+// @module-tag slow
+/** The steps of shrinking, each on an input in which it is plain what must come of it. */
+import { Effect } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { describe, expect, it } from "vitest"
+import { calls, client, defineSystem, never, serve } from "#kit"
+import {
+  defineScenario,
+  firstViolated,
+  type Input,
+  inPart,
+  parseFaults,
+  run,
+  type Scenario,
+  type StormOptions,
+  scenarioOf,
+} from "#run"
+import { scenarios } from "#scenarios"
+import { oneNode } from "../../../demos/register.ts"
+import { nameMessages } from "../../../src/explore/shrink/messages.ts"
+import { Reduction } from "../../../src/explore/shrink/reduction.ts"
+import { shrink } from "../../../src/explore/shrink/shrink.ts"
+
+const register = scenarioOf(oneNode)
+
+const storm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
+
+const faultsOf = (spelled: string): Input["faults"] => {
+  const parsed = parseFaults(spelled)
+  if (parsed._tag === "Failure") throw new Error(parsed.failure)
+  return parsed.success
+}
+
+/** What is left of an input of a scenario. */
+const left = (scenario: Scenario, input: Input, more: { readonly most?: number } = {}) => {
+  const broken = firstViolated(run(scenario, input))
+  if (broken === undefined) throw new Error("Nothing is broken.")
+  return shrink(scenario, input, inPart(broken.part, broken.name), more)
+}
+
+const asked = (...times: readonly number[]): Input["operations"] =>
+  times.map((at, i) => ({
+    id: `o${i}`,
+    client: i % 2 === 0 ? "c1" : "c2",
+    at: at * 1000,
+    call: i % 2 === 0 ? { _tag: "write", value: i } : { _tag: "read" },
+  }))
+
+/** A register that does not sync, under some faults. */
+const stormy = (faults: string, ...times: readonly number[]): Input => ({
+  ...register.story(1),
+  design: { write: "in-memory" },
+  operations: asked(...times),
+  faults: faultsOf(faults),
+  calmAt: 4_000_000,
+  until: 8_000_000,
+})
+
+describe("shrinking", () => {
+  it("leaves a write, a read and one loss of power, whatever else there was", () => {
+    const many = stormy(
+      "latency:*->*=20ms@0+3s,pause:server@900+200,power:east@1520+20,loss:c2->server=20%@2s+1s,full:server@3s+100",
+      ...Array.from({ length: 24 }, (_, i) => 100 + i * 137),
+    )
+    const { input, steps, tried } = left(register, many)
+    expect(input.operations).toHaveLength(2)
+    expect(input.faults).toHaveLength(1)
+    expect(["crash", "bounce"]).toContain(input.faults[0]?.kind)
+    expect(steps).toBeGreaterThan(0)
+    expect(tried).toBeGreaterThanOrEqual(steps)
+  })
+
+  it("keeps ids and the seed, for dice are named by them", () => {
+    const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
+    const { input } = left(register, many)
+    expect(input.seed).toBe(many.seed)
+    for (const { id } of input.operations) expect(many.operations.map((each) => each.id)).toContain(id)
+    for (const { id } of input.faults) expect(many.faults.map((each) => each.id)).toContain(id)
+  })
+
+  it("rounds instants, and begins early", () => {
+    const { input } = left(register, stormy("crash:server@2713+217", 2349, 3391))
+    for (const { at } of [...input.operations, ...input.faults]) expect(at % 10_000).toBe(0)
+    expect(Math.min(...input.operations.map(({ at }) => at))).toBeLessThan(1_000_000)
+  })
+
+  it("turns the parameters that the scenario draws, and no other", () => {
+    const parameter = { min: 1, max: 5, default: 3 }
+    const Phone = RpcGroup.make(Rpc.make("ring"))
+    const system = defineSystem({
+      name: "silence",
+      description: "Nobody is to ring twice.",
+      parameters: { nodes: parameter, clients: parameter },
+      nodes: { phone: { count: "nodes", program: serve(Phone, { ring: () => Effect.void }) } },
+      clients: "clients",
+      calls: Phone,
+      client: ({ nodes }) => client(Phone, nodes.phone[0]),
+      invariants: { silent: never("Nobody rings twice.", calls(Phone), () => "somebody rings") },
+    })
+    const turned = (parameters: StormOptions["parameters"]) => {
+      const scenario = defineScenario({ system, storm: { parameters } })
+      return left(scenario, scenario.story(1)).input.size
+    }
+    expect(turned([])).toEqual({})
+    expect(turned(["clients"])).toEqual({ clients: 1 })
+    expect(turned("all")).toEqual({ nodes: 1, clients: 1 })
+  })
+
+  it("gives the run as long to settle as it had", () => {
+    const many = stormy("crash:server@700+200", 100, 1500)
+    const { input } = left(register, many)
+    expect(input.until - input.calmAt).toBe(many.until - many.calmAt)
+    expect(input.calmAt).toBeLessThan(many.calmAt)
+  })
+
+  it("turns a rate into the messages that it really hit, and leaves out those that do not matter", () => {
+    const lossy = (seed: number): Input => ({
+      ...storm.story(seed),
+      design: { ack: "local" },
+      operations: [{ id: "w", client: "c1", at: 500_000, call: { _tag: "write", key: 0 } }],
+      faults: faultsOf("loss:n1->n2=90%@100+700,loss:n1->n3=90%@100+700,crash:n1@800"),
+      calmAt: 5_000_000,
+      until: 9_000_000,
+    })
+    const found = Array.from({ length: 60 }, (_, seed) => lossy(seed)).filter(
+      (input) => firstViolated(run(storm, input, { keep: "nothing" }))?.name === "acknowledged-writes-survive",
+    )
+    expect(found.length).toBeGreaterThan(2)
+    for (const input of found.slice(0, 5)) {
+      const reduction = new Reduction(storm, input, "acknowledged-writes-survive", { most: 500, onTry: () => {} })
+      nameMessages(reduction)
+      const { faults } = reduction.smallest
+      expect(faults.filter(({ kind }) => kind === "loss")).toEqual([])
+      const drops = faults.filter(({ kind }) => kind === "drop")
+      expect(drops.length).toBeGreaterThan(0)
+      for (const { target } of drops) expect(target).toMatch(/^n1->n[23]#[0-9a-f]+$/)
+      for (const gone of drops) {
+        expect(reduction.take({ ...reduction.smallest, faults: faults.filter((each) => each !== gone) })).toBe(false)
+      }
+    }
+  })
+
+  it("ends where its patience does, with what it has", () => {
+    const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
+    const some = left(register, many, { most: 3 })
+    // The calm is given back whatever it takes.
+    expect(some.tried).toBeLessThanOrEqual(24)
+    expect(firstViolated(run(register, some.input))?.name).toBe("linearizable")
+  })
+
+  it("is a function of its input", () => {
+    const many = stormy("crash:server@700+200,isolate:server@2s+200,latency:*->*=9ms@0", 100, 300, 500, 1500)
+    expect(left(register, many)).toEqual(left(register, many))
+  })
+
+  it("refuses an input that breaks nothing", () => {
+    expect(() => shrink(register, register.story(1), "linearizable")).toThrow(/does not break/)
+  })
+})

@@ -1,0 +1,105 @@
+/** Two mistakes behind one invariant: each is found, shrunk and told as itself. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { describe, expect, it } from "vitest"
+import { shake } from "#explore"
+import { always, answers, client, defineSystem, serve } from "#kit"
+import { type Input, scenarioOf } from "#run"
+import { holds } from "#testing"
+
+const Digit = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 9 }))
+const Desk = RpcGroup.make(Rpc.make("ask", { payload: { n: Digit }, success: Schema.String }))
+
+/** Common: nobody has thought of nought. Rare: who was asked for four numbers has forgotten the first. */
+const desk = defineSystem({
+  name: "desk",
+  description: "Clients ask for numbers.",
+  nodes: {
+    desk: serve(
+      Desk,
+      Effect.sync(() => {
+        const asked = new Set<number>()
+        return {
+          ask: ({ n }) =>
+            Effect.sync(() => (n === 0 ? "nought" : asked.add(n).size > 3 ? `too many since ${n}` : "fine")),
+        }
+      }),
+    ),
+  },
+  calls: Desk,
+  client: client(Desk, "desk"),
+  invariants: {
+    right: always("Every answer is right.", ({ on, check }) =>
+      on(answers(Desk), ({ answer, id }) => check(answer === "fine", () => `${id} was told "${answer}"`)),
+    ),
+  },
+})
+
+const asked = ({ operations }: Input) => operations.map(({ call }) => (call as { readonly n: number }).n)
+
+/** What is left of a run that was shrunk, and what it is told to be. */
+const stories = { nought: { reason: "told nought", asks: 1 }, many: { reason: "told too many since", asks: 4 } }
+
+describe("two mistakes behind one invariant", () => {
+  const storm = scenarioOf(desk)
+
+  it("are told apart: a run is shrunk to the one that it began with, and tells of the other if it met it", {
+    tags: "slow",
+  }, () => {
+    const found = new Set<string>()
+    for (let seed = 1; seed <= 6; seed++) {
+      const { reason = "", input, otherwise } = shake(storm, { seed, runs: 20 }).violation ?? {}
+      found.add(reason)
+      const numbers = input === undefined ? [] : asked(input)
+      if (reason === stories.many.reason) {
+        expect(new Set(numbers).size).toBe(stories.many.asks)
+        expect(numbers).not.toContain(0)
+        expect(otherwise && asked(otherwise.input)).toEqual([0])
+      } else expect({ numbers, otherwise }).toEqual({ numbers: [0], otherwise: undefined })
+    }
+    expect(found).toEqual(new Set([stories.many.reason, stories.nought.reason]))
+  })
+
+  it("are findings of their own where it keeps going", () => {
+    const { violations, untold, verdicts } = shake(storm, { seed: 1, runs: 40, keepGoing: true })
+    const told = violations.map(({ reason, input }) => ({ reason, asks: input.operations.length }))
+    expect(new Set(told)).toEqual(new Set([stories.many, stories.nought]))
+    expect(violations.reduce((sum, { seenIn }) => sum + seenIn, 0)).toBe(verdicts.violated)
+    expect(untold).toBe(0)
+  })
+
+  it("are both in the report of a test", async () => {
+    await expect(holds(desk, { seed: 2 })).rejects.toThrow(
+      /was told "too many since \d".* ALSO {5}Another run violates it differently: \w+ was told "nought"\n +npx snowglobe replay sg1\./s,
+    )
+  })
+})
+
+describe("a mistake in a program", () => {
+  /** Both throw the same words, and are two mistakes all the same. */
+  const clumsy = defineSystem({
+    name: "clumsy",
+    description: "Clients ask for numbers.",
+    nodes: {
+      desk: serve(Desk, {
+        ask: ({ n }) =>
+          Effect.sync(() => {
+            if (n === 0) throw new TypeError("no such row")
+            if (n > 7) throw new TypeError("no such row")
+            return "fine"
+          }),
+      }),
+    },
+    calls: Desk,
+    client: client(Desk, "desk"),
+    invariants: {},
+  })
+
+  it("is known by its place", () => {
+    const { violations } = shake(scenarioOf(clumsy), { seed: 2, runs: 20, keepGoing: true })
+    expect(violations.map(({ invariant, input }) => [invariant, asked(input)]).sort()).toEqual([
+      ["no-defects", [0]],
+      ["no-defects", [8]],
+    ])
+  })
+})

@@ -1,0 +1,102 @@
+// @module-tag slow
+/**
+ * Aimed runs: every second run of a batch strikes where a recorded run shows that it matters. Which run does what depends on the seed and its
+ * number alone, and what is found so is an input like any other.
+ */
+import { describe, expect, it } from "vitest"
+import { inputOfBatch, playOfBatch, runOfBatch, shake, sweep } from "#explore"
+import { firstViolated, type RunResult, run, type Scenario, scenarioOf } from "#run"
+import { scenarios } from "#scenarios"
+import { bank } from "../../../demos/bank/simulation.ts"
+import { pursue } from "../../../src/explore/targeted/leader-chase.ts"
+import { Dice } from "../../../src/explore/targeted/random.ts"
+import { isLong, isThorough, runs } from "../../thorough.ts"
+
+const usual = scenarios.find(({ name }) => name === "replication/storm") as Scenario
+/** One that nobody has recorded yet. */
+const fresh = (): Scenario => ({ ...usual })
+
+describe("aimed runs", () => {
+  it("are the same in whichever order they are asked for, and by whom", () => {
+    const numbers = [2, 4, 6, 8, 26, 28, 54]
+    const inputs = numbers.map((nth) => inputOfBatch(usual, { seed: 7 }, nth))
+    const again = numbers.toReversed().map((nth) => inputOfBatch(fresh(), { seed: 7 }, nth))
+    expect(again.toReversed()).toEqual(inputs)
+    expect(inputOfBatch(usual, { seed: 8 }, 2)).not.toEqual(inputs[0])
+  })
+
+  it("leave every other run a storm, and say what they are aimed at", () => {
+    const ways = Array.from({ length: 30 }, (_, nth) => runOfBatch(usual, { seed: 1 }, nth).how)
+    expect(ways[0]).toBe("the scenario's scripted faults")
+    for (const [nth, way] of ways.slice(1).entries()) {
+      expect(way).toMatch(
+        nth % 2 === 0 ? /^random faults$/ : /^no faults$|^faults aimed at (the leader|n\d \(.+\)|the response to \w+)/,
+      )
+    }
+    expect(ways.filter((way) => way === "no faults")).toHaveLength(2)
+    const { steps } = sweep(usual, { seed: 1 }, 0, 30).tally
+    expect(Object.values(steps).some((times) => times > 0)).toBe(true)
+    expect(Object.values(steps)).toContain(0)
+  })
+
+  it.each([
+    ["leads", usual],
+    ["is asked, where nobody leads", scenarioOf(bank)],
+  ])("pursue whoever %s with faults that do the same when they are there from the start", (_, scenario) => {
+    const calm = { ...scenario.story(3), faults: [] }
+    const told = ({ trace }: RunResult) =>
+      [...trace].filter(({ at }) => at < calm.calmAt).map(({ at, kind, node, peer, n }) => [at, kind, node, peer, n])
+    const pursued = pursue(scenario, calm, "any-outage", "everything", new Dice(5)).result()
+    expect(pursued.input.faults.length).toBeGreaterThan(1)
+    expect(told(run(scenario, pursued.input))).toEqual(told(pursued))
+  })
+
+  const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
+  it.each([...storms, scenarioOf(bank)])("of $name that are under way end as if they were played anew", (scenario) => {
+    const ending = ({ outcome, virtualMicros, invariants, faultsFired }: RunResult) => ({
+      outcome,
+      virtualMicros,
+      invariants,
+      faultsFired,
+    })
+    for (let seed = 1; seed <= runs(2); seed++) {
+      const pursued = runOfBatch(scenario, { seed }, 4)
+      expect(pursued.begun).toBeDefined()
+      expect(ending(playOfBatch(scenario, pursued))).toEqual(ending(run(scenario, pursued.input)))
+    }
+  })
+
+  it("outlast the patience of a client, which asks again", () => {
+    const scenario = scenarioOf(bank)
+    const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
+    const pursued = seeds.map((seed) => runOfBatch(scenario, { seed }, 4))
+    expect(new Set(pursued.map(({ how }) => how))).toEqual(new Set(["faults aimed at nodes that receive requests"]))
+    const verdicts = pursued.map(({ input }) => run(scenario, input, { keep: "nothing" }).verdict)
+    expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThan(2)
+  })
+
+  it.each([
+    ["queue/storm", { handoff: "direct" }, "publishing-needs-no-worker", "crash"],
+    ["replication/storm", { read: "wall-clock-lease" }, "read-your-writes", "partition,jump"],
+  ])("of %s find by one long outage what is wrong with %o", (name, design, invariant, kinds) => {
+    const scenario = scenarios.find((each) => each.name === name) as Scenario
+    const outages = Array.from({ length: 12 }, (_, nth) => runOfBatch(scenario, { seed: 1, design }, 40 * (nth + 1)))
+    for (const { how, input } of outages) {
+      expect(how).toBe("the scenario's workload with one long outage")
+      expect(input.faults[0]).toSatisfy(({ at, for: lasts }) => at + lasts === input.calmAt)
+    }
+    const found = outages.find((each) => firstViolated(playOfBatch(scenario, each))?.name === invariant)
+    expect(found?.input.faults.map(({ kind }) => kind).join()).toBe(kinds)
+  })
+
+  /** Storms find none of them in 600 runs. */
+  const hard = [
+    [{ commit: "any-epoch" }, "acknowledged-writes-survive"],
+    [{ vote: "in-memory" }, "one-primary-per-epoch"],
+    [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
+  ] as const
+  it.runIf(isThorough).each(hard)("find in 500 runs what took people years: %o", (design, invariant) => {
+    const { violation } = shake(usual, { seed: 1, runs: 500, design, invariant })
+    expect(violation).toMatchObject({ invariant, how: expect.stringMatching(/^faults aimed at /) })
+  })
+})

@@ -1,0 +1,150 @@
+/**
+ * Every single fault of a story. That a list of crashes is all of them rests on one thing: two crashes of a node with no step of
+ * it between them are the same run, if they end at the same instant.
+ */
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { inputOfBatch, shake, sweep } from "#explore"
+import { type Input, type RunResult, run, type Scenario } from "#run"
+import { scenarios } from "#scenarios"
+import { type Entry, Kind } from "#sim"
+import { holds } from "#testing"
+import type { Fault } from "#world"
+import { everyFault } from "../../../src/explore/targeted/exhaustive.ts"
+import { type Step, stepsOf } from "../../../src/explore/targeted/steps.ts"
+import { isThorough, runs } from "../../thorough.ts"
+
+const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
+const calm = (name: string): Input => ({ ...scenario(name).story(1), faults: [] })
+
+/** Stories that differ in what a crash may meet: elections, long waits, handed-over work, a cache, one node after the other. */
+const stories = [
+  "replication/storm",
+  "replication/read-your-writes",
+  "queue/storm",
+  "ring/storm",
+  "projection/storm",
+  "cdn/storm",
+]
+
+/** What tells two runs apart from an instant on: all that happens, in which order, and every verdict. */
+const toldAfter = ({ trace, invariants }: RunResult, instant: number): readonly unknown[] => {
+  const same = ({ at, kind, detail, node, peer, n, value }: Entry) =>
+    // The two faults are said to have begun when they did.
+    kind === Kind.heal || kind === Kind.fault ? [at, kind] : [at, kind, detail, node, peer, n, value]
+  const told = [...trace].filter(({ at }) => at > instant).map(same)
+  trace.release()
+  return [...told, ...invariants.map(({ name, verdict }) => [name, verdict])]
+}
+
+interface Gap {
+  readonly node: string
+  /** A node can lose power after this instant, up to that one, with no step in between but such in which it only hears something. */
+  readonly after: number
+  readonly until: number
+}
+
+const gapsOf = (steps: readonly Step[], calmAt: number): readonly Gap[] => {
+  const own = steps.filter(({ isClient, onlyHears }) => !isClient && !onlyHears)
+  return own.map(({ node, at }, nth) => {
+    const next = own.slice(nth + 1).find((each) => each.node === node)?.at ?? calmAt - 1
+    return { node, after: at, until: Math.min(next, at + 400_000) }
+  })
+}
+
+describe("crashes with no step between them", () => {
+  const recorded = stories.map((name) => {
+    const input = calm(name)
+    return { name, input, gaps: gapsOf(stepsOf(run(scenario(name), input)), input.calmAt) }
+  })
+
+  it("are the same run if they end together", { tags: "slow" }, async () => {
+    await fc.assert(
+      fc.property(fc.constantFrom(...recorded), fc.nat(), fc.nat(), fc.nat(), ({ name, input, gaps }, nth, a, b) => {
+        const { node, after, until } = gaps[nth % gaps.length] as Gap
+        const [one = 0, other = 0] = [a, b].map((each) => after + 1 + (each % (until - after))).sort((x, y) => x - y)
+        const told = (at: number) => {
+          const fault: Fault = { id: "f1", kind: "crash", target: node, at, for: other + 500_000 - at }
+          return toldAfter(run(scenario(name), { ...input, faults: [fault] }), other)
+        }
+        expect(told(one)).toEqual(told(other))
+      }),
+      { numRuns: runs(10), ...(!isThorough && { seed: 1 }) },
+    )
+  })
+})
+
+describe("every single fault of a story", () => {
+  const name = "replication/storm"
+  const input = calm(name)
+
+  it("crashes each node at every instant, and loses each message once", () => {
+    const crashes = everyFault(scenario(name), input, "crash").flatMap((faults) => faults())
+    const { trace, world, keyOf } = run(scenario(name), input)
+    const sent = [...trace].filter(({ kind, at, peer }) => kind === Kind.send && at < input.calmAt && peer >= 0)
+    const targets = sent.map(({ node, peer, n }) => `${world.nodes[node]?.id}->${world.nodes[peer]?.id}#${keyOf(n)}`)
+    expect(
+      everyFault(scenario(name), input, "drop")
+        .flatMap((faults) => faults())
+        .map(({ target }) => target)
+        .sort(),
+    ).toEqual(targets.sort())
+    for (const { after, until, node } of gapsOf(stepsOf(run(scenario(name), input)), input.calmAt)) {
+      const own = crashes.filter(({ target, at }) => target === node && at > after && at <= until)
+      if (until > after) expect(own.length, `${node} after ${after}`).toBe(1)
+    }
+  })
+
+  it("strikes all at once in a blackout, and in a burst as many as a majority can spare", () => {
+    const after = "sends Written"
+    const blackouts = everyFault(scenario(name), input, "blackout", after)
+    expect(blackouts.length).toBeGreaterThan(0)
+    expect(blackouts.length).toBeLessThan(everyFault(scenario(name), input, "blackout").length / 4)
+    for (const faults of blackouts) expect(faults().map(({ target }) => target)).toHaveLength(3)
+    for (const [nodes, most] of [
+      [3, 1],
+      [5, 2],
+    ] as const) {
+      const [burst = () => []] = everyFault(scenario(name), { ...input, size: { nodes } }, "burst", after)
+      const away = burst().filter(({ kind }) => kind === "crash" || kind === "wipe")
+      expect(new Set(away.map(({ target }) => target)).size).toBe(most)
+      expect(burst().filter(({ kind }) => kind === "drift")).toHaveLength(nodes)
+    }
+  })
+
+  /** The first half second of it. */
+  const short: Scenario = {
+    ...scenario(name),
+    story: () => ({ ...input, operations: input.operations.slice(0, 4), calmAt: 500_000 }),
+  }
+  const unsound = { promote: "latest" }
+
+  it("is a batch of its own, whose runs can be played in any order and in pieces", () => {
+    const options = { seed: 1, every: "crash", design: unsound, keepGoing: true } as const
+    const whole = sweep(short, options, 0, 60)
+    const pieces = [sweep(short, options, 20, 60), sweep(short, options, 0, 20)]
+    expect(pieces.flatMap(({ findings }) => findings).sort((a, b) => a.run - b.run)).toEqual(whole.findings)
+    expect(whole.findings.length).toBeGreaterThan(0)
+    expect(whole.findings.length).toBeLessThan(60)
+    expect(inputOfBatch(short, options, 0).faults).toEqual([])
+  })
+
+  it("says whether all of them were played", () => {
+    const all = shake(short, { seed: 1, runs: 1000, every: "crash" })
+    expect(all).toMatchObject({ verdict: "holds", runs: all.planned })
+    expect(shake(short, { seed: 1, runs: 5, every: "crash" })).toMatchObject({
+      verdict: "unknown",
+      planned: all.planned,
+    })
+  })
+
+  it("is an assertion too, that says what breaks and refuses to choose otherwise", { tags: "slow" }, async () => {
+    await holds(short, { every: "crash" })
+    await expect(holds(short, { every: "crash", design: unsound })).rejects.toThrow(
+      /acknowledged-writes-survive[\s\S]*crash n\d[\s\S]*replay sg1\./,
+    )
+    await expect(holds(short, { every: "drop", numRuns: 5 })).rejects.toThrow(
+      /^every: "drop" and numRuns cannot be combined/,
+    )
+  })
+})

@@ -1,0 +1,120 @@
+/** Letters that one node is to hand on to another: where one is lost, nobody who had a part in it hears of the other again. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import type { Invariant, Proof, Returned } from "#consistency"
+import { defineSystem, Refused } from "#kit"
+import type { Finding } from "#report"
+import { defineScenario, type Input, parseFaults, run, type Scenario } from "#run"
+import { Kind } from "#sim"
+import { Network } from "#world"
+
+/** Judged by what arrives at `n2`. What it still waits for it can prove, or it cannot. */
+const delivered = (proves: boolean): Invariant => ({
+  name: "delivered",
+  kind: "eventually",
+  description: "Every letter is delivered.",
+  assumes: [],
+  judge: ({ name }) => {
+    const open: number[] = []
+    let posted = 0
+    const proof: Proof = { evidence: open }
+    return {
+      see: ({ kind, index, node }) => {
+        if (kind === Kind.call) posted = open.push(index)
+        if (kind === Kind.deliver && name(node) === "n2") open.shift()
+        return undefined
+      },
+      exercised: () => posted,
+      waits: () => (open.length === 0 ? undefined : "a letter is under way"),
+      ...(proves && { pending: () => proof }),
+    }
+  },
+})
+
+/** Broken by whoever asks `n2` once it has a letter: how that came there is in its own past alone. */
+const empty: Invariant = {
+  name: "empty",
+  kind: "always",
+  description: "The last postman never has a letter.",
+  assumes: [],
+  judge: () => {
+    let answers = 0
+    return {
+      see: ({ kind, index, value }) => {
+        if (kind !== Kind.return) return undefined
+        const { outcome } = value as Returned
+        if (outcome._tag !== "ok") return undefined
+        answers++
+        return outcome.value === 0 ? undefined : { because: "it has letters", evidence: [index] }
+      },
+      exercised: () => answers,
+    }
+  },
+}
+
+const postmen = ["n1", "n2", "n3", "n4", "n5", "n6", "n7"]
+
+const boot = (insists: boolean) =>
+  Effect.gen(function* () {
+    const network = yield* Network
+    let letters = 0
+    const handOn = (letter: unknown) =>
+      insists
+        ? Effect.retry(network.call("n2", letter, { timeout: 100 }), { times: 9 }).pipe(Effect.ignore)
+        : network.send("n2", letter)
+    yield* network.serve((letter) =>
+      network.self !== "n2"
+        ? handOn(letter)
+        : Effect.sync(() => ((letter as Letter)._tag === "ask" ? letters : ++letters)),
+    )
+    return yield* Effect.never
+  })
+
+const Letters = RpcGroup.make(
+  Rpc.make("post", { payload: { to: Schema.String } }),
+  Rpc.make("ask", { success: Schema.Int }),
+)
+type Letter = { readonly _tag: "post"; readonly to: string } | { readonly _tag: "ask" }
+
+const letters = (insists: boolean, invariant: Invariant) =>
+  defineScenario({
+    summary: "letters that are handed on",
+    system: defineSystem({
+      name: "letters",
+      description: "Postmen take letters and hand them on to the last of them.",
+      nodes: { postman: { names: postmen, program: boot(insists) } },
+      calls: Letters,
+      client: Effect.map(Network, (network) => ({
+        post: ({ to }) =>
+          Effect.andThen(
+            network.send(to, { _tag: "post", to }),
+            Effect.fail(new Refused({ reason: "nobody answers" })),
+          ),
+        ask: () => Effect.map(network.call("n2", { _tag: "ask" }, { timeout: 100 }), Number),
+      })),
+      invariants: { [invariant.name]: invariant },
+    }),
+  })
+
+const play = (
+  scenario: Scenario,
+  spelled: string,
+  calls: readonly (readonly [at: number, call: Letter])[],
+): Finding => {
+  const faults = parseFaults(spelled)
+  if (faults._tag === "Failure") throw new Error(faults.failure)
+  const operations = calls.map(([at, call], nth) => ({ id: `o${nth + 1}`, client: "c1", at: at * 1000, call }))
+  const input: Input = { ...scenario.story(1), operations, faults: faults.success }
+  return { scenario, input, result: run(scenario, input), invariant: scenario.about[0] ?? "" }
+}
+
+/** A letter is posted at 200 ms and handed on once, under some faults. */
+export const lostLetter = (faults: string, proves: boolean): Finding =>
+  play(letters(false, delivered(proves)), faults, [[200, { _tag: "post", to: "n1" }]])
+
+/** Six letters are handed on again and again until `n2` is back, and then somebody asks for them. */
+export const lateLetters = (): Finding =>
+  play(letters(true, empty), "crash:n2@100+350", [
+    ...postmen.filter((id) => id !== "n2").map((to) => [200, { _tag: "post", to }] as const),
+    [1500, { _tag: "ask" }],
+  ])

@@ -1,0 +1,88 @@
+/** The report of a pass: what it rests on, and no more than that. */
+import { describe, expect, it } from "vitest"
+import { formatPass, type Held } from "#report"
+import { faultKinds } from "#world"
+import { scenarioOf } from "./findings.ts"
+
+const scenario = scenarioOf("replication/storm")
+const held: Held = {
+  scenario,
+  seed: 7,
+  verdict: "holds",
+  runs: 400,
+  survivable: 123,
+  exercised: Object.fromEntries(scenario.about.map((name) => [name, 200])),
+  faultsFired: { crash: 31, isolate: 4, lie: 0 },
+  design: { ack: "quorum" },
+  closest: {
+    "acknowledged-writes-survive": {
+      value: 1,
+      of: "disks",
+      what: "w3 was on 1 other disk when n1 crashed",
+      at: 1_234_000,
+    },
+  },
+}
+
+describe("the report of a pass", () => {
+  it("says what held, in how many runs each invariant was put to the test, and what struck", () => {
+    const lines = formatPass(held)
+    expect(lines[0]).toBe("✔ replication/storm holds in 400 runs, seed 7")
+    for (const name of scenario.about) expect(lines).toContain(`    200 runs  ${name}`)
+    const text = lines.join(" ").replace(/\s+/g, " ")
+    expect(text).toContain("FAULTS crash 31, isolate 4 never injected: latency,")
+    expect(text).toContain("in 123 runs no check was skipped")
+    expect(text).toContain("CLOSEST acknowledged-writes-survive: w3 was on 1 other disk when n1 crashed (1234 ms)")
+  })
+
+  it("names every invariant that was put to the test too seldom, and claims nothing then", () => {
+    const [thin = "", ...rest] = scenario.about
+    const exercised = { ...held.exercised, [thin]: 3 }
+    const lines = formatPass({ ...held, verdict: "unknown", inconclusive: "too few runs", exercised })
+    expect(lines[0]).toBe("? replication/storm is unknown in 400 runs, seed 7")
+    expect(lines).toContain(`      3 runs  ${thin}   unknown: needs 4`)
+    for (const name of rest) expect(lines).toContain(`    200 runs  ${name}`)
+    expect(formatPass({ ...held, exercised: { ...exercised, [thin]: 4 } })).toContain(`      4 runs  ${thin}`)
+    expect(lines.join(" ").replace(/\s+/g, " ")).toContain("the result is inconclusive: too few runs")
+    expect(formatPass({ ...held, exercised: { ...exercised, [thin]: 0 } })).toContain(
+      `      0 runs  ${thin}   unknown: needs 4`,
+    )
+  })
+
+  it.each([{}, { every: "blackout", planned: 400 } as const])(
+    "warns of invariants that few runs checked: %o",
+    (more) => {
+      const exercised = { ...held.exercised, converges: 39, "logs-agree": 0 }
+      expect(
+        formatPass({ ...held, ...more, exercised })
+          .join(" ")
+          .replace(/\s+/g, " "),
+      ).toContain("CAUTION converges was checked in only 39 of 400 runs. No run checked logs-agree.")
+      expect(formatPass({ ...held, ...more }).join(" ")).not.toContain("CAUTION")
+    },
+  )
+
+  it("tells of one invariant alone, on a slide, and counts the others", () => {
+    const [invariant = "", ...others] = scenario.about
+    const lines = formatPass(held, { invariant })
+    expect(lines.length).toBeLessThanOrEqual(22)
+    expect(lines).toContain(`    200 runs  ${invariant}`)
+    expect(lines).toContain(`    200 runs  or more: ${others.length} other invariants`)
+    for (const name of others) expect(lines.join("\n")).not.toContain(name)
+  })
+
+  it("leaves out what it does not know", () => {
+    const { closest: _, ...unmeasured } = held
+    const lines = formatPass({ ...unmeasured, faultsFired: {}, design: {} })
+    expect(lines.join("\n")).not.toMatch(/CLOSEST|DESIGN|never (injected|aimed at):/)
+    expect(lines).toContain(" FAULTS   none")
+  })
+
+  it("fits on a page of eighty columns, in ASCII too", () => {
+    const faultsFired = Object.fromEntries(Object.keys(faultKinds).map((kind) => [kind, 99_999]))
+    const lines = formatPass({ ...held, runs: 1_000_000, faultsFired })
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80)
+    expect(lines.length).toBeLessThanOrEqual(60)
+    expect(formatPass(held, { ascii: true }).join("")).toMatch(/^[\x20-\x7e]*$/)
+  })
+})

@@ -1,0 +1,327 @@
+/** The report of a failure: what a reader who has not seen the code is told, and that it fits on a page. */
+import { describe, expect, it } from "vitest"
+import { type Finding, formatReport, formatSlide, type Report, reportOf } from "#report"
+import { replayCommand, run } from "#run"
+import { reasons } from "#sim"
+import { faultKinds } from "#world"
+import { findingOf, scenarioOf, smallestOf, stormsOf, type Unsound, unsound } from "./findings.ts"
+import { lateLetters, lostLetter } from "./letters.ts"
+import { effectiveWidth, isToPaste } from "./page.ts"
+
+const small = new Map(unsound.map((design) => [design, smallestOf(design)]))
+const reports = new Map([...small].map(([design, finding]) => [design, reportOf(finding)]))
+const reportOn = (design: Unsound): Report => reports.get(design) as Report
+const finding = (design: Unsound): Finding => small.get(design) as Finding
+
+const section = (lines: readonly string[], heading: string): string => {
+  const start = lines.findIndex((line) => line.startsWith(` ${heading}`))
+  const rest = lines.slice(start + 1)
+  const end = rest.findIndex((line) => !line.startsWith("    "))
+  return [lines[start], ...rest.slice(0, end)].join(" ").replace(/\s+/g, " ").trim()
+}
+
+describe("the report of the smallest counterexample", () => {
+  it.each(unsound)("opens with the invariant, and says which design broke it and which would not: %s", (design) => {
+    const report = reportOn(design)
+    const lines = formatReport(report)
+    const text = lines.join(" ").replace(/\s+/g, " ")
+    expect(lines[0]).toMatch(new RegExp(`^✗ ${report.invariant} .*${report.scenario}`))
+    expect(text).toContain(report.description)
+    expect(text).toContain(report.because)
+    expect(report.design.map(({ choice, value }) => `${choice}=${value}`)).toEqual([design])
+    expect(section(lines, "DESIGN")).toContain(`${design} (instead of `)
+    expect(report.repaired?.verdict).toBe("holds")
+  })
+
+  it.each(unsound)(
+    "lists every operation with what its client was told, and every fault with its number: %s",
+    (design) => {
+      const report = reportOn(design)
+      const lines = formatReport(report)
+      const { input } = finding(design)
+      const workload = section(lines, "WORKLOAD")
+      for (const { id, client, call, answer } of report.workload.slice(-3)) {
+        expect(workload).toContain(`${id} ${client} at `)
+        expect(workload).toContain(`: ${call} → ${answer ?? "no response yet"}`)
+      }
+      if (input.operations.length <= 8) expect(report.workload).toHaveLength(input.operations.length)
+      expect(report.faults.map(({ number }) => number)).toEqual(input.faults.map((_, nth) => nth + 1))
+      for (const { words, matters } of report.faults) {
+        expect(matters, "no fault of a minimal input is beside the point").toBe(true)
+        expect(section(lines, "FAULTS")).toContain(words)
+      }
+    },
+  )
+
+  it.each(unsound)("draws a column for each node that does something, and marks where it broke: %s", (design) => {
+    const lines = formatReport(reportOn(design))
+    const head = lines.findIndex((line) => line.includes("t (ms)"))
+    const ids = lines[head]?.trim().split(/\s+/).slice(2) ?? []
+    const columns = ids.map((id) => lines[head]?.indexOf(` ${id}`) ?? -1).map((at) => at + 1)
+    const end = lines.findIndex((line) => line.includes("● call "))
+    const drawn = lines.slice(head + 1, end)
+    expect(drawn.length).toBeGreaterThan(8)
+    expect(drawn.length).toBeLessThanOrEqual(33)
+    const lanes = drawn.map((line) => [...line].flatMap((char, at) => (char === "│" ? at : [])))
+    expect(lanes.flat().filter((at) => !columns.includes(at))).toEqual([])
+    expect(drawn.at(-1)).toContain("✗")
+    const instants = drawn.map((line) => Number(/^ *([\d.]+) /.exec(line)?.[1]))
+    expect(instants).toEqual([...instants].sort((a, b) => a - b))
+  })
+
+  it.each(unsound)("says what was required and what was seen, and why, step by step in time: %s", (design) => {
+    const { rule, why, invariant, kind } = reportOn(design)
+    expect(rule.required, invariant).toBeDefined()
+    expect(rule.seen, invariant).toBeDefined()
+    expect(rule.calmAt !== undefined).toBe(kind === "eventually")
+    expect(why.length).toBeGreaterThan(1)
+    expect(why.length).toBeLessThanOrEqual(8)
+    const instants = why.map(({ at }) => at)
+    expect(instants).toEqual([...instants].sort((a, b) => a - b))
+    expect(Math.max(...instants)).toBeLessThanOrEqual(rule.at)
+  })
+
+  it.each(unsound)("ends in lines that play it again, beside the nearest pass and on the screen: %s", (design) => {
+    const report = reportOn(design)
+    const lines = formatReport(report, { version: "9.9.9" })
+    expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
+    expect(lines.at(-2)).toContain(`--tui --at ${Math.ceil(report.rule.at / 1000)}ms`)
+    expect(lines.at(-1)).toMatch(/^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · run twice, same trace$/)
+    expect(lines.filter(isToPaste)).toHaveLength(2)
+  })
+
+  it("names a lag only where the invariant was false before that showed", () => {
+    const [early, late] = [reportOn("ack=local"), reportOn("read=any")]
+    expect(early.rule.since).toBeLessThan(early.rule.at)
+    expect(section(formatReport(early), "RULE")).toMatch(
+      /violated at [\d.]+ ms, detected at [\d.]+ ms \([\d.]+ ms later\)/,
+    )
+    expect(late.rule.since).toBeUndefined()
+    expect(section(formatReport(late), "RULE")).toContain("in a response to a client")
+  })
+
+  it("draws what did not arrive with its reason and the number of the fault behind it", () => {
+    for (const design of ["ack=local", "promote=latest", "rejoin=resume"] as const) {
+      const report = reportOn(design)
+      const dead = report.diagram.rows.filter(({ drawn }) => drawn === "dies")
+      expect(dead.length).toBeGreaterThan(1)
+      for (const { reason } of dead) expect(reasons).toContain(reason)
+      const lines = formatReport(report).filter((line) => line.includes("╳") && !line.includes("╳ lost"))
+      for (const line of lines) expect(line).toMatch(new RegExp(reasons.slice(1).join("|")))
+    }
+    expect(formatReport(reportOn("ack=local")).join("\n")).toContain("╳①")
+  })
+})
+
+describe("a report", () => {
+  const lost = finding("ack=local")
+  const batch = {
+    seed: 1,
+    run: 13,
+    runs: 400,
+    millis: 1900,
+    steps: 408,
+    seenIn: 37,
+    exercised: { "acknowledged-writes-survive": 390, converges: 0 },
+    faultsFired: { crash: 12, isolate: 3, lie: 0 },
+    drawnFrom: {
+      ...lost.input,
+      operations: [...lost.input.operations, ...lost.input.operations],
+      faults: [...lost.input.faults, { id: "f7", kind: "crash" as const, target: "n1", at: 1_000_000 }],
+    },
+  }
+
+  it("of a batch says how it was found, what was shrunk away, and what was never exercised", () => {
+    const lines = formatReport(reportOf({ ...lost, batch }))
+    expect(section(lines, "FOUND")).toBe(
+      "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault; none can be removed. " +
+        "Removed 1 operation and 1 fault (not needed: crash). Seen in 37 of 400 runs",
+    )
+    const coverage = section(lines, "COVERAGE")
+    expect(coverage).toContain("acknowledged-writes-survive 390")
+    expect(coverage).toContain("faults: crash 12, isolate 3 ")
+    expect(coverage).toContain("never checked or injected: converges, latency")
+    expect(lines.length).toBeLessThanOrEqual(60)
+  })
+
+  it("of a run that somebody asked for says nothing of a batch", () => {
+    const report = reportOn("ack=local")
+    expect(report.found).toBeUndefined()
+    expect(formatReport(report).join("\n")).not.toContain("COVERAGE")
+  })
+
+  it("is a pure function of the finding, and plain data", () => {
+    const again = reportOf({ ...lost, result: run(lost.scenario, lost.input) })
+    const report = reportOn("ack=local")
+    expect(again).toEqual(report)
+    expect(JSON.parse(JSON.stringify(report))).toEqual(report)
+    expect(formatReport(JSON.parse(JSON.stringify(report)))).toEqual(formatReport(report))
+  })
+
+  it("does not claim that all is needed where it is not, and says so of nothing that was not tried", () => {
+    const [extra] = scenarioOf("replication/storm").story(1).operations
+    const needless = {
+      ...lost.input,
+      operations: [...lost.input.operations, { ...extra, id: "late", at: 3_990_000, client: "c1" } as never],
+    }
+    const report = reportOf(findingOf(run(lost.scenario, needless)))
+    expect(report.minimal).toBe(false)
+    expect(formatReport(report).join("\n")).not.toContain("each is needed")
+    const story = scenarioOf("replication/lost-write")
+    const crash = [{ id: "f1", kind: "crash" as const, target: "n1", at: 3_000_000 }]
+    expect(reportOf(findingOf(run(story, { ...story.story(1), faults: crash }))).minimal).toBeUndefined()
+  })
+
+  it.each(["crash:n2@100+300", "cut:n1->n2@100+300", "isolate:n2@100+300", "stop:n2@100+300"])(
+    "tells of the only fault though nobody heard of what it did, and draws whom it struck: %s",
+    (spelled) => {
+      const letter = lostLetter(spelled, true)
+      for (const alone of [false, true]) {
+        const report = reportOf(letter, { alone })
+        const [fault] = report.faults
+        expect(fault).toMatchObject({
+          matters: true,
+          effect: expect.stringContaining("“post n1” from n1 to n2 is lost"),
+        })
+        const lines = formatReport(report)
+        expect(section(lines, "FAULTS")).toContain(`① ${fault?.words}`)
+        expect(lines.find((line) => line.includes("t (ms)"))).toContain(" n2 ")
+      }
+    },
+  )
+
+  it("draws the calls, the faults and what was lost where nobody can say why something has not come true", () => {
+    const { diagram, why, faults } = reportOf(lostLetter("loss:n1->n2=100%@100+300,skew:n3=+9ms@0", false))
+    const drawn = diagram.rows.map(({ drawn, node, fault }) => [drawn, node, fault])
+    expect(drawn).toEqual(
+      expect.arrayContaining([
+        ["called", "c1", undefined],
+        ["arrives", "n1", undefined],
+        ["dies", "n2", 1],
+        ["fault", "", 1],
+        ["fault", "n3", 2],
+      ]),
+    )
+    expect(drawn.at(-1), "it breaks nowhere").toEqual(["broken", "", undefined])
+    expect(faults.map(({ matters }) => matters)).toEqual([true, true])
+    expect(why.map(({ what }) => what)).toContain("fault ① (loss n1→n2 100 %): “post n1” from n1 to n2 is lost")
+  })
+
+  it("draws what found nobody once for each way, and where it arrives at last", () => {
+    const { rows } = reportOf(lateLetters()).diagram
+    for (const from of ["n1", "n3", "n4", "n5", "n6", "n7"]) {
+      const sent = rows.filter((row) => row.from === from && row.node === "n2")
+      expect(sent.map(({ drawn, more }) => [drawn, more])).toEqual([
+        ["dies", expect.any(Number)],
+        ["arrives", undefined],
+      ])
+    }
+  })
+
+  it("refuses a run that does not break the invariant", () => {
+    expect(() => reportOf({ ...lost, invariant: "logs-agree" })).toThrow("does not violate logs-agree")
+  })
+
+  it("says the same in ASCII and in colour", () => {
+    for (const report of reports.values()) {
+      const plain = formatReport(report)
+      const ascii = formatReport(report, { ascii: true })
+      expect(ascii.join("")).toMatch(/^[\x20-\x7e]*$/)
+      expect(ascii.map((line) => line.length)).toEqual(plain.map((line) => line.length))
+      const painted = formatReport(report, { colour: true })
+      // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the colours
+      expect(painted.map((line) => line.replace(/\u001b\[\d+m/g, ""))).toEqual(plain)
+      expect(painted).not.toEqual(plain)
+    }
+  })
+})
+
+describe("a page", () => {
+  const fits = (lines: readonly string[]) => {
+    expect(lines.length).toBeLessThanOrEqual(60)
+    expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
+    for (const line of lines) {
+      expect(line).toBe(line.trimEnd())
+      expect(line).not.toMatch(/\p{Cc}|undefined|NaN/u)
+    }
+  }
+  /** As much as can be said of a batch. */
+  const talkative = (report: Report): Report => ({
+    ...report,
+    found: {
+      run: 99_998,
+      runs: 100_000,
+      millis: 123_456_789,
+      steps: 123_456,
+      seenIn: 99_999,
+      shrunkAway: { operations: 100, faults: 24, families: Object.keys(faultKinds) },
+    },
+    otherwise: { because: "something else goes wrong as well ".repeat(9), replay: "npx snowglobe replay sg1.x" },
+    coverage: {
+      runs: 100_000,
+      exercised: Array.from({ length: 12 }, (_, nth) => [`some-invariant-or-other-${nth}`, 99_999] as const),
+      fired: Object.keys(faultKinds).map((kind) => [kind, 99_999] as const),
+      neverExercised: ["another-invariant", "yet-another-invariant"],
+      neverFired: Object.keys(faultKinds),
+    },
+  })
+
+  it.each(unsound)("has at most sixty lines of eighty columns, whatever there is to say of the batch: %s", (design) => {
+    fits(formatReport(reportOn(design), { version: "10.20.30" }))
+    fits(formatReport(talkative(reportOn(design)), { version: "10.20.30" }))
+  })
+
+  it.each(["ack=local", "read=any", "promote=latest", "apply=on-arrival", "rejoin=resume"] as const)(
+    "has at most sixty lines of eighty columns for a storm that nobody has shrunk: %s",
+    { tags: "slow" },
+    (design) => {
+      const [drawn] = stormsOf(design, 1, 5)
+      const report = reportOf(drawn as Finding)
+      expect(report.operations + report.faults.length).toBeGreaterThan(5)
+      expect(report.diagram.rows.filter(({ drawn }) => drawn === "broken")).toHaveLength(1)
+      fits(formatReport(report))
+      fits(formatReport(talkative(report), { version: "10.20.30" }))
+    },
+  )
+
+  it("has at most sixty lines of eighty columns where every sentence is long", () => {
+    const report = reportOn("read=cookie")
+    const long = "words that go on and on ".repeat(12).trim()
+    const many = <A>(all: readonly A[], more: (each: A) => A): readonly A[] =>
+      Array.from({ length: 20 }, (_, nth) => more(all[nth % all.length] as A))
+    const grown: Report = {
+      ...report,
+      description: long,
+      because: long,
+      design: many(report.design, (each) => ({ ...each, description: long })),
+      workload: many(report.workload, (each) => ({ ...each, call: long, answer: long })),
+      operations: 400,
+      faults: many(report.faults, (each) => ({ ...each, description: long })),
+      rule: { ...report.rule, required: long, seen: long },
+      why: many(report.why, (each) => ({ ...each, what: long })),
+      diagram: { ...report.diagram, rows: many(report.diagram.rows, (each) => ({ ...each, words: long })) },
+    }
+    fits(formatReport(talkative(grown), { version: "10.20.30" }))
+    fits(formatReport(talkative({ ...grown, cast: [...report.cast, "n4", "n5", "c2", "c3", "c4"] })))
+  })
+})
+
+describe("a slide", () => {
+  it.each(unsound)("has the picture with what broke, the reasons, and no line more than fits: %s", (design) => {
+    for (const ascii of [false, true]) {
+      const lines = formatSlide(reportOn(design), { ascii })
+      expect(lines.length).toBeLessThanOrEqual(21)
+      expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
+      expect(lines.some((line) => line.includes(`${ascii ? "x" : "✗"} ${finding(design).invariant}`))).toBe(true)
+      expect(section(lines, "WHY")).toMatch(/^WHY [\d.]+ \S+/)
+    }
+  })
+})
+
+describe("the command that plays a run again", () => {
+  it("says that a story is told without its faults", () => {
+    const ownWrite = scenarioOf("replication/read-your-writes")
+    const quiet = run(ownWrite, { ...ownWrite.story(3), faults: [] }, { keep: "nothing" })
+    expect(replayCommand(quiet)).toBe("npx snowglobe run replication/read-your-writes --seed 3 --faults none")
+  })
+})

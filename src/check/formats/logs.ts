@@ -1,0 +1,65 @@
+/**
+ * Logs as Jepsen's kafka workload writes them: `[[:send k v]]`, answered `[[:send k [offset v]]]`, and `[[:poll]]`, answered
+ * `[[:poll {k [[offset v] …]}]]`; besides them `:assign` and `:subscribe`, after which a client polls from elsewhere.
+ */
+import type { History, Recorded } from "#consistency"
+import type { LogInput, Message } from "../workloads/index.ts"
+import type { Dialect } from "./dialect.ts"
+import { type Edn, EdnMap, formatEdn } from "./edn.ts"
+import { type Event, reasonOf } from "./events.ts"
+import { Malformed, quote } from "./malformed.ts"
+import { around, isList, microName } from "./micros.ts"
+import type { Operations } from "./operations.ts"
+import { keyOf, scalarOf } from "./value.ts"
+
+const offsetOf = (form: Edn | undefined): number | null => (typeof form === "number" ? form : null)
+
+/** A key of a map, which is known by how it is written: a text is the key that it spells. */
+const unquoted = (key: string): string => (key.startsWith('"') ? (JSON.parse(key) as string) : key)
+
+const messagesOf = ({ value, line }: Event, isAnswered: boolean, dialect: Dialect) => {
+  const sent: Message[] = []
+  const polled: Message[] = []
+  const wrong = (form: Edn): never => {
+    throw new Malformed(line, `${quote(formatEdn(form))} must be like [:send k v] or [:poll {k [[offset v]]}]`)
+  }
+  for (const form of isList(value) ? value : [value ?? null]) {
+    const [name, key, what] = isList(form) ? form : []
+    const does = microName(name)
+    if (does === "send" && key !== undefined && what !== undefined) {
+      // What was sent comes back with its offset.
+      const [offset, message] = isAnswered && isList(what) ? what : [null, what]
+      sent.push({ key: keyOf(key), value: scalarOf(message ?? null, dialect, line), offset: offsetOf(offset) })
+    } else if (does !== "poll") wrong(form)
+    else if (isAnswered && key instanceof EdnMap) {
+      for (const [each, pairs] of key.entries) {
+        for (const pair of isList(pairs) ? pairs : [pairs]) {
+          if (!isList(pair) || pair.length !== 2) return wrong(form)
+          const [offset, message] = pair
+          polled.push({
+            key: unquoted(each),
+            value: scalarOf(message ?? null, dialect, line),
+            offset: offsetOf(offset),
+          })
+        }
+      }
+    }
+  }
+  return { sent, polled }
+}
+
+/** Throws `Malformed`. */
+export const logHistory = (operations: Operations, dialect: Dialect): History<LogInput> =>
+  operations.map(({ id, process, invoked, completed, calledAt, returnedAt }): Recorded<LogInput> => {
+    const isAround = around.includes(invoked.f ?? "")
+    const input: LogInput = isAround
+      ? { _tag: "assign" }
+      : { _tag: "log", sent: messagesOf({ ...invoked, value: invoked.value ?? [] }, false, dialect).sent }
+    const record = { id, process, calledAt, returnedAt, input }
+    if (completed?.type === "ok") {
+      const value = isAround ? true : messagesOf(completed, true, dialect)
+      return { ...record, outcome: { _tag: "ok", value } }
+    }
+    const reason = completed === undefined ? "it never returned" : reasonOf(completed, "nobody knows how it ended")
+    return { ...record, outcome: { _tag: completed?.type === "fail" ? "refused" : "unknown", reason } }
+  })

@@ -1,0 +1,83 @@
+/**
+ * What a recording can be a history of: the models that `check` knows, which operations each has, and how one is chosen, by a
+ * person (`cas-register:0`) or by what a recording holds.
+ */
+import * as Result from "effect/Result"
+import type { Value } from "#consistency"
+import { Malformed, quote } from "./malformed.ts"
+import type { Operations } from "./operations.ts"
+
+/** Operations by model. */
+const operations = {
+  register: ["read", "write"],
+  "cas-register": ["read", "write", "cas"],
+  mutex: ["acquire", "release"],
+  queue: ["enqueue", "dequeue", "drain"],
+  "unordered-queue": ["enqueue", "dequeue", "drain"],
+  "list-append": ["append", "read", "txn"],
+  "rw-register": ["txn"],
+  "key-value": ["get", "put", "append"],
+  set: ["add", "read", "broadcast", "write"],
+  "linearizable-set": ["add", "read", "broadcast", "write"],
+  counter: ["add", "read"],
+  bank: ["transfer", "read"],
+  "unique-ids": ["generate"],
+  echo: ["echo"],
+  kafka: ["send", "poll", "txn", "assign", "subscribe", "crash"],
+} as const
+
+export type ModelName = keyof typeof operations
+
+export const modelNames = Object.keys(operations) as readonly ModelName[]
+
+const isModelName = (name: string): name is ModelName => Object.hasOwn(operations, name)
+
+export const has = (model: ModelName, f: string): boolean => (operations[model] as readonly string[]).includes(f)
+
+/** All operations that any model has. */
+export const everyOperation: readonly string[] = [...new Set(Object.values(operations).flat())]
+
+/** Models whose operations are transactions, whatever their names. */
+export const isTransactional = (model: ModelName): boolean => has(model, "txn")
+
+/** A model, and what a register holds at first, or a bank in all, where somebody said so. */
+export interface ModelChoice {
+  readonly name: ModelName
+  readonly initial?: Value
+}
+
+/** Whether something can be held at first. */
+export const hasInitial = (name: ModelName): boolean =>
+  name === "register" || name === "cas-register" || name === "bank"
+
+const initialOf = (text: string): Value => {
+  if (text === "nil" || text === "null") return null
+  if (text === "true" || text === "false") return text === "true"
+  return /^-?\d{1,15}$/.test(text) ? Number(text) + 0 : text
+}
+
+/** The model that was typed: a name, for some also `NAME:INITIAL`; or one line that says what would be right. */
+export const parseModel = (text: string): Result.Result<ModelChoice, string> => {
+  const colon = text.indexOf(":")
+  const name = colon === -1 ? text : text.slice(0, colon)
+  if (!isModelName(name)) return Result.fail(`unknown model ${quote(name)}; there are ${modelNames.join(", ")}`)
+  if (colon === -1) return Result.succeed({ name })
+  if (!hasInitial(name)) {
+    return Result.fail(`${name} takes no initial value; only register and cas-register do, like cas-register:0`)
+  }
+  const initial = initialOf(text.slice(colon + 1))
+  return name === "bank" && typeof initial !== "number" && initial !== "negative"
+    ? Result.fail(
+        `bank takes what all accounts have together, like bank:100, or bank:negative where some may be in debt`,
+      )
+    : Result.succeed({ name, initial })
+}
+
+/** Throws `Malformed` at the first operation that the model does not have. */
+export const demand = (model: ModelName, recorded: Operations): void => {
+  if (isTransactional(model) && model !== "kafka" && recorded.find(({ f }) => f !== "txn") === undefined) return
+  const stranger = recorded.find(({ f }) => !has(model, f ?? ""))
+  if (stranger === undefined) return
+  const { f, line } = stranger
+  throw new Malformed(line, `${model} has no operation ${quote(f ?? "")}; it has ${operations[model].join(", ")}`)
+}

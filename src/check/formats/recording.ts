@@ -1,0 +1,355 @@
+/**
+ * Recorded histories, from the text of a file to what a checker judges. Which notation a text is in, and of which model it
+ * is a history, is told by what it holds.
+ */
+import * as Result from "effect/Result"
+import type {
+  CasRegisterInput,
+  History,
+  KeyValueInput,
+  ListAppendInput,
+  MutexInput,
+  QueueInput,
+  Recorded,
+  RegisterInput,
+  Value,
+} from "#consistency"
+import type { RegisterTransactionHistory, TransactionHistory } from "../isolation/index.ts"
+import type { BankInput, CounterInput, EchoInput, GenerateInput, LogInput, SetInput } from "../workloads/index.ts"
+import * as dialects from "./dialect.ts"
+import type { Event } from "./events.ts"
+import { type Guess, guess, microNames, nameRegisters } from "./guess.ts"
+import { splitKeys } from "./independent.ts"
+import { JepsenReader } from "./jepsen.ts"
+import { JsonReader } from "./json-lines.ts"
+import { LogReader } from "./log-reader.ts"
+import { logHistory } from "./logs.ts"
+import { Malformed } from "./malformed.ts"
+import { isTransaction } from "./micros.ts"
+import { demand, has, isTransactional, type ModelChoice } from "./models.ts"
+import type { Operation, Operations } from "./operations.ts"
+import { Pairing } from "./pairing.ts"
+import { registerTransactionHistory, transactionHistory } from "./transactions.ts"
+import { joined } from "./utf8.ts"
+import * as vocabulary from "./vocabulary.ts"
+
+/** A history and the model that it is one of. */
+export type Recording =
+  | { readonly model: "register"; readonly initial: Value; readonly history: History<RegisterInput> }
+  | { readonly model: "cas-register"; readonly initial: Value; readonly history: History<CasRegisterInput> }
+  | { readonly model: "mutex"; readonly history: History<MutexInput> }
+  | { readonly model: "queue"; readonly history: History<QueueInput> }
+  | { readonly model: "list-append"; readonly history: History<ListAppendInput> }
+  | { readonly model: "key-value"; readonly history: History<KeyValueInput> }
+  | { readonly model: "unordered-queue"; readonly history: History<QueueInput> }
+  | { readonly model: "transactions"; readonly history: TransactionHistory }
+  | { readonly model: "rw-register"; readonly history: RegisterTransactionHistory }
+  | { readonly model: "set" | "linearizable-set"; readonly history: History<SetInput> }
+  | { readonly model: "counter"; readonly history: History<CounterInput> }
+  | { readonly model: "bank"; readonly initial: Value; readonly history: History<BankInput> }
+  | { readonly model: "unique-ids"; readonly history: History<GenerateInput> }
+  | { readonly model: "echo"; readonly history: History<EchoInput> }
+  | { readonly model: "kafka"; readonly history: History<LogInput> }
+
+/** The same operations, understood in another way. */
+interface OtherReading {
+  /** What is taken for granted, to follow "if". */
+  readonly what: string
+  /** Of all operations, or of some. */
+  readonly recording: (some?: ReadonlySet<Recorded>) => Recording
+  /** Whether it is worth a word only where what was judged is violated and this is not. */
+  readonly isExcuse: boolean
+}
+
+/** What was read, and how it was understood. */
+export interface Reading {
+  /** `Jepsen EDN`, `Porcupine log` or `JSON Lines`. */
+  readonly notation: string
+  /** What the history's instants are: nanoseconds, lines of the text, numbers of events, or what only its author knows. */
+  readonly unit: "ns" | "lines" | "events" | undefined
+  readonly recording: Recording
+  /** Where the recording does not say what it is of: how else it may have been meant. */
+  readonly others: readonly OtherReading[]
+}
+
+/** Reads events from pieces of a text. */
+interface EventReader {
+  push(piece: Uint8Array): void
+  end(): void
+  next(): Event | undefined
+}
+
+const noHistory = new Malformed(
+  1,
+  'this is no history: JSON Lines begin with {"process":…, Jepsen\'s with [{:process …, its logs have lines like 0 :invoke :read nil',
+)
+
+/** So many bytes of a text, from its first character on, tell in which notation it is. */
+const telling = 400
+
+/** Elle's histories may leave `:f` out, and call a transaction as they like. Returns all names that there are. */
+const name = (operations: Operations, areTransactions: boolean): ReadonlySet<string> => {
+  const names = new Set<string>()
+  for (const operation of operations) {
+    if (areTransactions && isTransaction(operation.asked ?? operation.answered)) operation.f = "txn"
+    const { f, line } = operation
+    if (f === undefined) throw new Malformed(line, "this operation does not say what it is (f)")
+    names.add(f)
+  }
+  return names
+}
+
+/** Refuses operations of which some have what others lack. */
+const allOrNone = (operations: Operations, has: (operation: Operation) => boolean, what: string): void => {
+  const [first] = operations
+  if (first === undefined) return
+  const other = operations.find((each) => has(each) !== has(first))
+  if (other === undefined) return
+  const [some, none] = has(first) ? [first, other] : [other, first]
+  throw new Malformed(
+    other.line,
+    `line ${some.line} ${what} and line ${none.line} does not; in one history all do or none`,
+  )
+}
+
+const historyOf = (operations: Operations, choice: ModelChoice, dialect: dialects.Dialect): Recording => {
+  const { name } = choice
+  const { initial = null } = choice
+  switch (name) {
+    case "register":
+      return { model: name, initial, history: vocabulary.registerHistory(operations, dialect) }
+    case "cas-register":
+      return { model: name, initial, history: vocabulary.casRegisterHistory(operations, dialect) }
+    case "mutex":
+      return { model: name, history: vocabulary.mutexHistory(operations, dialect) }
+    case "queue":
+    case "unordered-queue":
+      return { model: name, history: vocabulary.queueHistory(operations, dialect) }
+    case "rw-register":
+      return { model: name, history: registerTransactionHistory(operations, dialect) }
+    case "set":
+    case "linearizable-set":
+      return { model: name, history: vocabulary.setHistory(operations, dialect) }
+    case "counter":
+      return { model: name, history: vocabulary.counterHistory(operations, dialect) }
+    case "bank":
+      return { model: name, initial, history: vocabulary.bankHistory(operations, dialect) }
+    case "unique-ids":
+      return { model: name, history: vocabulary.generateHistory(operations, dialect) }
+    case "echo":
+      return { model: name, history: vocabulary.echoHistory(operations, dialect) }
+    case "kafka":
+      return { model: name, history: logHistory(operations, dialect) }
+    case "key-value":
+      return { model: name, history: vocabulary.keyValueHistory(operations, dialect) }
+    case "list-append":
+      allOrNone(operations, ({ f }) => f === "txn", "is a transaction")
+      return operations.find(() => true)?.f === "txn"
+        ? { model: "transactions", history: transactionHistory(operations, dialect) }
+        : { model: name, history: vocabulary.listAppendHistory(operations, dialect) }
+  }
+}
+
+type Registers = Extract<Recording, { readonly model: "cas-register" }>
+
+/** A register in which a read of nil tells nothing, as Knossos has it. */
+const withoutNil = (registers: Registers): Registers => ({
+  ...registers,
+  history: registers.history.map((operation) =>
+    operation.input._tag === "read" && operation.outcome._tag === "ok" && operation.outcome.value === null
+      ? { ...operation, outcome: { _tag: "refused" as const, reason: "it saw nothing" } }
+      : operation,
+  ),
+})
+
+/** As if whatever was read though nobody had written it had been there before: a store that was not empty. */
+const withPast = (registers: Registers): Registers => {
+  const { history, initial } = registers
+  const start = Math.min(0, history[0]?.calledAt ?? 0)
+  const written = new Map<string | undefined, Set<Value>>()
+  for (const { input } of history) {
+    if (input._tag === "read") continue
+    const values = written.get(input.key) ?? new Set([initial])
+    written.set(input.key, values.add(input.value))
+  }
+  const past = new Map<string | undefined, Value>()
+  for (const { input, outcome } of history) {
+    if (input._tag !== "read" || outcome._tag !== "ok" || past.has(input.key)) continue
+    const value = outcome.value as Value
+    if (value !== initial && !written.get(input.key)?.has(value)) past.set(input.key, value)
+  }
+  const before = Array.from(past, ([key, value], nth) => ({
+    id: `before ${nth + 1}`,
+    process: `before ${nth + 1}`,
+    calledAt: start - 2,
+    returnedAt: start - 1,
+    input: { _tag: "write" as const, ...(key !== undefined && { key }), value },
+    outcome: { _tag: "ok" as const, value: true },
+  }))
+  return { ...registers, history: [...before, ...history] }
+}
+
+const described: Partial<Readonly<Record<ModelChoice["name"], string>>> = {
+  queue: "the queue is first in, first out",
+  "unordered-queue": "the queue promises no order",
+  set: "reads may be old",
+  "linearizable-set": "reads may never be old",
+}
+
+/** How else a recording may have been meant that does not say what it is of. */
+const othersOf = (recording: Recording, { others }: Guess): readonly OtherReading[] => {
+  if (recording.model === "register" || recording.model === "cas-register") {
+    const all: Registers = { ...recording, model: "cas-register" }
+    const excuse = (what: string, reread: (registers: Registers) => Registers): OtherReading => ({
+      what,
+      isExcuse: true,
+      recording: (some) => reread(some ? { ...all, history: all.history.filter((each) => some.has(each)) } : all),
+    })
+    return [
+      excuse(`the register holds 0 at first (--model ${recording.model}:0)`, (each) => ({ ...each, initial: 0 })),
+      excuse("a read of nil says nothing", withoutNil),
+      excuse("there were values before the recording began", withPast),
+    ]
+  }
+  return others.map((choice) => ({
+    what: `${described[choice.name] ?? choice.name} (--model ${choice.name})`,
+    isExcuse: false,
+    // Only models that have the same operations are mistaken for each other.
+    recording: () => ({ ...recording, model: choice.name }) as Recording,
+  }))
+}
+
+/** Blanks, commas, and the mark that a text is in UTF-8. */
+const saysNothing = (byte: number): boolean =>
+  byte === 32 || byte === 44 || (byte > 8 && byte < 14) || byte === 0xef || byte === 0xbb || byte === 0xbf
+
+/** How many bytes say nothing before one that does. */
+const blanksOf = (bytes: Uint8Array): number => {
+  let at = 0
+  while (at < bytes.length && saysNothing(bytes[at] as number)) at++
+  return at
+}
+
+/** Reads a recording piece by piece: what is kept is the history, not the text. */
+export class RecordingReader {
+  /** What there is of the text before its notation is known, and what that is told by. */
+  readonly #head: Uint8Array[] = []
+  #start: Uint8Array = new Uint8Array()
+  #reader: EventReader | undefined
+  #pairing: Pairing | undefined
+  /** What is wrong, as one line, as soon as that is known: there is no use in reading on. */
+  refusal: string | undefined
+
+  push(piece: Uint8Array): void {
+    this.#try(() => this.#push(piece))
+  }
+
+  /** Says what is wrong, whatever the text is. */
+  refuse(line: string): void {
+    this.refusal ??= line
+  }
+
+  /**
+   * The history, or one line that says what is wrong with it and where.
+   *
+   * @param choice the model, where that is not for the text to say.
+   * @param likely the model where the text does not say it, if it has the operations of that one.
+   */
+  end(choice?: ModelChoice, likely?: ModelChoice): Result.Result<Reading, string> {
+    const reading = this.#try(() => {
+      if (this.#reader === undefined) this.#begin()
+      this.#reader?.end()
+      this.#pairUp()
+      return this.#understand(choice, likely)
+    })
+    return reading === undefined ? Result.fail(this.refusal ?? "") : Result.succeed(reading)
+  }
+
+  #try<A>(act: () => A): A | undefined {
+    if (this.refusal !== undefined) return undefined
+    try {
+      return act()
+    } catch (error) {
+      if (!(error instanceof Malformed)) throw error
+      this.refusal = error.message
+      return undefined
+    }
+  }
+
+  #push(piece: Uint8Array): void {
+    if (this.#reader === undefined) {
+      this.#head.push(piece)
+      const told = piece.subarray(this.#start.length > 0 ? 0 : blanksOf(piece))
+      this.#start = joined(this.#start, told.subarray(0, telling))
+      if (this.#start.length >= telling) this.#begin()
+    } else this.#reader.push(piece)
+    this.#pairUp()
+  }
+
+  /** Finds out in which notation the text is. */
+  #begin(): void {
+    const text = new TextDecoder().decode(this.#start)
+    if (text === "") throw new Malformed(0, "there is nothing in it")
+    if (/^\[\s*\{\s*["}]/.test(text)) this.#reader = new JsonReader("array")
+    else if (/^\{\s*["}]/.test(text)) this.#reader = new JsonReader(/^\{\s*\n/.test(text) ? "objects" : "lines")
+    else this.#reader = /^[[({#;^]/.test(text) ? new JepsenReader() : new LogReader()
+    for (const piece of this.#head.splice(0)) this.#reader.push(piece)
+  }
+
+  #pairUp(): void {
+    const reader = this.#reader
+    for (let event = reader?.next(); event !== undefined; event = reader?.next()) {
+      this.#pairing ??= new Pairing(this.#dialect())
+      this.#pairing.see(event)
+    }
+  }
+
+  /** What the notation means; of some that is known only when an event was read. */
+  #dialect(): dialects.Dialect {
+    const reader = this.#reader
+    if (reader instanceof JepsenReader) return dialects.jepsen
+    if (reader instanceof LogReader) return reader.isPorcupine ? dialects.porcupine : dialects.jepsenLog
+    if (reader instanceof JsonReader && reader.areWhole) return dialects.porcupineOperations
+    return reader instanceof JsonReader && reader.layout !== "lines" ? dialects.jsonArray : dialects.jsonLines
+  }
+
+  #understand(choice: ModelChoice | undefined, likely: ModelChoice | undefined): Reading {
+    const dialect = this.#dialect()
+    if (this.#reader instanceof LogReader && this.#reader.isEmpty) throw noHistory
+    const { operations, clock } = (this.#pairing ?? new Pairing(dialect)).end()
+    this.#pairing = undefined
+    const header = this.#reader instanceof JsonReader ? this.#reader.header : undefined
+    const chosen = choice ?? header
+    const mayBe = chosen === undefined || isTransactional(chosen.name)
+    const areTransactions = mayBe && microNames(operations) !== undefined
+    const names = chosen?.name === "kafka" ? undefined : name(operations, areTransactions)
+    if (dialect.pairs && !areTransactions) splitKeys(operations)
+    if (chosen?.name !== "key-value" && (names?.has("put") || names?.has("get"))) nameRegisters(operations)
+    const isLikely = likely !== undefined && operations.find(({ f }) => !has(likely.name, f ?? "")) === undefined
+    const guessed =
+      chosen !== undefined || isLikely
+        ? { choice: chosen ?? (likely as ModelChoice), others: [] }
+        : guess(operations, dialect)
+    const { choice: taken } = guessed
+    if (taken.name !== "kafka") demand(taken.name, operations)
+    allOrNone(operations, ({ key }) => key !== undefined, "names a key")
+    const recording = historyOf(operations, taken, dialect)
+    return {
+      notation: dialect.name,
+      unit: clock === "times" ? dialect.unit : clock,
+      recording,
+      others: chosen === undefined ? othersOf(recording, guessed) : [],
+    }
+  }
+}
+
+/**
+ * The history that a text holds, or one line that says what is wrong with it and where.
+ *
+ * @param choice the model, where that is not for the text to say.
+ */
+export const parseRecording = (text: string, choice?: ModelChoice): Result.Result<Reading, string> => {
+  const reader = new RecordingReader()
+  reader.push(new TextEncoder().encode(text))
+  return reader.end(choice)
+}

@@ -1,0 +1,66 @@
+/** Any operation of a recording in a few words. */
+import type { Recorded } from "#consistency"
+import { casRegister, keyValue, listAppend, mutex, queue, sayValue, type Value } from "#consistency"
+import type { RegisterTransaction, Transaction } from "../isolation/index.ts"
+import { banks, counters, echoes, logs, sets, uniqueIds } from "../workloads/index.ts"
+import type { Recording } from "./recording.ts"
+
+const sayStep = (step: (Transaction | RegisterTransaction)[number]): string => {
+  if (step._tag === "append") return `${step.key} += ${sayValue(step.element)}`
+  if (step._tag === "write") return `${step.key} := ${sayValue(step.value)}`
+  const saw: readonly Value[] | Value | undefined = "saw" in step ? step.saw : "seen" in step ? step.seen : undefined
+  return saw === undefined ? `${step.key}?` : `${step.key} = ${sayValue(saw)}`
+}
+
+const sayTransaction = ({ input, outcome }: Recorded): string => {
+  const steps = (outcome._tag === "ok" ? outcome.value : input) as Transaction | RegisterTransaction
+  const ending = { ok: "", refused: " (refused)", unknown: " (unknown)" }[outcome._tag]
+  return `${steps.map(sayStep).join(", ")}${ending}`
+}
+
+/** How the operations of a recording are told; with their key, where there are several. */
+export const sayOf = (recording: Recording): ((operation: Recorded) => string) => {
+  const say = plain(recording) as (operation: Recorded) => string
+  return (operation) => {
+    const { input } = operation
+    const isKeyed = typeof input === "object" && input !== null && "key" in input
+    return isKeyed ? `${String(input.key)}: ${say(operation)}` : say(operation)
+  }
+}
+
+const plain = (recording: Recording) => {
+  const by =
+    <Input>({ say }: { readonly say: (input: Input, outcome: Recorded["outcome"]) => string }) =>
+    ({ input, outcome }: Recorded<Input>): string =>
+      say(input, outcome)
+  switch (recording.model) {
+    case "register":
+    case "cas-register":
+      return by(casRegister())
+    case "mutex":
+      return by(mutex())
+    case "queue":
+    case "unordered-queue":
+      return by(queue())
+    case "list-append":
+      return by(listAppend())
+    case "key-value":
+      return by(keyValue())
+    case "transactions":
+    case "rw-register":
+      return sayTransaction
+    case "set":
+    case "linearizable-set":
+      return sets.say
+    case "counter":
+      return counters.say
+    case "bank":
+      return banks().say
+    case "unique-ids":
+      return uniqueIds.say
+    case "echo":
+      return echoes.say
+    case "kafka":
+      return logs.say
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * Transactions as Elle's histories have them (Kingsbury & Alvaro, VLDB 2020): as the value the micro-operations, of lists
+ * `[[:append x 1] [:r x nil]]`, of registers `[[:w x 1] [:r x nil]]`, with what was read where they returned. What the whole
+ * is called does not matter.
+ */
+import type { History, Outcome } from "#consistency"
+import type {
+  Element,
+  MicroOperation,
+  RegisterStep,
+  RegisterTransactionHistory,
+  TransactionHistory,
+} from "../isolation/index.ts"
+import type { Dialect } from "./dialect.ts"
+import { type Edn, formatEdn } from "./edn.ts"
+import { type Event, reasonOf } from "./events.ts"
+import { Malformed, quote } from "./malformed.ts"
+import { isList, microName } from "./micros.ts"
+import type { Operations } from "./operations.ts"
+import { keyOf, scalarOf } from "./value.ts"
+
+const elementOf = (form: Edn, dialect: Dialect, line: number): Element => {
+  const value = scalarOf(form, dialect, line)
+  if (typeof value === "number" || typeof value === "string") return value
+  throw new Malformed(line, `${quote(formatEdn(form))} is no element of a list; one is a number or text`)
+}
+
+const areNumbers = (forms: readonly Edn[]): forms is readonly number[] =>
+  forms.every((each) => typeof each === "number")
+
+const seenOf = (form: Edn | undefined, dialect: Dialect, line: number): readonly Element[] => {
+  if (form == null) return []
+  // Most lists hold numbers, and those need no copy: in a history of transactions they are most of what there is.
+  if (isList(form)) return areNumbers(form) ? form : form.map((each) => elementOf(each, dialect, line))
+  throw new Malformed(line, `a list was read as ${quote(formatEdn(form))}`)
+}
+
+/** What is read and written by the transactions of a model. */
+interface Vocabulary<Step> {
+  /** For people. */
+  readonly objects: string
+  readonly example: string
+  readonly write: string
+  readonly writing: (key: string, what: Edn, dialect: Dialect, line: number) => Step
+  /** @param what undefined where nobody was answered. */
+  readonly reading: (key: string, what: Edn | undefined, dialect: Dialect, line: number, isAnswered: boolean) => Step
+  readonly isSame: (asked: Step, answered: Step) => boolean
+}
+
+const lists: Vocabulary<MicroOperation> = {
+  objects: "lists",
+  example: "[:append x 1]",
+  write: "append",
+  writing: (key, what, dialect, line) => ({ _tag: "append", key, element: elementOf(what, dialect, line) }),
+  reading: (key, what, dialect, line, isAnswered) =>
+    isAnswered ? { _tag: "read", key, seen: seenOf(what, dialect, line) } : { _tag: "read", key },
+  isSame: (asked, answered) =>
+    asked._tag === "read" || (answered._tag === "append" && asked.element === answered.element),
+}
+
+const registers: Vocabulary<RegisterStep> = {
+  objects: "registers",
+  example: "[:w x 1]",
+  write: "w",
+  writing: (key, what, dialect, line) => ({ _tag: "write", key, value: scalarOf(what, dialect, line) }),
+  reading: (key, what, dialect, line, isAnswered): RegisterStep =>
+    isAnswered ? { _tag: "read", key, saw: scalarOf(what ?? null, dialect, line) } : { _tag: "read", key },
+  isSame: (asked, answered) => asked._tag === "read" || (answered._tag === "write" && asked.value === answered.value),
+}
+
+/** @param isAnswered whether what its reads name is what they saw. */
+const transactionOf = <Step>(
+  { objects, example, write, writing, reading }: Vocabulary<Step>,
+  { line, value }: Event,
+  isAnswered: boolean,
+  dialect: Dialect,
+): readonly Step[] => {
+  if (!isList(value)) {
+    throw new Malformed(line, `this transaction has the value ${quote(formatEdn(value ?? null))}; it must be a list`)
+  }
+  return value.map((form) => {
+    const [name, key, what] = isList(form) ? form : []
+    if (!isList(form) || form.length > 3 || key === undefined) {
+      throw new Malformed(line, `${quote(formatEdn(form))} must be like ${example} or [:r x nil]`)
+    }
+    const does = microName(name)
+    if (does === "r") return reading(keyOf(key), what, dialect, line, isAnswered)
+    if (does !== write) {
+      throw new Malformed(
+        line,
+        `${objects} have no ${quote(formatEdn(name ?? null))}, in ${quote(formatEdn(form))}; there are :${write} and :r`,
+      )
+    }
+    if (what === undefined)
+      throw new Malformed(line, `${quote(formatEdn(form))} ${write === "w" ? "write" : write}s nothing`)
+    return writing(keyOf(key), what, dialect, line)
+  })
+}
+
+/** The history of a store in which transactions do this; throws `Malformed`. */
+const historyIn =
+  <Step extends { readonly _tag: string; readonly key: string }>(vocabulary: Vocabulary<Step>) =>
+  (operations: Operations, dialect: Dialect): History<readonly Step[], readonly Step[]> =>
+    operations.map(({ id, process, invoked, completed, calledAt, returnedAt }) => {
+      const begun = invoked.value ?? completed?.value
+      const asked = transactionOf(vocabulary, { ...invoked, value: begun }, false, dialect)
+      const record = (outcome: Outcome<readonly Step[]>) => {
+        return { id, process, calledAt, returnedAt, input: asked, outcome }
+      }
+      if (completed === undefined) return record({ _tag: "unknown", reason: "it never returned" })
+      if (completed.type === "fail") return record({ _tag: "refused", reason: reasonOf(completed, "it was aborted") })
+      if (completed.type !== "ok") {
+        return record({ _tag: "unknown", reason: reasonOf(completed, "nobody knows how it ended") })
+      }
+      const value = transactionOf(vocabulary, completed, true, dialect)
+      const isSame =
+        asked.length === value.length &&
+        asked.every((step, index) => {
+          const other = value[index]
+          return (
+            other !== undefined && step._tag === other._tag && step.key === other.key && vocabulary.isSame(step, other)
+          )
+        })
+      if (!isSame) {
+        throw new Malformed(
+          completed.line,
+          `this transaction returned as ${quote(formatEdn(completed.value ?? null))}, but on line ${invoked.line} it was ${quote(formatEdn(begun ?? null))}`,
+        )
+      }
+      return record({ _tag: "ok", value })
+    })
+
+export const transactionHistory: (operations: Operations, dialect: Dialect) => TransactionHistory = historyIn(lists)
+
+export const registerTransactionHistory: (operations: Operations, dialect: Dialect) => RegisterTransactionHistory =
+  historyIn(registers)

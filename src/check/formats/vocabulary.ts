@@ -1,0 +1,330 @@
+/**
+ * From operations as they were written to the history that a model judges: what was asked, and what was answered. Whatever
+ * could only be guessed is refused.
+ */
+import type { History, Outcome, Recorded } from "#consistency"
+import {
+  type CasRegisterInput,
+  empty,
+  type KeyValueInput,
+  type ListAppendInput,
+  type MutexInput,
+  type QueueInput,
+  type RegisterInput,
+} from "#consistency"
+import type { BankInput, CounterInput, EchoInput, GenerateInput, SetInput } from "../workloads/index.ts"
+import type { Dialect } from "./dialect.ts"
+import { type Edn, EdnMap, EdnSet, formatEdn, isSameEdn } from "./edn.ts"
+import { type Event, reasonOf } from "./events.ts"
+import { Malformed, quote } from "./malformed.ts"
+import type { Operation, Operations } from "./operations.ts"
+import { keyOf, scalarOf } from "./value.ts"
+
+/** An operation of a model: its input, and what an answer says. */
+interface Term<Input> {
+  readonly input: (invoked: Event, dialect: Dialect) => Input
+  /** What it was answered where it returned ok; by default that it did. */
+  readonly answer?: (operation: Operation, completed: Event, dialect: Dialect) => unknown
+  /** What became of it where it failed; by default it did not happen. */
+  readonly failed?: (operation: Operation, completed: Event, dialect: Dialect) => Outcome
+}
+
+type Vocabulary<Input> = Readonly<Record<string, Term<Input>>>
+
+const keyed = ({ key }: Event): { readonly key?: string } => (key === undefined ? {} : { key: keyOf(key) })
+
+/** The value that something was called with, or that a read was answered. */
+const given = ({ line, type, value }: Event): Edn => {
+  if (value !== undefined) return value
+  throw new Malformed(line, type === "invoke" ? "this is invoked without a value" : "this returned ok without a value")
+}
+
+/** Refuses an answer that names another value than was asked for. */
+const repeats = ({ asked = null, line: begun }: Operation, { line, value }: Event): true => {
+  if (value == null || isSameEdn(value, asked)) return true
+  throw new Malformed(
+    line,
+    `this returned ok with ${quote(formatEdn(value))}, but on line ${begun} it was invoked with ${quote(formatEdn(asked))}`,
+  )
+}
+
+const read: Term<{ readonly _tag: "read"; readonly key?: string }> = {
+  input: (invoked) => ({ _tag: "read", ...keyed(invoked) }),
+  answer: (_, completed, dialect) => scalarOf(given(completed), dialect, completed.line),
+}
+
+const registerTerms: Vocabulary<RegisterInput> = {
+  read,
+  write: {
+    input: (invoked, dialect) => {
+      const { key, line } = invoked
+      const value = scalarOf(given(invoked), dialect, line)
+      // Of these there are the most, and spread together they would take twice as much room.
+      return key === undefined ? { _tag: "write", value } : { _tag: "write", key: keyOf(key), value }
+    },
+    answer: repeats,
+  },
+}
+
+const casRegisterTerms: Vocabulary<CasRegisterInput> = {
+  ...registerTerms,
+  cas: {
+    input: (invoked, dialect) => {
+      const form = given(invoked)
+      if (!Array.isArray(form) || form.length !== 2) {
+        throw new Malformed(
+          invoked.line,
+          `'cas' has the value ${quote(formatEdn(form))}; it must be a pair: what is expected, and what is set`,
+        )
+      }
+      const { key, line } = invoked
+      const expected = scalarOf(form[0], dialect, line)
+      const value = scalarOf(form[1], dialect, line)
+      return key === undefined ? { _tag: "cas", expected, value } : { _tag: "cas", key: keyOf(key), expected, value }
+    },
+    answer: (operation, completed) => {
+      if (typeof completed.value === "boolean") return completed.value
+      return repeats(operation, completed)
+    },
+    failed: (_, completed, dialect) => {
+      if (dialect.failedCas === "did not happen") return { _tag: "refused", reason: reasonOf(completed, "it failed") }
+      return Array.isArray(completed.value)
+        ? { _tag: "ok", value: false }
+        : { _tag: "unknown", reason: reasonOf(completed, "it failed for another reason") }
+    },
+  },
+}
+
+const mutexTerms: Vocabulary<MutexInput> = {
+  acquire: { input: (invoked) => ({ _tag: "acquire", ...keyed(invoked) }) },
+  release: { input: (invoked) => ({ _tag: "release", ...keyed(invoked) }) },
+}
+
+const queueTerms: Vocabulary<QueueInput> = {
+  enqueue: {
+    input: (invoked, dialect) => {
+      const value = scalarOf(given(invoked), dialect, invoked.line)
+      if (value !== null) return { _tag: "enqueue", ...keyed(invoked), value }
+      throw new Malformed(invoked.line, "'enqueue' has no value: nil is what an empty queue answers")
+    },
+    answer: repeats,
+  },
+  drain: { input: (invoked) => ({ _tag: "dequeue", ...keyed(invoked) }) },
+  dequeue: {
+    input: (invoked) => ({ _tag: "dequeue", ...keyed(invoked) }),
+    answer: (_, { line, value }, dialect) => (value == null ? empty : scalarOf(value, dialect, line)),
+  },
+}
+
+/** A list or a set, as a list. */
+const collectionOf = ({ line, value }: Event): readonly Edn[] => {
+  const form = value ?? []
+  if (form instanceof EdnSet) return form.items
+  if (Array.isArray(form)) return form
+  throw new Malformed(line, `'read' was answered ${quote(formatEdn(form))}; it must be a list`)
+}
+
+const add: Term<SetInput> = {
+  input: (invoked, dialect) => ({
+    _tag: "add",
+    ...keyed(invoked),
+    value: scalarOf(given(invoked), dialect, invoked.line),
+  }),
+}
+
+const setTerms: Vocabulary<SetInput> = {
+  add,
+  broadcast: add,
+  write: add,
+  read: {
+    input: read.input,
+    answer: (_, completed, dialect) => collectionOf(completed).map((each) => scalarOf(each, dialect, completed.line)),
+  },
+}
+
+const numberIn = ({ f, line, value }: Event): number => {
+  if (typeof value === "number") return value
+  throw new Malformed(line, `${quote(f ?? "")} has the value ${quote(formatEdn(value ?? null))}; it must be a number`)
+}
+
+const counterTerms: Vocabulary<CounterInput> = {
+  add: { input: (invoked) => ({ _tag: "add", ...keyed(invoked), value: numberIn(invoked) }) },
+  read: {
+    input: (invoked, dialect) => ({
+      ...read.input(invoked, dialect),
+      ...(invoked.isFinal === true && { isFinal: true }),
+    }),
+    answer: ({ invoked }, completed) => numberIn({ ...completed, f: invoked.f }),
+  },
+}
+
+/** The entries of a map, by keys as people write them. */
+const entriesOf = ({ line, value }: Event): ReadonlyMap<string, Edn> => {
+  if (!(value instanceof EdnMap)) {
+    throw new Malformed(line, `this has the value ${quote(formatEdn(value ?? null))}; it must be a map`)
+  }
+  return new Map(Array.from(value.entries, ([key, form]) => [key.replace(/^[:"]|"$/g, ""), form]))
+}
+
+const bankTerms: Vocabulary<BankInput> = {
+  transfer: {
+    input: (invoked) => {
+      const entries = entriesOf(invoked)
+      const [from, to, amount] = ["from", "to", "amount"].map((name) => entries.get(name))
+      if (from === undefined || to === undefined || typeof amount !== "number") {
+        throw new Malformed(invoked.line, "'transfer' must say from where to where, and what amount")
+      }
+      return { _tag: "transfer", from: keyOf(from), to: keyOf(to), amount }
+    },
+  },
+  read: {
+    input: () => ({ _tag: "read" }),
+    answer: (_, completed) =>
+      Object.fromEntries(
+        Array.from(entriesOf(completed), ([account, balance]) => {
+          if (balance === null || typeof balance === "number") return [account, balance]
+          throw new Malformed(completed.line, `an account has ${quote(formatEdn(balance))}; it must be a number`)
+        }),
+      ),
+  },
+}
+
+const generateTerms: Vocabulary<GenerateInput> = {
+  generate: {
+    input: () => ({ _tag: "generate" }),
+    answer: (_, completed, dialect) => scalarOf(given(completed), { ...dialect, anyValue: true }, completed.line),
+  },
+}
+
+const echoTerms: Vocabulary<EchoInput> = {
+  echo: {
+    input: (invoked, dialect) => ({
+      _tag: "echo",
+      value: scalarOf(given(invoked), { ...dialect, anyValue: true }, invoked.line),
+    }),
+    // Maelstrom logs the whole message.
+    answer: (_, completed, dialect) => {
+      const value = given(completed)
+      const message =
+        value instanceof EdnMap ? (value.entries.get(":echo") ?? value.entries.get('"echo"') ?? value) : value
+      return scalarOf(message, { ...dialect, anyValue: true }, completed.line)
+    },
+  },
+}
+
+const listAppendTerms: Vocabulary<ListAppendInput> = {
+  append: {
+    input: (invoked, dialect) => ({
+      _tag: "append",
+      ...keyed(invoked),
+      value: scalarOf(given(invoked), dialect, invoked.line),
+    }),
+    answer: repeats,
+  },
+  read: {
+    input: read.input,
+    answer: (_, completed, dialect) =>
+      collectionOf({ ...completed, value: given(completed) }).map((each) => scalarOf(each, dialect, completed.line)),
+  },
+}
+
+/** In a map of texts every operation names a key, and values are texts. */
+const textAt = (event: Event): { readonly key: string; readonly value: string } => {
+  const { f, key, line } = event
+  const value = given(event)
+  if (key === undefined) throw new Malformed(line, `${quote(f ?? "")} names no key`)
+  if (typeof value === "string") return { key: keyOf(key), value }
+  throw new Malformed(line, `${quote(f ?? "")} has the value ${quote(formatEdn(value))}; it must be text`)
+}
+
+const keyValueTerms: Vocabulary<KeyValueInput> = {
+  get: {
+    input: (invoked) => ({ _tag: "get", key: textAt({ ...invoked, value: "" }).key }),
+    answer: ({ invoked }, completed) => textAt({ ...completed, key: invoked.key }).value,
+  },
+  put: { input: (invoked) => ({ _tag: "put", ...textAt(invoked) }), answer: repeats },
+  append: { input: (invoked) => ({ _tag: "append", ...textAt(invoked) }), answer: repeats },
+}
+
+/** What most operations are answered: one object for millions. */
+const done: Outcome = { _tag: "ok", value: true }
+
+const outcomeOf = <Input>(term: Term<Input>, operation: Operation, dialect: Dialect): Outcome => {
+  const { completed } = operation
+  if (completed === undefined) return { _tag: "unknown", reason: "it never returned" }
+  switch (completed.type) {
+    case "fail":
+      return (
+        term.failed?.(operation, completed, dialect) ?? { _tag: "refused", reason: reasonOf(completed, "it failed") }
+      )
+    case "ok": {
+      const value = term.answer === undefined ? true : term.answer(operation, completed, dialect)
+      return value === true ? done : { _tag: "ok", value }
+    }
+    default:
+      return { _tag: "unknown", reason: reasonOf(completed, "nobody knows how it ended") }
+  }
+}
+
+const recordIn = <Input>(vocabulary: Vocabulary<Input>, dialect: Dialect) => {
+  /** What is asked for without a value, by name and key: one object for millions. */
+  const asked = new Map(Object.keys(vocabulary).map((f) => [f, new Map<Edn | undefined, Input>()]))
+  return (operation: Operation): Recorded<Input> => {
+    const { id, process, f = "", invoked, calledAt } = operation
+    const term = vocabulary[f]
+    if (term === undefined) throw new Malformed(invoked.line, `${quote(f)} does not belong here`)
+    const same = invoked.value == null && !invoked.isFinal ? asked.get(f) : undefined
+    const known = same?.get(invoked.key)
+    const input = known ?? term.input(invoked, dialect)
+    if (known === undefined) same?.set(invoked.key, input)
+    const outcome = outcomeOf(term, operation, dialect)
+    const returnedAt = outcome._tag === "unknown" ? Number.POSITIVE_INFINITY : operation.returnedAt
+    return { id, process, calledAt, returnedAt, input, outcome }
+  }
+}
+
+/** The history of one model; throws `Malformed`. */
+const historyIn =
+  <Input>(vocabulary: Vocabulary<Input>) =>
+  (operations: Operations, dialect: Dialect): History<Input> =>
+    operations.map(recordIn(vocabulary, dialect))
+
+export const registerHistory = historyIn(registerTerms)
+export const casRegisterHistory = historyIn(casRegisterTerms)
+export const mutexHistory = historyIn(mutexTerms)
+
+/** What took several at once, as as many dequeues, and a drain also as one that found nothing; throws `Malformed`. */
+const takenApart = (operation: Operation, dialect: Dialect): readonly Recorded<QueueInput>[] => {
+  const { id, process, f, invoked, completed, calledAt, returnedAt } = operation
+  if (completed?.type !== "ok") {
+    throw new Malformed(invoked.line, "nobody knows what this 'drain' took, so nothing can be said of what is left")
+  }
+  const input: QueueInput = { _tag: "dequeue", ...keyed(invoked) }
+  const taken = collectionOf(completed).map((each) => scalarOf(each, dialect, completed.line))
+  return [...taken, ...(f === "drain" || taken.length === 0 ? [empty] : [])].map((value, nth) => {
+    const outcome = { _tag: "ok", value } as const
+    return { id: nth === 0 ? id : `${id}.${nth + 1}`, process, calledAt, returnedAt, input, outcome }
+  })
+}
+
+export const queueHistory = (operations: Operations, dialect: Dialect): History<QueueInput> => {
+  const record = recordIn(queueTerms, dialect)
+  const areLists = operations.find(({ f, asked }) => f === "enqueue" && Array.isArray(asked)) !== undefined
+  const history: Recorded<QueueInput>[] = []
+  for (const operation of operations) {
+    const { f, ended, answered } = operation
+    // Where no list was enqueued, one that was dequeued is several at once.
+    const areSeveral = f === "dequeue" && ended === "ok" && !areLists && Array.isArray(answered)
+    if (areSeveral || (f === "drain" && ended !== "fail")) {
+      for (const dequeue of takenApart(operation, dialect)) history.push(dequeue)
+    } else history.push(record(operation))
+  }
+  return history
+}
+export const setHistory = historyIn(setTerms)
+export const counterHistory = historyIn(counterTerms)
+export const bankHistory = historyIn(bankTerms)
+export const generateHistory = historyIn(generateTerms)
+export const echoHistory = historyIn(echoTerms)
+export const listAppendHistory = historyIn(listAppendTerms)
+export const keyValueHistory = historyIn(keyValueTerms)

@@ -1,0 +1,88 @@
+/** From a history to our own notation (json-lines.ts): what this writes, `parseRecording` reads. */
+import type { Outcome, Recorded } from "#consistency"
+import type { RegisterTransaction, Transaction } from "../isolation/index.ts"
+import type { LogAnswer, Message } from "../workloads/index.ts"
+import type { EventType } from "./events.ts"
+import type { Recording } from "./recording.ts"
+
+type Input = Recording["history"][number]["input"]
+type Json = Readonly<Record<string, unknown>>
+
+type AnyTransaction = Transaction | RegisterTransaction
+
+const isTransaction = (input: Input): input is AnyTransaction => Array.isArray(input)
+
+const microOperations = (transaction: AnyTransaction): unknown =>
+  transaction.map((micro) => {
+    if (micro._tag === "append") return ["append", micro.key, micro.element]
+    if (micro._tag === "write") return ["w", micro.key, micro.value]
+    return ["r", micro.key, ("saw" in micro ? micro.saw : "seen" in micro ? micro.seen : null) ?? null]
+  })
+
+const polled = (messages: readonly Message[]): Json =>
+  Object.fromEntries(
+    Array.from(
+      Map.groupBy(messages, ({ key }) => key),
+      ([key, some]) => [key, some.map(({ offset, value }) => [offset, value])],
+    ),
+  )
+
+const called = (input: Input): Json => {
+  if (isTransaction(input)) return { f: "txn", value: microOperations(input) }
+  const { _tag: f, ...rest } = input
+  if ("sent" in rest) return { f: "txn", value: [...rest.sent.map(({ key, value }) => ["send", key, value]), ["poll"]] }
+  if ("from" in rest) return { f, value: rest }
+  if ("isFinal" in rest) return { f, key: rest.key, final: rest.isFinal }
+  return "expected" in rest ? { f, key: rest.key, value: [rest.expected, rest.value] } : { f, ...rest }
+}
+
+/** The answers of all others say nothing. */
+const answering: readonly string[] = ["read", "get", "cas", "dequeue", "generate", "echo"]
+
+const answered = (input: Input, value: unknown): Json => {
+  if (isTransaction(input)) return { value: microOperations(value as AnyTransaction) }
+  if (input._tag === "log") {
+    const { sent, polled: some } = value as LogAnswer
+    return { value: [...sent.map((each) => ["send", each.key, [each.offset, each.value]]), ["poll", polled(some)]] }
+  }
+  if (!answering.includes(input._tag)) return {}
+  // A queue that was empty has an answer of its own.
+  return { value: typeof value === "object" && value !== null && "_tag" in value ? null : value }
+}
+
+const types: Readonly<Record<Outcome["_tag"], EventType>> = { ok: "ok", refused: "fail", unknown: "info" }
+
+interface WrittenLine {
+  /** When it is due among the others. */
+  readonly at: number
+  readonly json: Json
+}
+
+/**
+ * The lines of a history. Its times are finite but for those of returns that nobody saw, and its processes do one thing
+ * after another, as in every history.
+ */
+export const writeRecording = (recording: Recording): string => {
+  const lines: WrittenLine[] = []
+  /** A process may go on although nobody knows how its last operation ended; that it does not know comes before. */
+  const pending = new Map<string, Json>()
+  const records: readonly Recorded<Input>[] = recording.history
+  for (const { process, input, outcome, calledAt, returnedAt } of records) {
+    const said = pending.get(process)
+    if (said !== undefined) lines.push({ at: calledAt, json: said })
+    pending.delete(process)
+    lines.push({ at: calledAt, json: { process, type: "invoke", ...called(input), time: calledAt } })
+    const ended = { process, type: types[outcome._tag] }
+    if (outcome._tag === "unknown") pending.set(process, { ...ended, error: outcome.reason })
+    else {
+      const rest = outcome._tag === "ok" ? answered(input, outcome.value) : { error: outcome.reason }
+      lines.push({ at: returnedAt, json: { ...ended, ...rest, time: returnedAt } })
+    }
+  }
+  for (const json of pending.values()) lines.push({ at: Number.POSITIVE_INFINITY, json })
+  const model = recording.model === "transactions" ? "list-append" : recording.model
+  const header = "initial" in recording ? { model, initial: recording.initial } : { model }
+  // A stable order: what one process did at one instant stays as it did it.
+  const sorted = lines.sort((left, right) => left.at - right.at || 0)
+  return [header, ...sorted.map(({ json }) => json)].map((json) => `${JSON.stringify(json)}\n`).join("")
+}

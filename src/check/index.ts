@@ -1,0 +1,57 @@
+/** The checker of recorded histories: file formats, consistency models, transaction isolation and workloads. */
+export {
+  type JudgedLadder,
+  type Judgement,
+  judgeLadder,
+  judgeRecording,
+  otherwise,
+  pictureOf,
+} from "./formats/judge.ts"
+export { type ModelChoice, modelNames, parseModel } from "./formats/models.ts"
+export { parseRecording, type Reading, type Recording, RecordingReader } from "./formats/recording.ts"
+export { writeRecording } from "./formats/writer.ts"
+export type { Anomaly, AnomalyName, Cycle, Dependency, Observed } from "./isolation/anomaly.ts"
+export { checkTransactions, type TransactionsResult } from "./isolation/check.ts"
+export { explainTransactions } from "./isolation/explain.ts"
+export { type IsolationLevel, isolationLevels } from "./isolation/level.ts"
+export { checkRegisterTransactions } from "./isolation/registers/check.ts"
+export { explainRegisterTransactions } from "./isolation/registers/explain.ts"
+export type {
+  RecordedRegisterTransaction,
+  RegisterStep,
+  RegisterTransactionHistory,
+} from "./isolation/registers/transaction.ts"
+export type {
+  Element,
+  MicroOperation,
+  RecordedTransaction,
+  Transaction,
+  TransactionHistory,
+} from "./isolation/transaction.ts"
+export type { Access, AccessHistory } from "./models/access.ts"
+export { checkCausal, checkCausalConvergence, checkWeaklyCausal } from "./models/causal.ts"
+export { checkConvergence, checkStrongConvergence } from "./models/convergence.ts"
+export { checkAtLeastOnce, checkEffectivelyOnce, checkFirstInFirstOut, type Delivery } from "./models/delivery.ts"
+export { explainLadder } from "./models/explain.ts"
+export type { Finding } from "./models/finding.ts"
+export { type LadderOptions, ladder, type Rung, type RungName, rungNames } from "./models/hierarchy.ts"
+export { checkLostUpdates, checkNothingLost, type Update } from "./models/lost-updates.ts"
+export { accessesOfLists, orderOfLists, orderOfVersions } from "./models/orders.ts"
+export { checkPrefixes } from "./models/prefixes.ts"
+export type { OrderOptions } from "./models/relations.ts"
+export { checkSequential } from "./models/sequential.ts"
+export {
+  checkMonotonicReads,
+  checkMonotonicWrites,
+  checkPram,
+  checkReadYourWrites,
+  checkWritesFollowReads,
+} from "./models/session-guarantees.ts"
+export { checkStaleness } from "./models/staleness.ts"
+export { echoes, uniqueIds } from "./workloads/answers.ts"
+export { type BankInput, banks } from "./workloads/banks.ts"
+export { type CounterInput, counters } from "./workloads/counters.ts"
+export { explainTally } from "./workloads/explain.ts"
+export { type LogInput, logs } from "./workloads/logs.ts"
+export { linearizableSets, type SetInput, sets } from "./workloads/sets.ts"
+export { checkTally, type Tally } from "./workloads/tally.ts"

@@ -1,0 +1,164 @@
+/**
+ * Checks a history of transactions over registers against the isolation levels.
+ *
+ * Serializability and snapshot isolation, each alone, with sessions and with real time, are decided by an order that is played
+ * again, or by transactions of which every order was tried; read committed by who read what. What lies between is known only
+ * where it follows: registers do not tell the order of their versions, and in general these questions are NP-complete
+ * (Biswas & Enea, 2019).
+ */
+import type { Value, Verdict } from "#consistency"
+import type { AnomalyName } from "../anomaly.ts"
+import type { IsolationRung } from "../check.ts"
+import { Kind } from "../dependencies.ts"
+import { forbiddenAt, type IsolationLevel, impliedBy, isolationLevels } from "../level.ts"
+import { type Facts, factsOf, type ReadAnomaly } from "./facts.ts"
+import { type Question, solve } from "./orders.ts"
+import { keeps, type OrderAnomaly, prove } from "./proof.ts"
+import { plays } from "./replay.ts"
+import type { RegisterTransactionHistory } from "./transaction.ts"
+
+export type RegisterAnomaly = ReadAnomaly | OrderAnomaly
+
+export interface RegisterTransactionsResult {
+  readonly level: IsolationLevel
+  readonly verdict: Verdict
+  /** What rules the level out, the gravest first. */
+  readonly violations: readonly RegisterAnomaly[]
+  /** Every level, each after all that it implies; what was not asked for only as far as it follows. */
+  readonly ladder: readonly IsolationRung[]
+  /** Why the level is unknown, as one sentence. */
+  readonly unknown?: string
+}
+
+export interface RegisterTransactionsOptions {
+  /** Default `strict-serializable`. */
+  readonly level?: IsolationLevel
+  /** Whether to judge every level, and not only the one asked for. */
+  readonly ladder?: boolean
+}
+
+const all = Kind.process | Kind.realtime
+
+/** The levels that are decided by an order, the strictest first. */
+const questions: Partial<Readonly<Record<IsolationLevel, Question>>> = {
+  "strict-serializable": { by: "order", others: all },
+  "strong-session-serializable": { by: "order", others: Kind.process },
+  serializable: { by: "order", others: 0 },
+  "strong-snapshot-isolation": { by: "snapshots", others: all },
+  "strong-session-snapshot-isolation": { by: "snapshots", others: Kind.process },
+  "snapshot-isolation": { by: "snapshots", others: 0 },
+  "strong-read-committed": { by: "commits", others: all },
+  "strong-session-read-committed": { by: "commits", others: Kind.process },
+  "read-committed": { by: "commits", others: 0 },
+}
+
+/** Whether an order that was found gives all answers. */
+const isPlayed = ({ history, committed }: Facts, order: readonly number[], question: Question): boolean => {
+  if (question.by === "commits") return true
+  const isCommitted = new Set(committed)
+  const events =
+    question.by === "snapshots"
+      ? order.map((event) => ({ place: event >> 1, isCommit: event % 2 === 1 }))
+      : order.flatMap((place) => [
+          { place, isCommit: false },
+          { place, isCommit: true },
+        ])
+  return plays(
+    history,
+    events.filter(({ place }) => isCommitted.has(place)),
+    keeps(question),
+  )
+}
+
+class Levels {
+  readonly #facts: Facts
+  readonly #tried = new Set<IsolationLevel>()
+  readonly #verdicts = new Map<IsolationLevel, IsolationRung>()
+  readonly #anomalies: { readonly level: IsolationLevel; readonly anomaly: OrderAnomaly }[] = []
+
+  constructor(facts: Facts) {
+    this.#facts = facts
+    for (const level of isolationLevels) {
+      const gravest = facts.anomalies.find(({ name }) => forbiddenAt(level).has(name))
+      if (gravest !== undefined) this.#verdicts.set(level, { level, verdict: "violated", anomaly: gravest.name })
+    }
+    // Writes that nobody sees undone can be put in any order.
+    if (this.verdict("strong-read-uncommitted") === "unknown") this.#hold("strong-read-uncommitted")
+  }
+
+  verdict(level: IsolationLevel): Verdict {
+    return this.#verdicts.get(level)?.verdict ?? "unknown"
+  }
+
+  rungs(): readonly IsolationRung[] {
+    return isolationLevels.map((level) => this.#verdicts.get(level) ?? { level, verdict: "unknown" })
+  }
+
+  /** Judges a level, if it is one that is decided by an order and is not known yet. */
+  judge(level: IsolationLevel): void {
+    const question = questions[level]
+    if (question === undefined || this.verdict(level) !== "unknown" || this.#tried.has(level)) return
+    this.#tried.add(level)
+    const answer = solve(this.#facts, question)
+    if (answer.verdict === "violated") {
+      const anomaly = prove(this.#facts, answer, question)
+      this.#anomalies.push({ level, anomaly })
+      this.#violate(level, anomaly.name)
+      if (anomaly.name === "lost-update") this.#violate("cursor-stability", anomaly.name)
+    } else if (answer.verdict === "holds" && isPlayed(this.#facts, answer.order, question)) this.#hold(level)
+  }
+
+  /** What rules out a level, the gravest first. */
+  against(level: IsolationLevel): readonly RegisterAnomaly[] {
+    const implied = impliedBy(level)
+    const reads = this.#facts.anomalies.filter(({ name }) => forbiddenAt(level).has(name))
+    const orders = this.#anomalies.filter((each) => implied.has(each.level))
+    const gravity = (each: IsolationLevel): number => isolationLevels.indexOf(each)
+    return [...reads, ...orders.sort((a, b) => gravity(a.level) - gravity(b.level)).map(({ anomaly }) => anomaly)]
+  }
+
+  #hold(level: IsolationLevel): void {
+    for (const each of impliedBy(level)) {
+      if (this.verdict(each) === "unknown") this.#verdicts.set(each, { level: each, verdict: "holds" })
+    }
+  }
+
+  #violate(level: IsolationLevel, anomaly: AnomalyName): void {
+    for (const each of isolationLevels) {
+      if (!impliedBy(each).has(level) || this.verdict(each) === "violated") continue
+      this.#verdicts.set(each, { level: each, verdict: "violated", anomaly })
+    }
+  }
+}
+
+const unknownBecause = (ambiguous: { readonly key: string; readonly value: Value } | undefined): string =>
+  ambiguous === undefined
+    ? "neither an order of the writes was found that explains the reads, nor that there is none"
+    : `${ambiguous.value} was written to ${ambiguous.key} more than once, so a read of it does not tell whose write it saw`
+
+/** Checks a history against a level. Throws where the checker finds itself wrong. */
+export const checkRegisterTransactions = (
+  recorded: RegisterTransactionHistory,
+  { level = "strict-serializable", ladder = false }: RegisterTransactionsOptions = {},
+): RegisterTransactionsResult => {
+  const history = recorded.toSorted((a, b) => a.calledAt - b.calledAt)
+  const facts = factsOf(history)
+  const levels = new Levels(facts)
+  levels.judge(level)
+  const isOpen = levels.verdict(level) !== "holds"
+  if (ladder || isOpen) {
+    // From both ends, for what is between follows.
+    for (const each of ["snapshot-isolation", "serializable"] as const) levels.judge(each)
+    for (const each of isolationLevels) levels.judge(each)
+  }
+  const verdict = levels.verdict(level)
+  const isExercised = facts.sightings.size > 0 || facts.anomalies.length > 0
+  return {
+    level,
+    verdict: verdict === "holds" && !isExercised ? "unknown" : verdict,
+    violations: levels.against(level),
+    ladder: isExercised ? levels.rungs() : isolationLevels.map((each) => ({ level: each, verdict: "unknown" })),
+    ...(verdict === "unknown" && { unknown: unknownBecause(facts.ambiguous) }),
+    ...(verdict === "holds" && !isExercised && { unknown: "no transaction read anything" }),
+  }
+}

@@ -1,0 +1,146 @@
+/** Who wrote which version, who read it, and what is wrong with a read whatever the order of versions was. */
+import type { Value } from "#consistency"
+import { type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
+
+/** What one transaction left in a key. */
+export interface Version {
+  /** Places in the history. */
+  readonly by: number
+  readonly readers: number[]
+  readonly value: Value
+}
+
+export interface Register {
+  readonly name: string
+  /** Who read that nobody had written. */
+  readonly firstReaders: number[]
+  /** By who wrote them: the last write of each transaction that committed. */
+  readonly versions: Map<number, Version>
+}
+
+/** What a read shows by itself; `operations` are the ids of the reader and, if there is one, the writer. */
+export interface ReadAnomaly {
+  readonly name: "garbage-read" | "G1a" | "G1b" | "internal" | "future-read"
+  readonly operations: readonly string[]
+  readonly key: string
+  readonly saw: Value
+  /** What it should have been, where the transaction itself had read or written it. */
+  readonly expected?: Value
+}
+
+export interface Facts {
+  readonly history: RegisterTransactionHistory
+  /** Places of the transactions that committed: they were answered, or somebody read what they wrote. */
+  readonly committed: readonly number[]
+  readonly registers: readonly Register[]
+  readonly anomalies: readonly ReadAnomaly[]
+  /** The first value found that was written to a key more than once. */
+  readonly ambiguous: { readonly key: string; readonly value: Value } | undefined
+  /** By reader and key: who wrote the version that was read, or `nobody`. */
+  readonly sightings: ReadonlyMap<number, ReadonlyMap<string, number>>
+}
+
+/** Who wrote what a key held at first. */
+export const nobody = -1
+
+interface Write {
+  readonly by: number
+  isLast: boolean
+  isShared: boolean
+}
+
+export const factsOf = (history: RegisterTransactionHistory): Facts => {
+  const writes = new Map<string, Map<Value, Write>>()
+  const refused = (by: number): boolean => history[by]?.outcome._tag === "refused"
+  let ambiguous: Facts["ambiguous"]
+  for (const [by, operation] of history.entries()) {
+    const last = new Map<string, Write>()
+    for (const step of stepsOf(operation)) {
+      if (step._tag === "read") continue
+      const { key, value } = step
+      const ofKey = writes.get(key) ?? new Map<Value, Write>()
+      writes.set(key, ofKey)
+      const before = ofKey.get(value)
+      const write: Write = { by, isLast: true, isShared: value === null }
+      const previous = last.get(key)
+      if (previous !== undefined) previous.isLast = false
+      last.set(key, write)
+      if (before !== undefined && !refused(before.by)) {
+        if (refused(by)) continue
+        before.isShared = true
+        write.isShared = true
+      }
+      if (write.isShared) ambiguous ??= { key, value }
+      ofKey.set(value, write)
+    }
+  }
+
+  const anomalies: ReadAnomaly[] = []
+  const idOf = (place: number): string => history[place]?.id ?? ""
+  const isCommitted = new Uint8Array(history.length)
+  const sightings = new Map<number, Map<string, number>>()
+  for (const [by, { outcome, returnedAt }] of history.entries()) {
+    if (outcome._tag !== "ok") continue
+    isCommitted[by] = 1
+    const known = new Map<string, Value>()
+    const seen = new Map<string, number>()
+    for (const [place, step] of outcome.value.entries()) {
+      const { key } = step
+      if (step._tag === "write") {
+        known.set(key, step.value)
+        continue
+      }
+      if (step.saw === undefined) continue
+      const { saw } = step
+      const expected = known.get(key)
+      if (expected !== undefined) {
+        if (expected !== saw) anomalies.push({ name: "internal", operations: [idOf(by)], key, saw, expected })
+        continue
+      }
+      known.set(key, saw)
+      const write = writes.get(key)?.get(saw)
+      if (saw === null && write === undefined) {
+        seen.set(key, nobody)
+        continue
+      }
+      if (write?.isShared === true) continue
+      // What was refused later explains nothing.
+      if (write === undefined || (refused(write.by) && (history[write.by]?.calledAt ?? 0) > returnedAt)) {
+        const operations = write === undefined ? [idOf(by)] : [idOf(by), idOf(write.by)]
+        anomalies.push({ name: "garbage-read", operations, key, saw })
+      } else if (write.by === by) {
+        const isLater = outcome.value.slice(place).some((later) => later._tag === "write" && later.value === saw)
+        if (isLater) anomalies.push({ name: "future-read", operations: [idOf(by)], key, saw })
+      } else if (refused(write.by)) {
+        anomalies.push({ name: "G1a", operations: [idOf(by), idOf(write.by)], key, saw })
+      } else {
+        isCommitted[write.by] = 1
+        if (write.isLast) seen.set(key, write.by)
+        else anomalies.push({ name: "G1b", operations: [idOf(by), idOf(write.by)], key, saw })
+      }
+    }
+    if (seen.size > 0) sightings.set(by, seen)
+  }
+
+  const registers = new Map<string, Register>()
+  const registerOf = (name: string): Register => {
+    const register = registers.get(name) ?? { name, firstReaders: [], versions: new Map<number, Version>() }
+    registers.set(name, register)
+    return register
+  }
+  for (const [by, operation] of history.entries()) {
+    if (isCommitted[by] === 0) continue
+    for (const step of stepsOf(operation)) {
+      if (step._tag === "write") registerOf(step.key).versions.set(by, { by, readers: [], value: step.value })
+    }
+  }
+  for (const [by, seen] of sightings) {
+    for (const [key, writer] of seen) {
+      const register = registerOf(key)
+      const readers = writer === nobody ? register.firstReaders : register.versions.get(writer)?.readers
+      readers?.push(by)
+    }
+  }
+  const committed = [...history.keys()].filter((by) => isCommitted[by] === 1)
+  return { history, committed, registers: [...registers.values()], anomalies, ambiguous, sightings }
+}

@@ -1,0 +1,72 @@
+/** Accounts between which money is moved: whoever reads them all finds as much as everybody else, and nobody in debt. */
+import type { History, Recorded } from "#consistency"
+import { sayAnswer } from "#consistency"
+import { type Breach, isOk, nameOf, type Tally } from "./tally.ts"
+
+export type BankInput =
+  | { readonly _tag: "transfer"; readonly from: string; readonly to: string; readonly amount: number }
+  /** Answered with what each account has. */
+  | { readonly _tag: "read" }
+
+export type Balances = Readonly<Record<string, number | null>>
+
+export interface BankOptions {
+  /** What all accounts have together; by default what most reads found. */
+  readonly total?: number
+  /** Whether an account may be in debt. */
+  readonly mayOwe?: boolean
+}
+
+const balancesOf = ({ outcome }: Recorded<BankInput>): Balances =>
+  outcome._tag === "ok" ? (outcome.value as Balances) : {}
+
+const sumOf = (balances: Balances): number =>
+  Object.values(balances).reduce<number>((sum, each) => sum + (each ?? 0), 0)
+
+const judge = (
+  history: History<BankInput>,
+  { total, mayOwe = false }: BankOptions,
+): ReturnType<Tally<BankInput>["judge"]> => {
+  const reads = history.filter((operation) => operation.input._tag === "read" && isOk(operation))
+  // Who has read nil for an account does not know the sum.
+  const whole = reads.filter((read) => !Object.values(balancesOf(read)).includes(null))
+  const sums = Map.groupBy(whole, (read) => sumOf(balancesOf(read)))
+  const [usual] = [...sums.values()].sort((a, b) => b.length - a.length)
+  const sample = usual?.[0]
+  const expected = total ?? (sample === undefined ? 0 : sumOf(balancesOf(sample)))
+  const breaches: Breach[] = []
+  for (const read of reads) {
+    const balances = balancesOf(read)
+    const sum = sumOf(balances)
+    const missing = Object.entries(balances).find(([, balance]) => balance === null)
+    const debtor = Object.entries(balances).find(([, balance]) => balance !== null && balance < 0)
+    if (missing !== undefined) {
+      const because = [`${nameOf(read)} read nil as what account ${missing[0]} has.`]
+      breaches.push({ name: "missing balance", operations: [read], because })
+    } else if (sum !== expected) {
+      const others = total === undefined && sample !== undefined ? [sample] : []
+      const because = [
+        others.length === 0
+          ? `All accounts together have ${expected}.`
+          : `${nameOf(sample as Recorded)} read ${expected} in all, as most did.`,
+        `But ${nameOf(read)} read ${sum} in all.`,
+      ]
+      breaches.push({ name: "wrong total", operations: [...others, read], because })
+    } else if (debtor !== undefined && !mayOwe) {
+      const because = [`${nameOf(read)} read that account ${debtor[0]} has ${debtor[1]}.`]
+      breaches.push({ name: "negative balance", operations: [read], because })
+    }
+  }
+  return { exercised: reads.length, breaches }
+}
+
+export const banks = (options: BankOptions = {}): Tally<BankInput> => ({
+  promise: `the sum of all accounts never changes${options.mayOwe ? "" : ", and none is in debt"}`,
+  say: (operation) => {
+    const { input, outcome } = operation
+    if (input._tag === "transfer") return sayAnswer(`move ${input.amount} from ${input.from} to ${input.to}`, outcome)
+    const all = Object.entries(balancesOf(operation)).map(([account, balance]) => `${account}: ${balance ?? "nil"}`)
+    return sayAnswer("read", outcome, all.join(" "))
+  },
+  judge: (history) => judge(history, options),
+})

@@ -1,0 +1,81 @@
+/**
+ * Counters. A read is the sum of all that was added before it, and of some of what was being added meanwhile. Where some reads
+ * are marked as final, as Maelstrom does, the others may be old, and only these count.
+ */
+import type { History, Recorded } from "#consistency"
+import { sayAnswer } from "#consistency"
+import { type Breach, byKey, isOk, isRefused, knownAt, nameOf, type Tally } from "./tally.ts"
+
+export type CounterInput =
+  | { readonly _tag: "add"; readonly key?: string; readonly value: number }
+  | { readonly _tag: "read"; readonly key?: string; readonly isFinal?: boolean }
+
+type Operation = Recorded<CounterInput>
+
+/** Sums of more are only looked at from both ends. */
+const mostSums = 10_000
+
+/** Says whether some of these numbers sum up to one; where there are too many sums, whether it lies between them. */
+const isSum = (numbers: readonly number[], wanted: number): boolean => {
+  const least = numbers.reduce((sum, number) => sum + Math.min(0, number), 0)
+  const most = numbers.reduce((sum, number) => sum + Math.max(0, number), 0)
+  if (wanted < least || wanted > most) return false
+  let sums = new Set([0])
+  for (const number of numbers) {
+    sums = new Set([...sums, ...[...sums].map((sum) => sum + number)])
+    if (sums.size > mostSums) return true
+  }
+  return sums.has(wanted)
+}
+
+const amount = ({ input }: Operation): number => (input._tag === "add" ? input.value : 0)
+
+const judge = (history: History<CounterInput>): ReturnType<Tally<CounterInput>["judge"]> => {
+  const adds = history.filter((operation) => operation.input._tag === "add" && !isRefused(operation))
+  const answered = history.filter((operation) => operation.input._tag === "read" && isOk(operation))
+  const final = answered.filter(({ input }) => input._tag === "read" && input.isFinal === true)
+  const reads = (final.length > 0 ? final : answered).toSorted((a, b) => a.calledAt - b.calledAt)
+  const byReturn = adds.filter(isOk).sort((a, b) => a.returnedAt - b.returnedAt)
+  const breaches: Breach[] = []
+  let [over, sum] = [0, 0]
+  const open = new Set<Operation>()
+  let next = 0
+  for (const read of reads) {
+    for (; next < adds.length && (final.length > 0 || (adds[next] as Operation).calledAt <= read.returnedAt); next++) {
+      open.add(adds[next] as Operation)
+    }
+    for (
+      ;
+      over < byReturn.length && (final.length > 0 || knownAt(byReturn[over] as Operation) < read.calledAt);
+      over++
+    ) {
+      const add = byReturn[over] as Operation
+      sum += amount(add)
+      open.delete(add)
+    }
+    const answer = read.outcome._tag === "ok" ? (read.outcome.value as number) : 0
+    // A read that was called later may have returned earlier.
+    const meanwhile = [...open].filter(({ calledAt }) => final.length > 0 || calledAt <= read.returnedAt)
+    if (isSum(meanwhile.map(amount), answer - sum)) continue
+    const counted = byReturn.slice(0, over)
+    breaches.push({
+      name: "wrong count",
+      operations: [...counted, ...meanwhile, read],
+      because: [
+        `When ${nameOf(read)} began to read, ${counted.length} had added ${sum} in all.`,
+        `${meanwhile.length} more may have added ${meanwhile.reduce((all, add) => all + amount(add), 0)}.`,
+        `But it read ${answer}.`,
+      ],
+    })
+  }
+  return { exercised: reads.length, breaches }
+}
+
+export const counters: Tally<CounterInput> = {
+  promise: "every read is the sum of what was added",
+  say: ({ input, outcome }) =>
+    input._tag === "add"
+      ? sayAnswer(`add ${input.value}`, outcome)
+      : sayAnswer("read", outcome, outcome._tag === "ok" ? String(outcome.value) : undefined),
+  judge: byKey(judge),
+}

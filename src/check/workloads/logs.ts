@@ -1,0 +1,168 @@
+/**
+ * Logs as Kafka has them: whoever sends a message to a key is told its offset, and whoever polls gets messages with their
+ * offsets, in order. The rules are those of Jepsen's kafka workload, but for its cycles of transactions.
+ */
+
+import type { History, Recorded, Value } from "#consistency"
+import { sayAnswer, sayValue } from "#consistency"
+import { firstAt } from "../models/bisect.ts"
+import { type Breach, isOk, isRefused, nameOf, type Tally } from "./tally.ts"
+
+export interface Message {
+  readonly key: string
+  readonly value: Value
+  /** Null where nobody was told. */
+  readonly offset: number | null
+}
+
+export type LogInput =
+  /** Sends messages, and perhaps polls; answered with what was sent and what was polled. */
+  | { readonly _tag: "log"; readonly sent: readonly Message[] }
+  /** From now on, it polls other keys, or from elsewhere. */
+  | { readonly _tag: "assign" }
+
+export interface LogAnswer {
+  readonly sent: readonly Message[]
+  readonly polled: readonly Message[]
+}
+
+type Operation = Recorded<LogInput>
+
+const answerOf = ({ outcome, input }: Operation): LogAnswer =>
+  outcome._tag === "ok" && input._tag === "log" ? (outcome.value as LogAnswer) : { sent: [], polled: [] }
+
+const sayMessage = ({ key, value, offset }: Message): string => `${sayValue(value)} at ${offset ?? "?"} of ${key}`
+
+interface Place {
+  readonly operation: Operation
+  readonly message: Message
+}
+
+const judge = (history: History<LogInput>): ReturnType<Tally<LogInput>["judge"]> => {
+  const breaches: Breach[] = []
+  const nameOfValue = ({ key, value }: Message): string => JSON.stringify([key, value])
+  const senders = new Map<string, Operation>()
+  for (const operation of history) {
+    for (const message of operation.input._tag === "log" ? operation.input.sent : []) {
+      const before = senders.get(nameOfValue(message))
+      if (before === undefined || isRefused(before)) senders.set(nameOfValue(message), operation)
+    }
+  }
+  const atOffset = new Map<string, Place>()
+  const ofValue = new Map<string, Place>()
+  const polledOffsets = new Map<string, Set<number>>()
+  const highest = new Map<string, Place>()
+  let exercised = 0
+  const note = (operation: Operation, message: Message): void => {
+    if (message.offset === null) return
+    const place = `${message.key} ${message.offset}`
+    const there = atOffset.get(place)
+    const elsewhere = ofValue.get(nameOfValue(message))
+    const tell = (other: Place): Pick<Breach, "operations" | "because"> => ({
+      operations: [...new Set([other.operation, operation])],
+      because: [
+        `For ${nameOf(other.operation)}, ${sayMessage(other.message)}.`,
+        `For ${nameOf(operation)}, ${sayMessage(message)}.`,
+      ],
+    })
+    if (there === undefined) atOffset.set(place, { operation, message })
+    else if (there.message.value !== message.value) breaches.push({ name: "inconsistent offset", ...tell(there) })
+    if (elsewhere === undefined) ofValue.set(nameOfValue(message), { operation, message })
+    else if (elsewhere.message.offset !== message.offset)
+      breaches.push({ name: "duplicate message", ...tell(elsewhere) })
+  }
+  for (const operation of history) {
+    const { sent, polled } = answerOf(operation)
+    for (const message of sent) note(operation, message)
+    for (const message of polled) {
+      exercised++
+      note(operation, message)
+      const sender = senders.get(nameOfValue(message))
+      const what = `${nameOf(operation)} polled ${sayMessage(message)}`
+      if (sender === undefined) {
+        breaches.push({
+          name: "thin-air message",
+          operations: [operation],
+          because: [`${what}, which nobody had sent.`],
+        })
+      } else if (isRefused(sender)) {
+        const because = [`${nameOf(sender)} was to send it and was refused: it never happened.`, `But ${what}.`]
+        breaches.push({ name: "aborted read", operations: [sender, operation], because })
+      }
+      if (message.offset === null) continue
+      polledOffsets.set(message.key, (polledOffsets.get(message.key) ?? new Set()).add(message.offset))
+      if (message.offset > (highest.get(message.key)?.message.offset ?? -1))
+        highest.set(message.key, { operation, message })
+    }
+  }
+  for (const operation of history.filter(isOk)) {
+    for (const message of answerOf(operation).sent) {
+      const later = highest.get(message.key)
+      if (message.offset === null || later === undefined || message.offset > (later.message.offset ?? -1)) continue
+      if (polledOffsets.get(message.key)?.has(message.offset)) continue
+      const because = [
+        `${nameOf(operation)} sent ${sayMessage(message)}, and was told so.`,
+        `${nameOf(later.operation)} polled ${sayMessage(later.message)}, which comes later.`,
+        "Nobody ever polled the first.",
+      ]
+      breaches.push({ name: "lost write", operations: [...new Set([operation, later.operation])], because })
+    }
+  }
+  return { exercised, breaches: [...breaches, ...unsteady(history, atOffset)] }
+}
+
+/** Polls of one client that go back, or pass over what is there, without a new assignment in between. */
+function* unsteady(history: History<LogInput>, atOffset: ReadonlyMap<string, Place>): Generator<Breach> {
+  const offsets = new Map<string, number[]>()
+  for (const { message } of atOffset.values()) {
+    const all = offsets.get(message.key) ?? []
+    offsets.set(message.key, all)
+    all.push(message.offset as number)
+  }
+  for (const all of offsets.values()) all.sort((a, b) => a - b)
+  const lastOf = new Map<string, Map<string, Place>>()
+  for (const operation of history) {
+    if (operation.input._tag === "assign") {
+      lastOf.delete(operation.process)
+      continue
+    }
+    const last = lastOf.get(operation.process) ?? new Map<string, Place>()
+    lastOf.set(operation.process, last)
+    for (const message of answerOf(operation).polled) {
+      const { key, offset } = message
+      if (offset === null) continue
+      const before = last.get(key)
+      last.set(key, { operation, message })
+      if (before === undefined) continue
+      const from = before.message.offset as number
+      const operations = [...new Set([before.operation, operation])]
+      const because = [`${operation.process} polled ${sayMessage(before.message)}, and next ${sayMessage(message)}.`]
+      const all = offsets.get(key) ?? []
+      const skipped = all[firstAt(all, (each) => each > from)]
+      const between = atOffset.get(`${key} ${skipped}`)
+      if (offset <= from) yield { name: "nonmonotonic poll", operations, because }
+      else if (skipped !== undefined && skipped < offset && between !== undefined) {
+        yield {
+          name: "skipped message",
+          operations: [...new Set([...operations, between.operation])],
+          because: [...because, `Between them there is ${sayMessage(between.message)}.`],
+        }
+      }
+    }
+  }
+}
+
+export const logs: Tally<LogInput> = {
+  promise: "no message is lost, doubled or out of order",
+  say: (operation) => {
+    const { input, outcome } = operation
+    if (input._tag === "assign") return sayAnswer("assign", outcome)
+    const { sent, polled } = answerOf(operation)
+    const told = [
+      ...(outcome._tag === "ok" ? sent : input.sent).map((message) => `send ${sayMessage(message)}`),
+      ...polled.map((message) => `poll ${sayMessage(message)}`),
+    ]
+    return told.length === 0 ? sayAnswer("poll", outcome) : sayAnswer(told.join(", "), outcome)
+  },
+  judge,
+}

@@ -1,0 +1,213 @@
+/**
+ * Sets to which elements are only added, such as the messages of a broadcast. Nothing that was acknowledged may be lost: as
+ * Jepsen's set-full has it, an element is lost if it was there, for somebody knew of it, and the last read does not have it.
+ * A linearizable set besides is read as it is: then all reads are beginnings of one order of the elements.
+ */
+import type { History, Recorded, Value } from "#consistency"
+import { sayAnswer, sayValue } from "#consistency"
+import { type Breach, byKey, isOk, isRefused, knownAt, nameOf, type Tally } from "./tally.ts"
+
+export type SetInput =
+  | { readonly _tag: "add"; readonly key?: string; readonly value: Value }
+  /** Answered with all elements. */
+  | { readonly _tag: "read"; readonly key?: string }
+
+type Operation = Recorded<SetInput>
+
+const seenBy = ({ outcome }: Operation): readonly Value[] =>
+  outcome._tag === "ok" ? (outcome.value as readonly Value[]) : []
+
+interface Facts {
+  /** By element: who added it; of several, one that was not refused, and the first to return. */
+  readonly adds: ReadonlyMap<Value, Operation>
+  readonly reads: readonly Operation[]
+}
+
+const factsOf = (history: History<SetInput>): Facts => {
+  const adds = new Map<Value, Operation>()
+  for (const operation of history) {
+    if (operation.input._tag !== "add") continue
+    const before = adds.get(operation.input.value)
+    const isBetter =
+      before === undefined || (isRefused(before) && !isRefused(operation)) || knownAt(operation) < knownAt(before)
+    if (isBetter) adds.set(operation.input.value, operation)
+  }
+  return { adds, reads: history.filter((operation) => operation.input._tag === "read" && isOk(operation)) }
+}
+
+/** What a read shows by itself. */
+function* strangers({ adds, reads }: Facts): Generator<Breach> {
+  for (const read of reads) {
+    const seen = new Set<Value>()
+    for (const value of seenBy(read)) {
+      const what = `${nameOf(read)} read ${sayValue(value)}`
+      const add = adds.get(value)
+      if (seen.has(value)) {
+        yield { name: "duplicated element", operations: [read], because: [`${what} twice.`] }
+      } else if (add === undefined) {
+        yield { name: "thin-air element", operations: [read], because: [`${what}, which nobody had added.`] }
+      } else if (add.calledAt > read.returnedAt) {
+        const because = [`${what}, which ${nameOf(add)} was to add only later.`]
+        yield { name: "thin-air element", operations: [read, add], because }
+      } else if (isRefused(add)) {
+        const because = [
+          `${nameOf(add)} was to add ${sayValue(value)} and was refused: it never happened.`,
+          `But ${what}.`,
+        ]
+        yield { name: "aborted element", operations: [add, read], because }
+      }
+      seen.add(value)
+    }
+  }
+}
+
+/** Elements that were there and that the last read does not have. */
+function* lost({ adds, reads }: Facts): Generator<Breach> {
+  const last = reads.reduce<Operation | undefined>(
+    (latest, read) => (latest === undefined || read.calledAt >= latest.calledAt ? read : latest),
+    undefined,
+  )
+  if (last === undefined) return
+  const left = new Set(seenBy(last))
+  const known = new Map<Value, Operation>()
+  for (const [value, add] of adds) if (isOk(add)) known.set(value, add)
+  for (const read of reads) {
+    for (const value of seenBy(read)) {
+      const before = known.get(value)
+      if (before === undefined || read.returnedAt < before.returnedAt) known.set(value, read)
+    }
+  }
+  for (const [value, knower] of known) {
+    const add = adds.get(value)
+    if (left.has(value) || knower.returnedAt >= last.calledAt || add === undefined) continue
+    const what = sayValue(value)
+    const because = [
+      knower === add
+        ? `${nameOf(add)} added ${what} and was told so.`
+        : `${nameOf(knower)} read ${what}: it was there.`,
+      `After that, ${nameOf(last)} read without it, and nobody began to read later.`,
+    ]
+    yield { name: "lost element", operations: [...new Set([add, knower, last])], because }
+  }
+}
+
+/** Reads that are no beginnings of one order of the elements, or not at their time. */
+function* disordered({ adds, reads }: Facts): Generator<Breach> {
+  const sizes = new Map(reads.map((read) => [read, new Set(seenBy(read))]))
+  const elements = (read: Operation) => sizes.get(read) as ReadonlySet<Value>
+  const sorted = reads.toSorted((a, b) => elements(a).size - elements(b).size)
+  const missing = (from: Operation, of: Operation): Value | undefined => {
+    for (const value of elements(of)) if (!elements(from).has(value)) return value
+    return undefined
+  }
+  for (const [nth, read] of sorted.slice(1).entries()) {
+    const smaller = sorted[nth] as Operation
+    const value = missing(read, smaller)
+    if (value === undefined) continue
+    const other = missing(smaller, read) as Value
+    const operations = [smaller, read, ...[value, other].flatMap((each) => adds.get(each) ?? [])]
+    const because = [
+      `${nameOf(smaller)} read ${sayValue(value)} and not ${sayValue(other)}.`,
+      `${nameOf(read)} read ${sayValue(other)} and not ${sayValue(value)}.`,
+      "Whichever was added first, one of them was read without it.",
+    ]
+    yield { name: "long fork", operations: [...new Set(operations)], because }
+    return
+  }
+  /** Elements by the first read that has them, and then that read; what is in no read comes last. */
+  const placed = new Set<Value>()
+  const steps: { readonly operation: Operation; readonly group: number }[] = []
+  for (const [nth, read] of sorted.entries()) {
+    const isNew = nth === 0 || elements(read).size > elements(sorted[nth - 1] as Operation).size
+    const group = isNew ? 2 * nth + 1 : (steps.at(-1)?.group ?? 0)
+    for (const value of elements(read)) {
+      const add = placed.has(value) ? undefined : adds.get(value)
+      placed.add(value)
+      if (add !== undefined) steps.push({ operation: add, group: group - 1 })
+    }
+    steps.push({ operation: read, group })
+  }
+  for (const [value, add] of adds)
+    if (!placed.has(value) && isOk(add)) steps.push({ operation: add, group: 2 * sorted.length })
+  let latest: Operation | undefined
+  let ofGroup: Operation | undefined
+  let group = -1
+  const later = (one: Operation | undefined, other: Operation | undefined): Operation | undefined =>
+    one !== undefined && (other === undefined || one.calledAt >= other.calledAt) ? one : other
+  for (const step of steps) {
+    if (step.group !== group) {
+      latest = later(ofGroup, latest)
+      ofGroup = undefined
+      group = step.group
+    }
+    const { operation } = step
+    if (latest !== undefined && knownAt(operation) < latest.calledAt) {
+      yield inverted(operation, latest, sorted, elements, adds)
+      return
+    }
+    ofGroup = later(operation, ofGroup)
+  }
+}
+
+/** One operation returned before another was called, but by what was read it came after it. */
+const inverted = (
+  early: Operation,
+  late: Operation,
+  sorted: readonly Operation[],
+  elements: (read: Operation) => ReadonlySet<Value>,
+  adds: Facts["adds"],
+): Breach => {
+  const before = `${nameOf(early)} had returned when ${nameOf(late)} was called.`
+  const addedBy = ({ input }: Operation): Value | undefined => (input._tag === "add" ? input.value : undefined)
+  const added = addedBy(early)
+  // An element that the later did not see, or that somebody read without it.
+  const witness = late.input._tag === "read" ? late : sorted.find((read) => elements(read).has(addedBy(late) as Value))
+  const value =
+    added ?? [...elements(early)].find((each) => witness !== undefined && !elements(witness).has(each)) ?? null
+  const operations = new Set([
+    early,
+    late,
+    ...(witness === undefined ? [] : [witness]),
+    ...(adds.get(value) === undefined ? [] : [adds.get(value) as Operation]),
+  ])
+  const because =
+    witness === late
+      ? [
+          before,
+          `${added === undefined ? `${nameOf(early)} read` : "That added"} ${sayValue(value)}, and ${nameOf(late)} read without it.`,
+        ]
+      : witness === undefined || elements(witness).has(value)
+        ? [before, "But it read what was added only then."]
+        : [
+            before,
+            `But ${nameOf(witness)} read what that added, ${sayValue(addedBy(late) ?? null)}, and not ${sayValue(value)}.`,
+          ]
+  return { name: late.input._tag === "read" ? "stale read" : "causal reverse", operations: [...operations], because }
+}
+
+const say = ({ input, outcome }: Operation): string => {
+  if (input._tag === "add") return sayAnswer(`add ${sayValue(input.value)}`, outcome)
+  return sayAnswer("read", outcome, outcome._tag === "ok" ? sayValue(outcome.value) : undefined)
+}
+
+const exercised = ({ adds, reads }: Facts): number => (adds.size === 0 ? 0 : reads.length)
+
+/** Nothing is lost, but reads may be old. */
+export const sets: Tally<SetInput> = {
+  promise: "nothing that was added is lost, and nothing else is read",
+  say,
+  judge: byKey((history) => {
+    const facts = factsOf(history)
+    return { exercised: exercised(facts), breaches: [...strangers(facts), ...lost(facts)] }
+  }),
+}
+
+/** Reads are never old. */
+export const linearizableSets: Tally<SetInput> = {
+  promise: "every read has all that had been added, in one order for all",
+  say,
+  judge: byKey((history) => {
+    const facts = factsOf(history)
+    return { exercised: exercised(facts), breaches: [...strangers(facts), ...disordered(facts)] }
+  }),
+}

@@ -1,0 +1,87 @@
+/** What a run costs whatever the machine: Effect's operations, fibers and contexts, and the events of the kernel. */
+import * as Effect from "effect/Effect"
+import { inputOfRun } from "#explore"
+import { run, type Scenario } from "#run"
+
+export interface Counts {
+  readonly operations: number
+  readonly fibers: number
+  readonly contexts: number
+  readonly events: number
+}
+
+/** What Effect's fibers have that is counted; it is no part of their public type. */
+interface Counted {
+  readonly currentOpCount: number
+  readonly cache: object
+  evaluate(effect: unknown): void
+  runLoop(effect: unknown): unknown
+}
+
+const fibersOfEffect = (): Counted => Object.getPrototypeOf(Effect.runFork(Effect.void)) as Counted
+
+/** Counts what fibers do while something is done. */
+const counting = (play: () => void): Omit<Counts, "events"> => {
+  const fiber = fibersOfEffect()
+  const { evaluate, runLoop } = fiber
+  const fibers = new Set<Counted>()
+  const contexts = new Set<object>()
+  let operations = 0
+  fiber.evaluate = function (effect) {
+    fibers.add(this)
+    contexts.add(this.cache)
+    evaluate.call(this, effect)
+  }
+  fiber.runLoop = function (effect) {
+    const after = runLoop.call(this, effect)
+    // It counts from nothing each time it goes on.
+    operations += this.currentOpCount
+    return after
+  }
+  try {
+    play()
+  } finally {
+    Object.assign(fiber, { evaluate, runLoop })
+  }
+  return { operations, fibers: fibers.size, contexts: contexts.size }
+}
+
+/** So many storms say more of a system than one. */
+const storms = 5
+
+/** What a storm of a scenario costs, on average over the same few. */
+export const countsOf = (scenario: Scenario): Counts => {
+  const inputs = Array.from({ length: storms }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
+  const options = { keep: "nothing", digest: false, figures: false } as const
+  const play = () => inputs.reduce((events, input) => events + run(scenario, input, options).events, 0)
+  // What is made once in a process is no part of it.
+  const events = play()
+  const { operations, fibers, contexts } = counting(play)
+  const each = (sum: number) => Math.round(sum / storms)
+  return { operations: each(operations), fibers: each(fibers), contexts: each(contexts), events: each(events) }
+}
+
+/** What a storm of each system may cost: its operations, fibers, contexts and events. */
+export const mostOf: Readonly<
+  Record<string, readonly [operations: number, fibers: number, contexts: number, events: number]>
+> = {
+  replication: [5700, 105, 9, 1200],
+  site: [23_500, 870, 9, 7000],
+  ring: [14_000, 410, 15, 1100],
+  queue: [17_000, 320, 15, 2500],
+  checkout: [9700, 210, 13, 1400],
+  "partitioned-log": [10_500, 220, 11, 1600],
+  list: [4700, 170, 8, 570],
+  projection: [8600, 350, 14, 870],
+  table: [700, 36, 5, 98],
+  geodns: [10_000, 320, 25, 2100],
+  cache: [7100, 420, 14, 1600],
+  "cache-eviction": [5900, 570, 5, 1600],
+  "cache-load": [10_700, 1700, 13, 3400],
+  web: [11_000, 610, 11, 2400],
+  balancer: [13_000, 1010, 16, 2900],
+  fleet: [84_000, 4300, 16, 18_000],
+  monitoring: [8700, 380, 13, 1700],
+  cdn: [7800, 580, 18, 1900],
+  backup: [37_500, 520, 8, 5300],
+}

@@ -1,0 +1,116 @@
+/**
+ * The mutation score: how many small bugs `shake` finds, in which run, and at what cost.
+ *
+ *     npm run flaws -- [--only SYSTEM]... [--kind blatant|subtle] [--match TEXT] [--runs 400] [--seeds 1] [--jobs N] [--designs]
+ *
+ * `--designs` measures the flawed designs instead of the mutants. The exit code is 1 if a blatant mutant survives 100 runs.
+ */
+import { availableParallelism } from "node:os"
+import { parseArgs } from "node:util"
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import { variantsOf } from "#explore"
+import { spellDesign } from "#kit"
+import { systems } from "#systems"
+import { blatantRuns, type Search, type SearchResult, search, searchFor } from "./mutant.ts"
+import { mutants } from "./mutants/index.ts"
+
+const { values: flags } = parseArgs({
+  options: {
+    only: { type: "string", multiple: true },
+    kind: { type: "string" },
+    match: { type: "string", default: "" },
+    runs: { type: "string", default: "400" },
+    seeds: { type: "string", default: "1" },
+    jobs: { type: "string", default: String(availableParallelism()) },
+    designs: { type: "boolean", default: false },
+  },
+})
+
+const refuse = (line: string): never => {
+  console.error(line)
+  process.exit(3)
+}
+
+const positive = (name: "runs" | "seeds" | "jobs"): number =>
+  /^[1-9]\d*$/.test(flags[name])
+    ? Number(flags[name])
+    : refuse(`--${name} must be a positive whole number, not "${flags[name]}"`)
+
+const runs = positive("runs")
+const seeds = Array.from({ length: positive("seeds") }, (_, nth) => nth + 1)
+
+/** A bug to search for: a mutant, or an invariant that a flawed design violates. */
+interface Flaw {
+  readonly system: string
+  readonly kind: string
+  readonly description: string
+  readonly search: (seed: number) => Search
+}
+
+const mutantFlaws = Object.entries(mutants).flatMap(([system, all]) =>
+  all.map((mutant): Flaw => {
+    const { kind, description } = mutant
+    return {
+      system,
+      kind,
+      description,
+      search: (seed) => searchFor(system, mutant, seed, kind === "blatant" ? blatantRuns : runs),
+    }
+  }),
+)
+
+const designFlaws = systems.flatMap((system) =>
+  variantsOf(system).flatMap(({ design, declared }) =>
+    Object.keys(declared)
+      .filter((invariant) => declared[invariant] === "violated")
+      .map(
+        (invariant): Flaw => ({
+          system: system.name,
+          kind: "design",
+          description: spellDesign(design),
+          search: (seed) => ({ scenario: `${system.name}/storm`, design, invariant, seed, runs }),
+        }),
+      ),
+  ),
+)
+
+const flaws = (flags.designs ? designFlaws : mutantFlaws).filter(
+  ({ system, kind, description }) =>
+    (flags.only?.includes(system) ?? true) && kind === (flags.kind ?? kind) && description.includes(flags.match),
+)
+if (flaws.length === 0) refuse("no mutant matches; --only takes a system's name, and --kind takes blatant or subtle")
+
+const row = (kind: string, run: string, cpu: string, what: string): string =>
+  `${kind.padEnd(8)}${run.padStart(Math.max(8, 5 * seeds.length))}${cpu.padStart(9)}  ${what}`
+
+const format = ({ system, kind, description }: Flaw, results: readonly SearchResult[]): string => {
+  const cpu = results.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) / results.length
+  const by = new Set(
+    results.map(({ found, error }) => found?.invariant ?? (error === undefined ? "SURVIVED" : `ERROR: ${error}`)),
+  )
+  const inRuns = results.map(({ found }) => String(found?.run ?? "–").padStart(5)).join("")
+  return row(kind, inRuns, `${cpu.toFixed(1)} s`, `${system}: ${description} → ${[...by].join(", ")}`)
+}
+
+console.log(row("kind", "in run", "CPU", "bug → violated invariant"))
+const measured = await Stream.fromIterable(flaws).pipe(
+  Stream.mapEffect(
+    (flaw) =>
+      Effect.forEach(seeds, (seed) => Effect.promise(() => search(flaw.search(seed)))).pipe(
+        Effect.map((results) => ({ flaw, results })),
+      ),
+    { concurrency: positive("jobs") },
+  ),
+  Stream.tap(({ flaw, results }) => Effect.sync(() => console.log(format(flaw, results)))),
+  Stream.runCollect,
+  Effect.runPromise,
+)
+
+console.log()
+for (const [kind, some] of Map.groupBy(measured, ({ flaw }) => flaw.kind)) {
+  const results = some.flatMap((each) => each.results)
+  const found = results.filter((each) => each.found !== undefined).length
+  console.log(`${kind}: ${found} of ${results.length} found within ${kind === "blatant" ? blatantRuns : runs} runs`)
+  if (kind === "blatant" && found < results.length) process.exitCode = 1
+}

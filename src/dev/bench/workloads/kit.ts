@@ -1,0 +1,87 @@
+/**
+ * A register on three nodes, in storms: with requests as the kit has them, and with the network's own calls, written by hand. An
+ * operation is a run.
+ */
+import * as Effect from "effect/Effect"
+import { register } from "#consistency"
+import { copying, defineSystem, durable, linearizable, majority } from "#kit"
+import { drawValues, type Input, run, type Scenario, scenarioOf } from "#run"
+import { Network } from "#world"
+import { isNewer, quorum, Register, Row } from "../../../../demos/quorum.ts"
+import type { Workload } from "../measure.ts"
+
+const replica = Effect.gen(function* () {
+  const network = yield* Network
+  const row = yield* durable("/row", Row, { version: 0, writer: "", value: null })
+  yield* network.serve((message) => {
+    const asked = message as { readonly _tag: "get" } | { readonly _tag: "put"; readonly payload: Row }
+    if (asked._tag === "get") return Effect.succeed(row.value)
+    const { payload } = asked
+    return Effect.as(
+      row.update((held) => (isNewer(payload, held) ? payload : held)),
+      "ok",
+    )
+  })
+})
+
+const attempt = { timeout: 200 }
+const attempts = 9
+
+const byHand = defineSystem({
+  name: "quorum-by-hand",
+  description: quorum.description,
+  nodes: { replica: { count: 3, program: replica } },
+  quorum: "replica",
+  clients: 4,
+  calls: Register,
+  client: ({ id, nodes }) =>
+    Effect.map(Network, (network) => {
+      const ask = (message: unknown) =>
+        majority(nodes.replica.map((node) => Effect.retry(network.call(node, message, attempt), { times: attempts })))
+      const newest = Effect.map(ask({ _tag: "get" }), (rows) =>
+        (rows as readonly Row[]).reduce((a, b) => (isNewer(b, a) ? b : a)),
+      )
+      const put = (payload: Row) => ask({ _tag: "put", payload })
+      return {
+        read: Effect.fn(function* () {
+          const row = yield* newest
+          yield* put(row)
+          return row.value
+        }),
+        write: Effect.fn(function* ({ value }) {
+          const { version } = yield* newest
+          yield* put({ version: version + 1, writer: id, value })
+        }),
+      }
+    }),
+  invariants: { linearizable: linearizable(register(), Register) },
+})
+
+const inputs: readonly Input[] = drawValues(scenarioOf(quorum).inputs, { seed: 5, numRuns: 12 })
+
+const swept = (name: string, scenario: Scenario): Workload => ({
+  name,
+  // Some storms cost more than others: whoever is compared plays the same ones.
+  play: (passes) => {
+    for (let pass = 0; pass < passes; pass++) {
+      const verdicts = inputs.map((input) => run(scenario, input, { keep: "nothing", digest: false }).verdict)
+      if (!verdicts.includes("holds")) throw new Error(`${name} answers nobody.`)
+    }
+    return passes * inputs.length
+  },
+})
+
+export const quorumOnKit = swept("a quorum on the kit", scenarioOf(quorum))
+/** The same with messages that nodes share, to see what it costs that they do not. */
+export const quorumSharing: Workload = {
+  name: "a quorum that copies nothing",
+  play: (passes) => {
+    copying.isOn = false
+    try {
+      return quorumOnKit.play(passes)
+    } finally {
+      copying.isOn = true
+    }
+  },
+}
+export const quorumByHand = swept("a quorum by hand", scenarioOf(byHand))

@@ -1,0 +1,168 @@
+/**
+ * The real screen in a real terminal of 120 columns and 40 rows: what a person's machine spends on it. CPU and memory are
+ * the process's own, as Linux accounts for them; elsewhere they are told as 0.
+ */
+import { existsSync, readFileSync } from "node:fs"
+import { scenarios } from "#scenarios"
+import { Session } from "#ui/session"
+import { openPty, type Pty } from "../../tools/pty.ts"
+
+const bin = new URL("../../../bin/snowglobe", import.meta.url).pathname
+
+/** The clock that /proc counts CPU time in, in ticks a second. */
+const ticks = 100
+const pageBytes = 4096
+
+const wait = (millis: number) => new Promise((resolve) => setTimeout(resolve, millis))
+
+/** The process in a terminal: the child of its shell. */
+const processIn = ({ pid }: Pty): number | undefined => {
+  const children = `/proc/${pid}/task/${pid}/children`
+  return existsSync(children) ? Number(readFileSync(children, "utf8").trim().split(" ")[0]) : undefined
+}
+
+/** CPU time so far in milliseconds, and resident memory in megabytes. */
+const spentBy = (pid: number | undefined): { readonly millis: number; readonly megabytes: number } => {
+  if (pid === undefined) return { millis: 0, megabytes: 0 }
+  // The name in parentheses may hold anything.
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
+    .replace(/^.*\) /s, "")
+    .split(" ")
+  const millis = ((Number(fields[11]) + Number(fields[12])) * 1000) / ticks
+  return { millis, megabytes: (Number(fields[21]) * pageBytes) / 1e6 }
+}
+
+const frames = (output: string): number => output.split("\u001b[?2026h").length - 1
+
+export interface Seen {
+  readonly cpu: readonly { readonly speed: number; readonly percent: number }[]
+  readonly bytesPerFrame: number
+  readonly framesPerSecond: number
+  readonly keyMillis: number
+  readonly bytesWhilePaused: number
+  readonly megabytes: number
+  readonly megabytesGrown: number
+}
+
+/** How long a key takes until the terminal is told something, in milliseconds: the 95th of a hundred. */
+const keyLatency = async (screen: Pty, presses: number): Promise<number> => {
+  const latencies: number[] = []
+  for (let press = 0; press < presses; press++) {
+    const before = screen.output().length
+    const start = performance.now()
+    screen.press("\t")
+    while (screen.output().length === before) await new Promise((resolve) => setImmediate(resolve))
+    latencies.push(performance.now() - start)
+    await wait(20)
+  }
+  return latencies.sort((a, b) => a - b)[Math.ceil(presses * 0.95) - 1] as number
+}
+
+/** What a running screen takes, and what it sends, in so many milliseconds. */
+const watch = async (screen: Pty, millis: number) => {
+  const pid = processIn(screen)
+  const before = { ...spentBy(pid), at: performance.now(), bytes: screen.bytes(), frames: frames(screen.output()) }
+  await wait(millis)
+  const took = performance.now() - before.at
+  const drawn = frames(screen.output()) - before.frames
+  return {
+    percent: ((spentBy(pid).millis - before.millis) * 100) / took,
+    bytesPerFrame: (screen.bytes() - before.bytes) / Math.max(1, drawn),
+    framesPerSecond: (drawn * 1000) / took,
+  }
+}
+
+/** The engine needs most of a minute to optimize what runs thirty times a second: so many times as long as is measured. */
+const warm = 6
+
+const open = async (args: readonly string[], millis: number): Promise<Pty> => {
+  const screen = openPty([process.execPath, bin, ...args], { columns: 120, rows: 40 })
+  // A scenario opens on a question, and time stands still until somebody wants it to go on.
+  await screen.until("PAUSED")
+  screen.press(" ")
+  await screen.until("LIVE")
+  await wait(warm * millis)
+  return screen
+}
+
+/** What a scenario on the screen takes at 1×, in percent of a core. */
+export const screenOf = async (name: string, millis: number): Promise<number> => {
+  using screen = await open(["run", name, "--tui"], millis)
+  const { percent } = await watch(screen, millis)
+  screen.press("q")
+  await screen.ended
+  return percent
+}
+
+/** Watches the screen for so many milliseconds each, and until so many virtual seconds have gone by. */
+export const watchScreen = async (millis: number, virtualSeconds: number): Promise<Seen> => {
+  using screen = await open([], millis)
+  const pid = processIn(screen)
+  const atFirst = spentBy(pid)
+  const slow = await watch(screen, millis)
+  screen.press("++++")
+  await screen.until("16×")
+  const fast = await watch(screen, millis)
+  screen.press("++")
+  await screen.until("64×")
+  await screen.until(() => {
+    const [, minutes = "0", seconds = "0"] = /(\d\d):(\d\d)\.\d{3}/.exec(screen.text()) ?? []
+    return Number(minutes) * 60 + Number(seconds) >= virtualSeconds
+  }, 600_000)
+  const { megabytes } = spentBy(pid)
+  screen.press(" ")
+  await screen.until("PAUSED")
+  const keyMillis = await keyLatency(screen, Math.max(5, Math.round(millis / 80)))
+  await wait(500)
+  const quiet = screen.bytes()
+  await wait(millis / 2)
+  const bytesWhilePaused = screen.bytes() - quiet
+  screen.press("q")
+  await screen.ended
+  return {
+    cpu: [
+      { speed: 1, percent: slow.percent },
+      { speed: 16, percent: fast.percent },
+    ],
+    bytesPerFrame: slow.bytesPerFrame,
+    framesPerSecond: slow.framesPerSecond,
+    keyMillis,
+    bytesWhilePaused,
+    megabytes,
+    megabytesGrown: Math.max(0, megabytes - atFirst.megabytes),
+  }
+}
+
+export interface Past {
+  /** To look at an instant, the 95th of two hundred; and to do something else at the last second; in wall milliseconds. */
+  readonly look: number
+  readonly branch: number
+}
+
+/** So much of the past can be looked at without being executed again, in microseconds. */
+const atHand = 120_000_000
+
+/** Plays so many virtual seconds of a scenario, looks back at two hundred instants of the last ones, and then changes the past. */
+export const changedPast = (name: string, virtualSeconds: number): Past => {
+  const scenario = scenarios.find((each) => each.name === name)
+  if (scenario === undefined) throw new Error(`There is no ${name}.`)
+  const session = new Session(scenario)
+  const head = virtualSeconds * 1_000_000
+  while (session.head < head) {
+    session.playing = true
+    session.pass(head - session.head)
+  }
+  const millis: number[] = []
+  for (let nth = 0; nth < 200; nth++) {
+    const start = performance.now()
+    // The golden section visits everywhere and never in order.
+    session.seek(head - Math.floor(((nth * 0.618_034) % 1) * Math.min(head, atHand)))
+    if (session.view.index !== session.index) throw new Error("It looks somewhere else.")
+    millis.push(performance.now() - start)
+  }
+  session.seek(head - 1_000_000)
+  const start = performance.now()
+  session.strike({ kind: "crash", target: session.view.nodes[0]?.id ?? "" })
+  while (session.mode === "working") session.pass(0)
+  return { look: millis.sort((a, b) => a - b)[189] as number, branch: performance.now() - start }
+}

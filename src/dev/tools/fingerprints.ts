@@ -1,0 +1,64 @@
+/**
+ * Fingerprints record what every scenario and every design value does, so that a refactoring can prove that it changes nothing.
+ *
+ * A fingerprint is one line with 4 tab-separated columns: the run, the digest of its trace, its verdict, and a hash of its metrics.
+ * The hash covers only verdicts and numbers, so descriptions, messages and the names of metrics can change freely.
+ *
+ * `npm run fingerprints` rewrites properties/fingerprints.tsv. With `--print` it prints the lines instead.
+ */
+import { createHash } from "node:crypto"
+import { writeFileSync } from "node:fs"
+import { inputOfRun, underBatch } from "#explore"
+import { type Input, run, type Scenario } from "#run"
+import { scenarios } from "#scenarios"
+
+export const fingerprintFile = new URL("../../../properties/fingerprints.tsv", import.meta.url)
+
+const fingerprint = (name: string, scenario: Scenario, input: Input): string => {
+  const { digest, verdict, invariants, figures, events, virtualMicros } = run(scenario, input, { keep: "nothing" })
+  const metrics = [
+    events,
+    virtualMicros,
+    invariants.map(({ verdict, exercised, violation }) => [verdict, exercised, violation?.at, violation?.entry]),
+    figures.map(({ value }) => value),
+  ]
+  return [name, digest, verdict, createHash("sha256").update(JSON.stringify(metrics)).digest("hex").slice(0, 12)].join(
+    "\t",
+  )
+}
+
+/** The fingerprint of a scenario's scripted run. */
+export const scriptedFingerprint = (scenario: Scenario): string =>
+  fingerprint(scenario.name, scenario, scenario.story(1))
+
+/** Of 20 random inputs, the one with the most faults, because most designs differ only when something fails. */
+const faultyInput = (storm: Scenario, seed: number): Input =>
+  Array.from({ length: 20 }, (_, nth) => inputOfRun(storm, seed, nth + 1))
+    .filter(({ operations }) => operations.length >= Math.min(10, storm.story(1).operations.length))
+    .reduce((most, input) => (input.faults.length > most.faults.length ? input : most))
+
+/** All designs of a system get the same 2 inputs: the script, and a random one whose fibers are forced to yield. */
+const designFingerprints = (storm: Scenario): readonly string[] => {
+  const inputs: readonly Input[] = [storm.story(1), { ...faultyInput(storm, 1), strategy: "yield/8" }]
+  const others = Object.entries(storm.parts[""]?.system.designs ?? {}).flatMap(([choice, { values, default: usual }]) =>
+    Object.keys(values).flatMap((value) =>
+      value === usual ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value } }],
+    ),
+  )
+  return [{ name: "default", design: {} }, ...others].flatMap(({ name, design }) =>
+    inputs.map((input, nth) =>
+      fingerprint(`${storm.name} ${name} #${nth + 1}`, storm, underBatch(storm, input, design)),
+    ),
+  )
+}
+
+if (process.argv[1] === import.meta.filename) {
+  Error.stackTraceLimit = 0
+  const lines = scenarios.flatMap((scenario) => [
+    scriptedFingerprint(scenario),
+    ...(scenario.name.endsWith("/storm") ? designFingerprints(scenario) : []),
+  ])
+  const text = `${lines.join("\n")}\n`
+  if (process.argv.includes("--print")) process.stdout.write(text)
+  else writeFileSync(fingerprintFile, text)
+}

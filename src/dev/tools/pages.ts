@@ -1,0 +1,75 @@
+/**
+ * `npm run pages FOLDER [SYSTEM]` writes every lesson and every story as a page into a folder, with an index: a site for any host of files.
+ * With the name of a system, only what is about that one.
+ */
+import { mkdirSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import type * as Result from "effect/Result"
+import { contentsOf, teachIn, tellIn, type Written } from "#export"
+import { lessons, Played } from "#lessons"
+import { formatReport, reportOf } from "#report"
+import { firstViolated, inPart, run } from "#run"
+import { folderOf, scenarios } from "#scenarios"
+
+const [folder, system] = process.argv.slice(2)
+const isWanted = (scenario: string): boolean => system === undefined || folderOf(scenario) === system
+const told = scenarios.filter(({ name }) => !name.endsWith("/storm") && isWanted(name))
+const taught = lessons.filter(({ scenario }) => isWanted(scenario))
+if (folder === undefined || told.length === 0) {
+  process.stderr.write(
+    folder === undefined ? "a folder is missing: npm run pages public\n" : `there is no story of ${system}\n`,
+  )
+  process.exit(3)
+}
+mkdirSync(folder, { recursive: true })
+const home = "index.html"
+const written: Written[] = []
+
+const write = (card: Omit<Written, "page">, page: Result.Result<string, string>): void => {
+  if (page._tag === "Failure") throw new Error(`${card.title}: ${page.failure}`)
+  writeFileSync(join(folder, card.file), page.success)
+  written.push({ ...card, page: page.success })
+  process.stdout.write(`${card.file}  ${Math.round(page.success.length / 1000)} kB\n`)
+}
+
+const fileOf = (title: string): string =>
+  `lesson-${title
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .replace(/-$/, "")}.html`
+
+for (const [nth, lesson] of taught.entries()) {
+  const { title, questions } = lesson
+  const number = lessons.indexOf(lesson) + 1
+  const following = taught[nth + 1]
+  const next = following && fileOf(following.title)
+  write(
+    { group: "lessons", title: `${number}. ${title}`, says: questions[0]?.asks ?? "", file: fileOf(title) },
+    await teachIn({ lesson, number, played: new Played(scenarios), load: [], home, next }),
+  )
+}
+
+for (const scenario of told) {
+  const { name, summary } = scenario
+  const result = run(scenario, scenario.story(1))
+  const broken = firstViolated(result)
+  const invariant = broken && inPart(broken.part, broken.name)
+  const report = invariant && formatReport(reportOf({ scenario, input: result.input, result, invariant }))
+  const [group = "", story = ""] = [folderOf(name), name.split("/").at(-1)]
+  write(
+    { group, title: story.replaceAll("-", " "), says: summary, file: `${name.replaceAll("/", "-")}.html` },
+    await tellIn(".html", { result, load: [], home, ...(report && { broken: { invariant, report } }) }),
+  )
+}
+
+/** What is said of each group. */
+const abouts = Object.fromEntries(
+  told.map(({ name, parts }) => [folderOf(name), Object.values(parts)[0]?.system.description ?? ""]),
+)
+writeFileSync(
+  join(folder, home),
+  contentsOf(written, {
+    ...abouts,
+    lessons: "Say what happens next; the run shows whether it does. Then break it yourself, and choose a repair.",
+  }),
+)

@@ -1,0 +1,313 @@
+/**
+ * Sweeping: playing runs of a batch one after the other, and counting what they were good for. A batch can be swept in
+ * pieces, in any order and in several processes; the pieces add up to the same.
+ */
+import * as Schema from "effect/Schema"
+import type { Margin } from "#consistency"
+import { Mistake } from "#kit"
+import type { Scenario } from "#run"
+import {
+  builtInInvariants,
+  firstViolated,
+  type InvariantResult,
+  inPart,
+  isMistaken,
+  type RunOptions,
+  type RunResult,
+  run,
+} from "#run"
+import { inBatch, traced } from "#sim"
+import { type BatchOptions, playOfBatch, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
+import { formatOutside } from "./module-state.ts"
+import { reasonOf } from "./signature.ts"
+import type { Aim, BatchRun } from "./targeted/targeted.ts"
+
+const Counts = Schema.Record(Schema.String, Schema.Int)
+
+/** What so many runs were good for. */
+export const Tally = Schema.Struct({
+  runs: Schema.Int,
+  verdicts: Schema.Struct({ holds: Schema.Int, violated: Schema.Int, unknown: Schema.Int }),
+  /** In how many runs each invariant was put to the test. */
+  exercised: Counts,
+  /** How many faults of each kind changed something. */
+  faultsFired: Counts,
+  /** The number of runs in which no check was skipped. */
+  survivable: Schema.Int,
+  /** How many client calls were started in all runs, and how many of them succeeded. */
+  calls: Schema.Struct({ started: Schema.Int, succeeded: Schema.Int }),
+  /** Of each invariant that can say it, the nearest it came to being broken. */
+  closest: Schema.Record(
+    Schema.String,
+    // Nothing at all may have been as far away as can be. @effect-diagnostics-next-line schemaNumber:off
+    Schema.Struct({ value: Schema.Number, of: Schema.String, what: Schema.String, at: Schema.Int }),
+  ),
+  /** Of each kind of step that could be aimed at, how often it was struck. */
+  steps: Counts,
+  /** How many runs there are in all, where the batch comes to an end by itself. */
+  planned: Schema.optionalKey(Schema.Int),
+})
+export type Tally = typeof Tally.Type
+
+/** A run in which an invariant broke. */
+const Break = Schema.TaggedStruct("violation", {
+  run: Schema.Int,
+  invariant: Schema.String,
+  /** Tells mistakes apart that break the same invariant. */
+  reason: Schema.String,
+})
+export type Break = typeof Break.Type
+
+/** A run in which an invariant broke, or in which something else went wrong that no run should end by. */
+const Discovery = Schema.Union([
+  Break,
+  Schema.TaggedStruct("defect", {
+    run: Schema.Int,
+    line: Schema.String,
+    /** It never came back, and its process was ended. */
+    hung: Schema.Boolean,
+  }),
+])
+export type Discovery = typeof Discovery.Type
+
+export const Swept = Schema.Struct({
+  tally: Tally,
+  /** In the order of the runs. */
+  findings: Schema.Array(Discovery),
+})
+export type Swept = typeof Swept.Type
+
+export const emptyTally: Tally = {
+  runs: 0,
+  verdicts: { holds: 0, violated: 0, unknown: 0 },
+  exercised: {},
+  faultsFired: {},
+  survivable: 0,
+  calls: { started: 0, succeeded: 0 },
+  closest: {},
+  steps: {},
+}
+
+const sumCounts = <Name extends string>(
+  left: Readonly<Record<Name, number>>,
+  right: Readonly<Record<Name, number>>,
+): Record<Name, number> => {
+  const sum: Record<Name, number> = { ...left }
+  for (const [name, number] of Object.entries(right) as [Name, number][]) sum[name] = (sum[name] ?? 0) + number
+  return sum
+}
+
+/** Whether a margin is nearer than another; the order is total, so that pieces add up to the same however they are taken. */
+const isNearer = (a: Margin, b: Margin): boolean =>
+  a.value !== b.value ? a.value < b.value : a.at !== b.at ? a.at < b.at : a.what < b.what
+
+const nearestOf = (
+  left: Readonly<Record<string, Margin>>,
+  right: Readonly<Record<string, Margin>>,
+): Record<string, Margin> => {
+  const nearest: Record<string, Margin> = { ...left }
+  for (const [name, margin] of Object.entries(right)) {
+    const known = nearest[name]
+    if (known === undefined || isNearer(margin, known)) nearest[name] = margin
+  }
+  return nearest
+}
+
+export const addTallies = (left: Tally, right: Tally): Tally => {
+  const planned = left.planned ?? right.planned
+  return {
+    runs: left.runs + right.runs,
+    verdicts: sumCounts(left.verdicts, right.verdicts),
+    exercised: sumCounts(left.exercised, right.exercised),
+    faultsFired: sumCounts(left.faultsFired, right.faultsFired),
+    survivable: left.survivable + right.survivable,
+    calls: sumCounts(left.calls, right.calls),
+    closest: nearestOf(left.closest, right.closest),
+    steps: sumCounts(left.steps, right.steps),
+    ...(planned !== undefined && { planned }),
+  }
+}
+
+/**
+ * In how many of its runs a batch must put an invariant to the test before it can be said to hold. What is to happen sometimes
+ * has happened once it did.
+ */
+export const leastExercised = (scenario: Scenario, name: string, runs: number): number => {
+  const invariant = Object.entries(scenario.parts)
+    .flatMap(([as, { system }]) => system.invariants.map((each) => ({ ...each, name: inPart(as, each.name) })))
+    .find((each) => each.name === name)
+  return invariant?.kind === "sometimes" ? 1 : Math.max(3, Math.ceil(runs / 100))
+}
+
+/** An invariant that a batch checked in too few runs. */
+export interface RarelyChecked {
+  readonly name: string
+  readonly runs: number
+  /** The number of runs that a pass requires. */
+  readonly needs: number
+}
+
+/** The invariants that a batch must check: `invariant` if it is given, or else those of the scenario that apply to the design. */
+export const requiredIn = (
+  scenario: Pick<Scenario, "about">,
+  { exercised, runs }: Pick<Tally, "exercised" | "runs">,
+  invariant?: string,
+): readonly string[] =>
+  invariant === undefined ? scenario.about.filter((name) => runs === 0 || Object.hasOwn(exercised, name)) : [invariant]
+
+/** Those of the named invariants that a batch checked in too few runs. */
+export const rarelyChecked = (
+  scenario: Scenario,
+  { exercised, runs }: Pick<Tally, "exercised" | "runs">,
+  names: readonly string[],
+): readonly RarelyChecked[] =>
+  names
+    .map((name) => ({ name, runs: exercised[name] ?? 0, needs: leastExercised(scenario, name, runs) }))
+    .filter((each) => each.runs < each.needs)
+
+/**
+ * Why a batch without a violation is not a pass, as one clause; undefined if it is a pass.
+ */
+export const whyInconclusive = (
+  scenario: Scenario,
+  tally: Pick<Tally, "exercised" | "runs" | "planned" | "calls">,
+  invariant?: string,
+): string | undefined => {
+  const { runs, planned, calls } = tally
+  const outside = formatOutside(scenario)
+  if (outside !== undefined) return outside
+  if (planned !== undefined && runs < planned) return `the search stopped after ${runs} of ${planned} runs`
+  if (calls.started > 0 && calls.succeeded === 0) return `no client call succeeded (${calls.started} were made)`
+  const required = requiredIn(scenario, tally, invariant)
+  const rare = rarelyChecked(scenario, tally, required)
+  // The scripted calls of a scenario exercise only some of its system's invariants, and single faults do not change that.
+  const isThin =
+    planned === undefined
+      ? rare.length > 0
+      : required.length > 0 && required.every((name) => (tally.exercised[name] ?? 0) === 0)
+  if (!isThin) return undefined
+  return `too few runs checked ${rare.map(({ name, runs, needs }) => `${name} (${runs} of the ${needs} needed)`).join(", ")}`
+}
+
+const tallyOf = (result: RunResult): Tally => {
+  const exercised: Record<string, number> = {}
+  const closest: Record<string, Margin> = {}
+  for (const each of result.invariants) {
+    if (each.closest !== undefined) closest[inPart(each.part, each.name)] = each.closest
+    exercised[inPart(each.part, each.name)] = each.exercised > 0 && each.verdict !== "unknown" ? 1 : 0
+  }
+  return {
+    runs: 1,
+    verdicts: { ...emptyTally.verdicts, [result.verdict]: 1 },
+    exercised,
+    faultsFired: result.faultsFired,
+    survivable: result.invariants.every(({ waits, verdict }) => verdict !== "unknown" || waits === undefined) ? 1 : 0,
+    calls: result.calls,
+    closest,
+    steps: {},
+  }
+}
+
+/** The same with what its run was aimed at. */
+const aimedTally = (tally: Tally, { known, struck }: Aim): Tally => ({
+  ...tally,
+  steps: Object.fromEntries(known.map((step) => [step, struck.filter((each) => each === step).length])),
+})
+
+/** How a run ended, or what is wrong with who watched it. */
+const played = (play: () => RunResult): RunResult | Mistake => {
+  try {
+    return play()
+  } catch (error) {
+    if (error instanceof Mistake) return error
+    throw error
+  }
+}
+
+/** Plays an input as run `nth` of a batch. */
+export const playOne = (
+  scenario: Scenario,
+  one: Pick<BatchRun, "input" | "begun">,
+  nth: number,
+  invariant: string | undefined,
+): Swept => {
+  const { input } = one
+  const options: RunOptions = {
+    ...unrecorded,
+    stopAtViolation: true,
+    ...(invariant !== undefined && { only: invariant }),
+  }
+  const result = played(() => playOfBatch(scenario, one, options))
+  if (result instanceof Mistake) {
+    return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line: result.message, hung: false }] }
+  }
+  const found = (first: InvariantResult): Discovery => {
+    // An error says where it was thrown only if it was asked to before.
+    const told = first.name === builtInInvariants.defect.name ? traced(() => run(scenario, input, options)) : result
+    const reason = reasonOf(told, firstViolated(told) ?? first)
+    return { _tag: "violation", run: nth, invariant: inPart(first.part, first.name), reason }
+  }
+  // A run that ended by mistake has tested nothing.
+  if (isMistaken(result)) {
+    const { defect = "" } = traced(() => run(scenario, input, { ...options, keep: "everything" }))
+    const line = result.outcome === "escape" || result.outcome === "defect" ? defect : `${result.outcome}: ${defect}`
+    return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line, hung: false }] }
+  }
+  const first = firstViolated(result)
+  return { tally: tallyOf(result), findings: first === undefined ? [] : [found(first)] }
+}
+
+export interface SweepOptions extends BatchOptions {
+  /** Goes on after a finding. */
+  readonly keepGoing?: boolean
+  /** Called before each run; the sweep ends where it answers false. */
+  readonly onRun?: (run: number, so: Tally) => boolean
+}
+
+/** Plays the runs from `from` to before `to`, up to the first finding unless it is to keep going. */
+export const sweep = (scenario: Scenario, options: SweepOptions, from: number, to: number): Swept => {
+  const { keepGoing = false, onRun } = options
+  const findings: Discovery[] = []
+  let tally = emptyTally
+  inBatch(() => {
+    for (let nth = from; nth < to && (keepGoing || findings.length === 0); nth++) {
+      if (onRun?.(nth, tally) === false) break
+      // The first run is the story: that it ends at all must be known before anything is planned by it.
+      const planned = nth < 1 ? undefined : sizeOfBatch(scenario, options)
+      if (planned !== undefined) tally = { ...tally, planned }
+      if (nth >= (planned ?? to)) break
+      const { aim, ...next } = runOfBatch(scenario, options, nth)
+      const one = playOne(scenario, next, nth, options.invariant)
+      tally = addTallies(tally, aim === undefined ? one.tally : aimedTally(one.tally, aim))
+      findings.push(...one.findings)
+    }
+  })
+  return { tally, findings }
+}
+
+/** What tells a violation from others: the invariant that broke, and why. */
+export const kindOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string => `${invariant}: ${reason}`
+
+/** The first finding of each kind, in the order of the runs; all mistakes are of one. */
+export const distinct = (findings: readonly Discovery[]): readonly Discovery[] => {
+  const first = new Map<string, Discovery>()
+  for (const finding of [...findings].sort((a, b) => a.run - b.run)) {
+    const kind = finding._tag === "defect" ? "" : kindOf(finding)
+    if (!first.has(kind)) first.set(kind, finding)
+  }
+  return [...first.values()]
+}
+
+/** Of so many reasons to break one invariant, at most, each is worth a story of its own: whoever mends those will mend others. */
+const mostReasons = 5
+
+/** The findings that are worth to be shrunk: the first for each reason for which an invariant broke. */
+export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
+  const reasons = new Map<string, number>()
+  return distinct(findings).filter((each): each is Break => {
+    if (each._tag === "defect") return false
+    const before = reasons.get(each.invariant) ?? 0
+    reasons.set(each.invariant, before + 1)
+    return before < mostReasons
+  })
+}

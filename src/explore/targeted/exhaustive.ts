@@ -1,0 +1,179 @@
+/**
+ * Every single fault of a kind in a story: a proof for one fault, where storms only throw dice. The story is played without its own
+ * faults and recorded; its steps say where a fault can strike. What strikes all at once counts as one: a blackout, or a burst of as many
+ * faults as the design tolerates.
+ */
+
+import type { Input, Scenario } from "#run"
+import { plural, resolve, run, sayTime, withinBudget } from "#run"
+import type { Fault } from "#world"
+import { type Step, stepsOf } from "./steps.ts"
+
+export const everyKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
+
+/** A kind of fault that can be tried everywhere in a story. */
+export type EveryKind = (typeof everyKinds)[number]
+
+/** How long each fault lasts, in microseconds. */
+const lasting = 500_000
+
+/** Where something can strike, and the class of that place. */
+interface Place {
+  readonly name: string
+  /** What has just been done there; nothing where a node is idle. */
+  readonly after: string
+  /** Worked out when they are played: there are thousands of places. */
+  readonly faults: () => readonly Fault[]
+}
+
+/**
+ * A crash of each node between any two of its steps. One that begins at another instant between them and ends at the same one is the same run,
+ * and so is one before or after a step in which the node only hears something. Where a node is idle for long, several are
+ * needed to strike it at every instant.
+ */
+const crashes = (steps: readonly Step[], calmAt: number): readonly Place[] => {
+  const next = new Map<string, number>()
+  return steps
+    .filter(({ onlyHears }) => !onlyHears)
+    .toReversed()
+    .flatMap(({ node, at, before, what }) => {
+      const until = next.get(node) ?? calmAt - 1
+      next.set(node, at)
+      const times = Math.ceil((until - at) / lasting)
+      return Array.from({ length: times }, (_, nth): Place => {
+        const fault = { id: "f1", kind: "crash", target: node, at: at + 1 + nth * lasting, for: lasting } as const
+        const idle = nth > 0
+        const name = `${node}: ${before} > ${what}${idle ? ", idle" : ""}`
+        return { name, after: idle ? "" : what, faults: () => [fault] }
+      })
+    })
+    .toReversed()
+}
+
+/**
+ * As many faults as the design tolerates: a node loses its power or its disk, others lose their power with it, and no two clocks agree. With one
+ * fault more it would be too many.
+ */
+const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
+  const parts = resolve(scenario, calm)
+  const budgets = parts.map(({ system, parameters, design }) => system.tolerates(parameters, design))
+  const [drift, jump] = [Math.max(...budgets.map((each) => each.drift)), Math.max(...budgets.map((each) => each.jump))]
+  const faults = nodes.flatMap((target, nth): readonly Fault[] => {
+    const sign = nth % 2 === 0 ? 1 : -1
+    return [
+      { id: `p${nth}`, kind: nth === 0 ? first : "crash", target, at, for: lasting },
+      { id: `d${nth}`, kind: "drift", target, at, value: sign * drift },
+      { id: `j${nth}`, kind: "jump", target, at, value: sign * jump },
+    ]
+  })
+  return withinBudget(parts, { ...calm, faults }, "survivable")
+}
+
+/** What strikes right after a step, in which a node does its `nth` thing. */
+const strike = (
+  scenario: Scenario,
+  calm: Input,
+  kind: Exclude<EveryKind, "crash" | "drop">,
+  [node = "", ...others]: readonly string[],
+  at: number,
+  nth: number,
+): readonly Fault[] => {
+  switch (kind) {
+    case "blackout":
+      return [node, ...others].map((target, each) => ({ id: `f${each + 1}`, kind: "bounce", target, at }))
+    case "burst":
+      return burst(scenario, calm, [node, ...others], at, nth % 2 === 0 ? "wipe" : "crash")
+    default:
+      return [{ id: "f1", kind, target: node, at, for: lasting }]
+  }
+}
+
+const placesOf = (scenario: Scenario, calm: Input, kind: EveryKind, steps: readonly Step[]): readonly Place[] => {
+  if (kind === "drop") {
+    return steps.flatMap(({ at, sent }) =>
+      sent.map(({ name, target }) => {
+        const message = name.slice(name.indexOf(" ") + 1)
+        return { name, after: `sends ${message}`, faults: () => [{ id: "f1", kind, target, at }] }
+      }),
+    )
+  }
+  const own = steps.filter(({ isClient }) => !isClient)
+  if (kind === "crash") return crashes(own, calm.calmAt)
+  const nodes = [...new Set(own.map(({ node }) => node))]
+  return own
+    .filter(({ at }) => at + 1 < calm.calmAt)
+    .map(({ node, at, before, what }, nth) => ({
+      name: `${node}: ${before} > ${what}`,
+      after: what,
+      faults: () => strike(scenario, calm, kind, [node, ...nodes.filter((each) => each !== node)], at + 1, nth),
+    }))
+}
+
+/** One of each class comes first, then a second one of each: what is new is tried before what is more of the same. */
+const newestFirst = (places: readonly Place[]): readonly Place["faults"][] => {
+  const seen = new Map<string, number>()
+  const rounds: Place["faults"][][] = []
+  for (const { name, faults } of places) {
+    const round = seen.get(name) ?? 0
+    seen.set(name, round + 1)
+    rounds[round] ??= []
+    rounds[round].push(faults)
+  }
+  return rounds.flat()
+}
+
+/**
+ * Everything of a kind that makes a difference in an input without faults: what each run has of it. With `after`, only what follows a step
+ * that reads so.
+ */
+export const everyFault = (
+  scenario: Scenario,
+  calm: Input,
+  kind: EveryKind,
+  after = "",
+): readonly Place["faults"][] => {
+  const recorded = run(scenario, calm, { digest: false, figures: false })
+  const places = placesOf(scenario, calm, kind, stepsOf(recorded))
+  recorded.trace.release()
+  return newestFirst(places.filter((place) => place.after.includes(after)))
+}
+
+const length = sayTime(lasting)
+
+const afterAnyStep = "right after any step of a node"
+
+/** What none of them is, and where they were tried. */
+const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>> = {
+  crash: [`single crash of ${length}`, "at any time in this scenario"],
+  pause: [`single pause of ${length}`, afterAnyStep],
+  isolate: [`single isolation of ${length}`, afterAnyStep],
+  drop: ["single lost message", "anywhere in this scenario"],
+  blackout: ["blackout", afterAnyStep],
+  burst: ["burst of as many faults as the design tolerates", afterAnyStep],
+}
+
+/** What is true where no run of them breaks an invariant, which is to be named after it. */
+export const claimOf = (kind: EveryKind, after?: string): string => {
+  const [what, where] = tried[kind]
+  return `no ${what}, ${after === undefined ? where : `at a step that matches “${after}”`}, violates`
+}
+
+const struck: Readonly<Record<EveryKind, string>> = {
+  crash:
+    `a node crashes between two of its steps, loses unsynced data, and restarts ${length} after the first step. ` +
+    "Any other crash time between the two steps, with the same restart time, gives the same run",
+  pause: `a node pauses for ${length} right after one of its steps. No other times were tried`,
+  isolate: `a node is isolated for ${length} right after one of its steps. No other times were tried`,
+  drop: "the network drops one message that a node or client sent before the recovery phase",
+  blackout:
+    "right after a step of one node, all nodes crash, lose unsynced data, and restart at once. " +
+    "No other times were tried",
+  burst:
+    `right after a step, a node crashes for ${length} and may lose its disk; as many other nodes as the design tolerates ` +
+    "crash with it, and clock errors are at their allowed maximum. No other times were tried",
+}
+
+/** What was played, as exactly as it can be said. */
+export const coveredBy = (kind: EveryKind, runs: number, planned: number): string =>
+  `the scenario without its scripted faults, and ${runs < planned ? `${runs - 1} of ` : ""}${plural(planned - 1, "run")} ` +
+  `in which ${struck[kind]}`

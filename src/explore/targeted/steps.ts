@@ -1,0 +1,109 @@
+/**
+ * The steps of a recorded run: all that a node does at one instant. Between two steps it does nothing that another node, a
+ * disk or a client could tell, so these are the instants at which a fault can make a difference.
+ *
+ * Steps that read alike (`gets Append, write, sync`) after steps that read alike are a class.
+ */
+
+import type { NodeInfo, RunResult } from "#run"
+import { turningPointsOf } from "#run"
+import { Kind } from "#sim"
+
+/** A message, as a fault may be aimed at it. */
+export interface SentMessage {
+  /** `a->b#key` */
+  readonly target: string
+  /** What it is called, without what is in it. */
+  readonly name: string
+}
+
+export interface Step {
+  readonly node: string
+  readonly isClient: boolean
+  /** In microseconds. */
+  readonly at: number
+  /** What happens, without what tells it from others of its class. */
+  readonly what: string
+  /** What happened at this node before. */
+  readonly before: string
+  readonly sent: readonly SentMessage[]
+  /** Whether messages arrive and nothing comes of them at once: who loses power then has lost nothing by it. */
+  readonly onlyHears: boolean
+  /** Whether somebody relies on it from here on: something leaves the node, or is durable. */
+  readonly isSaid: boolean
+  /** Whether something changes hands, as its system sees it: another node leads, a log is cut back. */
+  readonly isTurn: boolean
+}
+
+/** What a message, a fact, a call or a file is called, whichever it is. */
+const nameOf = (value: unknown): string => {
+  if (typeof value !== "object" || value === null) return ""
+  const { _tag, path, call, outcome } = value as Readonly<Record<string, unknown>>
+  if (typeof _tag === "string") return _tag
+  if (typeof path === "string") return path.replace(/\d+/g, "#")
+  return outcome === undefined ? nameOf(call) : `${nameOf(call)} ${nameOf(outcome)}`
+}
+
+const verbs: Partial<Record<Kind, string>> = {
+  [Kind.boot]: "starts",
+  [Kind.send]: "sends",
+  [Kind.deliver]: "gets",
+  [Kind.write]: "writes",
+  [Kind.sync]: "syncs",
+  [Kind.call]: "calls",
+  [Kind.return]: "returns",
+  [Kind.fact]: "",
+}
+
+/** A step whose entries are still being read. */
+interface Growing extends Omit<Step, "what"> {
+  readonly words: Set<string>
+  readonly sent: SentMessage[]
+  onlyHears: boolean
+  isSaid: boolean
+  isTurn: boolean
+}
+
+const said = (words: ReadonlySet<string>): string => [...words].join(", ")
+
+/** What nodes and clients do before faults have stopped, in the order of time. */
+export const stepsOf = (result: RunResult): readonly Step[] => {
+  const { trace, world, keyOf, input } = result
+  const isTurningPoint = turningPointsOf(result)
+  const latest: (Growing | undefined)[] = []
+  const steps: Growing[] = []
+  const stepAt = (node: number, at: number): Growing => {
+    const before = latest[node]
+    if (before?.at === at) return before
+    const { id, client } = world.nodes[node] as NodeInfo
+    const step = {
+      node: id,
+      isClient: client,
+      at,
+      before: before === undefined ? "" : said(before.words),
+      words: new Set<string>(),
+      sent: [],
+      onlyHears: true,
+      isSaid: false,
+      isTurn: false,
+    }
+    latest[node] = step
+    steps.push(step)
+    return step
+  }
+  for (const entry of trace) {
+    const { at, kind, node, peer, n, value } = entry
+    if (at >= input.calmAt) break
+    const verb = verbs[kind]
+    if (node < 0 || verb === undefined) continue
+    const step = stepAt(node, at)
+    step.words.add(`${verb} ${nameOf(value)}`.trim())
+    if (kind !== Kind.deliver) step.onlyHears = false
+    if (kind === Kind.send || kind === Kind.sync || kind === Kind.return) step.isSaid = true
+    if (isTurningPoint(entry)) step.isTurn = true
+    const [to, key] = [world.nodes[peer]?.id, kind === Kind.send ? keyOf(n) : undefined]
+    if (to === undefined || key === undefined) continue
+    step.sent.push({ target: `${step.node}->${to}#${key}`, name: `${step.node}->${to} ${nameOf(value)}` })
+  }
+  return steps.map(({ words, ...step }) => ({ ...step, what: said(words) }))
+}

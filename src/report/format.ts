@@ -1,0 +1,332 @@
+/** A report as text: at most sixty lines of eighty columns, but for the lines that are there to be pasted. Colour only adds. */
+
+import { operationName, type Verdict } from "#consistency"
+import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } from "#run"
+import { printable, widthOf } from "#text"
+import type { Patience } from "./analysis/deadline.ts"
+import type { ReportRow } from "./analysis/rows.ts"
+import { circled, drawRows, lanesOf, legend, ordinaryWidth } from "./analysis/space-time.ts"
+import type { Report } from "./report.ts"
+
+export interface ReportOptions {
+  readonly ascii?: boolean
+  readonly colour?: boolean
+  /** The most columns and lines; lines to paste may be longer. */
+  readonly width?: number
+  readonly height?: number
+  /** What the build line names, like `0.1.0`. */
+  readonly version?: string
+}
+
+const ordinaryHeight = 60
+const left = 10
+/** Less is said of everything else before the diagram has fewer rows than this. */
+const fewestRows = 12
+
+/** What happened in fewer runs than this, and what never did, says nothing of the others. */
+const tellingRuns = 25
+
+/** How much is said: the most of each kind, and the most lines for one of them. */
+export interface DetailLevel {
+  readonly choices: number
+  readonly asked: number
+  readonly faults: number
+  readonly reasons: number
+  readonly lines: number
+}
+
+/** From generous to scant; the last leaves room for the diagram whatever there is to say. */
+const detailLevels: readonly DetailLevel[] = [
+  { choices: 3, asked: 8, faults: 6, reasons: 8, lines: 3 },
+  { choices: 3, asked: 6, faults: 5, reasons: 8, lines: 2 },
+  { choices: 2, asked: 4, faults: 4, reasons: 6, lines: 2 },
+  { choices: 2, asked: 3, faults: 3, reasons: 5, lines: 1 },
+]
+export const leastDetail = detailLevels.at(-1) as DetailLevel
+
+const seconds = (millis: number): string =>
+  millis < 1000 ? `${Math.round(millis)} ms` : `${(millis / 1000).toFixed(1)} s`
+
+const ms = (micros: number): string => `${formatInstant(micros)} ms`
+
+type Lines = readonly string[]
+
+/** Tells a report section by section. */
+export class Teller {
+  readonly #report: Report
+  readonly #width: number
+  readonly #detail: DetailLevel
+
+  constructor(report: Report, width: number, detail: DetailLevel) {
+    this.#report = report
+    this.#width = width
+    this.#detail = detail
+  }
+
+  section(heading: string, words: string, most = this.#detail.lines): Lines {
+    return beside(` ${heading}`, words, this.#width, left, Math.min(most, this.#detail.lines))
+  }
+
+  head(): Lines {
+    const { invariant, scenario, seed, description, because, untolerated, design } = this.#report
+    const { choices, lines } = this.#detail
+    const where = `${scenario}, seed ${seed}`
+    const title = `✗ ${invariant}`
+    const gap = this.#width - widthOf(title) - widthOf(where)
+    return [
+      gap >= 2 ? `${title}${" ".repeat(gap)}${where}` : title,
+      ...beside("", description, this.#width, 2, lines),
+      ...beside("", `${because}.`, this.#width, 2, lines + 1),
+      ...(untolerated === undefined ? [] : beside(" VERDICT", untolerated, this.#width, left, 3)),
+      ...design
+        .slice(0, choices)
+        .flatMap(({ choice, value, description: does, sound }, nth) =>
+          this.section(nth === 0 ? "DESIGN" : "", `${choice}=${value} (instead of ${sound}): ${does}`),
+        ),
+      ...(design.length > choices ? this.section("", `and ${plural(design.length - choices, "other choice")}`) : []),
+    ]
+  }
+
+  found(): Lines {
+    const { found, minimal, operations, faults } = this.#report
+    const small = `${plural(operations, "operation")}, ${plural(faults.length, "fault")}`
+    const needed = minimal === true ? "; none can be removed" : ""
+    if (found === undefined) return this.section("FOUND", `in the given run: ${small}${needed}`, 2)
+    const { run, runs, how, millis, steps, shrunkAway: away, seenIn } = found
+    const where = `in run ${run + 1}${run === 0 ? "" : ` of ${runs}`}${how === undefined ? "" : ` (${how})`}`
+    const gone = [
+      ...(away !== undefined && away.operations > 0 ? [plural(away.operations, "operation")] : []),
+      ...(away !== undefined && away.faults > 0 ? [plural(away.faults, "fault")] : []),
+    ]
+    const kinds = away?.families.slice(0, 6).map(nameOfFault) ?? []
+    return this.section(
+      "FOUND",
+      `${where} after ${seconds(millis)}, shrunk in ${plural(steps, "step")} to ${small}${needed}` +
+        `${gone.length === 0 ? "" : `. Removed ${listed(gone)}`}` +
+        `${gone.length === 0 || kinds.length === 0 ? "" : ` (not needed: ${kinds.join(", ")})`}` +
+        `${seenIn === undefined ? "" : `. Seen in ${seenIn} of ${runs} runs`}`,
+      3,
+    )
+  }
+
+  workload(): Lines {
+    const { workload, operations } = this.#report
+    if (operations === 0) return this.section("WORKLOAD", "none: no client sends a request")
+    const told = workload.slice(-this.#detail.asked)
+    const lines = told.flatMap(({ id, client, at, call, answer, returnedAt }, nth) => {
+      const end = answer === undefined || returnedAt === undefined ? "no response yet" : `${answer} (${ms(returnedAt)})`
+      return this.section(
+        nth === 0 ? "WORKLOAD" : "",
+        `${operationName(id)}  ${client} at ${ms(at)}: ${call} → ${end}`,
+        2,
+      )
+    })
+    const others = operations - told.length
+    if (told.length === 0)
+      return this.section("WORKLOAD", `${plural(operations, "operation")}, none of them in the diagram`)
+    return others === 0 ? lines : [...lines, ...this.section("", `and ${others} more`)]
+  }
+
+  faults(): Lines {
+    const { faults } = this.#report
+    if (faults.length === 0) return this.section("FAULTS", "none")
+    const told = faults.filter(({ matters }) => matters).slice(0, this.#detail.faults)
+    const others = faults.length - told.length
+    return [
+      ...told.flatMap(({ number, words, description }, nth) =>
+        this.section(nth === 0 ? "FAULTS" : "", `${circled(number)} ${words}: ${description}`, 2),
+      ),
+      ...(others === 0 ? [] : this.section(told.length === 0 ? "FAULTS" : "", `and ${others} more`)),
+    ]
+  }
+
+  diagram(most: number): Lines {
+    const { cast, diagram } = this.#report
+    const rows = fewer(diagram.rows, most)
+    const lanes = lanesOf(cast, rows)
+    const quiet = cast.filter((id) => !lanes.includes(id))
+    const out = diagram.past - rows.filter(({ drawn }) => drawn !== "broken").length
+    const notes = [
+      ...(out > 0 ? [`${plural(out, "related event")} omitted`] : []),
+      ...(quiet.length > 0 ? [`no events shown for ${listed(quiet.slice(0, 6))}`] : []),
+    ]
+    return [
+      ...drawRows(cast, rows, this.#width),
+      `  ${legend}`,
+      ...(notes.length === 0 ? [] : beside("", `(${notes.join("; ")})`, this.#width, 2, 1)),
+    ]
+  }
+
+  rule(): Lines {
+    const { required, seen, at, since, told, calmAt, patience } = this.#report.rule
+    const when =
+      calmAt !== undefined
+        ? `checked ${endings[patience?.ended ?? "time"]} ${ms(at)}; faults stopped at ${ms(calmAt)}${waiting(calmAt, patience)}`
+        : since !== undefined && since < at
+          ? `violated at ${ms(since)}, detected at ${ms(at)} (${ms(at - since)} later)`
+          : `violated at ${ms(at)}${told ? ", in a response to a client" : ""}`
+    return [
+      ...(required === undefined ? [] : this.#ruling(" RULE     required", required)),
+      ...(seen === undefined ? [] : this.#ruling("          seen", seen)),
+      ...this.section(required === undefined && seen === undefined ? "RULE" : "", when, 4),
+    ]
+  }
+
+  #ruling(heading: string, words: string): Lines {
+    return beside(heading, words, this.#width, left + 10, Math.min(2, this.#detail.lines))
+  }
+
+  why(): Lines {
+    const { reasons, lines } = this.#detail
+    const why = this.#report.why.slice(-reasons)
+    // Minutes take more room than seconds.
+    const instant = Math.max(8, ...why.map(({ at }) => formatInstant(at).length))
+    return why.flatMap(({ at, what }, nth) =>
+      beside(
+        `${(nth === 0 ? " WHY" : "").padEnd(left - 4)}${formatInstant(at).padStart(instant)}`,
+        what,
+        this.#width,
+        left - 3 + instant,
+        Math.min(2, lines),
+      ),
+    )
+  }
+
+  nearest(): Lines {
+    const { nearest, repaired, searched, isGivenUp } = this.#report
+    const repair =
+      repaired === undefined
+        ? []
+        : this.section("", `${underSound[repaired.verdict]} \`${formatDesign(repaired.design)}\`.`, 2)
+    if (searched === 0) return []
+    if (nearest === undefined) {
+      const none = `No similar run that passes was found (${searched} tried${isGivenUp ? "; out of time" : ""}).`
+      return [...this.section("NEAREST", none, 2), ...repair]
+    }
+    const { here, there } = nearest.first ?? {}
+    const first = [
+      ...(here === undefined ? [] : [`failing run, ${ms(here.at)}: ${here.what}`]),
+      ...(there === undefined ? [] : [`passing run, ${ms(there.at)}: ${there.what}`]),
+    ]
+    return [
+      ...this.section("NEAREST", `The run passes if ${nearest.change}.`, 2),
+      ...(first.length === 0 ? [] : this.section("", `First difference: ${first.join("; ")}`, 2)),
+      ...this.#command(nearest),
+      ...repair,
+    ]
+  }
+
+  otherwise(): Lines {
+    const { otherwise } = this.#report
+    if (otherwise === undefined) return []
+    const { because } = otherwise
+    return [...this.section("ALSO", `Another run violates it differently: ${because}`, 2), ...this.#command(otherwise)]
+  }
+
+  #command({ replay }: { readonly replay?: string }): Lines {
+    return replay === undefined ? [] : [`${" ".repeat(left)}${replay}`]
+  }
+
+  coverage(): Lines {
+    const { coverage } = this.#report
+    if (coverage === undefined || coverage.runs < tellingRuns) return []
+    const { runs, exercised, fired, neverExercised, neverFired } = coverage
+    const counted = (all: readonly (readonly [string, number])[]) =>
+      all.map(([name, times]) => `${name} ${times}`).join(", ")
+    const never = [...neverExercised, ...neverFired.map(nameOfFault)]
+    return [
+      ...this.section("COVERAGE", `runs (of ${runs}) that checked each invariant: ${counted(exercised)}`, 3),
+      ...(fired.length === 0
+        ? []
+        : this.section("", `faults: ${counted(fired.map(([kind, times]) => [nameOfFault(kind), times]))}`, 2)),
+      ...(never.length === 0 ? [] : this.section("", `never checked or injected: ${never.join(", ")}`, 2)),
+    ]
+  }
+
+  end(version: string | undefined): Lines {
+    const { replay, rule, build } = this.#report
+    const at = `${Math.ceil(rule.at / 1000)}ms`
+    const screen = replay === undefined ? [] : replay.includes(" replay ") ? [`--tui --at ${at}`] : ["--tui"]
+    const again =
+      build.same === undefined ? "run once" : build.same ? "run twice, same trace" : "run twice, traces differ"
+    const name = version === undefined ? [] : [`snowglobe ${version}`]
+    const built = [...name, `format ${build.format}`, `digest ${build.digest.slice(0, 8)}`, again]
+    return [
+      `replay  ${replay ?? "too long for a token: --save FILE, then snowglobe replay FILE"}`,
+      ...screen.map(
+        (flags) => `        add ${flags} to open the terminal UI${flags.includes("at") ? " at the violation" : ""}`,
+      ),
+      cut(`build   ${built.join(" · ")}`, this.#width),
+      ...(build.parting === undefined ? [] : beside("", `${build.parting}.`, this.#width, left - 2, 4)),
+    ]
+  }
+}
+
+/** When something had not come true. */
+const endings: Readonly<Record<Patience["ended"], string>> = {
+  deadline: "at its deadline,",
+  silence: "when no events were left, at",
+  time: "when the run ended, at",
+}
+
+/** How to wait longer for what has not come true, and whether that helps. */
+const waiting = (calmAt: number, patience: Patience | undefined): string => {
+  const { later } = patience ?? {}
+  if (later === undefined) return ""
+  return later.isTrue
+    ? `. It becomes true by ${ms(later.at)}: set within: "${Math.ceil((later.at - calmAt) / 1_000_000)} seconds" to allow for that`
+    : `. It is still false at ${ms(later.at)}; if it needs longer, set its within option`
+}
+
+/** What the sound design makes of the same input. */
+const underSound: Readonly<Record<Verdict, string>> = {
+  holds: "Fix: the same run passes with",
+  violated: "The same run also fails with",
+  unknown: "The same run gives no verdict with",
+}
+
+const formatDesign = (design: Readonly<Record<string, string>>): string =>
+  Object.entries(design)
+    .map(([choice, value]) => `${choice}=${value}`)
+    .join(" ")
+
+/** The rows that matter most, no more than so many, in their order. */
+const fewer = (rows: readonly ReportRow[], most: number): readonly ReportRow[] => {
+  if (rows.length <= most) return rows
+  const kept = new Set(rows.toSorted((a, b) => a.rank - b.rank || b.entry - a.entry).slice(0, most))
+  return rows.filter((row) => kept.has(row))
+}
+
+const headings = /^ (VERDICT|DESIGN|FOUND|WORKLOAD|FAULTS|RULE|WHY|NEAREST|ALSO|COVERAGE)\b/
+
+/** Headings bold, what broke red: nothing that is not there without. */
+export const painted = (line: string): string =>
+  line
+    .replace(headings, (heading) => `\u001b[1m${heading}\u001b[22m`)
+    .replace(/✗ .*$|^(replay|build) /, (words) => (words.startsWith("✗") ? `\u001b[31m${words}\u001b[39m` : words))
+
+export const formatReport = (report: Report, options: ReportOptions = {}): readonly string[] => {
+  const { width = ordinaryWidth, height = ordinaryHeight } = options
+  const page = (detail: DetailLevel) => {
+    const teller = new Teller(report, width, detail)
+    const above = [...teller.head(), ...teller.found(), "", ...teller.workload(), ...teller.faults(), ""]
+    const below = [
+      "",
+      ...teller.rule(),
+      ...teller.why(),
+      ...teller.nearest(),
+      ...teller.otherwise(),
+      ...teller.coverage(),
+      "",
+    ]
+    const end = teller.end(options.version)
+    // The head of the diagram, the legend and the note below it.
+    const room = height - above.length - below.length - end.length - 3
+    return { room, lines: () => [...above, ...teller.diagram(Math.max(fewestRows, room)), ...below, ...end] }
+  }
+  const wanted = Math.min(fewestRows, report.diagram.rows.length)
+  const { lines } = detailLevels.map(page).find(({ room }) => room >= wanted) ?? page(leastDetail)
+  const plain = lines().map(printable)
+  const drawn = options.ascii === true ? asciiOnly(plain) : plain
+  return options.colour === true ? drawn.map(painted) : drawn
+}

@@ -1,0 +1,12 @@
+/** Explanations of runs: the reports of a violation and of a pass, timelines, and the differences between two runs. */
+export { partingOf } from "./analysis/divergence.ts"
+export { type Difference, diff } from "./diff/diff.ts"
+export { formatDiff } from "./diff/format.ts"
+export { readable } from "./diff/rows.ts"
+export type { Batch, Finding } from "./finding.ts"
+export { formatReport, type ReportOptions } from "./format.ts"
+export { formatPass, type Held } from "./passed.ts"
+export { loading, type Report, reportOf } from "./report.ts"
+export { formatSlide } from "./slide.ts"
+export { telemetryOf } from "./telemetry.ts"
+export { formatRun, formatStory } from "./timeline.ts"

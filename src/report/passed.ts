@@ -1,0 +1,159 @@
+/**
+ * The report of a pass, the mirror of a failure's: what nobody broke, how often each invariant was put to the test, which
+ * faults struck, and how near it came. A pass without evidence is none: what was hardly tested is *unknown*, and says so.
+ */
+
+import type { Margin, Verdict } from "#consistency"
+import { claimOf, coveredBy, type EveryKind, rarelyChecked, requiredIn } from "#explore"
+import type { Scenario } from "#run"
+import { asciiOnly, beside, formatInstant, inPart, listed, nameOfFault, plural } from "#run"
+import { printable } from "#text"
+import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
+
+/** A batch of runs that broke nothing. */
+export interface Held {
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly verdict: Exclude<Verdict, "violated">
+  readonly runs: number
+  /** The number of runs in which no check was skipped. */
+  readonly survivable: number
+  /** Why the verdict is unknown. */
+  readonly inconclusive?: string
+  /** In how many runs each invariant was put to the test. */
+  readonly exercised: Readonly<Record<string, number>>
+  /** How many faults of each kind changed something. */
+  readonly faultsFired: Readonly<Record<string, number>>
+  /** The choices of the design, as `--design` takes them. */
+  readonly design: Readonly<Record<string, string>>
+  /** Of each invariant that can say it, the nearest it came to being broken. */
+  readonly closest?: Readonly<Record<string, Margin>>
+  /** Of each kind of step that could be aimed at, how often it was struck. */
+  readonly steps?: Readonly<Record<string, number>>
+  /** Where single faults were played instead of storms, which, and how many runs that takes. */
+  readonly every?: EveryKind
+  /** Right after which steps they were, if not all. */
+  readonly after?: string
+  readonly planned?: number
+}
+
+const width = 80
+const left = 10
+const signs = { holds: "✔", unknown: "?" } as const
+
+/** How near an invariant came to being broken, as one line. */
+const formatMargin = (name: string, { what, at }: Margin): string => `${name}: ${what} (${formatInstant(at)} ms)`
+
+interface PassOptions {
+  readonly ascii?: boolean
+  /** Tells of this invariant alone, in as few lines as a slide can hold. */
+  readonly invariant?: string
+}
+
+/** An invariant that was checked in less than this share of the runs gets a warning, even if that is enough for a pass. */
+const fewRuns = 0.1
+
+/** What it means that no invariant was violated. */
+const verdictOf = (held: Held, invariant?: string): string => {
+  const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = held
+  if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
+  if (verdict === "unknown") {
+    return `no violation, but the result is inconclusive: ${inconclusive}`
+  }
+  const checked = Object.keys(exercised).filter((name) => exercised[name] !== 0)
+  if (every !== undefined) {
+    const all = Object.keys(exercised)
+    return `${claimOf(every, after)} ${all.length === 1 ? all[0] : checked.length < all.length ? "an invariant that was checked" : "an invariant"}`
+  }
+  const which =
+    invariant ??
+    (checked.length === Object.keys(exercised).length
+      ? "every invariant"
+      : "every invariant that the scenario is about")
+  return `no violation, and ${which} was checked; in ${plural(survivable, "run")} no check was skipped`
+}
+
+/** Names the invariants for which the pass is weak evidence. */
+const cautionOf = ({ runs, exercised }: Held, names: readonly string[]): string | undefined => {
+  const never = names.filter((name) => (exercised[name] ?? 0) === 0)
+  const rare = names.filter((name) => !never.includes(name) && (exercised[name] ?? 0) < runs * fewRuns)
+  const sentences = [
+    ...rare.map((name) => `${name} was checked in only ${exercised[name]} of ${runs} runs.`),
+    ...(never.length === 0 ? [] : [`No run checked ${listed(never)}.`]),
+  ]
+  return sentences.length === 0 ? undefined : sentences.join(" ")
+}
+
+/** Which steps were struck, and which never. */
+const aimedAt = ({ steps = {} }: Held): readonly string[] => {
+  const all = Object.entries(steps).sort(([, a], [, b]) => b - a)
+  const never = all.filter(([, times]) => times === 0).map(([step]) => step)
+  if (never.length === all.length) return []
+  const most = all.slice(0, Math.min(3, all.length - never.length)).map(([step, times]) => `${step} ${times}`)
+  return [
+    `at ${all.length - never.length} of ${plural(all.length, "kind")} of step; most often: ${most.join("; ")}`,
+    ...(never.length === 0 ? [] : [`never aimed at: ${never.join("; ")}`]),
+  ]
+}
+
+export const formatPass = (held: Held, options: PassOptions = {}): readonly string[] => {
+  const { scenario, seed, verdict, runs, exercised, faultsFired, design, closest = {} } = held
+  const { every, planned = runs } = held
+  const { ascii, invariant } = options
+  const section = (heading: string, words: string, most?: number) => beside(` ${heading}`, words, width, left, most)
+  const all = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
+    system.invariants.map(({ name, kind }) => ({ name: inPart(as, name), kind })),
+  )
+  // A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out.
+  const names = all.map(({ name }) => name).filter((name) => runs === 0 || Object.hasOwn(exercised, name))
+  const told = invariant === undefined ? names : [invariant]
+  const others = names.filter((name) => !told.includes(name))
+  const fewest = Math.min(...others.map((name) => exercised[name] ?? 0))
+  const thin = every === undefined ? rarelyChecked(scenario, held, requiredIn(scenario, held)) : []
+  const evidence = told.map((name) => {
+    const needs = thin.find((each) => each.name === name)?.needs
+    return `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
+  })
+  // A coverage goal (`sometimes`) is met by a single run.
+  const promises = told.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
+  const caution = verdict === "holds" ? cautionOf(held, promises) : undefined
+  const fired = Object.entries(faultsFired)
+    .filter(([, times]) => times > 0)
+    .sort(([, a], [, b]) => b - a)
+  const never = (Object.keys(faultKinds) as FaultKind[]).filter(
+    (kind) => !strikesOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
+  )
+  const chosen = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
+  const lines = [
+    `${signs[verdict]} ${scenario.name} ${verdict === "holds" ? "holds" : "is unknown"} in ${plural(runs, "run")}, seed ${seed}`,
+    ...beside("", scenario.summary, width, 2),
+    ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
+    ...section("VERDICT", verdictOf(held, invariant)),
+    ...(caution === undefined ? [] : section("CAUTION", caution)),
+    ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),
+    "",
+    " EVIDENCE checked in",
+    ...evidence,
+    ...(others.length === 0
+      ? []
+      : [`${plural(fewest, "run").padStart(12)}  or more: ${plural(others.length, "other invariant")}`]),
+    "",
+    ...(every === undefined
+      ? section(
+          "FAULTS",
+          fired.length === 0 ? "none" : fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", "),
+          invariant === undefined ? undefined : 2,
+        )
+      : []),
+    ...(every !== undefined || fired.length === 0 || never.length === 0 || invariant !== undefined
+      ? []
+      : section("", `never injected: ${never.map(nameOfFault).join(", ")}`)),
+    ...(invariant === undefined ? aimedAt(held) : []).flatMap((words, nth) =>
+      section(nth === 0 ? "AIMED" : "", words, 4),
+    ),
+    ...Object.entries(closest)
+      .filter(([name]) => told.includes(name))
+      .flatMap(([name, margin], nth) => section(nth === 0 ? "CLOSEST" : "", formatMargin(name, margin))),
+  ].map(printable)
+  return ascii === true ? asciiOnly(lines) : lines
+}

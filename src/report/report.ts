@@ -1,0 +1,375 @@
+/**
+ * The report of a failure, as plain data: what had to hold, how little it takes to break it, what happened, why, and the
+ * nearest run in which it holds. It is made from the recorded trace alone, so the same finding always has the same report.
+ */
+import { type InvariantKind, operationName, type Returned, type Verdict } from "#consistency"
+import type { Input, RunResult } from "#run"
+import {
+  builtInInvariants,
+  entryDescriber,
+  ifTimeAllows,
+  inPart,
+  legible,
+  replayCommand,
+  resolve,
+  run,
+  sayFaultAt,
+  sayUntolerated,
+  tokenOfRun,
+  withLoaded,
+} from "#run"
+import { Kind } from "#sim"
+import { type Fault, type FaultKind, faultKinds, faultShape, strikesOneMessage } from "#world"
+import { type Patience, patienceOf } from "./analysis/deadline.ts"
+import { partingOf } from "./analysis/divergence.ts"
+import { type Broken, proofOf, trailOf } from "./analysis/evidence.ts"
+import { effectsOf } from "./analysis/fault-effects.ts"
+import { type Cone, coneOf, wholePast, withMissing } from "./analysis/happened-before.ts"
+import { repaired, type Search, search } from "./analysis/nearest-passing.ts"
+import { type ReportRow, Rows } from "./analysis/rows.ts"
+import { circled, mostLanes, ordinaryWidth } from "./analysis/space-time.ts"
+import { type Reason, whyOf } from "./analysis/why.ts"
+import { sayTold } from "./diff/index.ts"
+import type { Batch, Finding } from "./finding.ts"
+
+/** A choice of the design that is not the sound default. */
+export interface Chosen {
+  readonly choice: string
+  readonly value: string
+  readonly description: string
+  readonly question: string
+  readonly sound: string
+  readonly soundSentence: string
+}
+
+export interface ToldOperation {
+  readonly id: string
+  readonly client: string
+  /** Microseconds: when it was called, or was to be, and when it returned. */
+  readonly at: number
+  readonly call: string
+  /** What the client was told; absent where it never returned. */
+  readonly answer?: string
+  readonly returnedAt?: number
+}
+
+export interface FaultEffect {
+  /** Its number in the report. */
+  readonly number: number
+  readonly id: string
+  readonly words: string
+  readonly description: string
+  /** What it did to the past of the violation. */
+  readonly effect: string
+  /** Whether the past of the violation has anything to do with it. */
+  readonly matters: boolean
+}
+
+export interface Coverage {
+  readonly runs: number
+  /** In how many runs each invariant was put to the test, the most often first. */
+  readonly exercised: readonly (readonly [name: string, runs: number])[]
+  readonly fired: readonly (readonly [kind: string, times: number])[]
+  readonly neverExercised: readonly string[]
+  readonly neverFired: readonly string[]
+}
+
+export interface Report {
+  readonly scenario: string
+  readonly seed: number
+  readonly invariant: string
+  readonly kind: InvariantKind
+  readonly description: string
+  readonly because: string
+  /** Set if the faults exceed what the design tolerates: a clause that says so, and names them. */
+  readonly untolerated?: string
+  readonly design: readonly Chosen[]
+  /** What differs from the scenario's size. */
+  readonly size: Readonly<Record<string, number>>
+  readonly found?: Omit<Batch, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
+    /** How many of each were drawn, and are not needed. */
+    readonly shrunkAway?: { readonly operations: number; readonly faults: number; readonly families: readonly string[] }
+  }
+  /** Whether leaving out any operation or fault makes it pass; absent where that was not tried. */
+  readonly minimal?: boolean
+  /** The operations that matter, and how many there are in all. */
+  readonly workload: readonly ToldOperation[]
+  readonly operations: number
+  readonly faults: readonly FaultEffect[]
+  readonly cast: readonly string[]
+  readonly diagram: {
+    readonly rows: readonly ReportRow[]
+    /** How many entries lie in the past of the violation. */
+    readonly past: number
+  }
+  readonly rule: {
+    readonly required?: string
+    readonly seen?: string
+    /** Microseconds: when it was judged to be broken, and since when it was, if that is known. */
+    readonly at: number
+    readonly since?: number
+    /** Whether it broke in what a client was told: then nobody had to look for it. */
+    readonly told: boolean
+    /** When faults had stopped, where that is when it was judged, and how long it had from there. */
+    readonly calmAt?: number
+    readonly patience?: Patience
+  }
+  readonly why: readonly Reason[]
+  readonly nearest?: {
+    readonly change: string
+    readonly first?: { readonly here?: { at: number; what: string }; readonly there?: { at: number; what: string } }
+    /** The command that plays the two side by side. */
+    readonly replay?: string
+  }
+  /** How many runs the search for the nearest pass took. */
+  readonly searched: number
+  readonly isGivenUp?: true
+  readonly repaired?: { readonly design: Readonly<Record<string, string>>; readonly verdict: Verdict }
+  /** Another reason for which the same invariant breaks, and the command that plays it. */
+  readonly otherwise?: { readonly because: string; readonly replay?: string }
+  readonly coverage?: Coverage
+  /** The command that plays it again; absent where it is too long for one. */
+  readonly replay?: string
+  readonly build: {
+    readonly format: number
+    readonly digest: string
+    /** Whether a second run left the same trace; absent where there was none. */
+    readonly same?: boolean
+    /** Where it did not, and why that may be. */
+    readonly parting?: string
+  }
+}
+
+/** The most operations that are listed, and rows that are drawn. */
+const mostAsked = 8
+const mostRows = 30
+
+const chosenOf = ({ scenario, input }: Finding): readonly Chosen[] =>
+  resolve(scenario, input).flatMap(({ as, system, design }) =>
+    Object.entries(design).flatMap(([choice, value]): readonly Chosen[] => {
+      const about = system.designs[choice]
+      const sound = about?.default
+      if (about === undefined || sound === undefined || sound === value) return []
+      return [
+        {
+          choice: inPart(as, choice),
+          value,
+          description: about.values[value]?.description ?? "",
+          question: about.description,
+          sound,
+          soundSentence: about.values[sound]?.description ?? "",
+        },
+      ]
+    }),
+  )
+
+/** What was asked, those first that the diagram shows, in the order of the input. */
+const askedOf = (
+  { result, input, scenario }: Finding,
+  rows: readonly ReportRow[],
+  last: number,
+): readonly ToldOperation[] => {
+  const say = entryDescriber(result)
+  const timed = legible(input)
+  const parts = resolve(scenario, input)
+  const drawn = new Set(rows.map(({ entry }) => entry))
+  const answers = new Map<string, { readonly answer: string; readonly returnedAt: number }>()
+  const seen = new Set<string>()
+  const calledAt = new Map<string, number>()
+  for (let index = 0; index <= last; index++) {
+    const entry = result.trace.entry(index)
+    if (entry.kind !== Kind.call && entry.kind !== Kind.return) continue
+    const { id } = entry.value as Returned
+    if (drawn.has(index)) seen.add(id)
+    if (entry.kind === Kind.return)
+      answers.set(id, { answer: say(entry).slice(operationName(id).length + 2), returnedAt: entry.at })
+    else calledAt.set(id, entry.at)
+  }
+  const { operations } = input
+  const shown = operations.length <= mostAsked ? operations : operations.filter(({ id }) => seen.has(id))
+  const inTime = shown
+    .map((operation) => ({ ...operation, at: calledAt.get(operation.id) ?? operation.at }))
+    .toSorted((a, b) => a.at - b.at)
+  return inTime.slice(-mostAsked).map(({ id, client, at, call }) => {
+    const part = parts.find(({ clients }) => clients.some((each) => each.id === client))
+    return { id, client, at, call: timed(part?.system.say(call, undefined, part.parameters) ?? ""), ...answers.get(id) }
+  })
+}
+
+const faultEffectsOf = ({ input }: Finding, cone: Cone, effects: ReadonlyMap<string, string>): readonly FaultEffect[] =>
+  input.faults.map((fault: Fault, nth) => ({
+    number: nth + 1,
+    id: fault.id,
+    words: sayFaultAt(fault),
+    description: faultShape(fault.kind).description,
+    effect: effects.get(fault.id) ?? "",
+    matters: cone.faults.has(fault.id),
+  }))
+
+const shrunkAway = (from: Input, to: Input) => ({
+  operations: from.operations.length - to.operations.length,
+  faults: from.faults.length - to.faults.length,
+  families: [...new Set(from.faults.map(({ kind }) => kind))].filter(
+    (kind) => !to.faults.some((fault) => fault.kind === kind),
+  ),
+})
+
+const coverageOf = ({ runs, exercised, faultsFired }: Batch): Coverage => ({
+  runs,
+  exercised: Object.entries(exercised).sort(([, a], [, b]) => b - a),
+  fired: Object.entries(faultsFired)
+    .filter(([, times]) => times > 0)
+    .sort(([, a], [, b]) => b - a),
+  neverExercised: Object.keys(exercised).filter((name) => exercised[name] === 0),
+  // A single message is named by a key that only a trace knows: no storm draws one.
+  neverFired: (Object.keys(faultKinds) as FaultKind[]).filter(
+    (kind) => !strikesOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
+  ),
+})
+
+const foundOf = ({ batch, input }: Finding): Pick<Report, "found" | "coverage"> => {
+  if (batch === undefined) return {}
+  const { run, runs, how, millis, steps, seenIn, drawnFrom } = batch
+  return {
+    found: {
+      run,
+      runs,
+      ...(how !== undefined && { how }),
+      millis,
+      steps,
+      ...(seenIn !== undefined && { seenIn }),
+      ...(drawnFrom !== undefined && { shrunkAway: shrunkAway(drawnFrom, input) }),
+    },
+    coverage: coverageOf(batch),
+  }
+}
+
+const otherwiseOf = ({ scenario, batch }: Finding): Pick<Report, "otherwise"> => {
+  if (batch?.otherwise === undefined) return {}
+  const { because, input } = batch.otherwise
+  const replay = replayCommand(run(scenario, input, { keep: "nothing" }))
+  return { otherwise: { because: legible(input)(because), ...(replay !== undefined && { replay }) } }
+}
+
+const nearestOf = (
+  finding: Finding,
+  cone: Cone,
+  trail: ReadonlySet<number>,
+): Pick<Report, "nearest" | "minimal" | "searched" | "isGivenUp" | "repaired"> & Pick<Search, "needed"> => {
+  // The search takes longest: it comes last, and has what time is left.
+  const repair = ifTimeAllows(() => repaired(finding))
+  const { neighbour, minimal, needed, runs, isGivenUp } = search(finding, cone, trail)
+  const counted = {
+    searched: runs + (repair === undefined ? 0 : 1),
+    ...(minimal !== undefined && { minimal }),
+    ...(needed !== undefined && { needed }),
+    ...(isGivenUp && { isGivenUp }),
+    ...(repair !== undefined && { repaired: repair }),
+  }
+  if (neighbour === undefined) return counted
+  const { change, result, first } = neighbour
+  const told = (which: "a" | "b") => {
+    const each = first?.[which]
+    return each === undefined ? undefined : { at: each.at, what: sayTold(each) }
+  }
+  const [here, there] = [told("a"), told("b")]
+  const [ours, theirs] = [tokenOfRun(finding.result, finding.invariant), tokenOfRun(result)]
+  return {
+    ...counted,
+    nearest: {
+      change: changeOf(finding, change),
+      ...(first !== undefined && {
+        first: { ...(here !== undefined && { here }), ...(there !== undefined && { there }) },
+      }),
+      ...(ours !== undefined && theirs !== undefined && { replay: `npx snowglobe diff ${ours} ${theirs}` }),
+    },
+  }
+}
+
+const changeOf = (
+  { input }: Finding,
+  { id, of, how }: { readonly id: string; readonly of: "fault" | "operation"; readonly how: string },
+): string => {
+  if (of === "operation") return `operation ${operationName(id)} ${how}`
+  const number = input.faults.findIndex((fault) => fault.id === id) + 1
+  return `fault ${circled(number)} ${how}`
+}
+
+/**
+ * `alone` tells of this run only, at once: it plays no other, neither to find the nearest pass nor to see whether it is the same. So it is where
+ * the run was stopped: it was too long for others, and they would be other runs.
+ */
+export const reportOf = (finding: Finding, options: { readonly alone?: boolean } = {}): Report => {
+  const { scenario, input, result, invariant } = finding
+  const alone = options.alone === true || result.outcome === "stopped"
+  const broken = result.invariants.find(
+    (each): each is Broken => inPart(each.part, each.name) === invariant && each.violation !== undefined,
+  )
+  if (broken === undefined) throw new Error(`This run does not violate ${invariant}: there is nothing to report.`)
+  const { violation } = broken
+  const { trace } = result
+  const timed = legible(input)
+  const proof = proofOf(broken)
+  const past = proof.length === 0 ? wholePast(result, violation.entry) : coneOf(result, [...proof, violation.entry])
+  const played = alone ? {} : twice(result)
+  // Next to a run that lets no time pass there are others, and each takes a second.
+  const isSearched = !alone && broken.name !== builtInInvariants.busy.name
+  const { needed, ...near } = isSearched ? nearestOf(finding, past, trailOf(trace, proof)) : { searched: 0 }
+  // What is left after shrinking matters. If nobody has tried, any fault may, where none shows in the past of the violation.
+  const mayMatter = finding.batch !== undefined || past.faults.size === 0
+  const cone = withMissing(result, past, violation.entry, (fault) => needed?.has(fault) ?? mayMatter)
+  const numbers = new Map(input.faults.map(({ id }, nth) => [id, nth + 1]))
+  const effects = effectsOf(result, cone, violation.entry)
+  const rows = new Rows(result, broken, cone, numbers).choose(mostRows, mostLanes(ordinaryWidth))
+  const replay = replayCommand(result, finding.invariant)
+  return {
+    scenario: scenario.name,
+    seed: input.seed,
+    invariant,
+    kind: broken.kind,
+    description: broken.description,
+    because: timed(violation.because),
+    ...(broken.untolerated !== undefined && { untolerated: sayUntolerated(broken.untolerated) }),
+    design: chosenOf(finding),
+    size: input.size,
+    ...foundOf(finding),
+    workload: askedOf(finding, rows, violation.entry),
+    operations: input.operations.length,
+    faults: faultEffectsOf(finding, cone, effects),
+    cast: result.world.nodes.map(({ id }) => id),
+    diagram: { rows, past: cone.size },
+    rule: {
+      ...(violation.required !== undefined && { required: timed(violation.required) }),
+      ...(violation.seen !== undefined && { seen: timed(violation.seen) }),
+      at: violation.at,
+      ...(violation.since !== undefined && { since: trace.entry(violation.since).at }),
+      told: broken.kind === "always" && trace.entry(violation.entry).kind === Kind.return,
+      ...(broken.kind === "eventually" && { calmAt: input.calmAt, patience: patienceOf(result, broken, alone) }),
+    },
+    why: whyOf(result, broken, cone, numbers, effects),
+    ...near,
+    ...otherwiseOf(finding),
+    ...(replay !== undefined && { replay }),
+    build: { format: input.format, digest: result.digest, ...played },
+  }
+}
+
+/** What a second run of the input says of the first: nothing where that takes too long. */
+const twice = (result: RunResult): Pick<Report["build"], "same" | "parting"> => {
+  const again = ifTimeAllows(() => ({ parting: partingOf(result) }))
+  if (again === undefined) return {}
+  const { parting } = again
+  return parting === undefined ? { same: true } : { same: false, parting }
+}
+
+/** A report whose lines play runs again where scenarios of the user's own had to be loaded, too. */
+export const loading = (report: Report, load: readonly string[]): Report => {
+  const loaded = <A extends { readonly replay?: string }>(told: A): A =>
+    told.replay === undefined ? told : { ...told, replay: withLoaded(told.replay, load) }
+  const { nearest, otherwise } = report
+  return {
+    ...loaded(report),
+    ...(nearest && { nearest: loaded(nearest) }),
+    ...(otherwise && { otherwise: loaded(otherwise) }),
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * A run as OpenTelemetry has it: a trace for each operation and each fault, and how long requests took, so that dashboards that people
+ * use show it. What nodes ask each other without a client behind it has no trace, but counts.
+ */
+import type { MetricsData } from "effect/observability/OtlpMetrics"
+import { entriesToAttributes, make as resourceOf } from "effect/observability/OtlpResource"
+import type { ResourceSpan, TraceData } from "effect/observability/OtlpTracer"
+import type { Called, Returned } from "#consistency"
+import type { RunResult } from "#run"
+import { entryDescriber, sayFault } from "#run"
+import { type Entry, Kind, reasons } from "#sim"
+import { type Fault, MessageKind } from "#world"
+
+/** Seconds: those that OpenTelemetry recommends for requests. */
+const bounds = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]
+const cumulative = 2
+/** How often metrics are told, in microseconds. */
+const second = 1_000_000
+
+const spanKind = { internal: 1, server: 2, client: 3, producer: 4 } as const
+type Span = ResourceSpan["scopeSpans"][number]["spans"][number]
+
+/** A span that goes on. */
+interface Open {
+  readonly node: string
+  readonly name: string
+  readonly kind: keyof typeof spanKind
+  /** The entries with which its trace begins, and itself; and the one in which it is. */
+  readonly root: number
+  readonly entry: number
+  readonly parent: number | undefined
+  readonly at: number
+  readonly attributes: Readonly<Record<string, string>>
+  endsAt?: number
+  error?: string
+}
+
+/** What a message or a call is, without what is in it. */
+const nameOf = (message: unknown): string => {
+  const { _tag, call } = (message ?? {}) as { readonly _tag?: unknown; readonly call?: unknown }
+  return _tag === "Forward" ? nameOf(call) : typeof _tag === "string" ? _tag : typeof message
+}
+
+/** How long requests took so far. */
+interface Series {
+  readonly node: string
+  readonly attributes: Readonly<Record<string, string>>
+  readonly buckets: number[]
+  count: number
+  sum: number
+}
+
+export interface Telemetry {
+  readonly traces: TraceData
+  readonly metrics: MetricsData
+}
+
+/** `endsAt`: when the run has ended, in milliseconds since 1970. Dashboards show what has just been. */
+export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
+  const { trace, world, scenario, input, digest, virtualMicros } = result
+  const say = entryDescriber(result)
+  const nodeOf = (index: number): string => world.nodes[index]?.id ?? "faults"
+  const nanos = (micros: number): string => `${Math.round(endsAt * 1000 + micros - virtualMicros)}000`
+  const hex = (index: number): string => (index + 1).toString(16).padStart(16, "0")
+
+  const spans: Open[] = []
+  /** The span in which an entry happened, and those that a request or a message has opened. */
+  const within: (Open | undefined)[] = []
+  const opened = new Map<number, Open>()
+  /** Requests that were received, and answers with the request that each is for. */
+  const received = new Map<number, Entry>()
+  const requests = new Map<number, number>()
+
+  const series = new Map<string, Series>()
+  const points: { readonly series: Series; readonly at: number; readonly told: Omit<Series, "node" | "attributes"> }[] =
+    []
+  const changed = new Set<Series>()
+  const tell = (at: number) => {
+    for (const each of changed) {
+      points.push({ series: each, at, told: { buckets: [...each.buckets], count: each.count, sum: each.sum } })
+    }
+    changed.clear()
+  }
+  const took = (node: string, attributes: Series["attributes"], micros: number) => {
+    const key = JSON.stringify([node, attributes])
+    const own = series.get(key) ?? { node, attributes, buckets: [...bounds, 0].map(() => 0), count: 0, sum: 0 }
+    series.set(key, own)
+    const bucket = bounds.findIndex((bound) => micros / second <= bound)
+    const place = bucket < 0 ? bounds.length : bucket
+    own.buckets[place] = (own.buckets[place] ?? 0) + 1
+    own.count++
+    own.sum += micros / second
+    changed.add(own)
+  }
+
+  const open = (entry: Entry, kind: Open["kind"], name: string, parent: Open | undefined): Open => {
+    const { index, node, at } = entry
+    const attributes = { "snowglobe.says": say(entry) }
+    const root = parent?.root ?? index
+    const span = { node: nodeOf(node), name, kind, root, entry: index, parent: parent?.entry, at, attributes }
+    spans.push(span)
+    opened.set(index, span)
+    return span
+  }
+  const close = (index: number | undefined, at: number, error?: string) => {
+    const span = index === undefined ? undefined : opened.get(index)
+    if (span === undefined) return
+    span.endsAt = at
+    if (error !== undefined) span.error = error
+  }
+  /** The request that a node answers. */
+  const answeredBy = ({ node, peer, cause }: Entry): Entry | undefined => {
+    for (let index = cause; index >= 0; index = trace.entry(index).cause) {
+      const request = received.get(index)
+      if (request?.node === node && request.peer === peer) return request
+    }
+    return undefined
+  }
+
+  let told = second
+  for (const entry of trace) {
+    const { index, at, kind, detail, node, cause, value } = entry
+    for (; at >= told; told += second) tell(told)
+    const outer = cause < 0 ? undefined : within[cause]
+    let inner = outer
+    if (kind === Kind.call) {
+      inner = open(entry, "client", nameOf((value as Called).call), outer)
+    } else if (kind === Kind.return) {
+      const { call, outcome } = value as Returned
+      close(cause, at, outcome._tag === "ok" ? undefined : `${outcome._tag}: ${outcome.reason}`)
+      const method = { "rpc.method": nameOf(call), "snowglobe.outcome": outcome._tag }
+      if (cause >= 0) took(nodeOf(node), method, at - trace.entry(cause).at)
+    } else if (kind === Kind.send && detail !== MessageKind.answer) {
+      if (outer) inner = open(entry, detail === MessageKind.request ? "client" : "producer", nameOf(value), outer)
+    } else if (kind === Kind.send) {
+      const request = answeredBy(entry)
+      if (request !== undefined) {
+        requests.set(index, request.cause)
+        close(request.index, at)
+        took(nodeOf(node), { "rpc.method": nameOf(request.value) }, at - request.at)
+      }
+    } else if (kind === Kind.deliver && detail === MessageKind.request) {
+      received.set(index, { ...entry })
+      if (outer) inner = open(entry, "server", nameOf(value), outer)
+    } else if (kind === Kind.deliver) {
+      close(detail === MessageKind.answer ? requests.get(cause) : cause, at)
+    } else if (kind === Kind.drop) {
+      close(requests.get(cause) ?? cause, at, reasons[detail])
+    } else if (kind === Kind.fault) {
+      open(entry, "internal", sayFault(value as Fault), undefined)
+    } else if (kind === Kind.heal) {
+      close(cause, at)
+    }
+    within[index] = inner
+  }
+  tell(virtualMicros)
+
+  const scope = { name: "snowglobe" }
+  const resource = (serviceName: string) =>
+    resourceOf({ serviceName, attributes: { "snowglobe.scenario": scenario.name, "snowglobe.seed": input.seed } })
+  const spanOf = ({ name, kind, root, entry, parent, at, attributes, endsAt: end, error }: Open): Span => ({
+    traceId: `${digest}${hex(root)}`,
+    spanId: hex(entry),
+    parentSpanId: parent === undefined ? undefined : hex(parent),
+    name,
+    kind: spanKind[kind],
+    startTimeUnixNano: nanos(at),
+    endTimeUnixNano: nanos(end ?? virtualMicros),
+    attributes: entriesToAttributes(Object.entries(attributes)),
+    droppedAttributesCount: 0,
+    events: [],
+    droppedEventsCount: 0,
+    status: error === undefined ? { code: 0 } : { code: 2, message: error },
+    links: [],
+    droppedLinksCount: 0,
+  })
+  return {
+    traces: {
+      resourceSpans: Array.from(
+        Map.groupBy(spans, ({ node }) => node),
+        ([node, own]) => ({ resource: resource(node), scopeSpans: [{ scope, spans: own.map(spanOf) }] }),
+      ),
+    },
+    metrics: {
+      resourceMetrics: Array.from(
+        Map.groupBy(points, (point) => point.series.node),
+        ([node, own]) => ({
+          resource: resource(node),
+          scopeMetrics: [
+            {
+              scope,
+              metrics: [
+                {
+                  name: "rpc.call.duration",
+                  description:
+                    "How long requests took: of clients' operations until they ended, of others until they were answered.",
+                  unit: "s",
+                  histogram: {
+                    aggregationTemporality: cumulative,
+                    dataPoints: own.map(({ series: { attributes }, at, told: { buckets, count, sum } }) => ({
+                      attributes: entriesToAttributes(Object.entries(attributes)),
+                      startTimeUnixNano: nanos(0),
+                      timeUnixNano: nanos(at),
+                      count,
+                      sum,
+                      bucketCounts: buckets,
+                      explicitBounds: bounds,
+                    })),
+                  },
+                },
+              ],
+            },
+          ],
+        }),
+      ),
+    },
+  }
+}

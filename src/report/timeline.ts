@@ -1,0 +1,178 @@
+/** A run told as text: what befell the world, what came of it, which invariants held, and what was measured. */
+
+import type { RunResult } from "#run"
+import {
+  asciiOnly,
+  entryDescriber,
+  few,
+  formatInstant,
+  inPart,
+  isNotable,
+  legible,
+  nameOfFault,
+  plural,
+  replayLine,
+  resolve,
+  sayUntolerated,
+} from "#run"
+import { type Entry, Kind, reasons } from "#sim"
+import { padEnd, printable, widthOf } from "#text"
+
+export interface FormatOptions {
+  readonly ascii?: boolean
+  /** Tells only what happened up to this instant, in microseconds. */
+  readonly at?: number
+  /** Tells everything that happened, instead of the turning points. */
+  readonly trace?: boolean
+  /** The files that were loaded for it: the line that plays it again loads them, too. */
+  readonly load?: readonly string[]
+  /** The invariant that a report tells of, below: what that says is not said here. */
+  readonly reported?: string
+}
+
+const signs = { holds: "✔", violated: "✗", unknown: "?" } as const
+
+/** The choices of a design that differ from the system's defaults. */
+const designOf = ({ scenario, input }: RunResult): readonly string[] =>
+  resolve(scenario, input).flatMap(({ as, system, design }) =>
+    Object.entries(design)
+      .filter(([choice, value]) => system.designs[choice]?.default !== value)
+      .map(([choice, value]) => `${inPart(as, choice)}=${value}`),
+  )
+
+/** Whether somebody was answered who did not wait any more. */
+const isLateAnswer = ({ kind, detail }: Entry): boolean => kind === Kind.drop && reasons[detail] === "answer too late"
+
+/** What happened between two entries that are worth a line: how many calls were answered, and how. */
+class Tally {
+  #ok = 0
+  #refused = 0
+  #unknown = 0
+  #late = 0
+  #lost = 0
+
+  see(entry: Entry): void {
+    if (isLateAnswer(entry)) this.#late++
+    else if (entry.kind === Kind.drop) this.#lost++
+    if (entry.kind !== Kind.return) return
+    const { _tag } = (entry.value as { readonly outcome: { readonly _tag: "ok" | "refused" | "unknown" } }).outcome
+    if (_tag === "ok") this.#ok++
+    else if (_tag === "refused") this.#refused++
+    else this.#unknown++
+  }
+
+  /** One line, and a new start. */
+  take(): string | undefined {
+    const parts = [
+      this.#ok > 0 ? `${plural(this.#ok, "call")} succeeded` : "",
+      this.#refused > 0 ? `${this.#refused} refused` : "",
+      this.#unknown > 0 ? `${this.#unknown} with unknown outcome` : "",
+      this.#late > 0 ? `${plural(this.#late, "response")} too late` : "",
+      this.#lost > 0 ? `${plural(this.#lost, "message")} lost` : "",
+    ].filter((part) => part !== "")
+    this.#ok = 0
+    this.#refused = 0
+    this.#unknown = 0
+    this.#late = 0
+    this.#lost = 0
+    return parts.length === 0 ? undefined : parts.join(", ")
+  }
+}
+
+/** The turning points of a run, one line each, with what clients were told in between. */
+export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
+  const say = entryDescriber(result)
+  const notable = isNotable(result)
+  const violations = Map.groupBy(
+    result.invariants.filter((each) => each.violation !== undefined),
+    ({ violation }) => violation?.entry,
+  )
+  const tally = new Tally()
+  const lines: string[] = []
+  const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
+  const line = (time: string, who: string, what: string) =>
+    lines.push(`${time.padStart(10)}  ${padEnd(who, width)}${what}`.trimEnd())
+  const summary = () => {
+    const between = tally.take()
+    if (between !== undefined) line("", "", `· ${between}`)
+  }
+  for (const entry of result.trace) {
+    if (entry.at > at) break
+    tally.see(entry)
+    if (notable(entry)) {
+      summary()
+      line(`${formatInstant(entry.at)} ms`, result.world.nodes[entry.node]?.id ?? "", say(entry))
+    }
+    for (const { part, name, violation } of violations.get(entry.index) ?? []) {
+      summary()
+      line(`${formatInstant(entry.at)} ms`, "✗", `${inPart(part, name)}: ${violation?.because}`)
+    }
+  }
+  summary()
+  return lines.map(legible(result.input))
+}
+
+/** Every entry of a run, one line each: when, where, and what happened; messages with their other end. */
+const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
+  const say = entryDescriber(result)
+  const nameOf = (node: number) => result.world.nodes[node]?.id ?? ""
+  const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
+  const lines: string[] = []
+  for (const entry of result.trace) {
+    const { at, kind, node, peer } = entry
+    if (at > until) break
+    const other = kind === Kind.send ? ` → ${nameOf(peer)}` : kind === Kind.deliver ? ` ← ${nameOf(peer)}` : ""
+    lines.push(`${`${formatInstant(at)} ms`.padStart(10)}  ${padEnd(nameOf(node), width)}${say(entry)}${other}`)
+  }
+  return lines
+}
+
+/** Each invariant with its verdict, how often it was put to the test, and what is not plain from that. */
+const invariantLines = ({ invariants, trace }: RunResult, reported: string | undefined): readonly string[] => {
+  let late = 0
+  for (const entry of trace) if (isLateAnswer(entry)) late++
+  const untested = late === 0 ? "" : `: ${plural(late, "response")} arrived too late; give client() a longer timeout`
+  return invariants.flatMap(
+    ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {
+      const times = exercised === 0 ? "" : `${exercised}×`
+      const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
+      const excuse = untolerated === undefined ? [] : [`      ${sayUntolerated(untolerated)}`]
+      if (inPart(part, name) === reported) return [head, ...excuse]
+      if (violation !== undefined)
+        return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`, ...excuse]
+      if (verdict === "unknown")
+        return [head, `      ${waits ?? (exercised === 0 ? `never checked${untested}` : "unknown")}`]
+      return closest === undefined
+        ? [head]
+        : [head, `      closest to a violation at ${formatInstant(closest.at)} ms: ${closest.what}`]
+    },
+  )
+}
+
+/** A run as a story of the turning points, the invariants, and the figures. */
+export const formatRun = (result: RunResult, options: FormatOptions = {}): readonly string[] => {
+  const { scenario, input, world } = result
+  const design = designOf(result)
+  const fired = Object.entries(result.faultsFired)
+  const servers = world.nodes.filter(({ client }) => !client).map(({ id }) => id)
+  const clients = world.nodes.filter(({ client }) => client).length
+  const lines = [
+    `${scenario.name} · seed ${input.seed} · ${few(servers)} and ${plural(clients, "client")}`,
+    `${scenario.summary}`,
+    ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
+    "",
+    ...(options.trace === true ? formatTrace : formatStory)(result, options.at),
+    "",
+    ...invariantLines(result, options.reported).map(legible(input)),
+    "",
+    ...result.figures.map(({ name, value, unit }) => `  ${padEnd(name, 32)} ${value} ${unit}`.trimEnd()),
+    "",
+    ...(fired.length === 0
+      ? []
+      : [`  faults: ${fired.map(([kind, times]) => `${nameOfFault(kind)} ${times}`).join(", ")}`, ""]),
+    ...(result.defect === undefined ? [] : [`no verdict because of an error: ${result.defect}`]),
+    `${signs[result.verdict]} ${result.verdict} after ${formatInstant(result.virtualMicros)} ms, digest ${result.digest}`,
+    ...(options.reported === undefined ? [replayLine(result, options.load ?? [])] : []),
+  ].map(printable)
+  return options.ascii === true ? asciiOnly(lines) : lines
+}

@@ -1,0 +1,165 @@
+/**
+ * The fault budget: how many nodes may be down or damaged, and how wrong clocks may be, according to a system's `tolerates`.
+ * A violation under faults that exceed the budget is still reported, but searches do not count it against the design.
+ */
+import type { Assumption } from "#consistency"
+import type { Budget } from "#kit"
+import { endOf, type Fault, type FaultKind, faultShape, groupsOf, linkEnds, plannedLength } from "#world"
+import type { ResolvedPart } from "../resolve.ts"
+import type { Input } from "./input.ts"
+
+interface Absence {
+  readonly fault: Fault
+  readonly nodes: readonly string[]
+  readonly from: number
+  readonly until: number
+}
+
+/** From this share on a lossy link counts as a cut one, in thousandths. */
+const asGoodAsCut = 500
+/** From this delay on a link counts as a cut one, in microseconds. */
+const asGoodAsSilent = 200_000
+
+const linkAbsence = (fault: Fault, ids: readonly string[]): readonly string[] => {
+  const [from, to] = linkEnds(fault.target) ?? ["*", "*"]
+  if (from === "*" && to === "*") return ids
+  // A link between a client and a node takes neither from the others; of two nodes one is as good as gone.
+  const ends = [from, to].filter((end) => ids.includes(end))
+  const wild = from === "*" || to === "*"
+  return wild || ends.length === 2 ? ends.slice(-1) : []
+}
+
+/** Which nodes of a part a fault takes away, as far as a majority can tell. */
+const takesAway = (fault: Fault, part: ResolvedPart): readonly string[] => {
+  const ids = part.nodes.map(({ id }) => id)
+  const inRegion = part.nodes.filter(({ region }) => region === fault.target).map(({ id }) => id)
+  switch (fault.kind) {
+    case "partition": {
+      const [left, right] = (groupsOf(fault.target) ?? [[], []]).map((side) => side.filter((id) => ids.includes(id)))
+      return (left?.length ?? 0) <= (right?.length ?? 0) ? (left ?? []) : (right ?? [])
+    }
+    case "loss":
+    case "corrupt":
+      return (fault.value ?? 0) >= asGoodAsCut ? linkAbsence(fault, ids) : []
+    case "latency":
+      return (fault.value ?? 0) >= asGoodAsSilent ? linkAbsence(fault, ids) : []
+    case "cut":
+    case "clog":
+      return linkAbsence(fault, ids)
+    case "swizzle":
+      return fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
+    case "power":
+    case "sever":
+      return inRegion
+    case "degrade":
+      return (fault.value ?? 0) >= asGoodAsSilent ? inRegion : []
+    case "isolate":
+    case "crash":
+    case "bounce":
+    case "pause":
+    case "stop":
+    case "full":
+    case "stall":
+    case "wipe":
+    case "rot":
+    case "misdirect":
+    case "lie":
+      return ids.includes(fault.target) ? [fault.target] : []
+    default:
+      return []
+  }
+}
+
+const isDamage = (fault: Fault): boolean => faultShape(fault.kind).class === "damage"
+
+const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number): readonly Absence[] =>
+  faults.flatMap((fault): readonly Absence[] => {
+    const ids = part.nodes.map(({ id }) => id)
+    if (fault.kind === "upgrade") {
+      const nodes = fault.target === "*" ? ids : fault.target.split("+").filter((id) => ids.includes(id))
+      const slice = plannedLength(fault, calmAt) / Math.max(1, nodes.length)
+      return nodes.map((id, i) => ({
+        fault,
+        nodes: [id],
+        from: fault.at + i * slice,
+        until: fault.at + (i + 1) * slice,
+      }))
+    }
+    const nodes = takesAway(fault, part)
+    // A damaged node is as good as absent until it was rebuilt, which nobody can say beforehand.
+    const until = isDamage(fault) ? Number.POSITIVE_INFINITY : endOf(fault, calmAt)
+    return nodes.length === 0 ? [] : [{ fault, nodes, from: fault.at, until }]
+  })
+
+/** The faults in force at the first time at which more than `most` nodes are unavailable; empty if there is no such time. */
+const tooManyAbsent = (all: readonly Absence[], most: number): readonly Fault[] => {
+  let current: Absence[] = []
+  for (const absence of all.toSorted((one, other) => one.from - other.from)) {
+    current = [...current.filter(({ until }) => until >= absence.from), absence]
+    if (new Set(current.flatMap(({ nodes }) => nodes)).size > most)
+      return [...new Set(current.map(({ fault }) => fault))]
+  }
+  return []
+}
+
+/** The kinds of damage that a node withstands. */
+const withstands = ({ damages }: Budget, as: string, node: string): readonly FaultKind[] =>
+  isEverywhere(damages) ? damages : (damages[as === "" ? node : node.slice(as.length + 1)] ?? [])
+
+const isEverywhere = (damages: Budget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
+
+const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly Fault[] =>
+  faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
+
+/** For each class of faults in which a part's budget is exceeded, the faults that exceed it. */
+export const exceeded = (
+  part: ResolvedPart,
+  faults: readonly Fault[],
+  calmAt: number,
+): ReadonlyMap<Assumption, readonly Fault[]> => {
+  const budget = part.system.tolerates(part.parameters, part.design)
+  const damages = damagesIn(part, faults)
+  const isWrongTime = ({ kind, value = 0, target }: Fault): boolean =>
+    (kind === "drift"
+      ? Math.abs(value) > budget.drift
+      : (kind === "skew" || kind === "jump") && Math.abs(value) > budget.jump) &&
+    part.nodes.some(({ id }) => id === target)
+  const byClass: readonly (readonly [Assumption, readonly Fault[]])[] = [
+    [
+      "damage",
+      new Set(damages.map(({ target }) => target)).size > budget.damaged
+        ? damages
+        : damages.filter(({ kind, target }) => !withstands(budget, part.as, target).includes(kind)),
+    ],
+    ["time", faults.filter(isWrongTime)],
+    ["absence", tooManyAbsent(absences(faults, part, calmAt), budget.absent)],
+  ]
+  return new Map(byClass.filter(([, excess]) => excess.length > 0))
+}
+
+/**
+ * Whether a part has enough healthy nodes to make progress after the faults end. Nodes outside the input's `core` never return.
+ * A node with a damaged disk does not count as a substitute for them, because it needs the others to rebuild it.
+ */
+export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "faults" | "core">): boolean => {
+  const gone = part.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
+  if (gone.length === 0) return true
+  const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
+  return unhealthy.size <= part.system.tolerates(part.parameters, part.design).absent
+}
+
+/** Whether random faults may take down more nodes at a time than the budget allows. Damage and clock errors always stay within it. */
+export type StormMode = "survivable" | "any-outage"
+
+/** Drops the faults that go beyond what the parts tolerate, in order of their instants. */
+export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode: StormMode): readonly Fault[] => {
+  const kept: Fault[] = []
+  for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
+    const fits = parts.every((part) => {
+      const beyond = exceeded(part, [...kept, fault], input.calmAt)
+      return !beyond.has("damage") && !beyond.has("time") && (mode === "any-outage" || !beyond.has("absence"))
+    })
+    if (fits) kept.push(fault)
+  }
+  return input.faults.filter((fault) => kept.includes(fault))
+}

@@ -1,0 +1,98 @@
+/** `--param`: a scenario in which some parameters are fixed, in its scripted run and in every random run. */
+import * as Result from "effect/Result"
+import type { Size } from "#kit"
+import { checkFault, formatFault, nearest, quote } from "../input/fault-syntax.ts"
+import type { Input } from "../input/input.ts"
+import { inPart, resolve, targetsOf } from "../resolve.ts"
+import { normalise, Storms } from "./arbitrary.ts"
+import type { Scenario } from "./scenario.ts"
+
+/** A parameter that can be set for a scenario. */
+export interface Settable {
+  /** `part.parameter` where there are several parts. */
+  readonly name: string
+  /** The scenario's own value. */
+  readonly value: number
+  /** The range, including both ends. */
+  readonly min: number
+  readonly max: number
+}
+
+/** The input with the scenario's fixed parameters. Added nodes join the core, and removed nodes leave it. */
+export const resized = (scenario: Scenario, input: Input, fixed = scenario.fixed): Input => {
+  if (fixed === undefined) return input
+  const next = { ...input, size: { ...input.size, ...fixed } }
+  const before = targetsOf(scenario, input).nodes
+  const core = targetsOf(scenario, next).nodes.filter((id) => input.core.includes(id) || !before.includes(id))
+  return { ...next, core }
+}
+
+/** What the script refers to that does not exist at this size, if anything. */
+const missingAt = (scenario: Scenario, story: Input, size: Size): string | undefined => {
+  const targets = targetsOf(scenario, { ...story, size: { ...story.size, ...size } })
+  const client = story.operations.find(({ client }) => !targets.clients.includes(client))?.client
+  if (client !== undefined) return `client ${client}`
+  const fault = story.faults.find((each) => checkFault(each, targets) !== undefined)
+  return fault && `the fault ${formatFault(fault)}`
+}
+
+/** The parameters of a scenario, with the ranges that its systems declare. */
+export const parametersOf = (scenario: Scenario): readonly Settable[] =>
+  resolve(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
+    Object.entries(system.parameters)
+      .map(([name, { min, max }]) => ({ name: inPart(as, name), value: parameters[name] ?? min, min, max }))
+      // A value outside the range switches something off, as the 0 servers of `+monitoring` do.
+      .filter(({ value, min, max }) => value >= min && value <= max),
+  )
+
+/** The valid names and ranges, for an error message. */
+export const describeRanges = (scenario: Scenario): string => {
+  const ranges = parametersOf(scenario).map(({ name, min, max }) => `${name} (${min} to ${max})`)
+  return `${scenario.name} has ${ranges.length === 0 ? "no parameters" : ranges.join(", ")}`
+}
+
+/**
+ * The scenario with some parameters fixed, or one line that says why a name or a value is refused. Its inputs carry the values in `size`,
+ * so their tokens replay on the original scenario.
+ *
+ * @example withParameters(failover, { nodes: 5 })
+ */
+export const withParameters = (scenario: Scenario, fixed: Size = {}): Result.Result<Scenario, string> => {
+  if (Object.keys(fixed).length === 0) return Result.succeed(scenario)
+  const known = parametersOf(scenario)
+  const valid = describeRanges(scenario)
+  for (const [name, value] of Object.entries(fixed)) {
+    const parameter = known.find((each) => each.name === name)
+    if (parameter === undefined) {
+      const meant = nearest(
+        name,
+        known.map((each) => each.name),
+      )
+      return Result.fail(`unknown parameter ${quote(name)}; ${meant ? `did you mean ${meant}? ` : ""}${valid}`)
+    }
+    if (value < parameter.min || value > parameter.max) return Result.fail(`${name}=${value} is out of range; ${valid}`)
+  }
+  const story = scenario.story(1)
+  const missing = missingAt(scenario, story, fixed)
+  if (missing !== undefined) {
+    const lowered = known.filter(({ name, value }) => (fixed[name] ?? value) < value)
+    const { name, value } = lowered.find(
+      (each) => !missingAt(scenario, story, { ...fixed, [each.name]: each.value }),
+    ) ??
+      lowered[0] ?? { name: Object.keys(fixed)[0] ?? "", value: 0 }
+    let least = (fixed[name] ?? value) + 1
+    while (least < value && missingAt(scenario, story, { ...fixed, [name]: least })) least++
+    return Result.fail(
+      `${name}=${fixed[name]} is too small for ${scenario.name}, whose script has ${missing}; use ${name}=${least} or more`,
+    )
+  }
+  const { inputs } = scenario
+  return Result.succeed({
+    ...scenario,
+    fixed,
+    story: (seed, heldUntil) => resized(scenario, scenario.story(seed, heldUntil), fixed),
+    inputs: (inputs instanceof Storms ? inputs.withFixed(fixed) : inputs).map((input: Input) =>
+      normalise(scenario, resized(scenario, input, fixed)),
+    ),
+  })
+}

@@ -1,0 +1,184 @@
+/** The words for what happened: entries of a trace as a person would say them, in their system's own terms. */
+
+import { type Called, type Outcome, operationName, type Returned } from "#consistency"
+import type { Forward, Forwarded } from "#kit"
+import { type Entry, epochMillis, Kind, type Reason, reasons } from "#sim"
+import { cellsOf, printable } from "#text"
+import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
+import type { Input } from "../input/input.ts"
+import { resolve } from "../resolve.ts"
+import type { RunResult } from "../result.ts"
+import { nameOfFault, sayFault } from "./format-fault.ts"
+import { few, plural } from "./wrap.ts"
+
+const reasonWords: Readonly<Record<string, string>> = {
+  "answer too late": "response too late",
+  clogged: "link stalled",
+  "region cut": "region partitioned",
+} satisfies Partial<Record<Reason, string>>
+
+/** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
+export const sayReason = (reason = "none"): string => reasonWords[reason] ?? reason
+
+/** Why a message is late: it waits somewhere, or the connection that lost it sends it again. */
+const waits = (reason: Reason | undefined): string =>
+  reason === "clogged" || reason === "receiver paused"
+    ? `held, ${sayReason(reason)}`
+    : `${sayReason(reason)}, will be retransmitted`
+
+/** What must be known of a run to say what happened in it. It is asked anew each time, for a run under way may change. */
+export type Describable = Pick<RunResult, "scenario" | "input" | "world" | "trace">
+
+/** What the disk did, as its entries tell it. */
+interface DiskAction {
+  readonly path: string
+  readonly bytes?: number
+  readonly how?: string
+}
+
+/** A time of day in milliseconds has so many digits; what is part of a word or of a fraction is none. */
+const timeOfDay = /(?<![\w.])\d{13}(?!\w|\.\d)/g
+
+/**
+ * What a system says, as it is shown: on one line, without orders to a terminal, and with times of day told since the start, as
+ * all others are, where they are no further from it than the run's end.
+ */
+export const legible =
+  ({ until }: Pick<Input, "until">) =>
+  (text: string): string =>
+    printable(text).replace(timeOfDay, (digits) => {
+      const millis = Number(digits) - epochMillis
+      return Math.abs(millis) * 1000 <= until ? `${millis} ms` : digits
+    })
+
+/** Says entries of one run. */
+export const entryDescriber = (result: Describable): ((entry: Entry) => string) => {
+  const parts = new Map(resolve(result.scenario, result.input).map((part) => [part.as, part]))
+  const timed = legible(result.input)
+  const said = (node: number, thing: unknown, call?: unknown): string => {
+    const part = parts.get(result.world.nodes[node]?.part ?? "")
+    return part === undefined ? "" : timed(part.system.say(thing, call, part.parameters))
+  }
+  /** A message from one node to another; where it passes between parts, in the words of the system that is asked. */
+  const passed = (from: number, to: number, { detail, value }: Entry): string => {
+    const asked = detail === MessageKind.answer || to < 0 ? from : to
+    const word = value as Forward | Forwarded | undefined
+    if (word?._tag === "Forward") return `${operationName(word.id)}: ${said(asked, word.call)}?`
+    if (word?._tag !== "Forwarded") return said(asked, value)
+    const outcome = word.outcome as Outcome
+    return `${operationName(word.id)}: ${outcome._tag === "ok" ? said(asked, outcome) : `${outcome._tag}, ${outcome.reason}`}`
+  }
+  const say = (entry: Entry): string => {
+    const { kind, node, value } = entry
+    switch (kind) {
+      case Kind.send:
+        return passed(node, entry.peer, entry)
+      case Kind.deliver:
+        return passed(entry.peer, node, entry)
+      case Kind.fact:
+        return said(node, value)
+      case Kind.call: {
+        const { id, call } = value as Called
+        return `${operationName(id)}: ${said(node, call)}`
+      }
+      case Kind.return: {
+        const { id, call, outcome } = value as Returned
+        return outcome._tag === "ok"
+          ? `${operationName(id)}: ${said(node, outcome, call)}`
+          : `${operationName(id)}: ${outcome._tag}, ${outcome.reason}`
+      }
+      case Kind.fault:
+        return faultShape((value as Fault).kind).instant
+          ? sayFault(value as Fault)
+          : `${sayFault(value as Fault)} begins`
+      case Kind.heal:
+        return `${sayFault(value as Fault)} ends`
+      case Kind.crash: {
+        const { lost, torn } = value as { readonly lost: number; readonly torn: number }
+        const tail = [
+          lost > 0 ? `${plural(lost, "unsynced write")} lost` : "",
+          torn > 0 ? `${plural(torn, "write")} torn` : "",
+        ].filter((each) => each !== "")
+        return `down${tail.length > 0 ? `, ${tail.join(", ")}` : ""}`
+      }
+      case Kind.boot:
+        return entry.n === 0 ? "starts" : "restarts"
+      case Kind.calm: {
+        const { core } = value as { readonly core: readonly string[] }
+        return `faults have stopped${core.length === 0 ? "" : `, ${few(core)} ${core.length === 1 ? "is" : "are"} healthy`}`
+      }
+      case Kind.pause:
+        return "is paused"
+      case Kind.resume:
+        return "resumes"
+      case Kind.stop:
+        return "shuts down"
+      case Kind.stopped:
+        return "has stopped"
+      case Kind.damage:
+        return `disk damaged: ${nameOfFault((value as { readonly how?: string }).how ?? "rot")}`
+      case Kind.drop:
+        return `${say(result.trace.entry(entry.cause))}: ${sayReason(reasons[entry.detail])}`
+      case Kind.hold:
+        return `${say(result.trace.entry(entry.cause))}: ${waits(reasons[entry.detail])}`
+      case Kind.duplicate:
+        return `${say(result.trace.entry(entry.cause))}: duplicated`
+      case Kind.write: {
+        const { path, bytes = 0, how } = value as DiskAction
+        return how === undefined ? `writes ${bytes} bytes to ${path}` : `${how} ${path}`
+      }
+      case Kind.sync: {
+        const { path, bytes = 0, how } = value as DiskAction
+        return how === undefined ? `syncs ${bytes} bytes of ${path}` : `reports ${path} as durable`
+      }
+      case Kind.refuse: {
+        const { path, how } = value as DiskAction
+        return `disk error on ${path}: ${how}`
+      }
+      case Kind.log:
+        return timed((value as { readonly words: readonly string[] }).words.join(" "))
+      case Kind.defect:
+        return entry.detail === DefectKind.busy ? "is in an endless loop" : "crashes with an error"
+    }
+  }
+  return say
+}
+
+const toAscii: Readonly<Record<string, string>> = {
+  "✗": "x",
+  "✔": "+",
+  "✝": "#",
+  "●": "o",
+  "◆": "*",
+  "■": "=",
+  "╳": "X",
+  "▶": ">",
+  "◀": "<",
+  "│": "|",
+  "─": "-",
+  "·": ".",
+  "…": "~",
+  "↑": "^",
+  "→": ">",
+  "“": '"',
+  "”": '"',
+  "╌": "-",
+  "├": "+",
+  "┤": "+",
+  "⋮": ":",
+  "⏎": "|",
+  "≠": "!",
+  "×": "x",
+  ...Object.fromEntries([..."①②③④⑤⑥⑦⑧⑨"].map((circled, nth) => [circled, String(nth + 1)])),
+  ...Object.fromEntries([..."⑩⑪⑫⑬⑭⑮⑯⑰⑱⑲⑳"].map((circled, nth) => [circled, String.fromCharCode(0x61 + nth)])),
+}
+
+/** Lines without a character that an old terminal could not show. Every character keeps its width. */
+export const asciiOnly = (lines: readonly string[]): readonly string[] =>
+  lines.map((line) =>
+    line.replace(/[ -~]?\P{ASCII}+/gu, (text) =>
+      cellsOf(text)
+        .map((cell) => toAscii[cell] ?? (/^[ -~]/.test(cell) ? cell[0] : "?"))
+        .join(""),
+    ),
+  )

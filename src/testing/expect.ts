@@ -1,0 +1,97 @@
+/** What tests say of designs besides that they hold: that an unsound one breaks what it breaks, and that all are as declared. */
+
+import { emptyTally, inputOfBatch, judgeVariant, loadOf, sweep, usualMatrixRuns, variantsOf } from "#explore"
+import { type Design, spellDesign } from "#kit"
+import type { AnySystem, DesignOf, Input, Scenario } from "#run"
+import { replayCommand, run, scenarioOf, withLoaded } from "#run"
+import { assertedBy, expectDesign, simulate } from "./holds.ts"
+
+/** The line that plays what is wrong, below it. */
+const replayed = (scenario: Scenario, input: Input | undefined): string => {
+  const command = input && replayCommand(run(scenario, input, { keep: "nothing" }))
+  return command === undefined ? "" : `\n  replay  ${withLoaded(command, loadOf(scenario))}`
+}
+
+const usualSeed = 1
+const usualRuns = 1000
+
+export interface BreaksOptions<Chosen = Design> {
+  readonly design: Chosen
+  /** The invariant, as `part.name` where there are several parts. */
+  readonly invariant: string
+  readonly seed?: number
+  /** In how many runs it must have broken. Without it, 1,000. */
+  readonly numRuns?: number
+}
+
+/**
+ * Asserts that a flawed design violates an invariant, which shows that the invariant can fail.
+ *
+ * @returns A promise that the test must await or return. It rejects if the invariant holds in all `numRuns` runs.
+ * @example
+ * test("a crash loses the value", () => breaks(register, { design: { write: "in-memory" }, invariant: "linearizable" }))
+ */
+export const breaks = <Subject extends Scenario | AnySystem>(
+  subject: Subject,
+  options: BreaksOptions<DesignOf<Subject>>,
+): Promise<void> =>
+  assertedBy(breaks, () =>
+    simulate(() => {
+      const scenario = scenarioOf(subject)
+      const { design, invariant, seed = usualSeed, numRuns = usualRuns } = options as BreaksOptions
+      expectDesign(scenario, design)
+      const batch = { seed, design, invariant }
+      const { tally, findings } = sweep(scenario, batch, 0, numRuns)
+      const [found] = findings
+      if (found?._tag === "defect") {
+        throw new Error(
+          `${scenario.name}: ${found.line}${replayed(scenario, inputOfBatch(scenario, batch, found.run))}`,
+        )
+      }
+      if (found !== undefined) return
+      const { runs, exercised } = tally ?? emptyTally
+      throw new Error(
+        `${scenario.name}: expected a violation, but ${invariant} holds in ${runs} runs, ${exercised[invariant] ?? 0} of which checked it`,
+      )
+    }),
+  )
+
+export interface MatrixOptions {
+  readonly seed?: number
+  /** The number of runs per design value, 80 by default. A flaw that is hard to find gets up to 10× as many. */
+  readonly numRuns?: number
+}
+
+/**
+ * Checks every design of a system against every invariant.
+ *
+ * @returns A promise that the test must await or return. It rejects with one line for each result that differs from what the
+ * design declares in `breaks` or the system in `counterexamples`.
+ * @example
+ * test("every design behaves as declared", () => matrix(register))
+ */
+export const matrix = (
+  system: AnySystem,
+  { seed = usualSeed, numRuns = usualMatrixRuns }: MatrixOptions = {},
+): Promise<void> =>
+  assertedBy(matrix, () =>
+    simulate(() => {
+      const scenario = scenarioOf(system)
+      const wrong = variantsOf(system).flatMap((variant) => {
+        const name = spellDesign(variant.design) || "the default"
+        const { cells, defect } = judgeVariant(scenario, variant, { seed, runs: numRuns })
+        if (defect !== undefined) return [`${name}: ${defect.line}${replayed(scenario, defect.input)}`]
+        return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
+          agrees
+            ? []
+            : declared === "can-break"
+              ? [`${name}: the token in counterexamples no longer violates ${invariant}`]
+              : [
+                  `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
+                ],
+        )
+      })
+      if (wrong.length > 0)
+        throw new Error([`${system.name}: some designs do not behave as declared`, ...wrong].join("\n"))
+    }),
+  )

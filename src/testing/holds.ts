@@ -1,0 +1,342 @@
+/**
+ * `holds`: an assertion for any test runner. It runs fast-check's `assert` on a scenario's inputs, and turns a failure into a report.
+ * Options such as `seed`, `path`, `examples`, `numRuns` and `verbose` are passed on to fast-check.
+ */
+
+import * as Result from "effect/Result"
+import * as fc from "fast-check"
+import type { EveryKind } from "#explore"
+import {
+  addTallies,
+  aimedRun,
+  type Break,
+  emptyTally,
+  formatOutside,
+  keepInCorpus,
+  kindOf,
+  loadOf,
+  playOne,
+  readCorpus,
+  repeating,
+  shake,
+  shrink,
+  underBatch,
+  unrepeatable,
+  whyInconclusive,
+} from "#explore"
+import type { Design } from "#kit"
+import { type Finding, formatReport, loading, reportOf } from "#report"
+import type { Input, Scenario } from "#run"
+import {
+  type AnySystem,
+  applyDesign,
+  type DesignOf,
+  decodeToken,
+  describeVersionChange,
+  escapeMessages,
+  run,
+  scenarioOf,
+  wrongInput,
+} from "#run"
+import { inBatch, outsidePromises, traced } from "#sim"
+import { writePage } from "./found-page.ts"
+import { assertElsewhere } from "./remote.ts"
+
+export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
+  /** What differs from the scenario's design. */
+  readonly design?: Chosen
+  /** Judges this invariant alone, as `part.name`. */
+  readonly invariant?: string
+  /** Passes a batch in which something was hardly put to the test, instead of failing it. */
+  readonly unknown?: "allow"
+  /** Plays this one input, as a report spelled it, and nothing else. */
+  readonly token?: string
+  /**
+   * A folder of inputs that broke something once: they are tried first, unless the system has changed so that they cannot be
+   * played any more. What is found is kept there.
+   */
+  readonly corpus?: string
+  /** A folder for the page of what is found, which plays it in a browser: the report names it. */
+  readonly save?: string
+  /** Plays every single fault of this kind in the story, or every blackout or burst, each once, and nothing else. */
+  readonly every?: EveryKind
+  /** The URL of a queue: its workers play the runs, as those of `snowglobe shake --queue`. */
+  readonly queue?: string
+}
+
+/** How many smaller inputs fast-check may try before what we know of inputs takes over. */
+const mostDrawn = 40
+
+/** The same story in every batch: what varies is drawn. */
+const storySeed = 1
+
+const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWith(result, (line) => new Error(line))
+
+/** An input that was spelled by hand, or before the system has changed. */
+const playable = (scenario: Scenario, input: Input): Input => {
+  const wrong = wrongInput(scenario, input)
+  if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
+  return input
+}
+
+/** Warns if other versions recorded the token: the run may then pass only because its schedule has changed. */
+const inputOfToken = (scenario: Scenario, token: string): Input => {
+  const { input, versions } = orThrow(decodeToken(token, [scenario]))
+  const change = describeVersionChange(versions)
+  if (change !== undefined) console.warn(`snowglobe: ${scenario.name}: the token was ${change}`)
+  return playable(scenario, input)
+}
+
+/** Plays inputs for a property, and remembers what they were good for. */
+class Judgement {
+  readonly #scenario: Scenario
+  readonly #options: HoldsOptions
+  readonly startedAt = performance.now()
+  tally = emptyTally
+  /** What broke first: what is tried afterwards must break the same, for the same reason. */
+  broken: Break | undefined = undefined
+  /** The input that broke it, before anything was shrunk. */
+  found: Input | undefined = undefined
+  /** Why a run ended without a verdict. */
+  mistake: string | undefined = undefined
+  #tried = 0
+  /** Whether the story still goes as it did; where it does not, no verdict means anything. */
+  readonly isRepeatable: () => boolean
+
+  constructor(scenario: Scenario, options: HoldsOptions) {
+    this.#scenario = scenario
+    this.#options = options
+    this.isRepeatable = repeating(scenario, this.under(scenario.story(storySeed)))
+  }
+
+  under(drawn: Input): Input {
+    return underBatch(this.#scenario, drawn, this.#options.design ?? {})
+  }
+
+  /** Throws what is wrong with an input's run, if anything is. */
+  judge(drawn: Input): void {
+    if (this.broken !== undefined && this.#tried++ >= mostDrawn) return
+    const only = this.broken?.invariant ?? this.#options.invariant
+    const { tally, findings } = playOne(this.#scenario, { input: this.under(drawn) }, this.tally.runs, only)
+    const [finding] = findings
+    if (finding?._tag === "defect") {
+      // A mistake that only a smaller input meets must not hide what was found before it.
+      if (this.broken !== undefined) return
+      this.mistake ??= `${this.#scenario.name}: ${finding.line}`
+      throw new Error(this.mistake)
+    }
+    if (this.broken === undefined) this.tally = addTallies(this.tally, tally)
+    if (finding === undefined || (this.broken !== undefined && kindOf(finding) !== kindOf(this.broken))) return
+    this.broken ??= finding
+    this.found ??= this.under(drawn)
+    throw new Error(`${this.#scenario.name} violates ${finding.invariant}`)
+  }
+
+  /** What a batch says in which nothing broke, if it did not prove enough. */
+  get thin(): string | undefined {
+    const { invariant, unknown } = this.#options
+    const why = unknown === "allow" ? undefined : whyInconclusive(this.#scenario, this.tally, invariant)
+    return why && `unknown after ${this.tally.runs} runs, because ${why}`
+  }
+}
+
+/** The report of a finding, with the page that was written of it. */
+const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] => {
+  const load = loadOf(finding.scenario)
+  const report = formatReport(loading(reportOf(finding), load))
+  return save === undefined ? report : [...report, writePage(save, finding, load)]
+}
+
+const linesOf = ({ faults, operations }: Input): number => faults.length + operations.length
+
+/** How `fc.assert` ended: its details, and the error that it rejected with, if any. */
+interface Checked {
+  readonly details: fc.RunDetails<[Input]> | undefined
+  readonly error: unknown
+}
+
+/** Throws the report of a violation, or an error if the runs exercised the invariants too rarely to count as a pass. */
+const report = (scenario: Scenario, options: HoldsOptions, judgement: Judgement, { details, error }: Checked): void => {
+  // One of the user's plugins has thrown.
+  if (details === undefined || (!details.failed && error !== undefined)) throw error
+  if (!judgement.isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
+  const replaysOne = options.token !== undefined || options.path !== undefined
+  if (!details.failed) {
+    const { thin } = judgement
+    if (thin !== undefined && !replaysOne) throw new Error(`${scenario.name}: ${thin} (seed ${details.seed})`)
+    return
+  }
+  const again = `fast-check { seed: ${details.seed}, path: "${details.counterexamplePath}", endOnFailure: true }`
+  const { broken, found, mistake } = judgement
+  if (mistake !== undefined) throw new Error(`${mistake}\n${again}`)
+  if (broken === undefined || found === undefined || details.counterexample === null) throw error
+  // fast-check shrinks a size before the faults in it, and that may lead astray: the smaller of two ends counts.
+  const { invariant } = broken
+  const { input, steps, otherwise } = [found, judgement.under(details.counterexample[0])]
+    .map((from) => shrink(scenario, from, invariant))
+    .reduce((left, right) => (linesOf(right.input) < linesOf(left.input) ? right : left))
+  const only = options.invariant === undefined ? {} : { only: options.invariant }
+  const result = traced(() => run(scenario, input, only))
+  if (options.corpus !== undefined) orThrow(keepInCorpus(options.corpus, input, invariant, result.digest))
+  const { tally } = judgement
+  const finding = {
+    scenario,
+    input,
+    result,
+    invariant,
+    batch: {
+      seed: details.seed,
+      run: tally.runs - 1,
+      runs: tally.runs,
+      millis: performance.now() - judgement.startedAt,
+      steps: details.numShrinks + steps,
+      exercised: tally.exercised,
+      faultsFired: tally.faultsFired,
+      drawnFrom: found,
+      ...(otherwise && { otherwise }),
+    },
+  }
+  const lines = [...reported(finding, options), again]
+  if (details.verbose > 0 && error instanceof Error) lines.push("", error.message)
+  throw new Error(lines.join("\n"), { cause: details.errorInstance })
+}
+
+/** Runs the simulations of an assertion from a callback of the event loop, where simulated programs can await promises. */
+export const simulate = <A>(work: () => A): Promise<A> => outsidePromises(() => inBatch(work))
+
+/** Gives the error of a failed assertion the stack of the assertion's caller, so that the test runner shows that line. */
+export const assertedBy = async (
+  assertion: (...given: never[]) => Promise<void>,
+  check: () => Promise<void>,
+): Promise<void> => {
+  const caller = { stack: "" }
+  Error.captureStackTrace(caller, assertion)
+  try {
+    await check()
+  } catch (error) {
+    escapeMessages(error)
+    if (error instanceof Error) error.stack = caller.stack.replace(/^.*/, () => `${error}`)
+    throw error
+  }
+}
+
+/** Refuses a design that a scenario does not have. */
+export const expectDesign = (scenario: Scenario, design: Design | undefined): void => {
+  const applied = applyDesign(scenario, scenario.story(storySeed), design ?? {})
+  if (applied._tag === "bad") throw new Error(`${scenario.name}: ${applied.line}`)
+}
+
+/**
+ * Asserts that a system or a scenario keeps its invariants under random operations and faults. It runs the corpus first, then
+ * the scenario's script, then generated inputs.
+ *
+ * @returns A promise that the test must await or return. It rejects with the report of a minimal counterexample if an invariant
+ * is violated, and with one line if the runs exercised an invariant too rarely or the options are wrong.
+ * @example
+ * test("reads return the last write", () => holds(register, { numRuns: 200 }))
+ */
+export const holds = <Subject extends Scenario | AnySystem>(
+  subject: Subject,
+  options: HoldsOptions<DesignOf<Subject>> = {},
+): Promise<void> => assertedBy(holds, () => assertHolds(scenarioOf(subject), options as HoldsOptions))
+
+/** What says which inputs to play: single faults in one story are others. */
+const choosing = ["token", "corpus", "path", "examples", "numRuns"] as const
+
+/** Plays the story with each single fault of a kind, and throws the report of the first that breaks something. */
+const assertEvery = (scenario: Scenario, every: EveryKind, options: HoldsOptions): void => {
+  const { design = {}, invariant, unknown, seed = storySeed } = options
+  const other = choosing.find((name) => options[name] !== undefined)
+  if (other !== undefined) throw new Error(`every: "${every}" and ${other} cannot be combined; pass only one of them`)
+  const isRepeatable = repeating(scenario, underBatch(scenario, scenario.story(seed), design))
+  const startedAt = performance.now()
+  const batch = { seed, design, every, ...(invariant !== undefined && { invariant }) }
+  const shaken = shake(scenario, { ...batch, runs: Number.POSITIVE_INFINITY })
+  const { violation, defect, verdict, runs } = shaken
+  if (!isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
+  if (defect !== undefined) throw new Error(`${scenario.name}: ${defect.line}`)
+  if (violation !== undefined) {
+    const { result, input, shrinks: steps } = violation
+    const found = { ...shaken, ...violation, steps, seed, runs, millis: performance.now() - startedAt }
+    throw new Error(
+      reported({ scenario, input, result, invariant: violation.invariant, batch: found }, options).join("\n"),
+    )
+  }
+  if (verdict === "unknown" && unknown !== "allow") {
+    throw new Error(
+      `${scenario.name}: ${formatOutside(scenario) ?? `unknown after ${runs} runs, because no run checked an invariant`}`,
+    )
+  }
+}
+
+/** So many recordings are aimed at in a batch. */
+const mostRecordings = 6
+
+/** What a scenario draws, and as often a run that is aimed: what that finds is shrunk by what we know of inputs. */
+class HalfAimed extends fc.Arbitrary<Input> {
+  readonly #storms: fc.Arbitrary<Input>
+  readonly #aimed: (recording: number, nth: number) => Input
+
+  constructor(storms: fc.Arbitrary<Input>, aimed: (recording: number, nth: number) => Input) {
+    super()
+    this.#storms = storms
+    this.#aimed = aimed
+  }
+
+  generate(random: fc.Random, bias: number | undefined): fc.Value<Input> {
+    const die = random.nextInt(0, 0x7fff_ffff)
+    if (die % 2 === 0) return this.#storms.generate(random, bias)
+    return new fc.Value(this.#aimed(random.nextInt(0, mostRecordings - 1), die >> 1), undefined)
+  }
+
+  canShrinkWithoutContext(value: unknown): value is Input {
+    return this.#storms.canShrinkWithoutContext(value)
+  }
+
+  shrink(value: Input, context: unknown): IteratorObject<fc.Value<Input>> {
+    return context === undefined ? [].values() : this.#storms.shrink(value, context)
+  }
+}
+
+/** Runs the scenario's inputs as a fast-check property. */
+const check = async (scenario: Scenario, options: HoldsOptions, judgement: Judgement): Promise<Checked> => {
+  const { design, invariant, unknown, token, corpus, save, every, queue, ...parameters } = options
+  const { seed = fc.readConfigureGlobal().seed ?? Math.floor(Math.random() * 0x7fff_ffff) } = options
+  const under = (drawn: Input) => judgement.under(drawn)
+  const aimed = (recording: number, nth: number): Input =>
+    aimedRun(scenario, under, JSON.stringify(design), seed, recording, nth).input
+  const recorded = corpus === undefined ? [] : orThrow(readCorpus(corpus, scenario))
+  const first: Input[] =
+    token === undefined
+      ? [...recorded.flatMap(({ input, wrong }) => (wrong === undefined ? input : [])), scenario.story(storySeed)]
+      : [inputOfToken(scenario, token)]
+  let details: Checked["details"]
+  const keepDetails: fc.Plugin<[Input]> = () => ({
+    onAllRunsComplete: (all) => {
+      details = all
+    },
+  })
+  const error = await fc
+    .assert(
+      fc.property(new HalfAimed(scenario.inputs, aimed), (input) => judgement.judge(input)),
+      {
+        ...parameters,
+        seed,
+        ...(token !== undefined && { numRuns: 1 }),
+        examples: [...first.map((input): [Input] => [input]), ...(parameters.examples ?? [])],
+        plugins: [...(parameters.plugins ?? []), keepDetails],
+      },
+    )
+    .catch((rejected: unknown) => rejected)
+  return { details, error }
+}
+
+const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<void> => {
+  const { design, token, every, queue } = options
+  expectDesign(scenario, design)
+  if (queue !== undefined && token === undefined) return assertElsewhere(scenario, queue, options)
+  if (every !== undefined) return simulate(() => assertEvery(scenario, every, options))
+  const judgement = await simulate(() => new Judgement(scenario, options))
+  const checked = await simulate(() => check(scenario, options, judgement))
+  await simulate(() => report(scenario, options, judgement, checked))
+}
