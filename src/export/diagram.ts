@@ -1,16 +1,16 @@
-/** How something broke, as a sequence diagram in Mermaid: text that GitHub, GitLab and many editors draw. */
+/** Exports a violation as a Mermaid sequence diagram, a text format that GitHub, GitLab and many editors render. */
 import { formatInstant } from "#run"
 import type { Film } from "#ui/stage"
 import { printable } from "./picture/marks.ts"
 
-/** The first messages ask, and the last ones lose: more of them tell no more. */
+/** The number of messages kept at each end of the sequence. The first ones show the request, and the last ones show the violation. */
 const mostAtEachEnd = 8
 
-/** Whatever Mermaid would read as its own, as the number of its character. */
+/** Escapes the characters that Mermaid would parse as syntax, as numeric entities. */
 const plain = (words: string): string =>
   printable(words).replace(/[^\p{L}\p{N} :.,()'“”…→±/=*+_-]|-(?=[->x)])/gu, (each) => `#${each.codePointAt(0)};`)
 
-/** The diagram of a film in which something breaks. */
+/** The Mermaid source for the violation in a film. */
 export const diagramOf = ({ cast, playback }: Pick<Film, "cast" | "playback">): string => {
   const { legs = [], captions = [] } = playback?.sequence ?? {}
   const ends = [...new Set([...legs.slice(0, mostAtEachEnd), ...legs.slice(-mostAtEachEnd)])]

@@ -1,4 +1,4 @@
-/** A story for somebody else: a page that plays it, a moving picture, or a diagram. And whatever the screen shows, as a picture. */
+/** Exports a run as an interactive HTML page, an animated SVG or a Mermaid diagram, and terminal frames as SVG. */
 import * as Result from "effect/Result"
 import { lessons } from "#lessons"
 import { Film } from "#ui/stage"
@@ -15,7 +15,7 @@ export { type Frame, pictureOf } from "./picture/picture.ts"
 
 type Form = (told: Told) => Result.Result<string, string> | Promise<Result.Result<string, string>>
 
-/** By the endings of their files. */
+/** The export formats, by file extension. */
 const forms: Readonly<Record<string, Form>> = {
   ".mmd": ({ film }) =>
     film.playback === undefined
@@ -27,7 +27,7 @@ const forms: Readonly<Record<string, Form>> = {
 
 export const isForm = (ending: string): boolean => Object.hasOwn(forms, ending)
 
-/** A story in a form, or one line that says why it cannot be told so. */
+/** Exports a run in the format of a file extension, such as `.svg`. Returns the file's contents, or fails with a one-line reason. */
 export const tellIn = async (ending: string, shared: Shared): Promise<Result.Result<string, string>> => {
   const { result, broken } = shared
   const { scenario, input, outcome } = result
@@ -36,7 +36,7 @@ export const tellIn = async (ending: string, shared: Shared): Promise<Result.Res
   return forms[ending]?.({ ...shared, film }) ?? Result.fail(`there is no file format ${ending}`)
 }
 
-/** The page of a lesson, or one line that says why there is none. */
+/** Exports a lesson as an HTML page. Fails with a one-line reason if its script cannot be bundled. */
 export const teachIn = async (teaching: Teaching): Promise<Result.Result<string, string>> => {
   const { lesson, load, played } = teaching
   const { scenario } = played.input(lesson, {})

@@ -1,4 +1,4 @@
-/** A story as a moving picture: how something broke, or how it went where nothing did. */
+/** Draws the film of a run as SVG: as one animated file, or frame by frame for an HTML page. */
 import { frameMillis } from "#ui/stage"
 import { Canvas } from "#ui/terminal"
 import { designOf } from "./page/words.ts"
@@ -7,11 +7,11 @@ import type { Told } from "./told.ts"
 
 const columns = 112
 const mostRows = 30
-/** Of the film's frames every so many is one of the picture: what moves goes steadily from one to the next. */
+/** The animation keeps 1 in this many frames of the film. CSS interpolates the motion between them. */
 const every = 3
-/** So much of a run is shown in which nothing broke, in frames. */
+/** The maximum number of film frames shown of a run without a violation. */
 const most = 240
-/** For how long the last one stays, in milliseconds. */
+/** How long the last frame is shown, in milliseconds. */
 const hold = 4000
 
 export const movingPicture = ({ film, result: { scenario, input } }: Told): string => {

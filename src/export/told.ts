@@ -1,14 +1,13 @@
-/** What is told of a run, in whatever form it leaves the terminal. */
 import type { RunResult } from "#run"
 import type { Film } from "#ui/stage"
 
 export interface Shared {
   readonly result: RunResult
-  /** The invariant that it is about, where one broke, and the report of that. */
+  /** The violated invariant and its report, if there is a violation. */
   readonly broken?: { readonly invariant: string; readonly report: readonly string[] }
-  /** The files that a command line must load for it. */
+  /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
-  /** The page with all pages, where it is one of a site. */
+  /** The link to the index page, if the page is part of a site. */
   readonly home?: string
 }
 

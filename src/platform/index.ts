@@ -1,4 +1,4 @@
-/** What production provides to a service, on simulated nodes: HTTP, sockets, files and SQL, each in the place of the layer that is used there. */
+/** Simulated replacements for the HTTP, socket and SQL layers that a service uses in production. */
 import * as Effect from "effect/Effect"
 import * as Etag from "effect/http/Etag"
 import * as HttpPlatform from "effect/http/HttpPlatform"
@@ -11,7 +11,7 @@ export { socket, socketServer } from "./socket.ts"
 export { sqlite } from "./sqlite.ts"
 export { sqliteClient, sqliteServer } from "./sqlite-server.ts"
 
-/** Nothing is compressed, whoever asks for it: Node does that beside its programs, and no simulation waits for it. */
+/** Disables compression, because Node compresses on its thread pool, and a simulation cannot wait for that. */
 const platform = Layer.effect(
   HttpPlatform.HttpPlatform,
   Effect.map(HttpPlatform.HttpPlatform, (real) => ({
@@ -20,6 +20,6 @@ const platform = Layer.effect(
   })),
 ).pipe(Layer.provide(HttpPlatform.layer))
 
-/** Serves HTTP on a port of its node, with what `NodeHttpServer.layer` provides besides. */
+/** Serves HTTP on a port of the simulated node, and provides the same services as `NodeHttpServer.layer`. */
 export const httpServer = ({ port }: { readonly port: number }) =>
   Layer.mergeAll(layerHttpServer(port), platform, Etag.layer, Path.layer)

@@ -1,4 +1,4 @@
-/** JSON with the two values of SQL that it does not know: large numbers, and bytes. */
+/** Serializes to JSON, with tags for the two SQL value types that JSON lacks: big integers and blobs. */
 export const toJson = (value: unknown): string =>
   JSON.stringify(value, (_, each: unknown) => {
     if (typeof each === "bigint") return { "~int": String(each) }

@@ -1,4 +1,3 @@
-/** What Effect's `SqlClient` needs to know of SQLite, wherever it runs. */
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { Connection } from "effect/sql/SqlConnection"
@@ -6,7 +5,7 @@ import { classifySqliteError, SqlError } from "effect/sql/SqlError"
 import * as Statement from "effect/sql/Statement"
 import type { Shape } from "./sqlite-engine.ts"
 
-/** An error of SQLite, which has its own number. */
+/** Converts an SQLite error to an `SqlError`, classified by its result code. */
 export const failed = (cause: unknown, operation = "execute"): SqlError => {
   const { errcode } = cause as { readonly errcode?: number }
   const known = errcode === undefined ? cause : Object.assign(cause as object, { errno: errcode })
@@ -23,7 +22,7 @@ export const dialect = {
   spanAttributes: [["db.system.name", "sqlite"]],
 } as const
 
-/** A connection by what runs its statements. */
+/** Builds an Effect SQL connection from a function that runs one statement. */
 export const connectionBy = (
   run: (sql: string, params: readonly unknown[], shape: Shape) => Effect.Effect<readonly unknown[], SqlError>,
 ): Connection => {

@@ -1,27 +1,28 @@
 /**
- * SQLite itself, without a disk: a database in memory whose clock and dice are those of the node. What a statement has read of them is kept
- * with it, so that it does the same when it is carried out again after a crash.
+ * An in-memory SQLite database that uses the simulated node's clock and random numbers.
+ *
+ * Each statement records the times and random numbers that it read, so replaying it after a crash has the same effect.
  */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from "node:sqlite"
 import { outsideGlass } from "#world"
 
-/** A statement that has changed something, as it can be carried out again. */
+/** An executed statement, with everything that is needed to replay it. */
 export interface Done {
   readonly sql: string
   readonly params: readonly SQLInputValue[]
-  /** What it has read of the clock and the dice, in order. */
+  /** The times and random numbers that the statement read, in order. */
   readonly read: readonly (string | bigint)[]
 }
 
 const database = (): DatabaseSync => new (process.getBuiltinModule("node:sqlite").DatabaseSync)(":memory:")
 
-/** Programs are refused a database of their own. */
+/** The sandbox forbids `node:sqlite`, so this call leaves it. */
 const prepare = (db: DatabaseSync, sql: string): StatementSync => outsideGlass(() => db.prepare(sql))
 
-/** What SQLite knows of dates, by how many arguments each takes at least before it asks what time it is. */
+/** SQLite's date functions and their argument counts. With fewer arguments, a function uses the current time. */
 const dates = { date: 1, time: 1, datetime: 1, julianday: 1, unixepoch: 1, strftime: 2, timediff: 2 } as const
 
-/** SQLite as it calculates with dates; it is never asked what time it is. */
+/** A second database that evaluates the built-in date functions. It is always given an explicit time. */
 let calendar: DatabaseSync | undefined
 const calculations = new Map<string, StatementSync>()
 const calculated = (name: string, given: readonly SQLInputValue[]): SQLOutputValue => {
@@ -33,13 +34,13 @@ const calculated = (name: string, given: readonly SQLInputValue[]): SQLOutputVal
   return answer ?? null
 }
 
-/** How rows are wanted: as objects, as lists of values, or with the number of changes where there are none. */
+/** The result format: rows as objects, rows as arrays, or `raw`, which gives the change count for a statement without columns. */
 export type Shape = "objects" | "values" | "raw"
 
 export class Engine {
   readonly #db: DatabaseSync
   readonly #prepared = new Map<string, StatementSync>()
-  /** What the statement under way has read, or what one reads that is carried out again. */
+  /** The values that the current statement has read, or, during a replay, the recorded values that it has yet to read. */
   #read: (string | bigint)[] = []
   #isAgain = false
 
@@ -74,7 +75,7 @@ export class Engine {
     return this.#db.isTransaction
   }
 
-  /** How many rows have ever been changed. */
+  /** The total number of rows changed since the database was opened. */
   get changes(): unknown {
     return this.#prepare("SELECT total_changes() AS changes").get()?.changes
   }
@@ -101,7 +102,7 @@ export class Engine {
     return { rows: rows as readonly unknown[], done: { sql, params, read: this.#read } satisfies Done }
   }
 
-  /** Carries out a transaction again. One that could not be committed cannot be now. */
+  /** Replays a logged transaction. If its original commit failed, it fails again and is rolled back. */
   again(transaction: readonly Done[]): void {
     this.#isAgain = true
     try {
@@ -109,7 +110,7 @@ export class Engine {
       for (const { sql, params, read } of transaction) {
         this.#read = [...read]
         const statement = this.#prepare(sql)
-        // Node says which row was added last, and fails where a number cannot.
+        // `run` returns the last inserted row id, and throws if that does not fit a number.
         statement.setReadBigInts(true)
         statement.run(...params)
       }

@@ -1,6 +1,7 @@
 /**
- * SQLite as a database server that several nodes share, in the place of a Postgres or a MySQL. Transactions are carried out one after the
- * other, as SQLite does; everybody else waits. Who begins one and says nothing more holds up nobody for long.
+ * SQLite as a database server that several nodes share, as a stand-in for Postgres or MySQL.
+ *
+ * Transactions run one at a time while the other clients wait. A timeout keeps an idle transaction from blocking them for long.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -20,17 +21,17 @@ import { type Database, openDatabase } from "./sqlite.ts"
 import { connectionBy, dialect, failed } from "./sqlite-connection.ts"
 import type { Shape } from "./sqlite-engine.ts"
 
-/** What a client asks, and what it is answered: a line of JSON each. */
+/** A request of the wire protocol. Each request and each reply is one line of JSON. */
 interface Query {
   readonly sql: string
   readonly params: readonly unknown[]
   readonly shape: Shape
-  /** Whether integers are wanted as they are, however large. */
+  /** Whether integers are returned as `bigint`. */
   readonly areBig: boolean
 }
 type Reply = { readonly rows: readonly unknown[] } | { readonly message: string; readonly errcode?: number }
 
-/** What was written in one piece arrives in one, perhaps with others. */
+/** Parses received chunks. The simulated socket never splits a write, so each chunk holds whole lines. */
 const linesOf = (chunks: readonly (Uint8Array | string)[]): readonly unknown[] =>
   chunks.flatMap((chunk) =>
     Buffer.from(chunk as string)
@@ -52,7 +53,7 @@ const replyTo = (database: Database, { sql, params, shape, areBig }: Query): Eff
     }),
   )
 
-/** Serves one client. `turn` is whose turn it is: he keeps it to the end of his transaction. */
+/** Serves one client. It holds `lock` from the first statement of a transaction to the last. */
 const serve = Effect.fnUntraced(function* (
   database: Database,
   turn: Semaphore.Semaphore,
@@ -82,14 +83,17 @@ const serve = Effect.fnUntraced(function* (
   }
 })
 
-/** After so long without a word a transaction is rolled back, and its connection ends: Postgres calls it `idle_in_transaction_session_timeout`. */
+/**
+ * An idle transaction is rolled back after this time, and its connection is closed, like Postgres's
+ * `idle_in_transaction_session_timeout`.
+ */
 const patience = "10 seconds"
 
 interface At {
   readonly port: number
 }
 
-/** Lets other nodes use a database in a file of its node. */
+/** Serves the database file `filename` to other nodes. Fails if the file cannot be opened or the port is in use. */
 export const sqliteServer = ({
   filename,
   port,
@@ -112,7 +116,7 @@ const unreachable = (cause: unknown) =>
     reason: new ConnectionError({ cause, message: "The database is out of reach", operation: "execute" }),
   })
 
-/** One session, which answers in the order in which it is asked. */
+/** Opens one session. Replies arrive in the order of the queries. */
 const openSession = Effect.gen(function* () {
   const { reader, writer } = yield* Socket.Socket
   const { pull } = yield* reader
@@ -143,10 +147,10 @@ const openSession = Effect.gen(function* () {
   return { connection, isLost: () => lost !== undefined }
 })
 
-/** So many sessions a client has at most, and for so long it keeps those that nobody needs, as that for Postgres does. */
+/** The size and idle timeout of the connection pool, as in the Postgres client. */
 const sessions = { min: 0, max: 10, timeToLive: "10 seconds" } as const
 
-/** The database on another node. */
+/** An `SqlClient` for a `sqliteServer` on the node `host`. A query fails with an `SqlError` if the connection is lost. */
 export const sqliteClient = ({
   host,
   port,
@@ -154,7 +158,7 @@ export const sqliteClient = ({
   Layer.effect(
     SqlClient.SqlClient,
     Effect.gen(function* () {
-      // Each has a socket of its own.
+      // Each session has its own socket.
       const acquire = Effect.suspend(() => Effect.provide(openSession, socket({ host, port, keepAlive: "5 seconds" })))
       const pool = yield* Pool.makeWithTTL({ acquire: Effect.mapError(acquire, unreachable), ...sessions })
       const acquirer = Effect.gen(function* () {
@@ -167,7 +171,7 @@ export const sqliteClient = ({
       return yield* SqlClient.make({
         ...dialect,
         acquirer,
-        // SQLite leaves a transaction open that cannot be committed.
+        // SQLite leaves a transaction open when its commit fails.
         onCommitFailure: (session) => Effect.ignore(session.executeRaw("ROLLBACK", [])),
       })
     }),

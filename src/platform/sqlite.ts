@@ -1,6 +1,7 @@
 /**
- * Effect's `SqlClient` on a simulated node, in the place of `SqliteClient.layer`: SQLite itself, and a file on the node's disk. As there,
- * one connection serves all, and a transaction has it to itself.
+ * Effect's `SqlClient` on a simulated node, replacing `SqliteClient.layer`: real SQLite, backed by a log on the simulated disk.
+ *
+ * As in the real layer, all fibers share one connection, and a transaction has exclusive use of it.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -15,7 +16,7 @@ import { connectionBy, dialect, failed } from "./sqlite-connection.ts"
 import { type Done, Engine, type Shape } from "./sqlite-engine.ts"
 import { openLog, type TransactionLog } from "./transaction-log.ts"
 
-/** What SQLite says of a disk, by its own number. */
+/** SQLite's result codes and messages for disk errors. */
 const diskErrors = {
   full: { errcode: 13, message: "database or disk is full" },
   damaged: { errcode: 11, message: "database disk image is malformed" },
@@ -30,16 +31,16 @@ const attempt = <A>(does: () => A): Effect.Effect<A, SqlError> =>
 const begins = /^\s*begin\b/i
 const commits = /^\s*(?:commit|end)\b/i
 const rollsBack = /^\s*rollback\b(?!.*\bto\b)/i
-/** What changes more than rows. */
+/** Statements that must be logged even if they change no rows. */
 const isStructural = /^\s*(?:create|drop|alter|pragma|savepoint|release|rollback)\b/i
-/** What SQLite does outside of transactions only, or of which a file knows nothing. */
+/** Statements that are not logged, because they cannot run in a transaction or do not affect the file. */
 const isAside = /^\s*(?:vacuum|attach|detach|pragma(?!\s+user_version\s*=))\b/i
 
-/** One database of a node in one of its lives. */
+/** A database that one incarnation of a node has open. */
 export class Database {
   readonly #engine: Engine
   readonly #log: TransactionLog | undefined
-  /** What the transaction under way has changed. */
+  /** The statements of the current transaction that changed something. */
   #done: Done[] = []
 
   constructor(engine: Engine, log: TransactionLog | undefined) {
@@ -51,7 +52,7 @@ export class Database {
     return this.#engine.isTransaction
   }
 
-  /** Makes durable what was changed, and commits it. */
+  /** Appends the transaction to the log, then commits it in memory. Rolls it back if the append fails. */
   get #commit(): Effect.Effect<void, SqlError> {
     return Effect.suspend(() => {
       const engine = this.#engine
@@ -115,7 +116,7 @@ export const openDatabase = (
     return new Database(engine, log)
   })
 
-/** A database in a file, or in memory for as long as the program runs: `:memory:`. */
+/** An `SqlClient` for a database file on the node's disk, or for `:memory:`. Fails if the file cannot be opened or is corrupt. */
 export const sqlite = ({
   filename,
 }: {

@@ -1,4 +1,4 @@
-/** The file of a database: every transaction that was committed, in order. It is durable once it is written, or not written at all. */
+/** The file format of a simulated SQLite database: an append-only log of committed transactions. Each append is atomic and synced. */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
@@ -9,7 +9,7 @@ import type { Done } from "./sqlite-engine.ts"
 
 export interface TransactionLog {
   readonly transactions: readonly (readonly Done[])[]
-  /** Whether what was durable cannot be read any more. */
+  /** Whether a durable record is corrupt. */
   readonly isDamaged: boolean
   readonly append: (transaction: readonly Done[]) => Effect.Effect<void, PlatformError>
 }
@@ -37,7 +37,7 @@ export const openLog: (
       transactions.push(fromJson(decoder.decode(next.body)) as readonly Done[])
       end = next.end
     }
-    // A transaction that was cut short was never confirmed.
+    // A torn last record was never acknowledged, so it is safe to drop.
     if (end < bytes.length && !isDamaged) yield* file.truncate(end)
     return {
       transactions,

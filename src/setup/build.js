@@ -1,4 +1,4 @@
-/** Has what the command runs compiled, unless that has been done since the sources changed last. */
+/** Compiles the command if the sources have changed since the last build. */
 import { spawnSync } from "node:child_process"
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
@@ -6,16 +6,16 @@ import { fileURLToPath } from "node:url"
 
 export const root = fileURLToPath(new URL("../..", import.meta.url))
 export const built = join(root, "dist")
-/** In a build: which sources it was made of. */
+/** The file in a build that records which sources it was built from. */
 export const stamp = "sources"
 
-/** The files in a folder, however deep. Every command waits for this, and Node's own recursion is slower. */
+/** Lists the files in a folder recursively. Every command runs this, and Node's `recursive` option is slower. */
 const filesIn = (folder) =>
   readdirSync(root + folder, { withFileTypes: true }).flatMap((entry) =>
     entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
   )
 
-/** Changes whenever a source does, or what it is built with. */
+/** A fingerprint of the sources and the dependencies: each file's name, size and modification time. */
 export const sources = () =>
   [...filesIn("src"), "package-lock.json", "node_modules/effect/package.json", "node_modules/fast-check/package.json"]
     .map((name) => {
@@ -29,11 +29,11 @@ export const isBuiltOf = (wanted) => {
   return existsSync(file) && readFileSync(file, "utf8") === wanted
 }
 
-/** Ends this process where they cannot be compiled; the compiler has said why. */
+/** Builds if needed. If compiling fails, exits this process after the compiler has printed its errors. */
 export const build = () => {
   if (isBuiltOf(sources())) return
   console.error("snowglobe: compiling changed sources …")
-  // In a process of its own: the compiler keeps 600 MB, and a screen may stay open all day.
+  // Use a child process, because the compiler retains 600 MB and the terminal UI may stay open all day.
   const { status } = spawnSync(process.execPath, [join(root, "src/setup/compile.js")], { stdio: ["ignore", 2, 2] })
   if (status !== 0) process.exit(status ?? 130)
 }

@@ -1,21 +1,21 @@
-/** Compiles what the command runs. Whoever interrupts it finds what was there before: a build takes its place when it is whole. */
+/** Compiles the command into a temporary folder, then renames that to `dist`. An interrupted build leaves the previous one intact. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { isAbsolute, join } from "node:path"
 import { build } from "rolldown"
 import { built, isBuiltOf, root, sources, stamp } from "./build.js"
 
 const scratch = join(root, "node_modules/.snowglobe")
-/** How long after its last change a build that is not whole is taken for abandoned, in milliseconds. */
+/** The age in milliseconds at which an unfinished build counts as abandoned. */
 const leftAfter = 600_000
 
-/** A package as one finds it: each module by itself, beside the libraries of whoever uses it. */
+/** The published package: one output file per module, with dependencies imported from the user's project. */
 const modules = {
   input: {
     index: "src/index.ts",
     "cli/bin": "src/cli/bin.ts",
     "cli/worker": "src/cli/worker.ts",
     "cli/watcher": "src/cli/watcher.ts",
-    // What the scripts of pages are put together from.
+    // The entry points from which the scripts of exported pages are bundled.
     "export/page/index": "src/export/page/index.ts",
     "export/page/node": "src/export/page/node.ts",
   },
@@ -24,7 +24,7 @@ const modules = {
   output: { preserveModules: true, preserveModulesRoot: "src" },
 }
 
-/** The command with all its libraries in a few files, which load in a fifth of the time. Only a clone uses it: it is not packed. */
+/** The command bundled with its dependencies, which loads 5× faster. Only a clone uses it, and it is not published. */
 const bundle = {
   input: { bin: "src/cli/bin.ts", worker: "src/cli/worker.ts" },
   external: ["react-devtools-core", "rolldown", /^tsx\//],
@@ -47,13 +47,13 @@ for (const [folder, { output, ...options }] of [
     output: { ...output, dir: join(fresh, folder) },
   })
 writeFileSync(join(fresh, stamp), wanted)
-// Somebody else may have been faster.
+// A concurrent build may have finished first.
 if (!isBuiltOf(wanted)) {
   if (existsSync(built)) renameSync(built, join(fresh, "before"))
   renameSync(fresh, built)
 }
 rmSync(join(built, "before"), { recursive: true, force: true })
-// What interrupted builds have left, and nobody is at any more.
+// Remove abandoned builds.
 for (const name of readdirSync(scratch)) {
   const left = join(scratch, name)
   if (Date.now() - statSync(left).mtimeMs > leftAfter) rmSync(left, { recursive: true, force: true })

@@ -1,8 +1,8 @@
-/** Before `npm start` and `npm test`: installs what package-lock.json names, unless it is there. Any Node that npm runs on can run this. */
+/** Runs `npm ci` before `npm start` and `npm test` if node_modules does not match package-lock.json. It works on any Node that runs npm. */
 import { spawn } from "node:child_process"
 import { readFileSync } from "node:fs"
 
-/** The versions of all packages, by their folders. */
+/** The `[folder, package]` entries of a lock file, or none if it cannot be read. */
 const versions = (lock) => {
   try {
     return Object.entries(JSON.parse(readFileSync(new URL(`../../${lock}`, import.meta.url), "utf8")).packages)
@@ -11,7 +11,7 @@ const versions = (lock) => {
   }
 }
 
-// npm writes the second one when it has installed everything.
+// npm writes this hidden lock file when an install has finished.
 const there = new Map(versions("node_modules/.package-lock.json").map(([folder, { version }]) => [folder, version]))
 const isThere = ([folder, { version, optional }]) => folder === "" || optional === true || there.get(folder) === version
 if (!versions("package-lock.json").every(isThere)) {
@@ -19,7 +19,7 @@ if (!versions("package-lock.json").every(isThere)) {
   const { npm_execpath: npm } = process.env
   const [command, ...args] = npm === undefined ? ["npm", "ci"] : [process.execPath, npm, "ci"]
   const child = spawn(command, args, { stdio: "inherit" })
-  // Left alone, npm goes on for a while, and would be in the way of the next try.
+  // Otherwise npm keeps running for a while after a signal, and interferes with the next attempt.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill("SIGKILL"))
   child.on("exit", (code) => {
     process.exitCode = code ?? 130

@@ -1,4 +1,4 @@
-/** After an install: compiles the command, and lets `npx snowglobe` find it in a clone. .npmrc has npx look there. */
+/** Runs after an install: compiles the command, and links it so that `npx snowglobe` works in a clone (see .npmrc). */
 import { rmSync, symlinkSync } from "node:fs"
 import { relative } from "node:path"
 import { build, root } from "./build.js"

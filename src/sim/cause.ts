@@ -1,13 +1,12 @@
 /**
- * What made something happen. A cause names the dice of everything done on its account, and points at the entry of the
- * trace that started it.
+ * Causes, which key random draws and link trace entries.
  *
- * Every delivery, operation, boot and fault makes a new cause; the fiber that handles it carries the cause in its
- * context and hands it on to what it sends. A program that does work on behalf of another (a batch, a queue) takes the
- * first item's cause along, as it would a tracing header.
+ * Every delivery, operation, boot and fault creates a cause. The fiber that handles it carries the cause in its context, and passes
+ * it on with each message that it sends. A program that defers work, as in a batch or a queue, keeps the first item's cause, as it
+ * would keep a tracing header.
  *
- * An ordinary service, given as a Layer, names nothing, and does all that it ever does on account of its boot. There each fiber has a share
- * of the cause, with dice of its own (`dicePerFiber`).
+ * An unmodified service, given as a Layer, does not propagate causes, so all its work would have the cause of its boot. Each of its
+ * fibers therefore gets a forked cause with its own random stream (`withCausePerFiber`).
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -15,22 +14,22 @@ import type * as Fiber from "effect/Fiber"
 import { hashText, join, Stream } from "./dice.ts"
 
 export class Cause {
-  /** Names the dice. Two causes of one run never share it, but for hash collisions. */
+  /** The key of this cause's random stream. It is unique within a run, except for hash collisions. */
   readonly key: number
-  /** The entry of the trace that started this; -1 for none. */
+  /** The index of the trace entry that started this cause, or -1. */
   readonly parent: number
-  /** The id of the client's operation that this is done for, however many messages lie between; empty for none. */
+  /** The id of the client operation that led to this cause, across any number of messages. It is empty if there is none. */
   readonly operation: string
-  /** The cause of which this one is a fiber's share; itself if it is nobody's. */
+  /** The original cause from which this one was forked, or itself. */
   readonly whole: Cause
-  /** How often a fiber on this account woke from a sleep: a loop's n-th round has its own dice. */
+  /** How often a fiber with this cause has woken from a sleep. Each round of a loop gets its own random stream. */
   wakes = 0
-  /** How many requests were sent on the whole account that nobody has answered. */
+  /** The number of requests without a response. It is counted on the root cause. */
   unanswered = 0
-  /** What this round has drawn, and how often it was asked to yield. */
+  /** The numbers of random draws and of scheduling decisions in this round. */
   drawn = 0
   steps = 0
-  /** What this round has sent: most send on one link, so only the second one needs a list, of links and counts in turn. */
+  /** The messages sent per link in this round. Most rounds use one link, so only further links need the array of link, count pairs. */
   #link = 0
   #onLink = 0
   #elsewhere: number[] | undefined = undefined
@@ -42,17 +41,17 @@ export class Cause {
     this.whole = whole ?? this
   }
 
-  /** The share of a new fiber: dice of its own, named by who has forked it and when. */
+  /** Creates the cause of a new fiber. Its key derives from the forking cause and that cause's position in its stream. */
   share(forkedBy: Cause): Cause {
     return new Cause(join(this.key ^ Stream.fiber, forkedBy.next()), this.parent, this.operation, this.whole)
   }
 
-  /** The name of the next die of this cause. */
+  /** The key of the next random draw. */
   next(): number {
     return join(this.key, Math.imul(this.wakes, 0x10001) + this.drawn++)
   }
 
-  /** The name of the next message of this cause on a link: how many it has sent there, not how many it has sent. */
+  /** The key of the next message on a link. Each link is counted separately, so messages on other links do not change it. */
   nextOn(link: number): number {
     let nth: number
     if (this.#onLink === 0 || link === this.#link) {
@@ -76,7 +75,7 @@ export class Cause {
     return nth
   }
 
-  /** A fiber on this account woke up: a new round begins. */
+  /** Starts a new round, after a fiber with this cause wakes from a sleep. */
   woke(): void {
     this.wakes++
     this.#onLink = 0
@@ -86,24 +85,24 @@ export class Cause {
   }
 }
 
-/** The cause of whatever happens outside of every operation, message and fault. */
+/** The cause of work that belongs to no operation, message or fault. */
 export const uncaused = new Cause(0, -1)
 
-/** The cause that the running fiber acts on account of. */
+/** The cause of the running fiber. */
 export const CurrentCause: Context.Reference<Cause> = Context.Reference<Cause>("snowglobe/CurrentCause", {
   defaultValue: () => uncaused,
 })
 
-/** The cause a fiber carries. */
+/** The cause of a fiber, or `noCause` without a fiber. */
 export const causeOf = (fiber: Fiber.Fiber<unknown, unknown> | undefined): Cause =>
   fiber === undefined ? uncaused : fiber.getRef(CurrentCause)
 
-/** Runs an effect on account of a cause that was kept from earlier: how a batch takes its first item's. */
+/** Runs an effect under a cause that was saved earlier, such as that of a batch's first item. */
 export const withCause: (cause: Cause) => <A, E, R>(self: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R> =
   (cause) => (self) =>
     Effect.provideService(self, CurrentCause, cause)
 
-/** Gives a loop of a node dice of its own, so that what its other loops do does not re-roll them. */
+/** Gives an effect, typically a background loop, its own random stream, so that the node's other loops do not change its draws. */
 export const named = <A, E, R>(name: string, self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
     const cause = causeOf(fiber)

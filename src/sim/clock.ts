@@ -1,4 +1,4 @@
-/** Effect's Clock for the programs of a node, which read its hardware clock. */
+/** The simulated implementations of Effect's `Clock` and `Random` services. */
 import type * as Clock from "effect/Clock"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -38,7 +38,7 @@ const millisOf = (duration: Duration.Duration): number => {
   }
 }
 
-/** Effect's Clock for the programs of one incarnation of a node. */
+/** Effect's `Clock` for one incarnation of a node. It reads the node's hardware clock. */
 export class NodeClock implements Clock.Clock {
   readonly #process: Process
   readonly #hardware: HardwareClock
@@ -79,7 +79,7 @@ export class NodeClock implements Clock.Clock {
       const cause = causeOf(Fiber.getCurrent())
       const micros = this.#hardware.onTimeline(millis * 1000)
       const timer: Timer = timeline.set(now + micros, this.#process, wake, { cause, resume } satisfies Sleeper)
-      // A short sleep that is interrupted leaves a timer that wakes nobody; a finalizer would cost every sleep a fifth.
+      // A finalizer makes a sleep 20 % slower, so short sleeps have none. If one is interrupted, its timer fires without effect.
       if (micros < longSleepMicros) return
       const seq = timer.seq
       return Effect.sync(() => timeline.cancel(timer, seq))

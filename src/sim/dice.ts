@@ -1,12 +1,11 @@
 /**
- * Chance, without a state: a draw is a hash of the seed, a stream and a key, so every die has a name.
+ * A stateless, counter-based PRNG: each draw is a hash of the seed, a stream and a key.
  *
- * There is no generator to advance. Whoever draws says what the draw is for, and removing one operation or fault leaves
- * every draw with another name unchanged. Only integer arithmetic and + - * / are used: `Math.pow` and `Math.log` may
- * differ between engines, these may not.
+ * The key identifies what a draw is for, so removing one operation or fault leaves unrelated draws unchanged. The code uses only
+ * integer arithmetic and + - * /, because `Math.pow` and `Math.log` may differ between JavaScript engines.
  */
 
-/** MurmurHash3's 32-bit finalizer (Appleby, 2011): every input bit reaches every output bit. Returns an int32. */
+/** MurmurHash3's 32-bit finalizer (Appleby, 2011): every input bit affects every output bit. Returns an int32. */
 export const mix = (value: number): number => {
   let h = value
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
@@ -14,29 +13,29 @@ export const mix = (value: number): number => {
   return h ^ (h >>> 16)
 }
 
-/** Joins two hashes into one; the order of the two matters. Returns an int32. */
+/** Combines two hashes. The order of the arguments matters. Returns an int32. */
 export const join = (left: number, right: number): number => mix(Math.imul(left, 0x9e3779b1) ^ right)
 
-/** The hash of a text (FNV-1a over UTF-16 units, finalized). Returns an int32. */
+/** Hashes a string with FNV-1a over its UTF-16 code units, followed by `mix`. Returns an int32. */
 export const hashText = (text: string): number => {
   let h = 0x811c9dc5
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193)
   return mix(h)
 }
 
-/** One draw: the die named (stream, key) under a seed. Returns an int32 for the shapes below. */
+/** The 32 random bits for a seed, a stream and a key. The functions below map such `bits` to distributions. */
 export const draw = (seed: number, stream: number, key: number): number => join(join(seed, stream), key)
 
-/** A whole number in [0, bound). */
+/** A uniform integer in [0, bound). */
 export const below = (die: number, bound: number): number => Math.floor(((die >>> 0) / 0x1_0000_0000) * bound)
 
-/** A whole number in [min, max]. */
+/** A uniform integer in [min, max]. */
 export const between = (die: number, min: number, max: number): number => min + below(die, max - min + 1)
 
-/** True in `permille` of a thousand draws. */
+/** True with a probability of `permille` / 1000. */
 export const chance = (die: number, permille: number): boolean => below(die, 1000) < permille
 
-/** The natural logarithm of x in (0, 1], by the series of the inverse hyperbolic tangent: the same bits on every engine. */
+/** The natural logarithm of x in (0, 1]. It uses the series of artanh, so every engine gives the same bits. */
 const logarithm = (x: number): number => {
   let mantissa = x
   let halvings = 0
@@ -55,15 +54,15 @@ const logarithm = (x: number): number => {
   return 2 * sum - halvings * Math.LN2
 }
 
-/** A whole number from the exponential distribution with this mean. */
+/** An exponentially distributed value with this mean, rounded to an integer. */
 export const exponential = (die: number, mean: number): number =>
   Math.round(-mean * logarithm(((die >>> 0) + 0.5) / 0x1_0000_0000))
 
-/** A whole number with a long tail (Pareto, index 1): at least `scale`, twice that in half of the draws, at most a hundredfold. */
+/** A long-tailed integer (Pareto with shape 1). The minimum is `scale`, the median is 2 × `scale`, and the cap is 100 × `scale`. */
 export const tailed = (die: number, scale: number): number =>
   Math.round(Math.min(scale / (((die >>> 0) + 1) / 0x1_0000_0000), scale * 100))
 
-/** Names of the streams, so that two uses of one key never share a die. */
+/** The ids of the random streams. They keep different uses of one key independent. */
 export const Stream = {
   latency: hashText("latency"),
   loss: hashText("loss"),

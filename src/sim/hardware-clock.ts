@@ -1,24 +1,23 @@
 /**
- * The clock of a node: the timeline, seen through a skew, a drift and jumps.
+ * The hardware clock of a node: simulated time with skew, drift and jumps.
  *
- * A hardware clock outlives the programs that read it. Wall time carries all three; monotonic time only drifts. A sleep
- * takes as long as the node's own clock says, so a fast clock wakes early. Timers that were already set keep the instant
- * they had when the drift changes.
+ * The clock survives restarts. Wall-clock time has all three errors, while monotonic time only drifts. A sleep is measured on the
+ * node's clock, so a fast clock wakes early. A change of drift does not move timers that are already set.
  */
 
-/** The instant at which every run begins: 2026-01-01T00:00:00Z, in milliseconds. */
+/** The wall-clock time at which every run begins: 2026-01-01T00:00:00Z, in milliseconds. */
 export const epochMillis = 1_767_225_600_000
 
 const million = 1_000_000
-/** Drifts add up; a clock that stood still would never wake anybody, so none is slower than a tenth. */
+/** The minimum drift in ppm, which is 10 % speed. Drift faults add up, and a stopped clock would never fire a timer. */
 const slowest = -900_000
 
 export class HardwareClock {
-  /** Microseconds that wall time is ahead of the timeline (skew and jumps). */
+  /** How far wall-clock time is ahead because of skew and jumps, in microseconds. */
   offset = 0
-  /** Parts per million that this clock was told to run fast; negative for slow. */
+  /** The requested drift in ppm. A negative value slows the clock. */
   #told = 0
-  /** What it does run fast. */
+  /** The effective drift, which is at least `minDrift`. */
   #drift = 0
   #anchorTimeline = 0
   #anchorLocal = 0
@@ -35,13 +34,13 @@ export class HardwareClock {
     this.#drift = Math.max(slowest, partsPerMillion)
   }
 
-  /** Microseconds that this clock counted since the start. */
+  /** The microseconds that this clock has counted from the start of the run to the simulated time `now`. */
   elapsed(now: number): number {
     const since = now - this.#anchorTimeline
     return this.#anchorLocal + (this.#drift === 0 ? since : since + Math.round((since * this.#drift) / million))
   }
 
-  /** How long the timeline takes for `micros` of this clock. The one place where a duration is rounded. */
+  /** Converts a duration on this clock to simulated time, in microseconds. This is the only place that rounds durations. */
   onTimeline(micros: number): number {
     return Math.max(0, Math.round(this.#drift === 0 ? micros : (micros * million) / (million + this.#drift)))
   }

@@ -1,4 +1,4 @@
-/** Time, chance and order: the kernel. It knows nothing of nodes or networks. */
+/** The simulation kernel: virtual time, seeded randomness, scheduling and the trace. It knows nothing of nodes or networks. */
 export { Cause, CurrentCause, causeOf, named, uncaused, withCause } from "./cause.ts"
 export { NodeClock } from "./clock.ts"
 export { below, between, chance, draw, exponential, hashText, join, mix, Stream, tailed } from "./dice.ts"

@@ -1,46 +1,45 @@
-/** The kernel as those see it whom it runs, and they as the kernel sees them. */
+/** The interfaces between the simulation, its processes and its sandbox. They are separate to avoid import cycles. */
 import type { Cause } from "./cause.ts"
 import type { HardwareClock } from "./hardware-clock.ts"
 import type { Timeline } from "./timeline.ts"
 import type { Trace } from "./trace.ts"
 
-/** Whoever has tasks and timers: a process of a node. */
+/** A process of a node, which owns tasks and timers. */
 export interface Owner {
-  /** The node it belongs to, as an index. */
+  /** The index of the process's node. */
   readonly node: number
-  /** What it reads the time from. */
   readonly clock: HardwareClock | undefined
   readonly alive: boolean
   readonly paused: boolean
-  /** Its tasks that are ready and have not run; the kernel counts them. */
+  /** The number of its tasks in the run queue. The kernel maintains it. */
   waiting: number
-  /** So many requests have its RpcClients of Effect numbered. */
+  /** The next request id for Effect's RpcClients in this process. */
   requests: number
-  /** Keeps a task for when it resumes. */
+  /** Defers a task until the process resumes. */
   readonly hold: (task: () => void) => void
 }
 
-/** What a program under the glass is answered from. */
+/** The simulation, as the sandbox uses it. */
 export interface Kernel {
   readonly seed: number
   /** Microseconds since the start. */
   readonly now: number
   readonly timeline: Timeline
   readonly trace: Trace
-  /** On whose account plain code of a program runs, outside of every fiber. */
+  /** The cause of program code that runs outside any fiber, such as a timer callback. */
   account: Cause
-  /** Whether a program has waited for a promise. */
+  /** Whether a program has awaited a promise. */
   awaitsPromises: boolean
   readonly uncaught: (error: unknown) => void
   /** Called when a program reaches outside the sandbox. */
   readonly escaped: () => void
   readonly hostname: (node: number) => string
-  /** On whose behalf it runs just now. */
+  /** The process that is running, if any. */
   runningProcess(): Owner | undefined
-  /** Its node as an index, -1 for none. */
+  /** The index of the running node, or -1. */
   runningNode(): number
-  /** The cause that is acted on account of just now. */
+  /** The cause of the running code. */
   runningCause(): Cause
-  /** Makes it stop before the next event. */
+  /** Stops the simulation before the next event. */
   halt(): void
 }

@@ -1,29 +1,29 @@
 /**
- * What a node finds of Node's own functions: by module, those that do the same in a simulation, and those that cannot, with what
- * to use instead. A node is a machine of its own, with one processor and nobody else on it.
+ * The sandbox's policy for Node's built-in functions, by module: which are simulated, and which are forbidden, with a hint on what
+ * to use instead. Each simulated node looks like a dedicated machine with one CPU.
  */
 import { createHash } from "node:crypto"
 
-/** What a simulation answers to who asks for the platform. */
+/** The state of the active sandbox that the replacement functions use. */
 export interface Glass {
-  /** Refuses something by its name, and says what to use instead. */
+  /** Records the use of a forbidden API with a hint on what to use instead, and throws. */
   readonly refuse: (name: string, instead: string) => never
-  /** What the machine of whoever runs is called. */
+  /** The host name of the running node. */
   readonly hostname: () => string
-  /** Environment variables: none, but those that nodes set themselves. */
+  /** The environment variables. There are none except those that nodes set. */
   readonly env: Record<string, string | undefined>
-  /** What numbers the requests of whoever runs. */
+  /** The request id generator of the running process. */
   readonly numbering: () => (() => number) | undefined
   /** Whether a program of this simulation uses Effect's RpcClient over the simulated network. */
   numbersRequests: boolean
 }
 
 export type AnyFunction = (...args: readonly never[]) => unknown
-/** In place of a function: given what it really is, and what it was called with. */
+/** A replacement for a function. It receives the real function and the arguments of the call. */
 export type Virtual = (real: AnyFunction, args: readonly unknown[], glass: Glass) => unknown
 type Virtuals = Readonly<Record<string, Virtual>>
 
-// What is refused
+// Forbidden APIs
 
 const network = "use the simulated network, through serve and client"
 const computer = "a simulated node is a single process; use a fiber or another node"
@@ -31,7 +31,7 @@ const disk = "use Effect's FileSystem, which is the node's simulated disk"
 const loop = "use an Effect Queue: events from outside the simulation never arrive"
 const pack = "use gzipSync and gunzipSync of node:zlib: Node's I/O callbacks do not fire during a run"
 
-/** Modules of which every function is. */
+/** The modules whose functions are all forbidden, each with a hint on what to use instead. */
 export const closed: Readonly<Record<string, string>> = {
   fs: disk,
   "fs/promises": disk,
@@ -49,14 +49,14 @@ export const closed: Readonly<Record<string, string>> = {
   sqlite: "use sqlite({ filename }) from snowglobe, which stores its file on the node's simulated disk",
 }
 
-/** Of what was made by a function that somebody had kept from before, so that nobody could refuse that: where it reaches out. */
+/** The I/O methods of classes, by module. They are wrapped too, because a program may hold a constructor from before the wrapping. */
 export const reaching: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   net: { Server: ["listen"], Socket: ["connect"] },
   dgram: { Socket: ["bind", "connect", "send"] },
   sqlite: { DatabaseSync: ["exec", "prepare"] },
 }
 
-/** And which of their classes: the others are only data. */
+/** The classes of forbidden modules that do I/O. The other classes only hold data, and are allowed. */
 export const doers = /^(Worker|BroadcastChannel|MessageChannel|Socket|Server|ReadStream|WriteStream|ClientRequest)$/
 
 export const refusing =
@@ -79,7 +79,7 @@ export const refusingAsync =
 const each = (names: readonly string[], instead: string, where = ""): Virtuals =>
   Object.fromEntries(names.map((name) => [name, refusing(`${where}${name}`, instead)]))
 
-/** Of the cryptography that is asked by promises, what has a twin in `node:crypto` that answers at once. */
+/** Replacements for `crypto.subtle`: `digest` uses the synchronous `node:crypto`, and the other methods are forbidden. */
 export const subtle = (methods: readonly string[]): Virtuals => ({
   ...each(methods, "use a synchronous function of node:crypto", "crypto.subtle."),
   digest: async (_, [algorithm, data]) => {
@@ -91,12 +91,12 @@ export const subtle = (methods: readonly string[]): Virtuals => ({
   },
 })
 
-/** What goes on beside the program, and tells a callback when the run is over: where it need not, it has a twin that does not. */
+/** Modules whose callback functions use the thread pool, and would finish after the run. Each that has a `Sync` variant is forbidden. */
 export const besides = ["crypto", "zlib"] as const
 export const beside = (module: string, name: string): Virtual =>
   refusing(`${name} of node:${module}`, `use ${name}Sync: Node's I/O callbacks do not fire during a run`)
 
-/** Globals that are refused. */
+/** The forbidden globals, each with a hint on what to use instead. */
 export const closedGlobals: Readonly<Record<string, string>> = {
   fetch: "call another node with httpClient from snowglobe or client(group, node)",
   WebSocket: network,
@@ -107,9 +107,9 @@ export const closedGlobals: Readonly<Record<string, string>> = {
   DecompressionStream: pack,
 }
 
-// What is simulated
+// Simulated APIs
 
-/** Answers, or tells whoever gave a callback, who hears of it at once. */
+/** Returns the result, or, if the last argument is a Node-style callback, passes the result to it at the same simulated time. */
 const answering = (
   args: readonly unknown[],
   answer: (args: never[]) => unknown,
@@ -121,19 +121,19 @@ const answering = (
   return void setImmediate(() => then(null, answered, ...more))
 }
 
-/** A function that knows nothing of what it stands for. */
+/** A replacement that does not need the real function. */
 const by =
   (call: AnyFunction): Virtual =>
   (_, args) =>
     answering(args, (given) => call(...given))
 
-/** The global of that name, which is virtual. */
+/** A replacement that delegates to the simulated global of this name. */
 const byGlobal =
   (name: string): Virtual =>
   (_, args) =>
     (globalThis as unknown as Readonly<Record<string, AnyFunction>>)[name]?.(...(args as never[]))
 
-/** A number from `from` to before `to`, or from 0 to before `from`. */
+/** A random integer in [from, to), or in [0, from) without `to`. */
 const whole = (from: number, to?: number): number =>
   to === undefined ? Math.floor(Math.random() * from) : from + Math.floor(Math.random() * (to - from))
 
@@ -153,7 +153,7 @@ const hrtime = ([seconds, rest] = [0, 0]) => {
 const uptime = by(() => performance.now() / 1000)
 const gigabyte = 2 ** 30
 
-/** What is written to a terminal is one more line of what is printed. */
+/** Sends a write to stdout or stderr to the simulated console, as one log entry. */
 const print = (level: "log" | "error", written: unknown): void =>
   console[level](
     "%s",
@@ -167,7 +167,7 @@ export const writing =
     return true
   }
 
-/** Loggers write to the terminal as to a file, by its number. */
+/** Replaces `fs.write`. Loggers use it for stdout and stderr, with the file descriptors 1 and 2. */
 const writingTo: Virtual = (real, args) => {
   const [file, written] = args
   if (file !== 1 && file !== 2) return real(...(args as never[]))
@@ -269,7 +269,7 @@ export const modules: Readonly<Record<string, Virtuals>> = {
     resourceUsage: statistics(),
     // Node prints most warnings once in a process, so only one of many runs would have them in its trace.
     emitWarning: () => {},
-    // No signal reaches a node: its program is interrupted.
+    // Signals never reach a simulated node. Stopping it interrupts its program instead.
     ...Object.fromEntries(
       ["on", "once", "addListener", "prependListener", "prependOnceListener"].map((name) => [name, () => process]),
     ),
@@ -317,7 +317,7 @@ export const processProperties = (): Readonly<Record<string, unknown>> => ({
   execPath: "/usr/bin/node",
 })
 
-/** The same for `navigator`. */
+/** Properties of `navigator`, with the values that a simulated node sees. */
 export const navigatorProperties = (): Readonly<Record<string, unknown>> => ({
   hardwareConcurrency: 1,
   language: "en-US",
@@ -325,7 +325,7 @@ export const navigatorProperties = (): Readonly<Record<string, unknown>> => ({
   platform: "Linux x86_64",
 })
 
-/** Marks and measures may say when they begin and end: by default just now. */
+/** Replacements for methods of `performance`. The default time of marks and measures is the simulated time. */
 export const timing: Virtuals = {
   eventLoopUtilization: statistics(),
   mark: (real, [name, more]) => real(name as never, { startTime: performance.now(), ...(more as object) } as never),
@@ -333,7 +333,7 @@ export const timing: Virtuals = {
     real(name as never, (typeof start === "object" ? { end, ...start } : { start, end }) as never),
 }
 
-/** A date that is not given is the time of day. */
+/** Makes the date argument of a formatter default to the simulated time. */
 export const today: Virtual = (real, [date = Date.now()]) => real(date as never)
 
 export const abortAfter: Virtual = (_, [millis]) => {
@@ -343,7 +343,10 @@ export const abortAfter: Virtual = (_, [millis]) => {
   return controller.signal
 }
 
-/** All at once: Node turns to its event loop between the pieces of a blob, which no simulation waits for. Files in forms are sent so. */
+/**
+ * Streams a blob as one chunk. Node returns to the event loop between chunks, and a simulation cannot wait for that. File uploads
+ * use this.
+ */
 export const streamOfBlob = (blob: Blob): ReadableStream<Uint8Array<ArrayBuffer>> =>
   new ReadableStream({
     type: "bytes",

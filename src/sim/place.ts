@@ -1,15 +1,15 @@
-/** Where a mistake is: the line of whoever wrote the system, among the many of those who run it. */
+/** Finds the call site in the user's code in a stack trace, skipping the frames of Snowglobe, Node and libraries. */
 import { SingleShotGen } from "effect/Utils"
 
 const own = decodeURI(new URL("..", import.meta.url).href).replace("file://", "")
 
-/** A place at the end of a line of a stack trace, with or without a name before it. */
+/** Matches the location at the end of a stack frame, with or without a function name. */
 const places = /(?:\(|\bat )((?:file:\/\/)?[^\s()]+:\d+:\d+)\)?$/gm
 
-/** Below it stands whoever plays the run, such as a test. */
+/** Frames below this one belong to the caller of the run, such as a test, and not to a simulated program. */
 const glass = "Sandbox.enter"
 
-/** The first place of a stack trace that is in nobody's library, as `file:line:column`; empty where there is none. */
+/** The first location in user code in a stack trace, as `file:line:column`. It is empty if there is none. */
 export const placeIn = (trace: string): string => {
   const [inside = ""] = trace.split(glass, 1)
   for (const [, spelled = ""] of inside.matchAll(places)) {
@@ -19,22 +19,22 @@ export const placeIn = (trace: string): string => {
   return ""
 }
 
-/** The file of whoever calls what calls this, past all libraries; nothing where it is a library. */
+/** The file of the nearest caller in user code, or undefined if only libraries are on the stack. */
 export const callingFile = (): string | undefined =>
   placeIn(traced(() => new Error().stack ?? "")).replace(/:\d+:\d+$/, "") || undefined
 
-/** So many times it is asked where a program is. */
+/** The maximum number of stack samples. */
 const mostAsked = 100
 
 /**
- * Does something, and finds out where programs are meanwhile: the `yield*` that they come by most often. Empty where there is none, and
- * where errors do not say where they come from.
+ * Calls `work`, and samples the stack to find the `yield*` in user code that runs most often. The call site is empty if there is
+ * none, or if stack traces are disabled.
  */
 export const placeDuring = <A>(play: () => A): readonly [done: A, place: string] => {
   const places = new Map<string, number>()
   const { next } = SingleShotGen.prototype
   let asked = 0
-  // A generator that yields an effect calls this itself, so it is on the stack.
+  // `yield*` calls this method directly, so the generator is on the stack.
   SingleShotGen.prototype.next = function (given) {
     if (asked++ < mostAsked) {
       const place = placeIn(new Error().stack ?? "")
@@ -51,13 +51,13 @@ export const placeDuring = <A>(play: () => A): readonly [done: A, place: string]
   }
 }
 
-/** The lines of a stack, and what Node writes for several that are alike. */
+/** Matches stack frames, and the line with which Node collapses duplicates. */
 const frames = /\n\s+(?:at [^\n]*(?::\d+:\d+|<anonymous>)\)?|\.\.\. collapsed \d+ duplicate lines[^\n]*)/g
 
-/** What an error says, without its stack. */
+/** Removes the stack frames from an error's text. */
 export const withoutStack = (text: string): string => text.replace(frames, "")
 
-/** The same with the place that the stack leads to. */
+/** Replaces the stack frames in an error's text with the call site in user code. */
 export const toldWithPlace = (text: string): string => {
   const place = placeIn(text)
   return `${withoutStack(text)}${place === "" ? "" : ` at ${place}`}`
@@ -65,7 +65,7 @@ export const toldWithPlace = (text: string): string => {
 
 const usualLimit = 50
 
-/** Does something so that errors know where they come from, which would cost too much in a sweep. */
+/** Calls `work` with stack traces enabled. Batches of runs disable them, because they are slow. */
 export const traced = <A>(play: () => A): A => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = usualLimit

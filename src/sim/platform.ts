@@ -1,8 +1,8 @@
 /**
- * The platform, by whichever door a program asks for it: a global, `import { randomUUID } from "node:crypto"`, or a function that
- * somebody put into a variable before.
+ * Patches Node's globals and built-in modules, so that the sandbox applies however a program reaches a function: as a global, by
+ * `import { randomUUID } from "node:crypto"`, or through a saved reference.
  *
- * The functions are wrapped once, by `wrapPlatform`. Outside a simulation the wrappers call the real functions.
+ * `wrapPlatform` wraps the functions once. Outside a simulation the wrappers call the real functions.
  */
 import { createRequire, syncBuiltinESMExports } from "node:module"
 import { wrapLocale } from "./locale.ts"
@@ -33,13 +33,13 @@ import {
 
 type Owner = Record<string, unknown>
 
-/** That of the simulation that runs just now, if one does. */
+/** The sandbox of the running simulation, if any. */
 let glass: Glass | undefined
 
 /** A stack frame in Node's module loader, or in the parts of `fs` that the loader calls. Other callers, such as `promisify`, act for the program. */
 const inNode = /(?:\(|\bat )node:(?:fs|internal\/(?:modules|source_map|bootstrap)\/[\w/]+):\d+:\d+\)?$/m
 
-/** Whether Node itself called: it reads modules from the real disk, whoever imports them. */
+/** Whether the caller is Node's module loader, which must read the real disk even when a simulated program imports a module. */
 const isByNode = (called: (...args: never[]) => unknown): boolean => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 1
@@ -49,7 +49,7 @@ const isByNode = (called: (...args: never[]) => unknown): boolean => {
   return inNode.test(here.stack)
 }
 
-/** Has a function, or a class, do something else under the glass; for Node itself too, unless it is said to need the real one. */
+/** Replaces a function or class inside the sandbox. If `needed` is true, Node's module loader still gets the real one. */
 const wrap = (owner: Owner, name: string, virtual: Virtual, needed = false): void => {
   const real = owner[name] as AnyFunction
   if (real === undefined) return
@@ -65,7 +65,7 @@ const wrap = (owner: Owner, name: string, virtual: Virtual, needed = false): voi
 
 const traps = ["get", "set", "has", "deleteProperty", "ownKeys", "getOwnPropertyDescriptor", "defineProperty"] as const
 
-/** The environment variables, for who has them in a variable as well. */
+/** A proxy for `process.env`, so that a saved reference also sees the sandbox's variables. */
 const virtualEnv = (real: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   const trap = (name: (typeof traps)[number]) => (_: object, key: never, value: never) =>
     (Reflect[name] as (target: object, key: never, value: never) => unknown)(glass?.env ?? real, key, value)
@@ -91,7 +91,7 @@ const virtualise = (owner: Owner, name: string, virtual: (glass: Glass) => unkno
 const isFunction = (name: string, value: unknown): boolean =>
   typeof value === "function" && (/^[a-z]/.test(name) || doers.test(name))
 
-/** Node 22 warns that its SQLite is experimental: nobody here needs to know. */
+/** Suppresses the warning of Node 22 that SQLite is experimental. */
 const withoutWarning = <A>(load: () => A): A => {
   const { emitWarning } = process
   process.emitWarning = () => {}
@@ -138,7 +138,7 @@ const wrapGlobals = (): void => {
   wrap(owner(process.stdout), "write", writing("log"))
   wrap(owner(process.stderr), "write", writing("error"))
   wrap(owner(AbortSignal), "timeout", abortAfter)
-  // A page that came by plain HTTP has none.
+  // Browsers omit `SubtleCrypto` on pages served over plain HTTP.
   const ciphers = globalThis.SubtleCrypto?.prototype ?? {}
   const methods = Object.keys(ciphers).filter((name) => name !== "constructor")
   for (const [name, virtual] of Object.entries(subtle(methods))) wrap(owner(ciphers), name, virtual)
@@ -253,7 +253,7 @@ export const wrapPlatform = (): void => {
   syncBuiltinESMExports()
 }
 
-/** Makes the platform respond from a simulation, or from none. Returns the previous one, because simulations can be nested. */
+/** Sets or clears the active sandbox. Returns the previous one, because simulations can be nested. */
 export const putUnder = (next: Glass | undefined): Glass | undefined => {
   wrapPlatform()
   const previous = glass

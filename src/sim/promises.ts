@@ -101,7 +101,7 @@ export class Promises {
   readonly #sandbox: Enclosure
   /** The line that created each promise, for as long as the run has not been allowed to await one. */
   readonly #made = new Map<Promise<unknown>, string>()
-  /** The cause on whose account each continuation runs, by the promise that the continuation settles. */
+  /** The cause of each continuation, by the promise that the continuation settles. */
   readonly #accounts = new Map<Promise<unknown>, Cause>()
   #account: Cause | undefined = undefined
   /** Whether Node can drain its queue during the current step. */
@@ -155,7 +155,7 @@ export class Promises {
     this.#sandbox.refuse("a promise", "write it as an Effect, or start the run with holds or the command line", site)
   }
 
-  /** A continuation starts. It runs on the account of the code that awaited. */
+  /** A continuation starts. It runs under the cause of the code that awaited. */
   resume(promise: Promise<unknown>): void {
     this.#account = this.#simulation.account
     this.#simulation.account = this.#accounts.get(promise) ?? this.#account

@@ -1,4 +1,4 @@
-/** Effect's Random for the programs of a node: each draw is named by the node and by the cause of the fiber that asks. */
+/** Effect's `Random` for a node. Each draw is keyed by the node and by the cause of the calling fiber. */
 import type * as Random from "effect/Random"
 import { join, Stream } from "./dice.ts"
 import type { Simulation } from "./simulation.ts"
@@ -7,7 +7,7 @@ export class NodeRandom implements Random.Random {
   readonly #simulation: Simulation
   readonly #salt: number
 
-  /** `name` is the hash that names the node's dice. */
+  /** `name` is the hash of the node's id. */
   constructor(simulation: Simulation, name: number) {
     this.#simulation = simulation
     this.#salt = join(join(simulation.seed, Stream.random), name)

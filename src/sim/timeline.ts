@@ -1,23 +1,22 @@
 /**
- * What will happen: a heap of timers, ordered by instant and then by the order they were set. The only cause of anything.
- * What is set ahead comes before all else that is due at its instant, in a rank of its own.
+ * The event queue: a binary heap of timers, ordered by time in whole microseconds and then by insertion order. Priority timers come
+ * before the others of their time, in order of rank.
  *
- * Records are pooled, so a timer is held as a record and the sequence number it had when it was set: the number tells
- * whether the record still means the same. Instants are whole microseconds.
+ * Timer objects are pooled. A caller therefore keeps a timer together with its sequence number, which changes on reuse.
  */
 
-/** Who is told when a timer is due. */
+/** Called when a timer fires. */
 export interface Callback {
   run(payload: unknown): void
 }
 
-/** On whose behalf a timer is set: one that is not alive is never told, one that is paused is told when it resumes. */
+/** The owner of a timer. Timers of a dead owner never fire, and those of a paused owner fire when it resumes. */
 export interface Owner {
   readonly alive: boolean
 }
 
 export class Timer {
-  /** Microseconds. Starts as a fraction so that the engine keeps the field a double from birth. */
+  /** The due time in microseconds. The initial value is a fraction, so that V8 stores the field as a double from the start. */
   at = 0.5
   seq = 0
   owner: Owner | undefined = undefined
@@ -25,7 +24,7 @@ export class Timer {
   payload: unknown = undefined
 }
 
-/** Ranks become numbers below every other, and below that of a timer that means nothing any more. */
+/** Ranks map to negative sequence numbers, below those of ordinary timers and the -1 of released ones. */
 const firstRank = -0x4000_0000
 
 export class Timeline {
@@ -33,17 +32,17 @@ export class Timeline {
   readonly #pool: Timer[] = []
   #seq = 0
 
-  /** How many timers are set, those included that were cancelled and are not yet due. */
+  /** The number of timers in the heap, including cancelled ones that have not been removed yet. */
   get size(): number {
     return this.#heap.length
   }
 
-  /** Sets a timer. Equal instants are due in the order they were set. */
+  /** Sets a timer. Timers with the same time fire in the order in which they were set. */
   set(at: number, owner: Owner | undefined, target: Callback, payload: unknown): Timer {
     return this.#set(at, this.#seq++, owner, target, payload)
   }
 
-  /** Sets a timer ahead of all others at its instant; those set ahead are due by rank, a whole number from 0 to 2^30 - 2. */
+  /** Sets a timer that fires before the ordinary ones of its time, in order of `rank`, an integer from 0 to 2^30 - 2. */
   setAhead(at: number, rank: number, target: Callback, payload: unknown): Timer {
     return this.#set(at, firstRank + rank, undefined, target, payload)
   }
@@ -59,7 +58,7 @@ export class Timeline {
     return timer
   }
 
-  /** Cancels what `timer` meant when its number was `seq`; nothing happens if it was due or cancelled before. */
+  /** Cancels the timer if it still has the sequence number `seq`. Does nothing if it has fired or was cancelled. */
   cancel(timer: Timer, seq: number): void {
     if (timer.seq !== seq) return
     timer.target = undefined
@@ -67,14 +66,14 @@ export class Timeline {
     timer.owner = undefined
   }
 
-  /** The instants of all timers that will be told on behalf of somebody, with whom; in no order. */
+  /** The times and owners of all pending timers that have a live owner, in no particular order. */
   due(): readonly { readonly at: number; readonly owner: Owner }[] {
     return this.#heap.flatMap(({ at, target, owner }) =>
       target !== undefined && owner?.alive === true ? [{ at, owner }] : [],
     )
   }
 
-  /** The earliest timer that will be told, or none. Drops the cancelled ones and those of the dead on the way. */
+  /** The next timer to fire, if any. Discards cancelled timers and those of dead owners. */
   peek(): Timer | undefined {
     const heap = this.#heap
     while (heap.length > 0) {
@@ -85,7 +84,7 @@ export class Timeline {
     return undefined
   }
 
-  /** Takes the earliest timer out of the heap; call only after `peek` found one. */
+  /** Removes the earliest timer. Call it only after `peek` has returned one. */
   pop(): Timer {
     const heap = this.#heap
     const top = heap[0] as Timer
@@ -94,7 +93,7 @@ export class Timeline {
     return top
   }
 
-  /** Gives a record back to the pool. Its number changes, so whoever still holds it can tell. */
+  /** Returns a timer to the pool, and invalidates its sequence number. */
   release(timer: Timer): void {
     timer.seq = -1
     timer.owner = undefined

@@ -1,50 +1,49 @@
 /**
- * The record of what happened: append-only, typed, with a digest that folds every entry and every byte said in it.
+ * The trace: an append-only log of a run's events, with a digest over all entries and their values.
  *
- * Everything else is a view of this record. An entry is a row of numbers and at most one value; the rows live in
- * chunks, entries as objects are made when somebody reads them. `watch` sees each entry as it happens, so invariants
- * are judged without keeping anything.
+ * An entry is a row of numbers and an optional value. Rows are stored in chunks of typed arrays, and `Entry` objects are created on
+ * reading. `watch` receives each entry as it is appended, so invariants can be checked without storing the trace.
  */
 import { hashText } from "./dice.ts"
 
-/** What an entry says. Numbers are part of the digest: add at the end, never renumber. */
+/** The kinds of trace entries. The numbers are part of the digest: add new ones at the end, and never renumber. */
 export const Kind = {
-  /** A node starts; detail 0 for its first incarnation. */
+  /** A node starts. `detail` counts its incarnations from 0. */
   boot: 1,
-  /** A node loses power; the value is what its disk lost, kept or tore. */
+  /** A node crashes. The value lists the unsynced changes that its disk lost, kept or tore. */
   crash: 2,
   pause: 3,
   resume: 4,
-  /** A node is asked to stop, and later has stopped. */
+  /** A clean shutdown begins (`stop`) and ends (`stopped`). */
   stop: 5,
   stopped: 6,
-  /** A message leaves a node; `n` is its number in the run, the value its envelope. */
+  /** A node sends a message. `n` is the message's number in the run, and the value is the message. */
   send: 7,
   deliver: 8,
-  /** A message dies; `detail` is the reason. */
+  /** A message is dropped. `detail` is the reason. */
   drop: 9,
   /** The network makes a second copy. */
   duplicate: 10,
-  /** The network holds a message back. */
+  /** The network delays a message. */
   hold: 11,
-  /** A fault begins or ends; the value is the fault. */
+  /** A fault begins (`fault`) or ends (`heal`). The value is the fault. */
   fault: 12,
   heal: 13,
-  /** The disk: bytes buffered, made durable, or refused. */
+  /** Disk events: bytes are buffered, synced or corrupted, or a write is rejected. */
   write: 14,
   sync: 15,
   damage: 16,
   refuse: 17,
-  /** An operation is called and returns; `n` is its ordinal. */
+  /** A client operation is invoked (`call`) or completes (`return`). `n` is its number. */
   call: 18,
   return: 19,
-  /** Something a node did, in its own words. */
+  /** A structured event that a node recorded. */
   fact: 20,
   /** A line a node logged. */
   log: 21,
-  /** Faults have stopped. */
+  /** The recovery phase begins: all faults end. */
   calm: 22,
-  /** A program of a node is wrong; `detail` says how. */
+  /** A node's program has a bug. `detail` is the `DefectKind`. */
   defect: 23,
 } as const
 export type Kind = (typeof Kind)[keyof typeof Kind]
@@ -53,10 +52,10 @@ const names = new Map<number, keyof typeof Kind>(
   Object.entries(Kind).map(([name, kind]) => [kind, name as keyof typeof Kind]),
 )
 
-/** The name of a kind, for people and JSON. */
+/** The name of a kind, for display and JSON. */
 export const kindName = (kind: Kind): keyof typeof Kind => names.get(kind) as keyof typeof Kind
 
-/** Why a message was not delivered, or was late. The number is the `detail` of a `drop` or `hold` entry. */
+/** The reasons why a message is dropped or delayed. The index is the `detail` of a `drop` or `hold` entry. */
 export const reasons = [
   "none",
   "lost",
@@ -83,15 +82,15 @@ export interface Entry {
   /** Microseconds since the start. */
   at: number
   kind: Kind
-  /** A further distinction within the kind: a reason, a mode. */
+  /** A code whose meaning depends on the kind, such as a drop reason. */
   detail: number
-  /** The node it happened at, as an index into the world's nodes; -1 for none. */
+  /** The index of the node at which the event happened, or -1. */
   node: number
-  /** The other node, -1 for none. */
+  /** The index of the other node, or -1. */
   peer: number
-  /** A number that joins entries: of the message, the operation or the fault. */
+  /** The number of the message, operation or fault. It links related entries. */
   n: number
-  /** The entry that caused it, -1 for none. */
+  /** The index of the entry that caused this one, or -1. */
   cause: number
   value: unknown
 }
@@ -99,7 +98,7 @@ export interface Entry {
 /** How much a trace keeps: everything, rows without their values, or nothing but the digest. */
 export type Keep = "everything" | "rows" | "nothing"
 
-/** What a trace drops, it drops in chunks of so many entries. */
+/** The number of entries in a chunk. A trace discards only whole chunks. */
 export const chunkRows = 8192
 const stride = 5
 
@@ -109,7 +108,7 @@ interface Chunk {
   readonly values: unknown[]
 }
 
-/** Chunks of ended runs: zeroing a fresh one is most of what a small run would cost. */
+/** Chunks of finished runs, for reuse. Zeroing a new chunk would be most of the cost of a short run. */
 const pool: Chunk[] = []
 
 const recycle = (chunk: Chunk): void => {
@@ -117,14 +116,14 @@ const recycle = (chunk: Chunk): void => {
   if (pool.length < 16) pool.push(chunk)
 }
 
-/** What is left of a chunk that was dropped. */
+/** The placeholder for a discarded chunk. */
 const dropped: Chunk = { at: new Float64Array(0), words: new Int32Array(0), values: [] }
 
-/** Who knows what a trace has dropped: a run is a pure function, so it can be executed again. */
+/** Recovers discarded entries by executing the run again, which is possible because runs are deterministic. */
 export interface Recall {
   readonly entry: (index: number) => Entry
   readonly since: (at: number) => number
-  /** The same as that of a trace. */
+  /** See `Trace.keptBefore`. */
   readonly keptBefore: (index: number) => number
 }
 
@@ -139,7 +138,7 @@ const textHash = (text: string): number => {
   return h
 }
 
-/** What the digest folds to tell kinds of values apart: `true` is not 1, and `{a: {b: 1}, c: 2}` not `{a: {b: 1, c: 2}}`. */
+/** Type tags for the digest, so that `true` differs from 1, and `{a: {b: 1}, c: 2}` from `{a: {b: 1, c: 2}}`. */
 const Mark = {
   fraction: hashText("fraction"),
   text: hashText("text"),
@@ -170,18 +169,18 @@ export class Trace {
     value: undefined,
   }
   #length = 0
-  /** The first entry that was not dropped, and the instant of the last one that was. */
+  /** The index of the first retained entry, and the time of the last discarded one. */
   #first = 0
   #droppedUntil = Number.NEGATIVE_INFINITY
-  /** Entries that were dropped with their chunks, but are still wanted. */
+  /** Entries of discarded chunks that are still needed. */
   #wanted = new Map<number, Entry>()
   #a = 0x2545f491
   #b = 0x5851f42d
-  /** Sees every entry as it happens; the object is reused, so what is to be kept must be copied. */
+  /** Called for each appended entry. The object is reused, so the callback must copy what it keeps. */
   watch: ((entry: Entry) => void) | undefined = undefined
-  /** Off only to measure what it costs. */
+  /** Only benchmarks turn this off, to measure the digest's cost. */
   digesting = true
-  /** Asked for what was dropped. */
+  /** The source of discarded entries. */
   recall: Recall | undefined = undefined
 
   constructor(keep: Keep = "everything") {
@@ -226,7 +225,7 @@ export class Trace {
       this.#fold((node << 16) ^ (peer & 0xffff))
       this.#fold(n)
       this.#fold(cause)
-      // What is delivered was folded when it was sent. What is logged is for people: stacks, ids and colours differ by themselves.
+      // A delivered message was hashed when it was sent. Log text is skipped, because stacks, ids and colours vary between hosts.
       if (value !== undefined && kind !== Kind.deliver && kind !== Kind.log) this.#foldValue(value)
     }
     const watch = this.watch
@@ -246,7 +245,7 @@ export class Trace {
     return index
   }
 
-  /** The entry at an index; values are there only where the trace keeps everything. */
+  /** The entry at an index. It has a value only if the trace keeps everything. Throws a `RangeError` if it is not available. */
   entry(index: number): Entry {
     if (!Number.isInteger(index) || index < 0 || index >= this.#length || this.#keep === "nothing") {
       throw this.#keepsNo(index)
@@ -280,21 +279,21 @@ export class Trace {
     return new RangeError(`The trace keeps no entry ${index} (it has ${this.#length}).`)
   }
 
-  /** Whether an entry can be read without executing anything again. */
+  /** Whether an entry can be read without executing the run again. */
   keeps(index: number): boolean {
     return (index >= this.#first && index < this.#length) || this.#wanted.has(index)
   }
 
-  /** The first of the entries before an index that can all be read without executing anything again. */
+  /** The start of the range of entries before `index` that can be read without executing the run again. */
   keptBefore(index: number): number {
     const first = Math.min(index, this.#first)
     return this.recall?.keptBefore(first) ?? first
   }
 
   /**
-   * Drops what lies before an entry, by whole chunks. What is `wanted` stays, and so does what later entries go back to: few
-   * entries, for causes are either recent, or as old as the programs that still run. Whatever was silent for so long that its
-   * cause is gone already has to be asked for.
+   * Discards the whole chunks before the entry `before`. It retains the `wanted` entries, and the causal ancestors of all retained
+   * entries. These are few, because a cause is either recent or the boot of a running program. If a long-idle fiber later refers to
+   * a discarded cause, `recall` provides it.
    */
   forget(before: number, wanted: Iterable<number> = []): void {
     const first = before - (before % chunkRows)
@@ -325,7 +324,10 @@ export class Trace {
     for (let index = 0; index < this.#length; index++) yield this.entry(index)
   }
 
-  /** The index of the first entry at or after an instant. */
+  /**
+   * The index of the first entry at or after a time in microseconds. Throws a `RangeError` if that part is discarded and there is
+   * no `recall`.
+   */
   since(at: number): number {
     if (at <= this.#droppedUntil) {
       if (this.recall === undefined) throw new RangeError(`The trace keeps nothing of instant ${at}.`)
@@ -342,13 +344,13 @@ export class Trace {
     return low
   }
 
-  /** Sixteen hexadecimal digits that stand for everything appended so far. */
+  /** A hash of all entries so far, as 16 hexadecimal digits. */
   get digest(): string {
     const hex = (word: number) => (word >>> 0).toString(16).padStart(8, "0")
     return hex(this.#a) + hex(this.#b)
   }
 
-  /** Gives the memory back for the next run; the trace is empty afterwards, its digest stays. */
+  /** Returns the chunks to the pool. The trace is empty afterwards, but keeps its digest. */
   release(): void {
     for (const chunk of this.#chunks) if (chunk !== dropped) recycle(chunk)
     this.#chunks.length = 0
@@ -372,7 +374,7 @@ export class Trace {
   #foldNumber(value: number): void {
     if ((value | 0) === value) this.#fold(value)
     else {
-      // There are many NaN, and which one a sum ends in depends on the processor.
+      // NaN has many bit patterns, and the one that a computation produces depends on the CPU.
       scratch[0] = Number.isNaN(value) ? Number.NaN : value
       this.#fold(Mark.fraction)
       this.#fold(scratchWords[0] as number)
@@ -380,7 +382,7 @@ export class Trace {
     }
   }
 
-  /** Folds a plain value, every key and every byte of it. Anything that is not plain data has no place in a trace. */
+  /** Hashes a plain value into the digest, with all its keys and bytes. Throws a `TypeError` for a function, symbol or bigint. */
   #foldValue(value: unknown): void {
     switch (typeof value) {
       case "number":

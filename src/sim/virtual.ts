@@ -1,6 +1,6 @@
 /**
- * What programs find under the glass in place of the platform's own: the time of their node's clock, dice that the seed names,
- * timers of the simulation, and a console that writes into the trace.
+ * The globals that the sandbox installs: `Date` on the node's clock, seeded random numbers, simulated timers, and a console that
+ * writes to the trace.
  */
 import { Console } from "node:console"
 import { inspect } from "node:util"
@@ -17,13 +17,13 @@ type Task = (...args: readonly unknown[]) => void
 const runTask: Callback = { run: (task) => (task as () => void)() }
 
 /**
- * The simulation that runs, if one does, and the one that ran last. What is virtual asks for it, and knows none itself: V8 keeps what a
- * global once was for a while, and would keep every run with it.
+ * The running simulation, if any, and the most recent one. The virtual globals read these variables instead of capturing a
+ * simulation, because V8 retains old values of globals for a while, which would keep every run in memory.
  */
 let running: Kernel | undefined
 let last: Kernel
 
-/** Has all that is virtual answer from a simulation from now on, and returns the one before: one may run within another. */
+/** Connects the virtual globals to a simulation. Returns the previous one, because simulations can be nested. */
 export const answerFrom = (simulation: Kernel | undefined): Kernel | undefined => {
   const before = running
   running = simulation
@@ -33,7 +33,7 @@ export const answerFrom = (simulation: Kernel | undefined): Kernel | undefined =
 
 // Time
 
-/** The clock of whoever runs, which faults may have put wrong; where nobody does, that of the simulation. */
+/** The hardware clock of the running node. If no node is running, the globals use the simulation's time. */
 const clock = () => last.runningProcess()?.clock
 const steadyMicros = () => clock()?.elapsed(last.now) ?? last.now
 const nowMillis = () => epochMillis + Math.floor((steadyMicros() + (clock()?.offset ?? 0)) / 1000)
@@ -47,10 +47,10 @@ export const VirtualDate = new Proxy(Date, {
 
 export const performanceNow = () => steadyMicros() / 1000
 
-/** How long so many milliseconds of that clock take, in microseconds. */
+/** Converts milliseconds on the node's clock to microseconds of simulated time. */
 const micros = (millis: number) => clock()?.onTimeline(millis * 1000) ?? Math.max(0, Math.round(millis * 1000))
 
-// Chance
+// Randomness
 
 const draws = () => draw(last.seed, Stream.global, last.runningCause().next()) >>> 0
 
@@ -111,7 +111,7 @@ class Timeout {
   }
 }
 
-/** A task as whoever sets it means it: on the same account, and its mistakes are those of its node. */
+/** Wraps a callback so that it runs under the current cause, and its exceptions are reported as defects of its node. */
 const kept = (task: Task, args: readonly unknown[]) => {
   const simulation = last
   const cause = simulation.runningCause()
@@ -175,15 +175,15 @@ export const timers = {
   soon,
 }
 
-// What is printed
+// Console
 
-/** A value as one word of a log. */
+/** Formats a logged value on one line. */
 export const sayValue = (value: unknown): string =>
   typeof value === "string" ? value : toldWithPlace(inspect(value, { breakLength: Number.POSITIVE_INFINITY }))
 
 /**
- * Where the virtual console writes: one entry of the trace for each call. A library that a node was the first to use may keep that
- * console, as Effect does, and print by it when no run goes on.
+ * The output stream of the virtual console, which appends one trace entry per call. A library such as Effect may cache this console
+ * and use it after the run, so it then writes to the real stream.
  */
 const sink = (level: "Info" | "Error", real: NodeJS.WritableStream) => ({
   write: (text: string) => {
@@ -199,7 +199,7 @@ const sink = (level: "Info" | "Error", real: NodeJS.WritableStream) => ({
 
 let made: typeof console | undefined
 
-/** Node's own console, but for where it writes and what time it is. It is made when a program first runs. */
+/** A Node console that writes to the trace and measures simulated time. It is created on first use. */
 export const virtualConsole = (): typeof console => {
   if (made !== undefined) return made
   const stdout = sink("Info", process.stdout) as unknown as NodeJS.WritableStream

@@ -1,4 +1,4 @@
-/** Keeps text from tokens, files and loaded systems from giving commands to a terminal. */
+/** Escapes control characters, so that text from tokens, files and loaded systems cannot send commands to a terminal. */
 
 /** C0, DEL, C1, lone surrogates, the Unicode line separators, and the characters that change the direction of text. */
 const controls = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu

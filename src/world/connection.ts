@@ -1,6 +1,8 @@
 /**
- * A connection between two lives of nodes, as TCP makes one: what is sent over it arrives once and in order. What the network loses is sent
- * again, and what comes after it waits. It ends with either incarnation; what was under way to that one never arrives.
+ * A TCP-like connection between two node incarnations, which delivers messages once and in order.
+ *
+ * A lost message is retransmitted, and later messages wait for it. The connection ends when either incarnation does, and messages
+ * in flight to that incarnation are lost.
  */
 import type { Process } from "#sim"
 
@@ -14,11 +16,11 @@ export interface End {
 export class Way<Message> {
   readonly from: End | undefined
   readonly to: End | undefined
-  /** Whether its sender has closed it before anything came through: then nothing ever does. */
+  /** Whether the sender closed the connection before any message arrived. If so, none ever will. */
   isGivenUp = false
   #sent = 0
   #arrived = 0
-  /** What has come before its turn. */
+  /** Messages that arrived out of order, by sequence number. */
   readonly #early = new Map<number, Message>()
 
   constructor(from: End | undefined, to: End | undefined) {
@@ -26,7 +28,7 @@ export class Way<Message> {
     this.to = to
   }
 
-  /** Whether the other side knows of it. */
+  /** Whether any message has been delivered. */
   get isReached(): boolean {
     return this.#arrived > 0
   }
@@ -36,12 +38,12 @@ export class Way<Message> {
     return this.#arrived === this.#sent
   }
 
-  /** The place of the next message. */
+  /** Allocates the next sequence number. */
   next(): number {
     return this.#sent++
   }
 
-  /** Takes in what has arrived, and returns what may be handed over by now, in order. */
+  /** Accepts an arriving message, and returns the messages that can now be delivered, in order. */
   take(place: number, message: Message): readonly Message[] {
     this.#early.set(place, message)
     const ready: Message[] = []
@@ -56,24 +58,24 @@ export class Way<Message> {
 export class Connection<Message> {
   readonly requests: Way<Message>
   readonly answers: Way<Message>
-  /** Requests that have neither been answered nor given up. */
+  /** The number of requests that have neither a response nor a timeout yet. */
   open = 0
 
-  /** To nobody, where the other side is down. */
+  /** `to` is undefined if the peer is down. */
   constructor(from: End, to: End | undefined) {
     this.requests = new Way(from, to)
     this.answers = new Way(to, from)
   }
 
-  /** Whether the other side still lives. */
+  /** Whether the peer's incarnation is still alive. */
   get isAnswered(): boolean {
     return this.requests.to?.alive === true
   }
 }
 
-/** How long the first repetition waits, and the longest that any does, in microseconds. */
+/** The first and the maximum retransmission delay, in microseconds. */
 const firstPause = 200_000
 const longestPause = 1_000_000
 
-/** How long a message that was lost waits before it is sent again, in microseconds, if it has been so many times. */
+/** The delay in microseconds before a lost message is retransmitted. It grows linearly with the number of earlier retries. */
 export const pauseAfter = (again: number): number => Math.min(firstPause * (again + 1), longestPause)

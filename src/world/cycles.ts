@@ -1,4 +1,4 @@
-/** Messages, facts and stored values must be trees: a value that contains itself has no copy, no digest and no JSON. */
+/** Detects cyclic values. Messages, facts and stored values must be acyclic, so that they can be copied, hashed and written as JSON. */
 
 /** Only a value that is nested deeper than this is searched for a cycle, so ordinary values need no bookkeeping. */
 export const suspiciousDepth = 64

@@ -1,12 +1,12 @@
-/** The nodes of a world, by their names. */
+/** Looks up the nodes of a world by name. */
 import type { Incarnation } from "./incarnation.ts"
 import type { Node as Machine } from "./node.ts"
 
-/** A machine and what runs on it. */
+/** A node whose running process is an `Incarnation`. */
 export type Node = Machine<Incarnation>
 
 export class Directory {
-  /** In the order of their indexes. */
+  /** All nodes, by index. */
   readonly nodes: readonly Node[]
   readonly #byId: ReadonlyMap<string, Node>
 
@@ -19,7 +19,7 @@ export class Directory {
     return this.#byId.get(id)
   }
 
-  /** The node that another one calls by a name: its whole id, or its name within their part. */
+  /** Resolves a name that the node `from` uses: either a full id, or a name within the same part. */
   reached(from: Node, name: string): Node | undefined {
     return this.#byId.get(name) ?? (from.part === "" ? undefined : this.#byId.get(`${from.part}.${name}`))
   }

@@ -1,7 +1,7 @@
-/** Why a disk refuses an operation. A file system knows more kinds of error than Effect has tags for: words tell them apart. */
+/** The errors of the simulated disk. Effect has fewer error tags than a file system has errors, so the descriptions distinguish them. */
 import { badArgument, type PlatformError, type SystemErrorTag, systemError } from "effect/PlatformError"
 
-/** A reason, before the method and the path are known. */
+/** An error without its method and path. `error` adds them and returns a `PlatformError`. */
 export class IoError {
   readonly tag: SystemErrorTag | "BadArgument"
   readonly description: string

@@ -1,15 +1,15 @@
 /**
- * All that is on a disk: the contents of files under a tree of names, which too is there twice.
+ * The directory tree of a disk. Like file contents, each directory has a cached and a durable version.
  *
- * The changes of directories are one list, because a rename is a single change of two of them. The sync of a directory
- * makes its own changes durable, and of others only what these could not be without.
+ * All directories share one list of pending changes, because a rename changes two directories atomically. Syncing a directory makes
+ * its own changes durable, plus only those changes of other directories that they depend on.
  */
 import { below } from "#sim"
 import { type Ask, Attributes, Inode, LossReport, type PowerLoss } from "./disk-contents.ts"
 
-/** Names of files and directories. */
+/** A directory, which maps names to files and directories. */
 export class Directory extends Attributes {
-  /** Where programs see it. */
+  /** The parent in the cached tree. */
   parent: Directory | undefined
   cached = new Map<string, Node>()
   readonly durable = new Map<string, Node>()
@@ -17,7 +17,7 @@ export class Directory extends Attributes {
 
 export type Node = Inode | Directory
 
-/** A name in a directory, before and after a step. */
+/** A name in a directory, and what it refers to before and after a change. */
 export interface DirectoryEntry {
   readonly directory: Directory
   readonly name: string
@@ -26,15 +26,15 @@ export interface DirectoryEntry {
   readonly after: Node | undefined
 }
 
-/** A change of directories that happens as a whole: one entry is made or removed, or two change in a rename. */
+/** An atomic change to directories: one entry is created or removed, or two entries change in a rename. */
 interface DirectoryChange {
   readonly number: number
   readonly entries: readonly DirectoryEntry[]
-  /** Where something came to from another directory: it must be found there, or it would be lost. */
+  /** The destination of a move between directories. It must be durably reachable, or the moved file would be lost. */
   readonly into: Directory | undefined
-  /** That directory, and those that it was in. */
+  /** `into` and its ancestors. */
   readonly needs: readonly Directory[]
-  /** A directory that is gone afterwards. */
+  /** The directory that the change removes or replaces, if any. */
   readonly removed: Directory | undefined
 }
 
@@ -49,18 +49,18 @@ const keep = (step: DirectoryChange): void => {
   for (const entry of step.entries) put(entry.directory.durable, entry)
 }
 
-/** The names of a directory, in an order that does not depend on its past. */
+/** The entries of a directory, sorted by name, so that the order does not depend on its history. */
 export const sorted = (names: ReadonlyMap<string, Node>): readonly (readonly [string, Node])[] =>
   [...names].sort(([a], [b]) => (a < b ? -1 : 1))
 
-/** All that is on a disk. */
+/** All files and directories of a disk. */
 export class Image {
   #numbers = 1
   readonly root = new Directory(1, 0o755, 0)
   #pending: DirectoryChange[] = []
   #steps = 0
 
-  /** How many steps were ever made: the mark up to which the sync of a directory settles. */
+  /** The total number of directory changes so far. A sync records it when it starts, and passes it to `flush`. */
   get steps(): number {
     return this.#steps
   }
@@ -73,7 +73,7 @@ export class Image {
     return new Directory(++this.#numbers, mode, now)
   }
 
-  /** Changes entries, all or none. */
+  /** Changes directory entries atomically. */
   step(...entries: readonly DirectoryEntry[]): void {
     const added = entries.find((entry) => entry.after !== undefined)
     const removed = entries.find(({ before }) => before instanceof Directory && before !== added?.after)
@@ -87,8 +87,8 @@ export class Image {
   }
 
   /**
-   * Makes the steps of a directory durable, up to a mark, with the earlier steps that they could not be without: those
-   * of the same names, those that emptied a directory that goes, and those that made the directory something went to.
+   * Makes a directory's changes before `mark` durable, with the earlier changes that they depend on: those of the same names, those
+   * that emptied a removed directory, and those that created the destination of a move. Returns the number of changes.
    */
   settle(directory: Directory, mark: number): number {
     const touched = new Set([directory])
@@ -116,7 +116,7 @@ export class Image {
     return settled.length
   }
 
-  /** The files on one side, by path, in the order of their names. */
+  /** The files of the cached or the durable tree, by path, in sorted order. */
   files(side: "cached" | "durable"): Map<string, Inode> {
     const files = new Map<string, Inode>()
     const visit = (directory: Directory, path: string): void => {
@@ -129,14 +129,14 @@ export class Image {
     return files
   }
 
-  /** Decides what is not durable. Afterwards both sides are the same. */
+  /** Decides which unsynced changes survive. Afterwards the cached state equals the durable state. */
   powerLoss(mode: PowerLoss, ask: Ask): LossReport {
     const report = new LossReport()
     const before = this.files("cached")
     this.#decideSteps(mode, ask, report)
     const after = this.files("durable")
     for (const [path, inode] of after) inode.powerLoss(mode, ask, path, report)
-    // What still has pending changes now was not found again.
+    // A file that still has pending changes is unreachable in the durable tree, so they are lost.
     for (const [path, inode] of before) for (let n = inode.pending; n > 0; n--) report.count("lost", path)
     const restore = (directory: Directory): void => {
       directory.cached = new Map(directory.durable)
@@ -162,7 +162,7 @@ export class Image {
     })
   }
 
-  /** Whether a step can be made although earlier ones were not. */
+  /** Whether a change still applies to the durable tree, given that earlier changes may have been lost. */
   #possible({ entries, into, removed }: DirectoryChange): boolean {
     return (
       entries.every((entry) => entry.directory.durable.get(entry.name) === entry.before) &&
@@ -171,7 +171,7 @@ export class Image {
     )
   }
 
-  /** Whether a directory is durably there, and not inside what is to be moved. */
+  /** Whether a directory is reachable in the durable tree without passing through one of the `moved` directories. */
   #finds(wanted: Directory, moved: ReadonlySet<Node | undefined>, from = this.root): boolean {
     if (from === wanted) return true
     for (const node of from.durable.values())

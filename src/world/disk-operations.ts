@@ -1,8 +1,8 @@
 /**
- * What programs can do to a disk in one incarnation of a node, before it is told in Effect's terms.
+ * The file operations of one node incarnation, below Effect's `FileSystem` interface.
  *
- * Only reads and syncs wait for the device; everything else happens in the page cache, at once. An operation that makes
- * no sense throws a `IoError`, and changes nothing.
+ * Only reads and syncs wait for the device. Everything else happens immediately in the page cache. An invalid operation throws an
+ * `IoError` and changes nothing.
  */
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
@@ -27,22 +27,22 @@ import {
 import { Directory, type DirectoryEntry, type Image, type Node, sorted } from "./disk-image.ts"
 import { directoryAt, entry, fileAt, found, namesOf, type PathTarget, within } from "./disk-place.ts"
 
-/** What a disk asks of the incarnation of the node it serves. */
+/** The services that a disk needs from the node's incarnation. */
 export interface DiskHost {
-  /** Calls back after so many microseconds, unless this incarnation has ended by then. */
+  /** Runs a task after `micros` microseconds, unless the incarnation has ended by then. */
   readonly after: (micros: number, task: () => void) => void
-  /** A fresh int32 die named by the cause of the running fiber. */
+  /** Draws 32 random bits, keyed by the cause of the running fiber. */
   readonly die: () => number
-  /** Microseconds now, for file times. */
+  /** The current time in microseconds, for file timestamps. */
   readonly now: () => number
-  /** For the trace: what happened, as plain data. */
+  /** Appends a disk event to the trace. */
   readonly note: (
     what: "write" | "sync" | "damage" | "refuse",
     value: { readonly path: string; readonly bytes?: number; readonly offset?: number; readonly how?: string },
   ) => void
 }
 
-/** A disk as one incarnation of a node may use it. */
+/** The disk, as one incarnation of a node sees it. */
 export interface Device {
   readonly faults: { readonly lying: boolean; readonly full: boolean; misdirecting: boolean }
   readonly image: Image
@@ -50,13 +50,13 @@ export interface Device {
   readonly stalled: () => boolean
   /** Runs a task as soon as the device is not stalled. */
   readonly whenFree: (task: () => void) => void
-  /** How long a sync takes that begins now. */
+  /** The duration in microseconds of a sync that starts now. */
   readonly syncMicros: (die: number) => number
 }
 
 export type Answer<A> = Effect.Effect<A, PlatformError>
 
-/** What a flag permits and does. */
+/** The meaning of an open flag such as `"a+"`. */
 export interface Access {
   readonly reads: boolean
   readonly writes: boolean
@@ -77,7 +77,7 @@ export const accessOf = (flag: FileSystem.OpenFlag): Access => ({
 
 const largest = 0x4000_0000
 
-/** The operations on files and names, for handles and paths alike. They throw a `IoError`, which `attempt` catches. */
+/** The operations behind both file handles and paths. They throw an `IoError`, which `attempt` converts to a `PlatformError`. */
 export class FileOperations {
   readonly device: Device
   readonly host: DiskHost
@@ -103,7 +103,7 @@ export class FileOperations {
     })
   }
 
-  /** As `attempt`, once the device is free. */
+  /** Like `attempt`, but waits while the device is stalled. */
   read<A>(method: string, path: string, body: () => A): Answer<A> {
     const attempt = this.attempt(method, path, body)
     return this.begin(method, path, () =>
@@ -118,7 +118,7 @@ export class FileOperations {
     )
   }
 
-  /** Makes durable what was changed until now, after a while. */
+  /** Waits for the sync latency, then makes durable the changes from before the call. */
   sync(node: Node, path: string): Effect.Effect<void> {
     const { device, host } = this
     const mark = node instanceof Inode ? node.changes : device.image.steps
@@ -138,7 +138,7 @@ export class FileOperations {
     )
   }
 
-  /** Does something that keeps the device busy for so long. It neither begins nor ends during a stall. */
+  /** Runs a task after an I/O delay. The delay neither starts nor ends during a stall. */
   work(micros: () => number, task: () => void): void {
     const { device, host } = this
     device.whenFree(() =>
@@ -160,7 +160,7 @@ export class FileOperations {
     return place
   }
 
-  /** The places in a directory, by name. */
+  /** The entries of a directory, sorted by name. */
   list(path: string, directory: Directory): readonly PathTarget[] {
     return sorted(directory.cached).map(([name, node]) => within({ path, name, node }, directory))
   }
@@ -195,7 +195,7 @@ export class FileOperations {
     if (place.node === undefined) this.makeDirectory(place, mode)
   }
 
-  /** The file at a path, made or cut as the flag says. `bytes` is how long it is going to be at least. */
+  /** Opens a file, and creates or truncates it as `access` says. `bytes` is its minimum final length, for the disk-full check. */
   openFile(place: PathTarget, access: Access, bytes = 0, mode = 0o644): Inode {
     if (place.node === undefined) {
       if (!access.creates) throw notFound
@@ -287,7 +287,7 @@ export class FileOperations {
     for (const inner of this.list(from.path, node)) this.copy(inner, `${to.path}/${inner.name}`, overwrite)
   }
 
-  /** A new directory under a name that no other has. */
+  /** Creates a temporary directory with a unique name, and returns its path. */
   makeTemporary({
     directory = "/tmp",
     prefix = "",

@@ -1,9 +1,9 @@
 /**
- * The disk of a node: what a power loss leaves of it, and the ways in which it fails.
+ * The simulated disk of a node, with its faults and its behaviour on power loss.
  *
- * Programs use it as Effect's `FileSystem`, one for each incarnation of the node. As on a real disk a write is only buffered,
- * `File.sync` makes the contents of a file durable, and a name is durable only once its directory was opened ("r") and
- * synced. Nothing here knows when things happen: whoever owns the node turns faults on and off.
+ * Each incarnation of the node uses it through Effect's `FileSystem`. As on a real disk, a write is only buffered, and `File.sync`
+ * makes a file's contents durable. A file's name is durable only after its directory is opened ("r") and synced. The fault injector
+ * turns faults on and off.
  */
 import type * as FileSystem from "effect/FileSystem"
 import { below, between } from "#sim"
@@ -16,7 +16,7 @@ import type { Range } from "./topology.ts"
 
 export type { PowerLoss } from "./disk-contents.ts"
 
-/** How many changes that were not durable a power loss took, cut or left, and where it took or cut them. */
+/** The numbers of unsynced changes that a power loss lost, tore and kept, and the paths of the lost and torn ones. */
 export interface Losses {
   readonly lost: number
   readonly torn: number
@@ -31,21 +31,21 @@ export class Disk {
   #stalled = false
   #waiting: (() => void)[] = []
 
-  /** Syncs that are called meanwhile succeed and make nothing durable; the next honest one covers what they left out. */
+  /** While true, syncs succeed but make nothing durable. The next normal sync covers the skipped changes. */
   lying = false
-  /** Nothing can be made, and no file can grow. */
+  /** While true, creating or growing a file fails. */
   full = false
-  /** How many times longer a sync takes. */
+  /** The slowdown of syncs. */
   readonly slowness = new Slowness()
-  /** The next write over or behind existing bytes lands on lower ones instead, once. */
+  /** If true, the next write at a nonzero offset of a non-empty file lands at a lower offset. That write resets the flag. */
   misdirecting = false
 
-  /** `sync`: the least and the most microseconds of one sync. */
+  /** `sync` is the range of a sync's duration, in microseconds. */
   constructor(options: { readonly sync: Range }) {
     this.#sync = options.sync
   }
 
-  /** For one incarnation of the node. The file systems of earlier lives, and their open files, are dead from now on. */
+  /** Creates the file system for a new incarnation. Earlier file systems and their open files stop working. */
   fileSystem(host: DiskHost): FileSystem.FileSystem {
     this.#endLife()
     const incarnation = this.#incarnation
@@ -62,7 +62,7 @@ export class Disk {
     )
   }
 
-  /** Ends the incarnation that was served, and decides what becomes of the changes that were not durable. */
+  /** Ends the current incarnation, and decides which unsynced changes survive. `random(n)` gives the bits for the n-th decision. */
   powerLoss(mode: PowerLoss, die: (n: number) => number): Losses {
     this.#endLife()
     let asked = 0
@@ -70,13 +70,13 @@ export class Disk {
     return { lost, torn, kept, paths: [...paths] }
   }
 
-  /** Puts an empty disk in its place, with the same faults. */
+  /** Erases the disk. Active faults remain. */
   wipe(): void {
     this.#endLife()
     this.#image = new Image()
   }
 
-  /** Whatever needs the device (reads and syncs, those under way too) waits until `unstall`. */
+  /** Blocks reads and syncs, including those in progress, until `unstall`. */
   stall(): void {
     this.#stalled = true
   }
@@ -104,12 +104,12 @@ export class Disk {
     return undefined
   }
 
-  /** What a power loss would leave at least, by path. */
+  /** The durable contents of each file, by path. */
   durable(): ReadonlyMap<string, Uint8Array> {
     return new Map([...this.#image.files("durable")].map(([path, inode]) => [path, inode.durable()]))
   }
 
-  /** What a program would read now, by path. */
+  /** The contents of each file that a program would read now, by path. */
   cached(): ReadonlyMap<string, Uint8Array> {
     return new Map([...this.#image.files("cached")].map(([path, inode]) => [path, inode.cached()]))
   }

@@ -1,22 +1,18 @@
-/**
- * Places on earth, and how far apart they are. Engines differ in the last digits of a sine, so it is computed here with
- * + - * / alone, and a distance is a whole number of kilometres.
- */
 
-/** Degrees north and east. */
+/** A position on Earth, in degrees north and east. */
 export interface Coordinates {
   readonly latitude: number
   readonly longitude: number
 }
 
-/** What light takes for a kilometre of glass, at two thirds of its speed, in microseconds. */
+/** The time that light needs for 1 km of optical fibre, at 2/3 of its speed in a vacuum, in microseconds. */
 export const lightInGlass = 5
 
 const earthRadius = 6371
 const halfTheEarth = 20_015
 const radians = Math.PI / 180
 
-/** The sine of an angle in [-π, π], by its series. */
+/** The sine of an angle in [-π, π], by its Taylor series. `Math.sin` differs between engines in the last digits. */
 const sine = (angle: number): number => {
   let term = angle
   let sum = 0
@@ -30,12 +26,12 @@ const sine = (angle: number): number => {
 /** The cosine of a latitude. */
 const cosine = (angle: number): number => sine(Math.PI / 2 - angle)
 
-/** Along a great circle, by the haversine formula. */
+/** The great-circle distance in whole kilometres, by the haversine formula. */
 export const kilometresBetween = (from: Coordinates, to: Coordinates): number => {
   const north = sine(((to.latitude - from.latitude) * radians) / 2)
   const east = sine(((to.longitude - from.longitude) * radians) / 2)
   const haversine = north * north + cosine(from.latitude * radians) * cosine(to.latitude * radians) * east * east
-  // The arc is found by halving what is left: so there is no need for an inverse of the sine.
+  // A binary search for the arc avoids the need for an arcsine.
   let least = 0
   let most = halfTheEarth
   while (least < most) {

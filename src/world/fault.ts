@@ -1,24 +1,24 @@
 /**
- * Faults: plain data, whoever made them. A story, a storm and a key press all produce these values.
+ * The fault model: the kinds of faults, their schema, and the syntax of their targets.
  *
- * A fault is an interval, so removing one removes cause and cure; without `for` it lasts to the calm. Some strike once
- * (`instant`). The table below is the only place that knows which kinds exist, what they may be aimed at and in which
- * unit their value is.
+ * A fault is plain data, whether it comes from a script, a random run or a key press. It describes an interval, so removing it
+ * removes both its start and its end. Without `for` it lasts until the recovery phase, and `instant` kinds have no duration.
+ * `faultKinds` is the only list of the kinds, their targets and their units.
  */
 import * as Schema from "effect/Schema"
 
 export type Family = "network" | "node" | "disk" | "clock" | "region"
 
-/** What an invariant may assume bounded, and what a design declares it tolerates. */
+/** The classes of faults. An invariant may assume a bound on each, and a design declares which ones it tolerates. */
 export type FaultClass = "absence" | "amnesia" | "damage" | "time"
 
 /**
- * What a kind is aimed at: a directed link `a->b` (`*` for any end), a node, a set of nodes `a+b` (`*` for all), two
- * groups `a+b|c`, one message `a->b#key`, or a region.
+ * The type of a fault's target: a directed link `a->b` (`*` for any end), a node, a set of nodes `a+b` (`*` for all), two groups
+ * `a+b|c`, one message `a->b#key`, or a region.
  */
 export type Aim = "link" | "node" | "nodes" | "groups" | "message" | "region"
 
-/** The unit of a value: whole microseconds, thousandths, a whole factor, or parts per million; signed where it may be negative. */
+/** The unit of a fault's integer value: microseconds, thousandths, a factor, or parts per million. */
 export type Unit = "none" | "micros" | "signed micros" | "permille" | "factor" | "ppm"
 
 interface Shape {
@@ -28,11 +28,10 @@ interface Shape {
   readonly unit: Unit
   /** Named variants, the default first. */
   readonly modes: readonly string[]
-  /** Strikes once; a duration would mean nothing. */
+  /** Whether the fault happens at one point in time, and so has no duration. */
   readonly instant: boolean
-  /** Whether it needs no value, though it may have one. */
+  /** Whether the value may be omitted. */
   readonly optional: boolean
-  /** What it does, in words. */
   readonly description: string
 }
 
@@ -58,7 +57,7 @@ const shape = (
   optional: more.optional ?? false,
 })
 
-/** The value is the length that they plan for; without one, as long as they last. */
+/** For faults that follow a schedule. The optional value is the schedule's length, which defaults to the fault's duration. */
 const planned = { unit: "micros", optional: true } as const
 
 const powerLoss = ["lost", "torn", "scattered", "kept"]
@@ -109,13 +108,13 @@ export type FaultKind = keyof typeof faultKinds
 
 export const faultShape = (kind: FaultKind): Shape => faultKinds[kind]
 
-/** Whether a kind strikes one message, named by a key that only a trace knows: users and shrinking make such faults, no storm does. */
+/** Whether a kind targets one message, by a key from a trace. Users and the shrinker create such faults, but random runs do not. */
 export const strikesOneMessage = (kind: FaultKind): boolean => faultShape(kind).aim === "message"
 
-/** Whole microseconds since the start, or a length of time in them. */
+/** A time since the start of the run, or a duration, in whole microseconds. */
 export const Micros = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
-/** The id of a fault or an operation. Reports print it, and it may come from a stranger's token. */
+/** The id of a fault or an operation. Its characters are restricted, because reports print it and it may come from an untrusted token. */
 export const Id = Schema.String.check(
   Schema.isPattern(/^[\p{L}\p{M}\p{N}_.:/-]+$/u, { expected: "an id of letters, digits and _ . : / -" }),
 )
@@ -124,27 +123,30 @@ export const Id = Schema.String.check(
 export const toId = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}_.:/-]/gu, "_")
 
 export const Fault = Schema.Struct({
-  /** Names its dice, and survives shrinking. */
+  /** Keys the fault's random draws. Shrinking preserves it. */
   id: Id,
   kind: Schema.Literals(Object.keys(faultKinds) as FaultKind[]),
-  /** As `Aim` says. */
+  /** The target, in the syntax of the kind's `TargetKind`. */
   target: Schema.String,
   /** When it begins, in microseconds. */
   at: Micros,
-  /** How long it lasts, in microseconds; without it, to the calm. */
+  /** The duration in microseconds. Without it, the fault lasts until the recovery phase. */
   for: Schema.optionalKey(Micros),
   /** In the kind's unit. */
   value: Schema.optionalKey(Schema.Int),
-  /** One of the kind's modes; without it, the first. */
+  /** One of the kind's modes. The default is the first. */
   mode: Schema.optionalKey(Schema.String),
 })
 export type Fault = typeof Fault.Type
 
-/** When a fault ends, given when the calm begins. */
+/** The time at which a fault ends, in microseconds. `calmAt` is the start of the recovery phase. */
 export const endOf = (fault: Fault, calmAt: number): number =>
   faultShape(fault.kind).instant ? fault.at : fault.for === undefined ? calmAt : fault.at + fault.for
 
-/** For how long a fault that goes from node to node plans ahead, in microseconds: a hand may end it early, but not change its plan. */
+/**
+ * The length of a swizzle's or an upgrade's schedule, in microseconds. A user may end the fault early, but that does not change the
+ * schedule.
+ */
 export const plannedLength = (fault: Fault, calmAt: number): number => fault.value ?? endOf(fault, calmAt) - fault.at
 
 /** The ends of a link target, `a->b`; an end may be `*`. */
@@ -153,7 +155,7 @@ export const linkEnds = (target: string): readonly [from: string, to: string] | 
   return from && to && rest.length === 0 ? [from, to] : undefined
 }
 
-/** The message a target names, `a->b#key`. */
+/** Parses a message target, `a->b#key`. */
 export const messageAim = (
   target: string,
 ): { readonly from: string; readonly to: string; readonly key: string } | undefined => {

@@ -1,11 +1,11 @@
-/** Lets faults befall nodes and links, and ends them: each is an interval, and what it does it undoes. */
+/** The fault injector: it applies each fault to nodes, disks, clocks or links at its start time, and undoes it at its end. */
 import { below, between, hashText, join, Kind, type Simulation, Stream } from "#sim"
 import type { Directory, Node } from "./directory.ts"
 import { endOf, type Fault, faultShape, nodesOf, plannedLength, strikesOneMessage } from "./fault.ts"
 import type { Machines } from "./machines.ts"
 import type { Transport } from "./transport.ts"
 
-/** A fault in force: what ends it, and its place among all that were injected. */
+/** An active fault, with its position in injection order and the function that ends it. */
 interface InForce {
   readonly id: string
   readonly rank: number
@@ -13,8 +13,8 @@ interface InForce {
 }
 
 /**
- * What comes first at an instant: faults that begin, in the order in which they were injected; then the calm; then faults
- * that end. A fault by hand comes where it would have come had it been in the input from the start.
+ * The order of events at one time: faults begin in injection order, then the recovery phase begins, then faults end. A fault that
+ * the user injects interactively is ordered as if it had been in the input from the start.
  */
 const calmRank = 0x1000_0000
 const endRank = calmRank + 1
@@ -27,15 +27,15 @@ export class Faults {
   readonly #machines: Machines
   readonly #transport: Transport
   readonly #calmAt: number
-  /** Those that changed something so far. */
+  /** The faults that have had an effect so far. */
   readonly fired = new Set<Fault>()
-  /** In the order in which they began. A set, for two faults may bear one id, and each ends on its own. */
+  /** The active faults, in order of their start. This is not a map, because two faults may share an id and end separately. */
   readonly #inForce = new Set<InForce>()
   #injected = 0
   #begun = 0
   #calm = false
 
-  /** Those without a length end at `calmAt`, in microseconds. */
+  /** `calmAt` is the start of the recovery phase in microseconds. Faults without a duration end then. */
   constructor(simulation: Simulation, directory: Directory, machines: Machines, transport: Transport, calmAt: number) {
     this.#simulation = simulation
     this.#directory = directory
@@ -44,13 +44,13 @@ export class Faults {
     this.#calmAt = calmAt
   }
 
-  /** Lets a fault befall the world, now or at its instant. */
+  /** Schedules a fault for its start time, or for now if that has passed. */
   inject(fault: Fault): void {
     const rank = this.#injected++
     this.#simulation.ahead(fault.at, rank, () => this.#begin(fault, rank))
   }
 
-  /** Ends a fault in force at an instant, before its time; says whether there is one of that id. */
+  /** Ends the active faults with this id early, at `at` microseconds. Returns whether there are any. */
   heal(id: string, at: number): boolean {
     const found = [...this.#inForce].filter((each) => each.id === id)
     for (const { rank, end } of found) this.#simulation.ahead(at, endRank + rank, end)
@@ -76,7 +76,7 @@ export class Faults {
     const force = { id: fault.id, rank, end }
     this.#inForce.add(force)
     if (strikesOneMessage(fault.kind)) {
-      // It strikes a message that waits at once, and else when its message is sent: nobody knows when that is.
+      // If the target message is being held, the fault applies now. Otherwise it stays active until the message is sent.
       if (this.#transport.release(fault)) end()
       return
     }
@@ -85,7 +85,7 @@ export class Faults {
     else if (until < this.#calmAt) simulation.ahead(until, endRank + rank, end)
   }
 
-  /** Makes a fault take hold and returns what undoes it. */
+  /** Applies a fault, and returns a function that undoes it. */
   #apply(fault: Fault, node: Node | undefined, entry: number): () => void {
     const nothing = () => {}
     if (faultShape(fault.kind).family === "network" || fault.kind === "sever" || fault.kind === "degrade") {
@@ -216,7 +216,7 @@ export class Faults {
     }
   }
 
-  /** Stops and starts nodes one after the other. */
+  /** A rolling restart: stops and restarts the nodes one at a time. */
   #upgrade(fault: Fault, entry: number): () => void {
     const simulation = this.#simulation
     const servers = this.#directory.nodes.filter((node) => !node.client).map((node) => node.id)
@@ -244,7 +244,10 @@ export class Faults {
     }
   }
 
-  /** Ends the storm at an instant: every fault ends, the core comes back, and the rest is switched off for good. The first of two counts. */
+  /**
+   * Schedules the recovery phase at `at` microseconds. All faults end, the `core` nodes restart, and the other servers are shut
+   * down for good. If it is scheduled twice, only the earlier one takes effect.
+   */
   calm(at: number, core: readonly string[], then = () => {}): void {
     this.#simulation.ahead(at, calmRank, () => {
       if (this.#calm) return
@@ -264,8 +267,8 @@ export class Faults {
 }
 
 /**
- * A fault as its entries tell it: in one order of keys, whoever made it, and without how long it lasts, for a hand may end it
- * early, and what was told before stays as it was.
+ * A fault as the trace records it. The keys have a fixed order, so the digest does not depend on the fault's source. The duration
+ * is omitted, so that ending a fault early does not change earlier entries.
  */
 const begun = ({ id, kind, target, at, value, mode }: Fault): Fault => ({
   id,

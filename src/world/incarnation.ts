@@ -1,8 +1,8 @@
 /**
- * One incarnation of a node: what its program is given when it boots, and what is dropped when it crashes.
+ * One incarnation of a node: the services and the state that its program has from a boot to the next crash or stop.
  *
- * The context is built once and every fiber of this incarnation enters through it, so that clock, chance, order, network and
- * disk are the node's own. Another incarnation has another context on the same disk and the same hardware clock.
+ * Every fiber of the incarnation runs in one context, which provides the node's clock, randomness, scheduler, network and disk. The
+ * next incarnation gets a new context on the same disk and hardware clock.
  */
 
 import * as EffectCause from "effect/Cause"
@@ -55,13 +55,13 @@ interface Pending {
 const runTask: Callback = { run: (task) => (task as () => void)() }
 const ignore = (): void => {}
 
-/** What an incarnation asks of its world. */
+/** The parts of the world that an incarnation uses. */
 export interface Surroundings {
   readonly simulation: Simulation
   readonly strategy: Strategy
   readonly unobserved: UnobservedFailures
   readonly directory: {
-    /** The node that somebody names. */
+    /** Resolves a name that the node `from` uses. */
     reached(from: Node, to: string): Node | undefined
     /** The names of the nodes of a part. */
     within(part: string): readonly string[]
@@ -78,9 +78,9 @@ export interface Surroundings {
       connection?: Connection<unknown>,
     ): number
   }
-  /** Remembers a fiber whose end somebody may have to wait for. */
+  /** Tracks a running fiber for deadlock reports. */
   watch(fiber: Fiber.Fiber<unknown, unknown>, node: Node, what: "handler" | "program"): void
-  /** Hears how a handler failed, and how any fiber did. */
+  /** `failed` reports the failure of a handler or a main program. `ended` reports the failure of any fiber. */
   failed(node: Node, cause: EffectCause.Cause<unknown>): void
   ended(incarnation: Incarnation, fiber: Fiber.Fiber<unknown, unknown>, cause: EffectCause.Cause<unknown>): void
 }
@@ -96,7 +96,7 @@ export class Incarnation {
   readonly #pending = new Map<number, Pending>()
   readonly #connections = new Map<Node, Connection<unknown>>()
   readonly #deadline: Callback
-  /** Whether a program has just begun to run: an error that ends it at once is an answer, and not worth a look. */
+  /** Whether `run` is starting a fiber. A typed error that ends it immediately goes to the caller, and needs no tracking. */
   #isStarting = false
 
   constructor(world: Surroundings, node: Node<Incarnation>) {
@@ -126,7 +126,7 @@ export class Incarnation {
     return this.process.alive
   }
 
-  /** Runs a program on this incarnation's account. Whoever has it run asks how it ended. */
+  /** Forks a program in this incarnation under `cause`. The caller must observe its exit. */
   run<A, E>(program: Effect.Effect<A, E, Hardware>, cause: Cause): Fiber.Fiber<A, E> {
     const before = this.#isStarting
     this.#isStarting = true
@@ -136,7 +136,7 @@ export class Incarnation {
     return fiber
   }
 
-  /** Handles a message that has arrived; `entry` is its delivery in the trace. */
+  /** Passes a message to the node's handler. `entry` is the index of its `deliver` entry in the trace. */
   receive(
     message: unknown,
     from: Node,
@@ -177,12 +177,12 @@ export class Incarnation {
     }
   }
 
-  /** Whether somebody still waits for the answer to a request. */
+  /** Whether a request is still waiting for its response. */
   waitsFor(request: number): boolean {
     return this.#pending.has(request)
   }
 
-  /** Hands an answer to whoever waits for it. */
+  /** Delivers a response to the waiting caller. */
   answer(request: number, message: unknown, header: unknown): void {
     const pending = this.#pending.get(request)
     if (pending === undefined) return
@@ -193,7 +193,7 @@ export class Incarnation {
     pending.resume(Exit.succeed(message))
   }
 
-  /** Ends this incarnation: whatever it would still do is dropped. */
+  /** Ends this incarnation, and discards its pending work. */
   drop(): void {
     this.process.drop()
     this.#pending.clear()
@@ -214,7 +214,7 @@ export class Incarnation {
       try {
         this.#world.transport.send(this.node, from.id, exit.value, cause, "answer", request, connection)
       } catch (error) {
-        // A message that is no plain data.
+        // The response is not plain data.
         this.#world.failed(this.node, EffectCause.die(error))
       }
     } else this.#world.failed(this.node, exit.cause)
@@ -229,7 +229,7 @@ export class Incarnation {
     pending.resume(Exit.fail(new CallTimeout({ to: pending.to, millis: pending.millis })))
   }
 
-  /** Sends a request; `resume` is told how it ended, unless this incarnation does. */
+  /** Sends a request. `resume` receives the response or a timeout, unless the incarnation ends first. */
   #ask(
     to: string,
     message: unknown,
@@ -245,7 +245,7 @@ export class Incarnation {
       resume(Exit.die(this.#nobody(to)))
       return
     }
-    // The deadline bounds the entry's incarnation, so the call needs no finalizer; a late resume is a no-op.
+    // The timeout removes the pending entry, so the call needs no finalizer. Resuming an interrupted caller does nothing.
     const { whole } = cause
     whole.unanswered++
     if (connection !== undefined) connection.open++
@@ -253,12 +253,12 @@ export class Incarnation {
     this.process.after(node.clock.onTimeline(timeout * 1000), this.#deadline, request)
   }
 
-  /** A slip of the pen in an address is not the network's fault. */
+  /** An unknown address is a bug in the program, not a network fault. */
   #nobody(to: string): Error {
     return new Error(`there is no node "${to}", only ${this.#world.directory.within(this.node.part).join(", ")}`)
   }
 
-  /** The connection to a node. One that has ended is made anew once all who asked over it have been told, by getting no answer. */
+  /** The connection to a node. A dead connection is replaced only after all its requests have timed out. */
   #connected(to: Node): Connection<unknown> {
     const known = this.#connections.get(to)
     if (known !== undefined && (known.isAnswered || known.open > 0)) return known

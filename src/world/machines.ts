@@ -1,13 +1,13 @@
-/** Starts programs on nodes, and ends them: by a crash, by asking them to stop, or because they failed. */
+/** The lifecycle of nodes: boot, crash, clean stop, pause, and restart after a failure. */
 import { Cause as Account, hashText, join, Kind, Stream } from "#sim"
 import type { Node } from "./directory.ts"
 import { type Fault, faultShape } from "./fault.ts"
 import { Incarnation, type Surroundings } from "./incarnation.ts"
 import type { Transport } from "./transport.ts"
 
-/** How long a node may take to stop before it is dropped, in microseconds. */
+/** The grace period of a clean stop, in microseconds. After it, the process is killed. */
 const graceMicros = 1_000_000
-/** How long after its end a program that failed is started again, in microseconds. */
+/** The delay before a failed program is restarted, in microseconds. */
 const restartMicros = 1_000_000
 
 export class Machines {
@@ -19,7 +19,7 @@ export class Machines {
     this.#transport = transport
   }
 
-  /** Starts the program of a node, unless it runs or is switched off for good. */
+  /** Starts a node's program, unless it is already running or the node is shut down for good. */
   boot(node: Node): void {
     if (node.incarnation !== undefined || node.gone) return
     const { simulation } = this.#world
@@ -41,7 +41,7 @@ export class Machines {
     })
   }
 
-  /** Cuts the power of a node; `mode` says what becomes of bytes that were not synced. */
+  /** Crashes a node with a power loss. `mode` is the `PowerLoss` that decides which unsynced changes survive. */
   crash(node: Node, mode: string, fault: Fault | undefined, cause: number): void {
     const { incarnation } = node
     if (incarnation === undefined) return
@@ -54,7 +54,7 @@ export class Machines {
     this.#transport.turnAway(incarnation)
   }
 
-  /** Crashes a node and keeps it down, until `up` was called as often. */
+  /** Crashes a node, and keeps it down until there is a matching call of `up`. */
   down(node: Node, fault: Fault, cause: number): void {
     node.downs++
     this.crash(node, fault.mode ?? faultShape(fault.kind).modes[0] ?? "lost", fault, cause)
@@ -65,7 +65,7 @@ export class Machines {
     if (node.downs === 0) this.boot(node)
   }
 
-  /** Asks a node to stop: its program is interrupted, and what has not ended after the grace is dropped. */
+  /** Stops a node cleanly: interrupts its program, and kills it if it is still running after the grace period. */
   stop(node: Node, cause: number): void {
     node.downs++
     const { incarnation, main } = node
@@ -84,7 +84,7 @@ export class Machines {
     simulation.at(simulation.now + graceMicros, finish)
   }
 
-  /** Ends an incarnation whose machine goes on: the operating system writes back what the page cache holds. */
+  /** Ends a process without a power loss, so the operating system writes back the page cache. */
   #exit(node: Node, incarnation: Incarnation, cause: number): void {
     incarnation.drop()
     node.incarnation = undefined
@@ -94,7 +94,7 @@ export class Machines {
     this.#transport.turnAway(incarnation)
   }
 
-  /** Freezes a node, until `resume` was called as often. */
+  /** Pauses a node until there is a matching call of `resume`. */
   pause(node: Node, cause: number): void {
     if (node.pauses++ === 0 && node.incarnation !== undefined) {
       node.incarnation.process.pause()
@@ -116,7 +116,7 @@ export class Machines {
     return trace.append(now, kind, detail, node.index, -1, life, cause, value)
   }
 
-  /** Ends a program by something that it could not handle, told by an entry of the trace, and starts it again. */
+  /** Ends a program that failed, and restarts it after a delay. `entry` is the trace entry that records the failure. */
   restart(node: Node, entry: number): void {
     const { incarnation } = node
     if (incarnation === undefined) return

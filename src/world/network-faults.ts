@@ -1,49 +1,47 @@
 /**
- * The faults in force on the network, asked one question per message: what becomes of it?
+ * The active network faults, and their effect on each message.
  *
- * All that can go wrong between two nodes is decided here and nowhere else. Each die is named by the message and by the
- * fault, so removing a fault changes nothing but what it did.
+ * Each random draw is keyed by both the message and the fault, so removing a fault does not change the draws of the others.
  */
 import { between, chance, exponential, hashText, join, type Reason, Stream, tailed } from "#sim"
 import { type Fault, groupsOf, linkEnds, messageAim } from "./fault.ts"
 
-/** An end of a link, as far as faults care. */
+/** A node at one end of a link. */
 export interface LinkEnd {
   readonly id: string
   readonly region: string
-  /** Names its dice. */
+  /** The hash of the id, which keys random draws. */
   readonly name: number
 }
 
-/** What becomes of a message. */
+/** The combined effect of the active faults on a message. */
 export interface Delivery {
-  /** Why it dies; `none` if it lives. */
+  /** The reason why the message is lost, or `none`. */
   lostTo: Reason
-  /** The fault that holds it back until it ends, if any. */
+  /** The fault that holds the message until the fault ends, if any. */
   heldBy: ActiveFault | undefined
-  /** Extra microseconds on its way. */
+  /** The extra latency, in microseconds. */
   delay: number
-  /** It arrives a second time. */
+  /** Whether the message is duplicated. */
   twice: boolean
-  /** It arrives, and fails its checksum. */
+  /** Whether the message fails its checksum on arrival. */
   corrupt: boolean
 }
 
-/** One fault in force. */
 export interface ActiveFault {
   readonly fault: Fault
   readonly salt: number
   readonly affects: (from: LinkEnd, to: LinkEnd) => boolean
-  /** How many messages it has changed so far. */
+  /** The number of messages that the fault has affected. */
   hits: number
 }
 
-/** The key of a message as a `drop` spells it. */
+/** Formats a message key as in the target of a `drop` fault. */
 export const formatMessageKey = (key: number): string => (key >>> 0).toString(16)
 
 const matches = (pattern: string, place: LinkEnd): boolean => pattern === "*" || pattern === place.id
 
-/** Which links a network or region fault concerns; of a swizzle, those of the node that it clogs. */
+/** A predicate for the links that a network or region fault affects. For a swizzle, these are the links of the node `clogged`. */
 export const linksOf = (fault: Fault, clogged: string | undefined): ((from: LinkEnd, to: LinkEnd) => boolean) => {
   switch (fault.kind) {
     case "partition": {
@@ -52,7 +50,7 @@ export const linksOf = (fault: Fault, clogged: string | undefined): ((from: Link
         (left.includes(from.id) && right.includes(to.id)) || (right.includes(from.id) && left.includes(to.id))
     }
     case "isolate":
-      // What a node says to itself never reaches the network.
+      // A node's messages to itself do not cross the network.
       return (from, to) => (from.id === fault.target) !== (to.id === fault.target)
     case "swizzle":
       return (from, to) => (from.id === clogged) !== (to.id === clogged)
@@ -79,7 +77,7 @@ const severing: Partial<Record<Fault["kind"], Reason>> = {
   sever: "region cut",
 }
 
-/** The extra time that a latency fault puts on a message, in microseconds. */
+/** The extra delay that a latency fault adds to a message, in microseconds. */
 const lateness = (fault: Fault, die: number, pair: number): number => {
   const value = fault.value ?? 0
   switch (fault.mode) {
@@ -104,12 +102,12 @@ export class NetworkFaults {
     this.#seed = seed
   }
 
-  /** Nothing is wrong anywhere: a message need not ask. */
+  /** Whether no fault is active, in which case the transport skips `deliveryOf`. */
   get isEmpty(): boolean {
     return this.#active.length === 0
   }
 
-  /** Puts a fault in force; `node` names the one that a swizzle clogs. */
+  /** Activates a fault. For a swizzle, `node` is the node to clog. */
   add(fault: Fault, node?: string): ActiveFault {
     const active: ActiveFault = { fault, salt: hashText(fault.id), affects: linksOf(fault, node), hits: 0 }
     this.#active.push(active)
@@ -121,10 +119,10 @@ export class NetworkFaults {
     if (index >= 0) this.#active.splice(index, 1)
   }
 
-  /** Asks what becomes of the message with this key; `usual` is the longest it would take on a good day, in microseconds. */
+  /** Applies the active faults to the message with this key. `normalLatency` is its maximum latency without faults, in microseconds. */
   deliveryOf(from: LinkEnd, to: LinkEnd, key: number, usual: number): Delivery {
     const delivery: Delivery = { lostTo: "none", heldBy: undefined, delay: 0, twice: false, corrupt: false }
-    /** Somebody has decided what becomes of it: it waits for nothing. */
+    /** A fault that targets this very message overrides any clog. */
     let isDecided = false
     for (const active of this.#active) {
       if (!active.affects(from, to)) continue
@@ -179,12 +177,12 @@ export class NetworkFaults {
     return delivery
   }
 
-  /** The die that a fault throws once for every pair of ends. */
+  /** Random bits that are fixed for a fault and a directed pair of nodes. */
   #pair(from: LinkEnd, to: LinkEnd, { salt }: ActiveFault): number {
     return join(join(this.#seed, join(from.name, to.name)), salt)
   }
 
-  /** Whether a message that is under way is stopped short of its receiver. */
+  /** The reason why a link that is now down drops a message in flight, or `none`. */
   intercepts(from: LinkEnd, to: LinkEnd): Reason {
     for (const active of this.#active) {
       const reason = severing[active.fault.kind]

@@ -1,4 +1,4 @@
-/** The network as a node's program sees it: datagrams, and calls with a deadline. Messages are immutable plain data. */
+/** The `Network` service of a node: datagrams, and calls with a timeout. Messages are immutable plain data. */
 import * as Context from "effect/Context"
 import * as Data from "effect/Data"
 import type * as Effect from "effect/Effect"
@@ -8,19 +8,19 @@ import type { Facts } from "./facts.ts"
 import type { Processor } from "./processor.ts"
 import type { Tracer } from "./tracer.ts"
 
-/** No answer came in time. Whether the request was carried out, nobody can say. */
+/** No response arrived within `millis` milliseconds. The request may or may not have been executed. */
 export class CallTimeout extends Data.TaggedError("CallTimeout")<{ readonly to: string; readonly millis: number }> {
   override get message(): string {
     return `no answer from ${this.to} within ${this.millis} ms`
   }
 }
 
-/** What a program finds on a node, besides Effect's own clock and chance. */
+/** The services that every node provides, in addition to Effect's `Clock` and `Random`. */
 export type Hardware = Network | FileSystem.FileSystem | Facts | Processor
 
 /**
- * Answers a message: with a reply for a call, or with nothing. `operation` is the id of the client's operation that it is
- * about, empty for none. A message is handled by a fiber of its own, unless the answer is ready at once (an `Exit`).
+ * Handles a message, and returns the response, or undefined for none. `operation` is the id of the client operation that caused the
+ * message, or empty. Each message gets its own fiber, unless the handler returns an `Exit`.
  */
 export type Handler<E = never> = (
   message: unknown,
@@ -28,19 +28,19 @@ export type Handler<E = never> = (
   operation: string,
 ) => Effect.Effect<unknown, E, Hardware>
 
-/** Turns how a handler ended into what is sent back: a failure into words, or into silence (`undefined`). */
+/** Maps a handler's exit to the response. It can turn a failure into an error response, or into no response (`undefined`). */
 export type Conclude = (ended: Exit.Exit<unknown, unknown>, message: unknown) => Exit.Exit<unknown>
 
 /**
- * A connection to a node as it lives now: what is sent arrives once and in order, or not at all where either side has crashed. Nobody says
- * so: `timeout` is in milliseconds.
+ * A connection to the current incarnation of a node. Messages arrive once and in order, unless either side crashes. A crash is not
+ * signalled, so the caller needs a `timeout`, in milliseconds.
  */
 export interface Exchange {
   readonly send: (message: unknown) => void
-  /** Whether all that was sent has arrived, as acknowledgements tell. */
+  /** Whether all sent messages have arrived, as TCP acknowledgements would show. */
   readonly hasArrived: () => boolean
   readonly ask: (message: unknown, timeout: number, resume: (answer: Exit.Exit<unknown, CallTimeout>) => void) => void
-  /** Gives it up, and says so with a message; if nothing has arrived yet, nothing ever does. */
+  /** Closes the connection with a final message. If no message has arrived yet, all of them are dropped instead. */
   readonly giveUp: (message: unknown) => void
 }
 
@@ -49,21 +49,24 @@ export class Network extends Context.Service<
   {
     /** The id of this node. */
     readonly self: string
-    /** What libraries remember of this incarnation of the node, by keys of their own. (A `WeakMap` would keep whole runs from quick collection.) */
+    /**
+     * State that libraries keep for this incarnation, under their own keys. A global `WeakMap` would delay garbage collection of
+     * whole runs.
+     */
     readonly memory: Map<object, unknown>
-    /** Sends a message and does not wait; whether it arrives, nobody says. It dies of a node that does not exist, as all do. */
+    /** Sends a datagram, without waiting or acknowledgement. Like the other methods, it dies if the node `to` does not exist. */
     readonly send: (to: string, message: unknown) => Effect.Effect<void>
-    /** The same at once, for plain code: the handler of a datagram that neither waits nor fails needs no fiber. */
+    /** Like `send`, but synchronous, so that a handler that neither waits nor fails needs no fiber. */
     readonly sendUnsafe: (to: string, message: unknown) => void
-    /** Sends a request and waits for its answer, at most `timeout` milliseconds. */
+    /** Sends a request and waits for its response. Fails with `CallTimeout` after `timeout` milliseconds. */
     readonly call: (
       to: string,
       message: unknown,
       options: { readonly timeout: number },
     ) => Effect.Effect<unknown, CallTimeout>
     /**
-     * What a library makes calls of: sends a request on account of the running fiber, and tells `resume` how it ended. What is
-     * `ordered` goes over the one connection that there is between two nodes.
+     * The callback form of `call`, for RPC libraries. It sends under the running fiber's cause, and passes the outcome to `resume`.
+     * `ordered` requests share one connection per pair of nodes.
      */
     readonly ask: (
       to: string,
@@ -73,7 +76,7 @@ export class Network extends Context.Service<
     ) => void
     /** Opens a connection to a node. */
     readonly open: (to: string) => Exchange
-    /** Has all messages of this node followed from now on. */
+    /** Installs a tracer for this node's messages. */
     readonly trace: (tracer: Tracer) => void
     /** Whether this node handles messages. */
     readonly isServing: () => boolean

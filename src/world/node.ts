@@ -1,7 +1,7 @@
 /**
- * A machine: an id, a place, a clock and a disk that outlive what runs on it, and at most one incarnation at a time.
+ * The state of a node that survives restarts: its id, region, clock and disk. It has at most one incarnation at a time.
  *
- * Faults overlap, so a node counts what keeps it down or frozen, and comes back when the last of them ends.
+ * Faults can overlap, so a node counts those that keep it down or paused, and recovers when the last one ends.
  */
 import type * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
@@ -12,20 +12,20 @@ import type { Hardware } from "./network-service.ts"
 import { Slowness } from "./slowness.ts"
 import type { Topology } from "./topology.ts"
 
-/** What runs on a node; told whether this is its first incarnation, and whether its disk was ever replaced by an empty one. */
+/** A node's main program. `bootstrap` is true in its first incarnation, and `replaced` is true if its disk has ever been wiped. */
 export type Program = (bootstrap: boolean, replaced: boolean) => Effect.Effect<void, unknown, Hardware>
 
 export interface NodeOptions {
   readonly id: string
   readonly region: string
-  /** A client asks, and is never broken by faults on nodes. */
+  /** Whether the node is a client. Node faults never affect clients. */
   readonly client: boolean
-  /** The part it belongs to. */
+  /** The name of the part (a system within a scenario) that the node belongs to. */
   readonly part: string
   readonly topology: Topology
-  /** One that fails is started again a second later. */
+  /** If the program fails, it is restarted after 1 s. */
   readonly program: Program
-  /** Whether that goes for defects too; without it, a defect is its author's mistake and ends the run. */
+  /** Whether a defect also restarts the program. By default, a defect is treated as a bug and ends the run. */
   readonly survivesDefects?: boolean
 }
 
@@ -38,26 +38,26 @@ export class Node<Running extends End = End> {
   readonly topology: Topology
   readonly program: Program
   readonly survivesDefects: boolean
-  /** Names its dice. */
+  /** The hash of the id, which keys random draws. */
   readonly name: number
   readonly clock = new HardwareClock()
   readonly disk: Disk
   incarnation: Running | undefined = undefined
-  /** The fiber of its program, while it lives. */
+  /** The fiber of the main program, while the node is up. */
   main: Fiber.Fiber<void, unknown> | undefined = undefined
   incarnations = 0
   /** The time of its latest boot, in microseconds. */
   bootedAt = 0
   /** Whether any of its incarnations has installed a request handler. A send-only node never does. */
   hasServed = false
-  /** How many faults keep it down, and how many freeze it. */
+  /** The numbers of active faults that keep the node down, and that keep it paused. */
   downs = 0
   pauses = 0
-  /** Its disk was replaced: what was durable is gone. */
+  /** Whether the disk has ever been wiped. */
   replaced = false
-  /** How many times longer its processor needs for work. */
+  /** The slowdown of the CPU. */
   readonly slowness = new Slowness()
-  /** Switched off for good when faults have stopped. */
+  /** Whether the node was shut down for good at the start of the recovery phase. */
   gone = false
 
   constructor(index: number, options: NodeOptions, disk: Disk) {

@@ -1,9 +1,9 @@
-/** By how much faults slow a disk or a processor down. The worst in force counts: two of them are no disk that takes a minute for a sync. */
+/** The slowdown of a disk or a CPU. The worst active fault counts, because multiplying factors could make one sync take a minute. */
 export class Slowness {
   factor = 1
   readonly #inForce: number[] = []
 
-  /** Slows down until the returned function is called. */
+  /** Applies a slowdown factor until the returned function is called. */
   add(factor: number): () => void {
     this.#inForce.push(factor)
     this.#settle()

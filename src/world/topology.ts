@@ -1,30 +1,30 @@
-/** How the nodes of a part are connected, and how fast their hardware is when nothing is broken. Times in microseconds. */
+/** The latencies of the network and the disks without faults, and the geographic distances between regions. Times are in microseconds. */
 import type { Coordinates } from "./earth.ts"
 
-/** The least and the most of a uniform draw. */
+/** The bounds of a uniform distribution, inclusive. */
 export type Range = readonly [min: number, max: number]
 
-/** Where regions lie. */
+/** The locations of regions, and the latency per kilometre. */
 export interface Earth {
-  /** By the name of the region. */
+  /** The coordinates of each region, by name. */
   readonly places: Readonly<Record<string, Coordinates>>
   readonly microsPerKilometre: number
 }
 
 export interface Topology {
-  /** One way within a region. */
+  /** The one-way latency within a region. */
   readonly local: Range
-  /** One way between regions. */
+  /** The one-way latency between regions. */
   readonly remote: Range
-  /** Where regions lie: the way from one to another takes its kilometres on top of `remote`. Without it, none is farther than another. */
+  /** Adds latency by distance on top of `remote`. Without it, all regions are equally far apart. */
   readonly earth?: Earth
-  /** The region of each client in turn, the last for all that follow. */
+  /** The region of each client, by index. Any further clients are in the last region. */
   readonly clients: readonly [string, ...string[]]
-  /** One sync of a disk. */
+  /** The duration of a disk sync. */
   readonly sync: Range
 }
 
-/** One data centre with three rooms: half a millisecond within, one to two between, a disk that takes some. */
+/** One data centre with three zones: about 0.5 ms within a zone, 1 to 2 ms between zones, and 1 to 6 ms per disk sync. */
 export const ordinaryTopology: Topology = {
   local: [300, 700],
   remote: [1000, 2000],

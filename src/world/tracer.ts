@@ -1,14 +1,14 @@
 /**
- * What follows a node's work from message to message, as the tracing headers of OpenTelemetry do. All that is done on account of one
- * message has one `work`, an object that says nothing itself.
+ * Hooks for distributed tracing, which propagate headers between messages as OpenTelemetry does. `work` is an opaque object that
+ * identifies the handling of one incoming message.
  */
 export interface Tracer {
-  /** A message has arrived, and is about to be handled; `header` came along with it. */
+  /** Called before an incoming message is handled. `header` is the header that its sender attached. */
   readonly begins: (work: object, message: unknown, operation: string, header: unknown) => void
-  /** Something is sent on account of it, the answer at the end included. What is returned goes along as a header. */
+  /** Called for each message that the work sends, including its response. Returns the header to attach. */
   readonly sends: (work: object, isRequest: boolean) => unknown
-  /** A request that was sent on account of it is answered, or nobody waits for the answer any more. */
+  /** Called when a request that the work sent gets a response or times out. */
   readonly isAnswered: (work: object, header: unknown) => void
-  /** The message has been handled; `answer` is what it is answered with, if it is. */
+  /** Called when the handler finishes, with its response, if any. */
   readonly ends: (work: object, answer: unknown) => void
 }

@@ -1,6 +1,6 @@
 /**
- * The transport: carries immutable plain messages from node to node. Each is sent here, its delivery is asked of the network's faults, and it
- * arrives here. Nothing else moves anything between nodes.
+ * The transport, which carries all messages between nodes. It draws each message's latency, applies the network faults, retransmits
+ * on connections, and delivers the message.
  */
 
 import {
@@ -24,11 +24,11 @@ import type { Incarnation } from "./incarnation.ts"
 import { type ActiveFault, formatMessageKey, linksOf, NetworkFaults } from "./network-faults.ts"
 import type { Earth, Range } from "./topology.ts"
 
-/** How a message asks to be taken: the `detail` of its `send` entry. */
+/** The kinds of messages. The number is the `detail` of a `send` entry. */
 export const MessageKind = { datagram: 0, request: 1, answer: 2 } as const
 type Manner = keyof typeof MessageKind
 
-/** The place of a message on a connection, and how often it was sent again. */
+/** A message's connection, sequence number and number of retransmissions. */
 interface Segment {
   readonly connection: Connection<Envelope>
   readonly way: Way<Envelope>
@@ -36,22 +36,22 @@ interface Segment {
   readonly again: number
 }
 
-/** A message on its way. */
+/** A message in flight. */
 class Envelope {
   readonly from: Node
   readonly to: Node
   readonly message: unknown
   readonly kind: Manner
-  /** Its number in the run; for an answer, that of the request. */
+  /** The message's number in the run. For a request or a response, `request` is the number of the request. */
   readonly number: number
   readonly request: number
-  /** Names its dice. */
+  /** The key of the message's random draws. */
   readonly key: number
-  /** Its `send` entry. */
+  /** The index of its `send` entry. */
   readonly entry: number
-  /** The operation that it is about, empty for none. */
+  /** The id of the client operation that caused the message, or empty. */
   readonly operation: string
-  /** What the tracer of its sender has sent along. */
+  /** The header that the sender's tracer attached. */
   readonly header: unknown
   readonly segment: Segment | undefined
 
@@ -81,7 +81,7 @@ class Envelope {
     this.segment = segment
   }
 
-  /** The same message once more, with dice of its own. */
+  /** A copy with a new key, for a duplicate or a retransmission. */
   copy(key: number, segment: Segment | undefined): Envelope {
     const { from, to, message, kind, number, request, entry, operation, header } = this
     return new Envelope(from, to, message, kind, number, request, key, entry, operation, header, segment)
@@ -90,7 +90,7 @@ class Envelope {
 
 export interface TransportOptions {
   readonly keep?: Keep
-  /** Sends every message through the Schema of the part that is asked, so that no two nodes ever share an object. */
+  /** Copies each message through the Schema of the part that serves it, so that nodes never share an object. */
   readonly copy?: (part: string, message: unknown) => unknown
 }
 
@@ -99,21 +99,21 @@ export class Transport {
   readonly #directory: Directory
   readonly #options: TransportOptions
   readonly faults: NetworkFaults
-  /** What each fault holds back that is in force. */
+  /** The messages that each active fault is holding. */
   readonly #held = new Map<ActiveFault, Envelope[]>()
-  /** What has arrived at a paused incarnation and not been handled. */
+  /** The messages that wait for a paused incarnation. */
   readonly #arrivedWhilePaused = new Map<Incarnation, Set<Envelope>>()
   readonly #arrival: Callback
   readonly #arrivalCorrupt: Callback
   readonly #repetition: Callback
   readonly #keys: number[] = []
-  /** The operation that each message is about, and when it arrives. */
+  /** The client operation and the arrival time of each message, by message number. */
   readonly #operations: string[] = []
   readonly #arrivals: number[] = []
-  /** How long a message takes from one node to another, where regions lie on earth. */
+  /** A cache of the geographic latency range for each pair of nodes. */
   readonly #distant: Range[] = []
   #messages = 0
-  /** What is being told of is this message, just now. */
+  /** The message whose `deliver` entry is being appended. */
   #arriving: Envelope | undefined = undefined
 
   constructor(simulation: Simulation, directory: Directory, options: TransportOptions) {
@@ -126,12 +126,12 @@ export class Transport {
     this.#arrivalCorrupt = { run: (envelope) => this.#arrive(envelope as Envelope, true) }
   }
 
-  /** The id of the operation on account of which something happens just now; empty for none. */
+  /** The id of the client operation that caused the current event, or empty. */
   get operation(): string {
     return this.#arriving?.operation ?? this.#simulation.runningCause().operation
   }
 
-  /** Sends a message, over a connection if there is one, and returns its number, from 1; 0 if there is no such node. */
+  /** Sends a message, over `connection` if given. Returns its number, from 1, or 0 if there is no such node. Throws if it is cyclic. */
   send(
     from: Node,
     to: string,
@@ -150,7 +150,7 @@ export class Transport {
     const said = this.#options.copy === undefined ? message : this.#options.copy(part, message)
     const { trace, now } = simulation
     const detail = MessageKind[kind]
-    // Whoever watches the trace may ask for it at once.
+    // Store this first, because a trace watcher may read it during `append`.
     if (this.#options.keep === "everything") this.#operations[number] = cause.operation
     const entry = trace.append(now, Kind.send, detail, from.index, target?.index ?? -1, number, cause.parent, said)
     if (target === undefined) {
@@ -178,18 +178,18 @@ export class Transport {
     return number
   }
 
-  /** What names the message with a number, as a `drop` spells it: the `n` of its entries, where everything is kept. */
+  /** The key with which a `drop` fault targets a message, by the `n` of its trace entries. It requires `keep: "everything"`. */
   keyOf(number: number): string | undefined {
     const key = this.#keys[number]
     return key === undefined ? undefined : formatMessageKey(join(this.#simulation.seed, key))
   }
 
-  /** The client's operation that a message is about, by the number that `keyOf` takes; empty for none. */
+  /** The id of the client operation that caused a message, by message number. It is empty if there is none. */
   operationOf(number: number): string {
     return this.#operations[number] ?? ""
   }
 
-  /** When a message arrives, in microseconds, or would have; undefined while nobody knows. */
+  /** The scheduled arrival time of a message in microseconds, or undefined if none is scheduled yet. */
   arrivalOf(number: number): number | undefined {
     return this.#arrivals[number]
   }
@@ -247,7 +247,7 @@ export class Transport {
     }
   }
 
-  /** Lets a message arrive after so many microseconds. */
+  /** Schedules a message to arrive after `micros` microseconds. */
   #fly(envelope: Envelope, micros: number, target: Callback): void {
     const simulation = this.#simulation
     const at = simulation.now + micros
@@ -255,7 +255,7 @@ export class Transport {
     if (this.#options.keep === "everything") this.#arrivals[envelope.number] = at
   }
 
-  /** What the network loses dies, unless it was sent over a connection. */
+  /** Handles a lost message: retransmits it if it was sent over a connection, and otherwise drops it. */
   #lose(envelope: Envelope, reason: Reason, where: Node): void {
     const { key, segment } = envelope
     const sender = segment?.way.from
@@ -341,7 +341,7 @@ export class Transport {
       )
   }
 
-  /** Drops what still waits for an incarnation that has ended. */
+  /** Drops the messages that were waiting for a paused incarnation that has now ended. */
   turnAway(incarnation: Incarnation): void {
     for (const envelope of this.#arrivedWhilePaused.get(incarnation) ?? [])
       this.#drop(envelope, "receiver down", incarnation.node)
@@ -358,17 +358,17 @@ export class Transport {
     trace.append(now, kind, reasonCode(reason), where.index, other.index, envelope.number, envelope.entry, undefined)
   }
 
-  /** Who exchange a message that is due next. */
+  /** The sender and the receiver, if a timer's payload is a message. */
   static endsOf(payload: unknown): readonly Node[] {
     return payload instanceof Envelope ? [payload.from, payload.to] : []
   }
 
-  /** Puts a fault in force; `clogged` names the node that a swizzle clogs. */
+  /** Activates a fault. For a swizzle, `clogged` is the node to clog. */
   impose(fault: Fault, clogged?: string): ActiveFault {
     return this.faults.add(fault, clogged)
   }
 
-  /** Ends a fault, and sends on its way what it held back. */
+  /** Ends a fault, and dispatches the messages that it was holding. */
   lift(active: ActiveFault): void {
     this.faults.remove(active)
     const waiting = this.#held.get(active) ?? []
@@ -376,7 +376,7 @@ export class Transport {
     for (const envelope of waiting) this.#dispatch(envelope)
   }
 
-  /** Sends the message on its way that a fault names, if it is held back; says whether there is one. */
+  /** Dispatches the message that a fault targets, if it is being held. Returns whether it was. */
   release(fault: Fault): boolean {
     const touches = linksOf(fault, undefined)
     const key = messageAim(fault.target)?.key

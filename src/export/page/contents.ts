@@ -1,13 +1,13 @@
-/** The way into a folder of pages: each with its picture. */
+/** The index page of a site of exported pages, with a thumbnail for each page. */
 import { escaped } from "../picture/marks.ts"
 import { pageStyle } from "./style.ts"
 
 export interface Written {
-  /** What it stands under. */
+  /** The heading under which the page is listed. */
   readonly group: string
   readonly title: string
   readonly says: string
-  /** The name of its file, and what is in it. */
+  /** The file name of the page. `page` is its HTML. */
   readonly file: string
   readonly page: string
 }
@@ -25,13 +25,13 @@ section figure{flex:none}
 section svg{height:170px}
 `
 
-/** The picture that a page has before it plays. */
+/** Extracts the static figure that a page shows before its script runs. */
 const pictureIn = (page: string): string => /<figure>.*?<\/figure>/s.exec(page)?.[0] ?? ""
 
 const card = ({ title, says, file, page }: Written): string =>
   `<a href="${escaped(encodeURI(file))}"><b>${escaped(title)}</b><span class="small">${escaped(says)}</span>${pictureIn(page)}</a>`
 
-/** `abouts` are sentences about the groups. */
+/** The HTML of the index page. `abouts` has a description for each group. */
 export const contentsOf = (all: readonly Written[], abouts: Readonly<Record<string, string>>): string => {
   const groups = [...Map.groupBy(all, ({ group }) => group)]
   const links = groups.map(([name]) => `<a href="#${escaped(name)}">${escaped(name)}</a>`)

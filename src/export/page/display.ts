@@ -1,13 +1,12 @@
 /// <reference lib="dom" />
-/** The stage of a page as lessons use it. */
 import type { Display, Fate, Playable } from "#lessons"
 import type { Family } from "#world"
 import type { Reader } from "./reader.ts"
 
-/** So long before the instant that matters a run is seen, in microseconds: one sees how it came to that. */
+/** Playback starts this many microseconds before the time of interest, to show what led to it. */
 const before = 250_000
 
-/** How faults are made below the picture. */
+/** The instructions for injecting a fault of this family with the page's controls. */
 const strikes = (family: Family | undefined): string => {
   if (family === "network") return "Isolate a node, or type a link fault such as latency:n1->n2=100ms@1s+2s."
   if (family === "node") return "Crash or pause a node, or type a fault such as crash:n1@1s+500."
@@ -19,7 +18,7 @@ export class PageStage implements Display {
   readonly #invariant: string
   readonly #line: string
 
-  /** Runs are about this invariant. While one stands still, the page has this line for a terminal. */
+  /** `invariant` is the lesson's invariant. `line` is the terminal command that the page shows while a run is paused. */
   constructor(reader: Reader, invariant: string, line: string) {
     this.#reader = reader
     this.#invariant = invariant
@@ -56,7 +55,7 @@ export class PageStage implements Display {
     return this.isBroken ? 1 : 0
   }
 
-  /** As they stand at the instant that is seen, though the page knows when they end. */
+  /** The faults as of the displayed time. Future faults and future end times are hidden, although the page knows them. */
   get faults() {
     const { faults, at: now } = this.#reader.seen
     return faults.flatMap(({ for: lasting, ...fault }) => {

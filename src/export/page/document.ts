@@ -1,4 +1,4 @@
-/** A page: one file with a story and its simulator. What can be read without a script is there before any runs. */
+/** Generates the HTML page of a run or a lesson: one file that includes the simulator, and is readable without JavaScript. */
 import type { Film, Shot } from "#ui/stage"
 import { escaped } from "../picture/marks.ts"
 import { packed } from "./packed.ts"
@@ -8,17 +8,17 @@ import { pageStyle } from "./style.ts"
 
 const columns = 114
 
-/** A page may neither fetch nor send anything. */
+/** The Content Security Policy, which forbids all network requests. */
 const policy = "default-src 'none';script-src 'unsafe-inline';style-src 'unsafe-inline'"
 
-/** What is different from page to page; all of it but the text is HTML. */
+/** The variable parts of a page. `title`, `command` and `home` are plain text, and the other displayed fields are HTML. */
 interface Contents {
   readonly title: string
   readonly about: string
   readonly heading: string
   readonly look: string
   readonly verdict: string
-  /** Above the picture, and the picture. */
+  /** The caption above the figure. */
   readonly caption: string
   readonly picture: string
   readonly lesson?: string
@@ -67,6 +67,6 @@ export const drawing = (film: Film, shot: Shot, label: string): string => {
   return `<svg role="img" aria-label="${label}" viewBox="${viewBox(size)}"><g>${standing}</g><g>${moving}</g></svg>`
 }
 
-/** Text that is there for whoever wants it. */
+/** A collapsed section of preformatted text. */
 export const details = (summary: string, lines: readonly string[]): string =>
   `<details class="sent"><summary>${summary}</summary><pre tabindex="0">${escaped(lines.join("\n"))}</pre></details>`

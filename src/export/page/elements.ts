@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 
-/** The element of the page with an id, which is of this kind. */
+/** Finds an element by id. Throws if it is missing or is not an instance of `kind`. */
 export const elementOf = <A extends HTMLElement>(kind: new () => A, id: string): A => {
   const found = document.getElementById(id)
   if (found instanceof kind) return found

@@ -1,4 +1,4 @@
-/** The program of a page: what its script calls, with the scenarios that are in it, and the lessons. */
+/** The browser entry point of an exported page. The page's script calls it with the bundled scenarios and lessons. */
 import { type Lesson, Played } from "#lessons"
 import type { Scenario } from "#run"
 import { element } from "./elements.ts"
@@ -15,12 +15,12 @@ const opened = (scenarios: readonly Scenario[]) => {
   return { sent, reader }
 }
 
-/** Plays the story of the page. */
+/** Plays the run that is embedded in the page. */
 export const open = (scenarios: readonly Scenario[]): void => {
   opened(scenarios)
 }
 
-/** The same, or gives its lesson. */
+/** Like `open`, but also starts the page's lesson, if it has one. */
 export const teach = (scenarios: readonly Scenario[], lessons: readonly Lesson[]): void => {
   const { sent, reader } = opened(scenarios)
   const { lesson: taught, load } = sent

@@ -1,5 +1,5 @@
 /// <reference lib="dom" />
-/** A lesson in the browser: the tutor's words below the picture, where each key is a button as well. */
+/** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import { type Lesson, type Notes, noNotes, type Played, shared, Tutor } from "#lessons"
 import { withLoaded } from "#run"
 import { PageStage } from "./display.ts"
@@ -15,11 +15,11 @@ interface Given {
   readonly played: Played
 }
 
-/** So often it is looked what is new, and for so long runs are played ahead each time, in milliseconds. */
+/** The tutor is updated every `tickMillis`, and may then simulate ahead for `workMillis`. */
 const every = 50
 const work = 15
 
-/** What keys are called in lessons. */
+/** Maps the browser's key names to the tutor's. */
 const names: Readonly<Record<string, string>> = { " ": "space", Enter: "enter" }
 
 export class Learner {
@@ -58,13 +58,13 @@ export class Learner {
     }
     element("change").hidden = !isOpen && !isLast
     document.body.dataset.step = step
-    // Who works with the keys stays where they were, or begins with what is new.
+    // Redrawing may have removed the focused button. Focus its replacement, or else the panel.
     const lesson = element("lesson")
     if (key !== undefined && document.activeElement !== activeElement)
       (lesson.querySelector<HTMLElement>(`[data-key="${key}"]`) ?? lesson).focus()
   }
 
-  /** Says whether a key means something in the lesson. */
+  /** Passes a key to the lesson, and returns whether it was handled. */
   #press(key: string): boolean {
     const next = this.#tutor.step === "take away" && key === "space" ? this.#next : undefined
     if (next !== undefined) location.href = next
@@ -78,7 +78,7 @@ export class Learner {
       const key = target instanceof Element ? target.closest<HTMLElement>("[data-key]")?.dataset.key : undefined
       if (key !== undefined) this.#press(key)
     })
-    // The lesson hears of a key before the picture does.
+    // Listen in the capture phase, so that the lesson receives a key before the viewer does.
     addEventListener(
       "keydown",
       (event) => {

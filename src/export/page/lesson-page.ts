@@ -1,4 +1,3 @@
-/** The page of a lesson: until somebody answers, it says no more than the question. */
 import { type Lesson, type Played, shared, tellLesson } from "#lessons"
 import { parseTime, withLoaded } from "#run"
 import { Film } from "#ui/stage"
@@ -7,14 +6,14 @@ import { details, drawing, written } from "./document.ts"
 import { sheetOf } from "./panel.ts"
 import { shortened } from "./story.ts"
 
-/** A lesson that is to be given in a page. */
+/** A lesson to export as a page. */
 export interface Teaching {
   readonly lesson: Lesson
   readonly number: number
   readonly played: Played
-  /** The files that a command line must load for it. */
+  /** The files that the command line needs as `--load` for this lesson. */
   readonly load: readonly string[]
-  /** The page with all pages, and that of the next lesson, where it is one of a site. */
+  /** Links to the index page and to the next lesson, if the page is part of a site. */
   readonly home?: string
   readonly next?: string | undefined
 }

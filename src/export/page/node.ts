@@ -1,9 +1,9 @@
 /**
- * What the simulator asks of Node, as far as a page needs it. Every import from `node:…` leads here when a page's script is made; what is
- * missing is refused then, by its name.
+ * Browser shims for the parts of Node that the simulator uses. The bundler resolves every `node:…` import to this file, and reports
+ * any name that is missing here.
  */
 
-// Comparing and telling values
+// Comparing and formatting values
 
 export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => {
   if (Object.is(a, b)) return true
@@ -17,10 +17,10 @@ export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => {
   )
 }
 
-/** So deep Node tells what is in a value. */
+/** The default depth of Node's `inspect`. */
 const deepest = 2
 
-/** Plain data as Node prints it on one line. */
+/** Formats plain data on one line, as Node does. */
 export const inspect = (value: unknown, _options?: unknown, depth = 0): string => {
   if (typeof value === "string")
     return `'${value.replaceAll("\\", "\\\\").replaceAll("'", "\\'").replaceAll("\n", "\\n")}'`
@@ -45,7 +45,7 @@ interface Sink {
   readonly write: (text: string) => void
 }
 
-/** A console that writes where it is told to. */
+/** A minimal `Console` that writes to the given streams. */
 export class Console {
   constructor({ stdout, stderr }: { readonly stdout: Sink; readonly stderr: Sink }) {
     const to =
@@ -61,7 +61,7 @@ export class Console {
 
 const told = (value: unknown): string => (typeof value === "string" ? value : inspect(value))
 
-/** Words with their places filled, and the rest behind them. */
+/** Like `util.format`: substitutes `%` placeholders, and appends the remaining arguments. */
 const formatted = ([first, ...rest]: readonly unknown[]): string => {
   if (typeof first !== "string") return [first, ...rest].map(told).join(" ")
   const filled = first.replace(/%([sdifjoOc%])/g, (place, kind) => {
@@ -75,7 +75,7 @@ const formatted = ([first, ...rest]: readonly unknown[]): string => {
 
 // Tokens
 
-/** Blocks that are stored as they are: valid, if long, and nothing has to be shipped for it. */
+/** Writes uncompressed DEFLATE blocks. The result is longer but valid, and the page needs no compressor. */
 export const deflateRawSync = (text: string): Uint8Array => {
   const bytes = bytesOf(text)
   const most = 0xffff
@@ -117,7 +117,7 @@ class Bytes extends Uint8Array<ArrayBuffer> {
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
 
-/** As much of a Buffer as tokens are made with. */
+/** The subset of `Buffer` that encoding a token needs. */
 export const Buffer = {
   from: (of: string | Uint8Array | readonly number[], as?: string): Uint8Array =>
     typeof of !== "string"
@@ -129,7 +129,7 @@ export const Buffer = {
   byteLength: (text: string): number => bytesOf(text).length,
 }
 
-// What reaches outside: a page has no files, no modules, and nothing to close.
+// Stubs for the host: a page has no files, modules or processes.
 
 const refused = (): never => {
   throw new Error("a saved page has no file system and no synchronous cryptography")
@@ -141,7 +141,7 @@ export const constants = {}
 export const promiseHooks = { createHook: () => () => {} }
 export const createHash = refused
 export const createRequire = () => () => ({})
-/** Nobody waits for a promise in a page, which could not go on with it in time. */
+/** A stub. The sandbox only uses it for unhandled rejections, and programs in a page cannot await promises. */
 export class EventEmitter {
   listeners(): readonly unknown[] {
     return []

@@ -1,17 +1,16 @@
-/**
- * A script packed into the text of a page: four bytes are five characters, which is a sixteenth less than base64 takes. All of them may stand in
- * an element of HTML.
- */
 import { gzipSync } from "node:zlib"
 
-/** The characters begin with this one. The last one stands for the only one of them that would mean something, which is the 21st. */
+/** The Base85 alphabet starts at this character code. Its 21st character, `<`, is special in HTML, so `}` replaces it. */
 const first = 40
 const [bracket, instead] = ["<", "}"]
 
 const digits = (word: number): string =>
   String.fromCharCode(...[85 ** 4, 85 ** 3, 85 ** 2, 85, 1].map((unit) => first + (Math.floor(word / unit) % 85)))
 
-/** The element with a script, and the one that unpacks and runs it. */
+/**
+ * Returns an element with the gzipped script, and a script that unpacks and runs it. Base85 encodes 4 bytes as 5 characters, which
+ * is 1/16 shorter than base64.
+ */
 export const packed = (script: string): string => {
   const bytes = gzipSync(script, { level: 9 })
   const padded = Buffer.concat([bytes, Buffer.alloc(3)])

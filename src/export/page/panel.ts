@@ -1,4 +1,3 @@
-/** The words of a lesson's step, as a page has them: what can be pressed is a button with its key. */
 import { type Hint, type Line, lettersOf, nameOf, type Question, type Step } from "#lessons"
 import { escaped } from "../picture/marks.ts"
 
@@ -12,10 +11,10 @@ const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}$
 const paragraph = ({ lead, words, look = "plain" }: Line): string =>
   `<p class="${look}">${lead === undefined ? "" : `<b${/^\w+$/.test(lead) ? ' class="dim"' : ""}>${escaped(lead)}</b> `}${escaped(words)}</p>`
 
-/** The parts of the words, as elements that stay: a screen reader hears of what is new in one that was there before. */
+/** The panel's containers. They are never replaced, because a screen reader only announces changes to an existing live region. */
 export const panel = `<h2 id="step"></h2><div id="says" role="status"></div><div id="options" class="bar"></div><div id="keys" class="bar"></div>`
 
-/** What is in each of them. Lines with a letter are chosen from. */
+/** The HTML of each container, by id. A line that starts with a letter becomes an answer button. */
 export const panelOf = (step: Step, lines: readonly Line[], hints: readonly Hint[]) => {
   const options = lines.filter(({ lead = "" }) => isKey(lead))
   const keys = hints.filter(({ keys }) => /^(\w|\?|space|enter)$/.test(keys))
@@ -30,7 +29,7 @@ export const panelOf = (step: Step, lines: readonly Line[], hints: readonly Hint
   }
 }
 
-/** A question on paper, or where nothing can be pressed. */
+/** A question as static HTML, for printing and for browsers without JavaScript. */
 export const sheetOf = ({ asks, answers }: Question): string =>
   `<h2>${nameOf("predict")}</h2><p class="strong">${escaped(asks)}</p><ol type="a">${lettersOf(answers)
     .map((_, nth) => `<li>${escaped(answers[nth]?.says ?? "")}</li>`)

@@ -1,22 +1,21 @@
-/** A frame of a film as a page shows it: what stands, and what moves, which is most of what is new from frame to frame. */
 
 import type { Film, Shot } from "#ui/stage"
 import { Canvas } from "#ui/terminal"
 import { drawn, drawnFloat, marksOf, placeOf } from "../picture/marks.ts"
 import { cellHeight, cellWidth } from "../picture/shapes.ts"
 
-/** In cells. */
+/** A size in terminal cells. */
 export interface Size {
   readonly columns: number
   readonly rows: number
 }
 
-/** The most rows: on a phone they are short. */
+/** The maximum number of rows. A phone gets more, because its rows are shorter. */
 const most = { wide: 31, narrow: 34 }
-/** Fewer columns than this are those of a phone. */
+/** A figure with fewer columns than this uses the phone layout. */
 const narrow = 70
 
-/** How large the picture of a film is that is so many columns wide. */
+/** The size of a film's figure at a given width. */
 export const sizeOf = (film: Film, columns: number): Size => ({
   columns,
   rows: film.rowsIn(columns, columns < narrow ? most.narrow : most.wide),

@@ -1,27 +1,27 @@
 /// <reference lib="dom" />
 /**
- * Plays films in a page, one beside the other on one clock. Runs are played in slices between two frames, so that the page stays alive however
- * long they are.
+ * Plays one or more films side by side on a shared clock. The simulation advances in slices between animation frames, so the page
+ * stays responsive during a long run.
  */
 import { type Film, frameMillis, type Shot } from "#ui/stage"
 
-/** So many events are played at once, and so long in a frame (milliseconds) while somebody watches, or waits. */
+/** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
 const slice = 500
 const beside = 8
 const waiting = 40
-/** So long nobody wonders what goes on, in milliseconds. */
+/** Progress is shown once loading has taken this many milliseconds. */
 const patience = 300
-/** So many frames are enough in advance. */
+/** The number of buffered frames that is enough for smooth playback. */
 const ahead = 30
 
-/** Where it goes on: at an instant, where it is told how something broke, or at the end. */
+/** A position to seek to: a time in microseconds, the start of the violation's replay (`"story"`), or the end. */
 export type Where = number | "story" | "end"
 
-/** Films, and where they go on. */
+/** The films to show, and the position to start at. */
 interface Scene {
   readonly films: readonly Film[]
   readonly at: Where
-  /** What comes after this instant stays hidden, in microseconds. */
+  /** Playback stops at this time, in microseconds. */
   readonly until?: number | undefined
 }
 
@@ -36,27 +36,27 @@ export class Player {
   #isAwake = false
   #since = 0
 
-  /** `draw` shows what is to be seen now. */
+  /** `draw` renders the current frame. */
   constructor(draw: () => void) {
     this.#draw = draw
   }
 
-  /** What is seen. */
+  /** The films on display. */
   get films(): readonly Film[] {
     return this.#films
   }
 
-  /** The one that has the clock: in which something breaks, if it does in any. */
+  /** The film that drives the clock: the first with a violation, or else the first. */
   get lead(): Film | undefined {
     return this.#lead
   }
 
-  /** Whether something else will be seen as soon as it is ready. */
+  /** Whether other films are loading to replace these. */
   get isChanging(): boolean {
     return this.#next !== undefined
   }
 
-  /** How far that has come for which somebody has waited long enough to wonder; undefined where nobody has. */
+  /** The loading progress, from 0 to 1. It is undefined unless loading has taken `progressDelayMillis`. */
   get waits(): number | undefined {
     if (this.#next === undefined || performance.now() < this.#next.since + patience) return undefined
     return Math.min(...this.#next.films.map(({ share }) => share))
@@ -75,14 +75,14 @@ export class Player {
     return (isWhole || this.#isHeld) && this.#frame >= this.last
   }
 
-  /** The last frame that may be seen by now. */
+  /** The last frame that can be shown so far. */
   get last(): number {
     const { count = 1 } = this.lead?.frames ?? {}
     const until = this.#until === undefined ? undefined : this.lead?.frameAt(this.#until)
     return Math.max(0, Math.min(count - 1, until ?? count))
   }
 
-  /** Whether all has been played up to where time stands still. */
+  /** Whether the simulation has reached the time at which playback stops. */
   get #isHeld(): boolean {
     return this.#until !== undefined && (this.lead?.now ?? 0) >= this.#until
   }
@@ -92,7 +92,7 @@ export class Player {
     return this.lead?.shot(this.#frame) ?? { at: 0, rate: 1 }
   }
 
-  /** Shows other films as soon as they have come so far; until then, one sees what was there. */
+  /** Switches to other films once they are simulated up to the start position. The current films stay on display until then. */
   load(scene: Scene): void {
     this.#next = { ...scene, since: performance.now() }
     this.#wake()
@@ -135,12 +135,12 @@ export class Player {
     const isEasy = this.#next === undefined && this.#isPlaying && count > this.#frame + ahead
     const end = performance.now() + (isEasy ? beside : waiting)
     for (let left = this.#unfinished; left.length > 0 && performance.now() < end; left = this.#unfinished) {
-      // Those that are behind catch up.
+      // Advance the film that is furthest behind.
       left.reduce((last, each) => (each.share < last.share ? each : last)).make(slice)
     }
   }
 
-  /** Takes up the other films where they are ready. */
+  /** Switches to the loading films if they are ready, and updates the lead film. */
   #change(): void {
     if (this.#next !== undefined) {
       const { films, at, until } = this.#next
@@ -164,7 +164,7 @@ export class Player {
   #play(now: number): void {
     const passed = Math.floor((now - this.#since) / frameMillis)
     if (passed <= 0) return
-    // Who was away goes on where they were.
+    // After a long gap, as in a background tab, resume without catching up.
     this.#since = passed > 15 ? now : this.#since + passed * frameMillis
     this.#frame = Math.min(this.last, this.#frame + Math.min(passed, 4))
     if (this.isAtEnd) this.#isPlaying = false
@@ -174,7 +174,7 @@ export class Player {
 const leadOf = (films: readonly Film[]): Film | undefined =>
   films.find(({ broken }) => broken !== undefined) ?? films[0]
 
-/** Whether films can be seen from somewhere on. */
+/** Whether the films are simulated far enough to start playback at `at`. */
 const isReady = (films: readonly Film[], lead: Film, at: Where): boolean => {
   const { count, isWhole } = lead.frames
   return typeof at === "number"

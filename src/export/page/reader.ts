@@ -1,5 +1,5 @@
 /// <reference lib="dom" />
-/** The page itself, in the browser: it plays the run that it was sent, and lets its reader change it. */
+/** The interactive part of an exported page. It plays the embedded run, and lets the user inject faults and change the design. */
 import * as Result from "effect/Result"
 import { applyDesign, formatTime, type Input, inPart, replayCommand, type Scenario, withFaults, withLoaded } from "#run"
 import { Film } from "#ui/stage"
@@ -10,31 +10,30 @@ import { Player, type Where } from "./player.ts"
 import { inScript, type Sent, shortened } from "./story.ts"
 import { designOf, lookOf, sayInstant, stepsOf, verdictMarks, verdictOf } from "./words.ts"
 
-/** The pixels that a column takes at least, and the columns of a picture. */
+/** The minimum width of a column in pixels, and the limits on a figure's number of columns. */
 const leastColumn = 8.2
 const columns = { least: 44, most: 116 }
 
-/** Of more nodes no list is any use. */
+/** The maximum number of nodes in the target menu. */
 const mostNodes = 60
 
-/** So long before a fault that somebody has written a run goes on, in microseconds. */
+/** Playback resumes this many microseconds before a fault that the user typed. */
 const before = 250_000
 
-/** So long lasts what does not last until all faults stop. */
+/** The duration of a pause or an isolation that a button injects. A crash lasts until the recovery phase. */
 const lasting = "1s"
 
-/** Whether its reader wants nothing to move. */
 const isStill = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
 
-/** What is played, before its reader changes anything. */
+/** The run to play, before any changes by the user. */
 export interface Shown extends Pick<Sent, "about" | "from"> {
   readonly scenario: Scenario
   readonly input: Input
-  /** What comes after this instant (microseconds) stays hidden until it goes on. */
+  /** Playback stops at this time, in microseconds, until it is resumed. */
   readonly until?: number | undefined
-  /** Whether nothing is said of what comes of it until that is seen. */
+  /** Whether the verdict stays hidden until playback reaches it. */
   readonly isSecret?: boolean
-  /** The line for a terminal; else that which plays this run. */
+  /** The terminal command to show. The default is the run's replay command. */
   readonly line?: string | undefined
 }
 
@@ -42,11 +41,11 @@ export class Reader {
   readonly #load: Sent["load"]
   readonly #player = new Player(() => this.#draw())
   #shown: Shown
-  /** What is played now: with all that the reader has changed. */
+  /** The current input, with the user's changes. */
   #input: Input
   #faults = ""
   #design: Readonly<Record<string, string>> = {}
-  /** Whom faults befall; without a name, who leads. */
+  /** The id of the node that the fault buttons target. Empty means the leader. */
   #victim = ""
   #drawn: string[][] = []
   #told = ""
@@ -60,7 +59,7 @@ export class Reader {
     document.body.classList.add("alive")
   }
 
-  /** Plays something else; who wants no motion sees what comes of it. */
+  /** Plays another run. If the user prefers reduced motion, it jumps to the outcome. */
   show(shown: Shown): void {
     this.#shown = shown
     this.#faults = ""
@@ -74,7 +73,7 @@ export class Reader {
     this.#player.turn(!isStill())
   }
 
-  /** Lets time go on from where it stood still, or has it stand still where it is. */
+  /** Resumes playback past its stop time, or stops it at the current time. */
   turn(isPlaying: boolean): void {
     const { films, shot } = this.#player
     if (isPlaying && this.#shown.until === undefined) return
@@ -84,7 +83,7 @@ export class Reader {
     this.#player.turn(isPlaying && !isStill())
   }
 
-  /** What is seen: the faults of the run, how something broke if it is told by now, and whether that is all. */
+  /** The displayed state: the run's faults, the violation if playback has reached it, the time, and whether playback is over. */
   get seen() {
     const { lead, frame, shot, isAtEnd, isChanging } = this.#player
     const isTold = lead !== undefined && !isChanging && frame >= lead.frames.told
@@ -101,7 +100,7 @@ export class Reader {
     return this.#faults !== "" || Object.keys(this.#design).length > 0
   }
 
-  /** What is played under a design, with all that the reader has done. */
+  /** The input with the given design choices and the user's faults. */
   #inputUnder(design: Readonly<Record<string, string>>): Input {
     const { scenario, input: first } = this.#shown
     const applied = applyDesign(scenario, first, design)
@@ -109,12 +108,12 @@ export class Reader {
     return this.#faults === "" ? input : Result.getOrElse(withFaults(scenario, input, this.#faults), () => input)
   }
 
-  /** The film of what the reader has made of it: beside another one, that is the second. */
+  /** The film with the user's changes. In a side-by-side comparison it is the second one. */
   get #own(): Film | undefined {
     return this.#player.films.at(-1)
   }
 
-  /** Plays everything again, and goes on from somewhere. */
+  /** Simulates the run again with the current changes, and seeks to `at`. */
   #play(at: Where): void {
     const { scenario, from, about, until } = this.#shown
     this.#input = this.#inputUnder(this.#design)
@@ -125,14 +124,14 @@ export class Reader {
     this.#choices()
   }
 
-  /** Whether what comes of it is not to be told yet. */
+  /** Whether the verdict is still hidden. */
   get #isSecret(): boolean {
     const { isSecret = false, until } = this.#shown
     const { broken, isOver } = this.seen
     return until !== undefined || (isSecret && broken === undefined && !isOver)
   }
 
-  // What there is to see
+  // Rendering
 
   #draw(): void {
     const { films, shot, lead, waits } = this.#player
@@ -191,7 +190,7 @@ export class Reader {
     if (element("marks").innerHTML !== marks) element("marks").innerHTML = marks
   }
 
-  /** All that is said of the runs, as soon as it is known. */
+  /** Updates the verdicts, captions, steps and replay command when they change. */
   #tellVerdicts(): void {
     const { films } = this.#player
     const { lead } = this.#player
@@ -235,7 +234,7 @@ export class Reader {
       : withLoaded(command, this.#load)
   }
 
-  /** Whom faults may befall. */
+  /** Fills the menu of fault targets. */
   #tellNodes(film: Film): void {
     const nodes = film.nodesAt(this.#player.shot.at).filter(({ client }) => !client)
     const leads = nodes.some(({ picture }) => picture?.isLeader === true)
@@ -248,7 +247,7 @@ export class Reader {
       .join("")
   }
 
-  // What can be changed
+  // Changing the run
 
   #choices(): void {
     const focus = document.activeElement instanceof HTMLElement ? { ...document.activeElement.dataset } : {}
@@ -278,7 +277,7 @@ export class Reader {
     )
     const isOpen = designs.querySelector("details")?.open === true || chosen === ""
     designs.innerHTML = `${chosen}${others === "" ? "" : `<details${isOpen ? " open" : ""}><summary>${chosen === "" ? "Design choices" : "Other choices"}</summary>${others}</details>`}`
-    // Who works with the keys stays where they were.
+    // Restore the keyboard focus.
     if (focus.choice !== undefined)
       for (const button of designs.querySelectorAll("button"))
         if (button.dataset.choice === focus.choice && button.dataset.value === focus.value) button.focus()
@@ -286,7 +285,7 @@ export class Reader {
     elementOf(HTMLInputElement, "faults").value = this.#faults
   }
 
-  /** Something befalls a node at the instant that is seen. */
+  /** Injects a fault into the target node at the displayed time. */
   #strike(kind: "crash" | "pause" | "isolate"): void {
     const film = this.#own
     if (film === undefined || element("change").hidden) return
@@ -302,7 +301,7 @@ export class Reader {
     this.#player.turn(true)
   }
 
-  /** Takes faults as somebody has written them, in place of those before. */
+  /** Replaces the user's faults with the typed ones, or shows why they cannot be parsed. */
   #write(faults: string): void {
     const { scenario, input, from } = this.#shown
     const struck = faults === "" ? Result.succeed(input) : withFaults(scenario, input, faults)
@@ -326,7 +325,7 @@ export class Reader {
     element("play").focus()
   }
 
-  /** The page with what the reader has changed, as a file of its own: the simulator is in it already. */
+  /** The HTML of this page with the user's changes. The copy includes the simulator, so it works alone. */
   saved(): string {
     const { frame } = this.#player
     this.#player.go(Number.POSITIVE_INFINITY)

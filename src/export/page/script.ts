@@ -1,6 +1,8 @@
 /**
- * The script of a page: the simulator, the page's own program, and the scenarios that it is about. Of the project's own there is one for each
- * folder, made when it is needed first; a published package has them all. What somebody else wrote is put together anew for each page.
+ * Bundles the script of a page: the simulator, the viewer and the page's scenarios.
+ *
+ * Built-in scenarios share one script per folder, which is built on first use. The published package includes all of these. A page
+ * for a user's own files is bundled each time.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
@@ -11,13 +13,13 @@ import * as course from "#lessons/course"
 import type { Scenario } from "#run"
 import { folderOf } from "#scenarios"
 
-/** The file behind a door, whether this runs from source or is built. */
+/** Resolves a `#…` import to its file, in the sources or in the build. */
 const behind = (door: string): string => fileURLToPath(import.meta.resolve(door))
 
-/** Stands for the program that everything else is put together for. */
+/** The id of the virtual entry module. */
 const entry = "\0page"
 
-/** Puts a program together with all that it uses, as one script for a browser. */
+/** Bundles the source text `program` and its imports as one browser script. `page` is the path of the browser entry point. */
 const bundled = async (program: string, page: string): Promise<string> => {
   const { build } = await import("rolldown")
   const node = page.replace(/index(\.\w+)$/, "node$1")
@@ -48,15 +50,15 @@ const bundled = async (program: string, page: string): Promise<string> => {
 
 const quoted = (file: string): string => JSON.stringify(file)
 
-/** Those that this process has made or read. */
+/** The scripts that this process has already bundled or read. */
 const scripts = new Map<string, Promise<string>>()
 
-/** The script for what is in a folder of the project's scenarios, read from where it was kept, or made and kept there. */
+/** The script for a folder of built-in scenarios. A build caches it on disk. */
 const makeScript = async (folder: string, isMonitored: boolean, page: string): Promise<string> => {
   const isBuilt = page.endsWith(".js")
   const kept = join(dirname(page), "scripts", `${folder}${isMonitored ? "+monitoring" : ""}.js`)
   if (isBuilt && existsSync(kept)) return readFileSync(kept, "utf8")
-  // By their names, so that no others come along.
+  // Import the lessons by name, so that the bundler can drop the others.
   const taught = Object.entries(course).flatMap(([name, each]) =>
     "scenario" in each && folderOf(each.scenario) === folder ? name : [],
   )
@@ -72,7 +74,7 @@ const makeScript = async (folder: string, isMonitored: boolean, page: string): P
   const script = await bundled(program.join("\n"), page)
   if (isBuilt) {
     mkdirSync(dirname(kept), { recursive: true })
-    // Somebody else may read it meanwhile.
+    // Write and rename, because another process may read the file at the same time.
     const whole = `${kept}.${process.pid}`
     writeFileSync(whole, script)
     renameSync(whole, kept)
@@ -80,10 +82,10 @@ const makeScript = async (folder: string, isMonitored: boolean, page: string): P
   return script
 }
 
-/** A file that only its test runner can load. */
+/** Matches test files, which only a test runner can load. */
 const ofTests = /\.(?:test|spec)\.\w+$/
 
-/** Why a file could not be put together with the rest, in one line. */
+/** Formats a bundler error as one line. */
 const whyNot = (error: unknown): string => {
   const {
     code,
@@ -96,7 +98,7 @@ const whyNot = (error: unknown): string => {
   return line
 }
 
-/** The same for files that somebody brought along, with the scenarios of a folder where those are needed as well. */
+/** The script for the user's files, plus the built-in scenarios of `folder` if it is given. */
 const broughtScript = async (
   files: readonly string[],
   folder: string | undefined,
@@ -122,7 +124,7 @@ const broughtScript = async (
   }
 }
 
-/** The same, but only once. */
+/** `makeScript`, memoized. */
 const ownScript = (folder: string, isMonitored: boolean, page: string): Promise<string> => {
   const key = `${folder} ${isMonitored}`
   const script = scripts.get(key) ?? makeScript(folder, isMonitored, page)
@@ -130,12 +132,12 @@ const ownScript = (folder: string, isMonitored: boolean, page: string): Promise<
   return script
 }
 
-/** `brought` are the files of a lesson that is not the project's own. */
+/** The script for a scenario's page, or a one-line reason why it cannot be bundled. `lessonFiles` define a user's own lesson. */
 export const scriptFor = async (
   scenario: Scenario,
   brought: readonly string[] = [],
 ): Promise<Result.Result<string, string>> => {
-  const page = behind("#share/page")
+  const page = behind("#export/page")
   const [name = "", added] = scenario.name.split("+")
   const folder = folderOf(name)
   return folder === undefined || brought.length > 0

@@ -1,4 +1,3 @@
-/** The page of a story: what broke, and how; and the run to play with. */
 import { replayCommand, withLoaded } from "#run"
 import { escaped } from "../picture/marks.ts"
 import type { Told } from "../told.ts"

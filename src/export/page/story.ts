@@ -1,27 +1,27 @@
-/** What a page holds of a run: its input, and not what came of it. */
+/** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
 import type { Input, Scenario } from "#run"
 
 export interface Sent {
-  /** Without the operations that its seed tells anyway. */
+  /** The input. Its operations are omitted if the seed generates the same ones. */
   readonly input: Omit<Input, "operations"> & Partial<Pick<Input, "operations">>
-  /** The instant at which its film begins, in microseconds. */
+  /** The time at which the film begins, in microseconds. */
   readonly from: number
-  /** The invariants that it is about. */
+  /** The names of the invariants that the page is about. */
   readonly about: readonly string[]
-  /** The files that a command line must load for it. */
+  /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
-  /** The lesson that asks about it, where there is one. */
+  /** The lesson about this run, if any. */
   readonly lesson?: Taught
 }
 
 export interface Taught {
   readonly title: string
   readonly number: number
-  /** The page of the next one. */
+  /** The link to the next lesson. */
   readonly next?: string | undefined
 }
 
-/** An input without its operations, where these are as its seed tells them. They are compared as they are written down. */
+/** Omits an input's operations if its seed generates the same ones, compared as JSON. */
 export const shortened = (scenario: Scenario, input: Input): Sent["input"] => {
   const { operations, ...rest } = input
   const told = scenario.story(input.seed).operations
@@ -33,5 +33,5 @@ export const inputOf = (scenario: Scenario, { input }: Sent): Input => ({
   operations: input.operations ?? scenario.story(input.seed).operations,
 })
 
-/** JSON as it may stand in a script of a page. */
+/** JSON that is safe inside a `<script>` element. */
 export const inScript = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c")

@@ -1,4 +1,4 @@
-/** How a page looks. */
+/** The style sheet of exported pages. */
 import { colours, drawing } from "../picture/style.ts"
 
 const rules = `

@@ -1,11 +1,11 @@
-/** What a film tells, in words: for whoever does not see it, for paper, and for search. */
+/** A run to export, and its summary in text (verdict, design and steps) for captions, screen readers, printing and search. */
 import { type Input, inPart, type Scenario } from "#run"
 import type { Film } from "#ui/stage"
 import { escaped } from "../picture/marks.ts"
 
 export const sayInstant = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
 
-/** What came of it, in one sentence; undefined while nobody knows. */
+/** The verdict as one sentence, or undefined while the run has no verdict yet. */
 export const verdictOf = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
   if (broken !== undefined) {
     const excuse = broken.untolerated === undefined ? "" : ` The invariant is ${broken.untolerated}.`
@@ -25,7 +25,7 @@ export const lookOf = ({ broken, result }: Pick<Film, "broken" | "result">): key
 
 export const verdictMarks = { bad: "✗", ok: "✔", dim: "…" } as const
 
-/** The design that a run is played under, as far as it is not the default. */
+/** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
 export const designOf = (scenario: Scenario, input: Pick<Input, "design">): string => {
   const chosen = Object.entries(scenario.parts).flatMap(([as, { design, system }]) =>
     Object.entries(system.designs).flatMap(([name, { default: usual }]) => {
@@ -37,7 +37,7 @@ export const designOf = (scenario: Scenario, input: Pick<Input, "design">): stri
   return chosen.length === 0 ? "the default design" : chosen.join(" ")
 }
 
-/** What happened, step by step, as the items of a list. */
+/** The steps that led to the violation, as HTML list items. */
 export const stepsOf = ({ playback, cast }: Pick<Film, "playback" | "cast">): string =>
   (playback?.sequence.captions ?? [])
     .map(({ at, node, words, isBad }, nth) => {

@@ -1,14 +1,16 @@
 /**
- * What a canvas shows, as SVG. Words are drawn in runs of one style, each as wide as the columns it takes; borders, bars, blocks, braille and
- * marks are drawn as shapes, because fonts disagree about them. What moves is drawn between the cells.
+ * Converts the cells of a terminal canvas to SVG elements.
+ *
+ * Text is drawn in runs of one style, each stretched to its columns. Borders, bars, blocks, braille and symbols are drawn as paths,
+ * because fonts render them inconsistently. Floating labels can sit between cells.
  */
 import { type Canvas, columnsOf, type Float, inkOf, type StyleId, showsOnBlank, tokenOf } from "#ui/terminal"
 import { cellHeight, cellWidth, shapeOf } from "./shapes.ts"
 
-/** From back to front: what lies behind inverse words, shapes, words. */
+/** The layers from back to front: the backgrounds of inverse text, shapes, and text. */
 export const layers = ["behind", "shapes", "words"] as const
 
-/** Something that is drawn: a piece of a path or a text, and the classes that say how. What is drawn alike can be drawn as one. */
+/** One drawn item: path data or a text element, with its CSS classes. Marks with the same classes are merged. */
 export interface Mark {
   readonly layer: (typeof layers)[number]
   readonly look: string
@@ -18,14 +20,14 @@ export interface Mark {
 const baseline = 13.5
 const space = 0x20
 
-/** Without what no picture may hold: control characters, and halves of others. */
+/** Removes control characters and replaces lone surrogates, which XML does not allow. */
 export const printable = (words: string): string => words.toWellFormed().replace(/[^\P{Cc}\n\t]/gu, "")
 
-/** As text, or within an attribute. */
+/** Escapes text for an HTML or SVG element or attribute. */
 export const escaped = (words: string): string =>
   printable(words).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;")
 
-/** The classes of words, or of a shape, in a style. */
+/** The CSS classes for text or a shape in a terminal style. */
 const lookOf = (style: StyleId): { readonly ink: string; readonly weight: string; readonly isInverse: boolean } => {
   const { bold, underline, inverse } = inkOf(style, { theme: "dark", level: "truecolor", ascii: false })
   return {
@@ -41,7 +43,7 @@ const ground = (x: number, y: number, columns: number): string =>
 const text = (x: number, y: number, words: string): string =>
   `<text x="${x}" y="${y + baseline}" textLength="${columnsOf(words) * cellWidth}">${escaped(words)}</text>`
 
-/** Everything that stands on the cells of a whole canvas. */
+/** The marks for all cells of a canvas, without its floating labels. */
 export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark[] => {
   const marks: Mark[] = []
   for (let row = 0; row < height; row++) {
@@ -53,7 +55,7 @@ export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark
       if (isBlank(from)) continue
       const style = styles[first + from] as StyleId
       const shape = shapeOf(glyphAt(from))
-      /** Words go together as long as they look alike, over a single blank; shapes as long as they are the same. */
+      /** Whether a cell continues the run: text of the same style, or the same shape. Text runs also span single spaces. */
       const joins = (column: number): boolean =>
         column < width &&
         !isBlank(column) &&
@@ -77,7 +79,7 @@ export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark
   return marks
 }
 
-/** Draws marks, the ones behind first, those together that look alike; `group` may draw those of a layer in groups of its own. */
+/** Renders marks from back to front, and merges those with the same classes. `group` can split a layer into its own groups. */
 export const drawn = (
   marks: readonly Mark[],
   group = (alike: readonly Mark[], draw: (some: readonly Mark[]) => string): string => draw(alike),
@@ -98,7 +100,7 @@ export const drawn = (
     )
     .join("")
 
-/** What moves, in a group that `attributes` put into its place. */
+/** Renders a floating label in a group that `attributes` position. */
 export const drawnFloat = ({ words, style, isTall }: Omit<Float, "x" | "y">, attributes: string): string => {
   const { ink, weight, isInverse } = lookOf(style)
   const shape = shapeOf(words)
@@ -116,7 +118,7 @@ export const drawnFloat = ({ words, style, isTall }: Omit<Float, "x" | "y">, att
 
 const rounded = (value: number): number => Math.round(value * 10) / 10
 
-/** Where a float is, in the units of a picture. */
+/** The position of a floating label, in SVG units. */
 export const placeOf = ({ x, y }: Pick<Float, "x" | "y">): readonly [x: number, y: number] => [
   rounded(x * cellWidth),
   rounded(y * cellHeight),

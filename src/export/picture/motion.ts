@@ -1,26 +1,25 @@
-/** What moves from frame to frame, as ways that CSS follows. */
 import type { Canvas, Float } from "#ui/terminal"
 import { placeOf } from "./marks.ts"
 
-/** Where something is in a frame, in the units of a picture. */
+/** The position of a label in one frame, in SVG units. */
 export interface Step {
   readonly frame: number
   readonly x: number
   readonly y: number
 }
 
-/** Something that looks the same all along. */
+/** The positions of one floating label in consecutive frames. */
 export interface Way {
   readonly float: Float
   readonly steps: Step[]
 }
 
-/** So far something moves from one frame to the next at most. */
+/** The maximum distance that a label moves between two frames, in SVG units. */
 const leap = 300
 
 const isAlike = (a: Float, b: Float): boolean => a.words === b.words && a.style === b.style && a.isTall === b.isTall
 
-/** The ways of all that floats: whatever is alike in the next frame, and near, is the same. */
+/** Tracks floating labels across frames. The nearest identical label in the next frame is taken to be the same one. */
 export const waysOf = (canvases: readonly Pick<Canvas, "floats">[]): readonly Way[] => {
   const ways: Way[] = []
   let open: readonly Way[] = []
@@ -42,10 +41,10 @@ export const waysOf = (canvases: readonly Pick<Canvas, "floats">[]): readonly Wa
   return ways
 }
 
-/** So little a way may be beside the straight one, in the units of a picture. */
+/** The maximum deviation from a straight line that is ignored, in SVG units. */
 const slack = 1.5
 
-/** The steps at which a way bends: between them it goes straight, and steadily. */
+/** Simplifies a track to the points between which the motion is linear (Ramer-Douglas-Peucker). */
 export const bendsOf = (steps: readonly Step[], startOf: (frame: number) => number): readonly Step[] => {
   const [first, last] = [steps[0], steps.at(-1)]
   if (first === undefined || last === undefined || steps.length < 3) return steps

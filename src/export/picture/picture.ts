@@ -1,6 +1,8 @@
 /**
- * A picture of what canvases show, as one SVG without a script, for a README or a pull request. Of several it is a film: whatever looks the
- * same for a while is drawn once, and CSS says when it is to be seen. Who wants no motion is shown the last frame.
+ * Renders terminal canvases as one SVG file without scripts, for a README or a pull request.
+ *
+ * Several frames become a CSS animation: each distinct mark is drawn once, and keyframes control its visibility and motion. A
+ * viewer who prefers reduced motion sees the last frame.
  */
 import type { Canvas } from "#ui/terminal"
 import { drawn, drawnFloat, escaped, type Mark, marksOf } from "./marks.ts"
@@ -17,7 +19,7 @@ export interface Frame {
 const padding = 12
 const barHeight = 34
 
-/** The animations of a film, as rules of a style sheet. */
+/** Collects the CSS rules of an animation. */
 class Sheet {
   readonly #starts: readonly number[]
   readonly #whole: number
@@ -39,7 +41,7 @@ class Sheet {
     return `${Number(((100 * this.startOf(frame)) / this.#whole).toFixed(2))}%`
   }
 
-  /** The class of what is seen in some frames only; none for what always is. */
+  /** The class that shows an element only in these frames. It is empty if they are all the frames. */
   shownIn(frames: ReadonlySet<number>): string {
     const shown = this.#starts.map((_, frame) => frames.has(frame))
     if (!shown.includes(false)) return ""
@@ -58,7 +60,7 @@ class Sheet {
     return name
   }
 
-  /** The attributes of what goes a way. */
+  /** The attributes that move an element along a track. */
   moving(steps: readonly Step[]): string {
     const bends = bendsOf(steps, this.startOf)
     const [first, last] = [bends[0], bends.at(-1)]
@@ -77,7 +79,7 @@ class Sheet {
 
 const shownBy = (name: string, what: string): string => (name === "" ? what : `<g class="${name}">${what}</g>`)
 
-/** What stands still, as far as it does. */
+/** Renders the cells of all frames. Each distinct mark is drawn once. */
 const standing = (canvases: readonly Canvas[], sheet: Sheet): string => {
   const marks = new Map<string, { readonly mark: Mark; readonly frames: Set<number> }>()
   for (const [frame, canvas] of canvases.entries()) {
@@ -97,7 +99,7 @@ const standing = (canvases: readonly Canvas[], sheet: Sheet): string => {
   )
 }
 
-/** Draws frames in a window with a title; one is a still. */
+/** Renders frames as an SVG of a terminal window with a title. A single frame gives a still image. */
 export const pictureOf = (frames: readonly Frame[], title: string): string => {
   const canvases = frames.map(({ canvas }) => canvas)
   const sheet = new Sheet(frames)

@@ -1,6 +1,4 @@
-/**
- * Glyphs that fonts disagree about, as shapes: an SVG path for each, in a cell 9 wide and 18 high.
- */
+/** SVG paths for the glyphs that fonts render inconsistently, in a cell of 9 by 18 units. */
 
 export const cellWidth = 9
 export const cellHeight = 18
@@ -8,12 +6,12 @@ export const cellHeight = 18
 const middleX = cellWidth / 2
 const middleY = cellHeight / 2
 
-/** How a path is drawn: filled, or with a line of this weight. */
+/** How a path is drawn: filled, or stroked with one of these line widths. */
 export type Stroke = "fill" | "thin" | "heavy" | "sign" | "dot" | "speck"
 
 export interface Shape {
   readonly stroke: Stroke
-  /** The path of so many of them side by side, from the top left corner of the first. */
+  /** The path of `count` adjacent copies. `x` and `y` are the top left corner of the first cell. */
   readonly path: (x: number, y: number, count: number) => string
 }
 
@@ -23,7 +21,7 @@ const single = (stroke: Stroke, path: (x: number, y: number) => string): Shape =
   path: (x, y, count) => Array.from({ length: count }, (_, cell) => path(x + cell * cellWidth, y)).join(""),
 })
 
-/** A line across the cell, which goes on in the next. */
+/** A horizontal line, drawn as one segment across adjacent cells. */
 const across = (stroke: Stroke): Shape => ({
   stroke,
   path: (x, y, count) => `M${x} ${y + middleY}h${count * cellWidth}`,
@@ -45,7 +43,7 @@ const corner = (upright: -1 | 1, sideways: -1 | 1): Shape =>
     return `M${x + middleX} ${y + middleY + upright * middleY}v${-straight}${bend}`
   })
 
-/** The lowest eighths of the cell, or all of it. */
+/** A block that fills the lowest `eighths` / 8 of the cell. */
 const block = (eighths: number): Shape => {
   const height = (cellHeight * eighths) / 8
   return {
@@ -129,7 +127,7 @@ const braille = (bits: number): Shape =>
       .join(""),
   )
 
-/** The shape of a glyph; none for one that every font has. */
+/** The shape of a glyph, or undefined if it is drawn as text. */
 export const shapeOf = (glyph: string): Shape | undefined => {
   const bits = (glyph.codePointAt(0) ?? 0) - brailleFirst
   return bits >= 0 && bits < 0x100 ? braille(bits) : shapes[glyph]

@@ -1,4 +1,4 @@
-/** How pictures look, as a style sheet: each colour of the screen is a variable, so that one picture suits light, dark and paper. */
+/** The style sheet of exported SVG. Each terminal colour is a CSS variable, so one file suits light themes, dark themes and print. */
 import { type Theme, themes } from "#ui/terminal"
 
 const hex = (rgb: number): string => `#${rgb.toString(16).padStart(6, "0")}`
@@ -14,10 +14,10 @@ const classes = ["plain", "strong", ...Object.keys(themes.light.colours)]
 
 const strokes = { thin: 1, heavy: 2.4, sign: 1.7, dot: 2.9, speck: 2 }
 
-/** The colours, by the words of the theme; paper is light. */
+/** The colour variables and classes, named after the theme's tokens. Print uses the light theme. */
 export const colours = `:root{color-scheme:light dark;${variables(themes.light)}}@media screen and (prefers-color-scheme:dark){:root{${variables(themes.dark)}}}${classes}.on{color:var(--ground)}`
 
-/** And what the marks of a picture are drawn with. */
+/** The font and stroke rules for SVG marks. */
 export const drawing = `svg{font:15px ui-monospace,"JetBrains Mono","SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}svg text{fill:currentColor;white-space:pre}svg path{fill:none;stroke:currentColor;stroke-linecap:round;stroke-linejoin:round}svg .fill{fill:currentColor;stroke:none}${Object.entries(
   strokes,
 )
