@@ -1,11 +1,11 @@
-/** A browser to test pages in: Chromium without a window, over its debugging protocol. */
+/** Drives headless Chromium through the DevTools protocol, to test exported pages. */
 import { spawn, spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 
-/** What Chromium is called here; undefined where there is none. */
+/** The command that starts Chromium, or undefined if it is not installed. */
 export const chromium = [process.env.CHROMIUM, "chromium", "chromium-browser", "google-chrome"].find(
   (name) => name !== undefined && spawnSync(name, ["--version"]).status === 0,
 )
@@ -19,7 +19,7 @@ const quiet = [
   "--disable-component-update",
   "--disable-sync",
   "--remote-debugging-port=0",
-  // Chromium refuses to be root without this.
+  // Chromium does not run as root without this flag.
   ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
 ]
 
@@ -33,16 +33,16 @@ interface Answer {
 }
 
 export interface Page {
-  /** The value of an expression, awaited. */
+  /** Evaluates an expression in the page, and awaits its value. */
   readonly ask: (expression: string) => Promise<unknown>
   /** Waits until an expression is true. */
   readonly until: (expression: string) => Promise<void>
-  /** All that went wrong in it so far, and all that it asked the network for. */
+  /** The page's exceptions, log entries and network requests so far. */
   readonly troubles: () => readonly string[]
 }
 
 export interface Browser extends AsyncDisposable {
-  /** Opens a file; `isStill` is somebody who wants nothing to move. */
+  /** Opens a file. `isStill` emulates `prefers-reduced-motion`. */
   readonly open: (file: string, isStill?: boolean) => Promise<Page>
 }
 

@@ -1,6 +1,6 @@
 /**
- * Pictures of the screen: every word stands where its cells are, what fonts disagree about is no text, and a film shows at every moment what
- * its frame shows.
+ * Tests of the SVG export: text sits on its cells, font-dependent glyphs become shapes, and an animation shows the right frame at
+ * every time.
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -42,7 +42,7 @@ const number = (found: string | undefined): number => Number(found ?? Number.NaN
 const unescaped = (words: string): string =>
   words.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&quot;", '"').replaceAll("&amp;", "&")
 
-/** Every character of text in a picture, with its column and row. */
+/** Each text character in an SVG, with its column and row. */
 const textIn = (svg: string): readonly string[] =>
   Array.from(svg.matchAll(/<text x="(\d+)" y="([\d.]+)" textLength="(\d+)">([^<]*)<\/text>/g)).flatMap(
     ([, x, y, length, words = ""]) => {
@@ -54,8 +54,8 @@ const textIn = (svg: string): readonly string[] =>
     },
   )
 
-describe("a picture", () => {
-  it("has each character of the canvas where its cell is, once, and nothing else as text", async () => {
+describe("a still SVG", () => {
+  it("has each character of the canvas once, at its cell, and no other text", async () => {
     await fc.assert(
       fc.property(canvases, (canvas) => {
         const wanted = canvas
@@ -69,14 +69,14 @@ describe("a picture", () => {
     )
   })
 
-  it("draws every glyph of the screen as a shape, but for those that every font has", () => {
+  it("draws every terminal glyph as a shape, except those that all fonts have", () => {
     const drawn = [...Object.values(glyphs), ...heights, ..."╭╮╰╯│┌┐└┘├┤┬┴┼┏┓┗┛▀╌", "⠁", "⣿"].filter(
       (glyph) => shapeOf(glyph) === undefined,
     )
     expect(new Set(drawn)).toEqual(new Set(["…", "→", "←", "↑"]))
   })
 
-  it("draws a bar as one line, a column from the bottom, and braille as its dots", () => {
+  it("draws a bar as one line, a block from the bottom, and braille as dots", () => {
     const canvas = new Canvas(8, 1)
     canvas.bar(0, 0, 4, [{ share: 0.5, style: "ok" }])
     canvas.text(4, 0, "▄▄⠃")
@@ -87,7 +87,7 @@ describe("a picture", () => {
     expect(svg).toContain('d="M56.25 2.25h0M56.25 6.75h0"')
   })
 
-  it("draws words apart that are two blanks apart or differ in style, and together over one blank", () => {
+  it("splits text at 2 spaces or a change of style, but not at 1 space", () => {
     const canvas = new Canvas(12, 1)
     canvas.text(0, 0, "a b  c", "ok")
     canvas.text(6, 0, "d", "bad")
@@ -96,7 +96,7 @@ describe("a picture", () => {
     expect(svg).toContain('<g class="bad"><text x="54" y="13.5" textLength="9">d</text></g>')
   })
 
-  it("draws a ground behind what is inverse, and words on it in the window's colour", () => {
+  it("draws inverse text in the window's colour on a filled background", () => {
     const canvas = new Canvas(12, 1)
     canvas.text(1, 0, " a ", style("mark", "inverse", "bold"))
     canvas.put(6, 0, "b", style("mark", "inverse"))
@@ -105,7 +105,7 @@ describe("a picture", () => {
     expect(svg).toContain('<g class="on b"><text x="9" y="13.5" textLength="27"> a </text>')
   })
 
-  it("draws what moves between the cells, and nothing of it where something else was put", () => {
+  it("draws floating labels between cells, and omits those whose area was cleared", () => {
     const canvas = Canvas.floating(20, 5)
     const part = canvas.within({ x: 4, y: 1, width: 12, height: 4 })
     part.float(0.5, 1.25, " w1 ", style("warn", "inverse"))
@@ -116,7 +116,7 @@ describe("a picture", () => {
     expect(canvas.toString().trim()).toBe("")
   })
 
-  it("suits light, dark and paper, and says its title once to those who do not see it", () => {
+  it("supports light and dark themes, and has an escaped title for screen readers", () => {
     const svg = pictureOf([{ canvas: new Canvas(120, 40), millis: 0 }], "<snow & globe>")
     expect(svg).toContain('viewBox="0 0 1104 766"')
     expect(svg).toMatch(/--ground:#fbfcfe.*@media screen and \(prefers-color-scheme:dark\).*--ground:#0b1016/)
@@ -134,7 +134,7 @@ describe("a picture", () => {
   })
 })
 
-/** What the rules of a film's style sheet say of a class at a moment, in milliseconds. */
+/** The keyframe declaration that applies to a class at a time in milliseconds. */
 const ruleAt = (svg: string, name: string, instant: number): string => {
   const [, whole] = new RegExp(`\\.${name}\\{[^}]*animation:${name} (\\d+)ms`).exec(svg) ?? []
   const [, turns = ""] = new RegExp(`@keyframes ${name}\\{((?:[^{}]*\\{[^}]*\\})*)\\}`).exec(svg) ?? []
@@ -142,7 +142,7 @@ const ruleAt = (svg: string, name: string, instant: number): string => {
   return steps.findLast(([, share]) => (Number(share) * Number(whole)) / 100 <= instant + 0.5)?.[2] ?? ""
 }
 
-/** The texts that are seen at a moment. */
+/** The texts that are visible at a time in milliseconds. */
 const seenAt = (svg: string, instant: number): readonly string[] =>
   svg
     .replace(/<g class="(v\d+)">(.*?<\/g>)<\/g>/g, (_, name: string, inside: string) =>
@@ -150,7 +150,7 @@ const seenAt = (svg: string, instant: number): readonly string[] =>
     )
     .match(/(?<=textLength="\d+">)[^<]*/g) ?? []
 
-describe("a film", () => {
+describe("an animated SVG", () => {
   const frame = (words: string): Canvas => {
     const canvas = Canvas.floating(20, 2)
     canvas.text(0, 0, "stays", "ok")
@@ -158,7 +158,7 @@ describe("a film", () => {
     return canvas
   }
 
-  it("shows at every moment what its frame shows, and draws once what stays", async () => {
+  it("shows the right frame at every time, and draws unchanged text once", async () => {
     const frames = fc.array(
       fc.record({ words: fc.constantFrom("one", "two", "three", ""), millis: fc.integer({ min: 50, max: 900 }) }),
       { minLength: 1, maxLength: 12 },
@@ -179,7 +179,7 @@ describe("a film", () => {
     )
   })
 
-  it("moves what moves steadily from frame to frame, and leaves it where it ends for who wants no motion", () => {
+  it("moves a label linearly, and shows its final position under reduced motion", () => {
     const frames = [0, 2, 4, 6].map((x) => {
       const canvas = frame("")
       canvas.float(x, 1, "w1", "warn")

@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * A story for somebody else: a page plays the run of the terminal, and what its reader makes of it; a picture and a diagram tell what broke.
- * Pages are opened in Chromium, where there is one.
+ * Tests of exporting a run as a Mermaid diagram, an animated SVG and an HTML page. The page tests need Chromium, and are skipped
+ * without it.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -27,8 +27,8 @@ const save = async (name: string, ...run: readonly string[]): Promise<string> =>
   return readFileSync(file, "utf8")
 }
 
-describe("a diagram", () => {
-  it("tells in order who sent what, and what broke", async () => {
+describe("a Mermaid diagram", () => {
+  it("shows the messages and the violation in order", async () => {
     const text = await save("lost-write.mmd", ...crashed)
     const told = ["actor p3 as c1", "p3->>p0: w10", "c1 gets an ack for w10", "n1: power fails", "is lost"]
     const places = told.map((words) => text.indexOf(words))
@@ -37,14 +37,14 @@ describe("a diagram", () => {
     expect(text.length).toBeLessThan(2000)
   })
 
-  it("has nothing in it that is Mermaid's, whatever things are called", async () => {
+  it("escapes Mermaid syntax in names", async () => {
     const text = await save("words.mmd", ...hostile, ...load)
     expect(text).toContain("it was told")
     for (const line of text.split("\n").slice(1, -1))
       expect(line).toMatch(/^ {2}[^<>{}%;#"\p{Cc}]*((<br\/>|->>|#\d+;)[^<>{}%;#"\p{Cc}]*)*$/u)
   })
 
-  it("is refused of a run in which nothing broke", async () => {
+  it("is refused for a run without a violation", async () => {
     const file = join(folder, "whole.mmd")
     const { code, err } = await ask("run", "replication/lost-write", "--save", file)
     expect({ code, err }).toEqual({
@@ -54,12 +54,12 @@ describe("a diagram", () => {
   })
 })
 
-describe("a moving picture", () => {
+describe("an animated SVG", () => {
   it.each([
     ["of what broke", crashed, "An acknowledged write is in the log"],
     ["of a run that held", ["replication/lost-write"], "Asynchronous replication: replicas lag by 200 ms"],
     ["with hostile names", [...hostile, ...load], "&lt;/script&gt;&lt;/title&gt;"],
-  ])("%s says what it is about, and is small", async (_, run, words) => {
+  ])("%s has the right heading, and is small", async (_, run, words) => {
     const svg = await save("story.svg", ...run)
     expect(svg).toContain(words)
     expect(svg).not.toMatch(/<script|<img|[^\P{Cc}\n]/u)
@@ -73,7 +73,7 @@ describe("the heading of a page", () => {
   })
 })
 
-/** The digest of what a page plays, and the line that it gives for it, as soon as it has played it. */
+/** Waits until the page has finished a run with a digest other than `before`, and returns that digest and the replay command. */
 const played = async (page: Page, before = "") => {
   const replay = `document.getElementById("replay")`
   await page.until(`(${replay}.dataset.digest ?? "") !== "" && ${replay}.dataset.digest !== "${before}"`)
@@ -85,19 +85,19 @@ const played = async (page: Page, before = "") => {
 
 const axe = readFileSync(fileURLToPath(import.meta.resolve("axe-core")), "utf8")
 
-/** The rules of accessibility that a page breaks. */
+/** The page's accessibility violations, according to axe. */
 const barriersOf = async (page: Page): Promise<unknown> => {
   await page.ask(`${axe};0`)
   return page.ask("axe.run().then(({ violations }) => violations.map(({ help, nodes }) => help + nodes[0].html))")
 }
 
-/** What the terminal says to such a line. */
+/** The digest that a replay command gives on the command line. */
 const digestOf = async (line: string): Promise<string> => {
   const [, , ...words] = line.split(" ")
   return (await askJson(...words)).json.digest
 }
 
-describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one)", () => {
+describe.skipIf(chromium === undefined)("a page in Chromium", () => {
   let browser: Browser
   beforeAll(async () => {
     browser = await openBrowser()
@@ -111,7 +111,7 @@ describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one
     return browser.open(join(folder, "story.html"))
   }
 
-  it("plays the run of the terminal, and what its reader makes of it", async () => {
+  it("has the same digest as the command line, also after the user changes the design and the faults", async () => {
     const page = await open(...crashed)
     const first = await played(page)
     expect(await digestOf(first.line)).toBe(first.digest)
@@ -136,7 +136,7 @@ describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one
     expect(page.troubles()).toEqual([])
   })
 
-  it("is not broken by what things are called", async () => {
+  it("escapes hostile names", async () => {
     const page = await open(...hostile, ...load)
     await played(page)
     expect(await page.ask("document.title")).toContain("✗ polite · words/storm")
@@ -146,7 +146,7 @@ describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one
   })
 
   it.runIf(isThorough).each(scenarios.map(({ name }) => name))(
-    "of %s has its digest, also after a crash",
+    "of %s has the command line's digest, also after a crash",
     async (name) => {
       const page = await open(name)
       const first = await played(page)
@@ -161,7 +161,7 @@ describe.skipIf(chromium === undefined)("a page (in Chromium, where there is one
   const classroom = new Played(scenarios)
   const taught = isThorough ? lessons : lessons.filter(({ title }) => title === "The cookie that expires too soon")
 
-  it.each(taught)("gives the lesson $title by keys alone, and without motion", async (lesson: Lesson) => {
+  it.each(taught)("runs the lesson $title by keyboard, with reduced motion", async (lesson: Lesson) => {
     const { questions, challenge, repairs } = lesson
     const file = join(folder, "lesson.html")
     expect(await ask("lesson", String(lessons.indexOf(lesson) + 1), "--save", file)).toMatchObject({ code: 0 })

@@ -1,5 +1,8 @@
 // @module-tag slow
-/** The bank in demos/ is an ordinary service: it runs for real, and on simulated nodes, where a customer is charged twice unless transfers have keys. */
+/**
+ * The bank demo is an ordinary service that runs both for real and in simulation. Without idempotency keys, it charges a customer
+ * twice.
+ */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -12,7 +15,7 @@ import { holds } from "#testing"
 import { bank, bankWithKeys } from "../../demos/bank/simulation.ts"
 import { runs } from "../thorough.ts"
 
-it("charges a customer twice where a client tries again, and tells it in one page", async () => {
+it("charges a customer twice when a client retries, and reports it on one page", async () => {
   let message = ""
   try {
     await holds(bank, { seed: 1 })
@@ -26,7 +29,7 @@ it("charges a customer twice where a client tries again, and tells it in one pag
   expect(lines.length).toBeLessThanOrEqual(43)
 })
 
-it("charges nobody twice where transfers have keys", async () => {
+it("charges no customer twice with idempotency keys", async () => {
   await holds(bankWithKeys, { seed: 1, numRuns: runs(30) })
 })
 
@@ -38,7 +41,7 @@ const freePort = async (): Promise<number> => {
   return port
 }
 
-it("runs for real: a transfer that was confirmed survives a kill", async () => {
+it("runs for real, and an acknowledged transfer survives SIGKILL", async () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-bank-"))
   const main = fileURLToPath(new URL("../../demos/bank/main.ts", import.meta.url))
   const port = await freePort()

@@ -1,5 +1,8 @@
 // @module-tag slow
-/** The cluster in demos/ is Effect's own, as it is: on simulated nodes a frozen runner undoes what was confirmed, unless the database refuses it. */
+/**
+ * The cluster demo runs Effect's cluster unmodified. A paused runner overwrites acknowledged changes, unless the database checks
+ * fencing tokens.
+ */
 import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
@@ -16,27 +19,27 @@ const played = (scenario: Scenario) => {
   return { digest, said, broken: invariants.flatMap(({ name, verdict }) => (verdict === "violated" ? name : [])) }
 }
 
-it("forgets what was confirmed where a runner freezes and has nothing but a lease", () => {
+it("loses acknowledged changes when a runner that relies on a lease alone is paused", () => {
   const first = played(frozenRunner)
   expect(first.broken).toEqual(["one-runner-at-a-time", "what-is-confirmed-is-counted"])
   expect([...first.said]).toEqual(
     expect.arrayContaining(["Add id a3, amount 5", "7", "ping", "SELECT * FROM changes ORDER BY id", "6 rows"]),
   )
   expect(played(fencedFrozenRunner).broken).toEqual([])
-  // Whatever has run before.
+  // The result does not depend on earlier runs in this process.
   expect(played(frozenRunner)).toEqual(first)
 })
 
 const demo = fileURLToPath(new URL("../../demos/cluster/simulation.ts", import.meta.url))
 const cli = fileURLToPath(new URL("../../src/cli/bin.ts", import.meta.url))
 
-it.runIf(isThorough)("comes to the same in another process", () => {
+it.runIf(isThorough)("gives the same digest in another process", () => {
   const { digest } = played(fencedFrozenRunner)
   const command = [cli, "run", fencedFrozenRunner.name, "--load", demo, "--json"]
   expect(execFileSync("node", ["--conditions=snowglobe-source", ...command], { encoding: "utf8" })).toContain(digest)
 })
 
-it.runIf(isThorough)("is found out by storms, and holds with fencing tokens", async () => {
+it.runIf(isThorough)("fails under random faults, and holds with fencing tokens", async () => {
   await expect(holds(storm, { seed: 2, numRuns: 1000 })).rejects.toThrow("A counter lives on one runner at a time.")
   await holds(fencedStorm, { seed: 2, numRuns: 300 })
 })

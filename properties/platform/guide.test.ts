@@ -1,4 +1,4 @@
-/** The service with which Effect's own guide teaches HTTP, unchanged, on simulated nodes: users in a database, behind a token. */
+/** Runs the HTTP service from Effect's guide unmodified on simulated nodes. It stores users in a database, and requires a bearer token. */
 import { SqliteMigrator } from "@effect/sql-sqlite-node"
 import * as Effect from "effect/Effect"
 import * as HttpClient from "effect/http/HttpClient"
@@ -47,7 +47,7 @@ const api = HttpApiClient.make(Api, {
   transformClient: HttpClient.mapRequest(HttpClientRequest.prependUrl("http://server:3000")),
 })
 
-it("answers as the guide says, and has what it has confirmed after a crash", () => {
+it("responds as the guide describes, and keeps acknowledged writes across a crash", () => {
   const ask = Effect.gen(function* () {
     yield* Effect.sleep("100 millis")
     const { users, health } = yield* api

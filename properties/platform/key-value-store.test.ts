@@ -1,6 +1,6 @@
 /**
- * Effect's stores of keys and values run as they are on a simulated disk. It forgets with the power what the store of files has not synced:
- * nothing is. The one in a database keeps what it has confirmed.
+ * Effect's key-value stores run unmodified on a simulated disk. The file store never syncs, so a crash loses its writes. The SQL
+ * store keeps every acknowledged write.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -19,7 +19,7 @@ import { enough, fault, globe, second } from "../world/globe.ts"
 it.each([
   ["kept", ["1", undefined, 1]],
   ["lost", [undefined, undefined, 0]],
-] as const)("a store of files, where a crash leaves what was not synced %s", (mode, after) => {
+] as const)("the file store after a crash in which unsynced writes are %s", (mode, after) => {
   const found: unknown[] = []
   const program = Effect.gen(function* () {
     const store = yield* KeyValueStore.KeyValueStore
@@ -68,7 +68,7 @@ const seats = defineSystem({
   nodes: {
     office: {
       count: 1,
-      // The store in a database dies of one that it cannot write to.
+      // The SQL store dies if it cannot write to its database.
       restart: true,
       program: ({ design }) =>
         design.store === "sql" ? Effect.provide(office, inDatabase) : Effect.provide(office, inFiles),
@@ -89,7 +89,7 @@ const seats = defineSystem({
   },
 })
 
-it("a crash forgets what a store of files has confirmed, and nothing of one in a database", async () => {
+it("a crash loses acknowledged writes of the file store, but not of the SQL store", async () => {
   await breaks(seats, { seed: 1, design: { store: "files" }, invariant: "sold" })
   await holds(seats, { seed: 1, numRuns: runs(30) })
 })

@@ -1,11 +1,11 @@
-/** A service on a simulated node, and a client on another that asks it. */
+/** A test harness with a service on one simulated node and its client on another. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { Machine } from "#kit"
 import type { Fault, World } from "#world"
 import { enough, globe, second } from "../world/globe.ts"
 
-/** What the client comes to within a minute, and the world in which it did. */
+/** Runs for 60 s of simulated time, and returns the client's result, if it finished, and the world. */
 export const simulated = <A, E>(
   service: Layer.Layer<never, unknown, Machine>,
   client: Effect.Effect<A, E, Machine>,

@@ -32,7 +32,7 @@ const server = RpcServer.layer(Seats).pipe(
   Layer.provide(socketServer({ port: 7000 })),
 )
 
-/** What a client comes to that reserves, asks for too much, and counts to 3. */
+/** A client that makes a valid reservation, then one that is too large, and then streams the numbers 1 to 3. */
 const client = Effect.gen(function* () {
   yield* Effect.sleep("1 second")
   const { Count, Reserve } = yield* RpcClient.make(Seats)
@@ -51,7 +51,7 @@ const client = Effect.gen(function* () {
 it.each([
   ["text", RpcSerialization.layerNdjson],
   ["bytes", RpcSerialization.layerSchemaBinary()],
-])("requests, errors and streams as %s, the same in each run", (_, serialization) => {
+])("carries requests, errors and streams as %s, deterministically", (_, serialization) => {
   const play = (faults: readonly Fault[] = []) =>
     simulated(Layer.provide(server, serialization), Effect.provide(client, serialization), faults)
   const { answer, world } = play()

@@ -1,4 +1,4 @@
-/** A node of the bare kernel: an incarnation with a clock and dice, without a network or a disk. */
+/** A minimal node for kernel tests: a process with a clock and randomness, but no network or disk. */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -20,7 +20,7 @@ import {
 export interface Bare {
   readonly process: Process
   readonly hardware: HardwareClock
-  /** Starts a program on account of a cause of its own. */
+  /** Starts a program under a new cause with the given name. */
   readonly run: <A, E>(program: Effect.Effect<A, E>, cause?: string) => Fiber.Fiber<A, E>
 }
 
@@ -44,5 +44,5 @@ export const bare = (simulation: Simulation, name = "n1", strategy: Strategy = "
   }
 }
 
-/** More events than any of these programs needs. */
+/** An event budget that none of the test programs reaches. */
 export const enough = 1_000_000

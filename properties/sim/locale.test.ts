@@ -1,3 +1,4 @@
+/** Simulated nodes see UTC and en-US, whatever the host's time zone and locale are. */
 import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"

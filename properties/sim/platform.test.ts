@@ -1,4 +1,4 @@
-/** The platform's own functions, by whichever door: under the glass they are virtual or refused, outside what they always were. */
+/** Tests of the patched built-ins: inside the sandbox they are simulated or refused, and outside it they are unchanged. */
 
 import { exec } from "node:child_process"
 import { Console } from "node:console"
@@ -26,7 +26,7 @@ const { now } = performance
 const { log } = new Console(process.stdout)
 const clock = new Intl.DateTimeFormat("en", { dateStyle: "short", timeZone: "UTC" })
 
-/** What a call comes to under the glass, a millisecond after the start. */
+/** Runs a call inside the sandbox at 1 ms, and returns its result, its output and any escape. */
 const inside = <A>(call: () => A, seed = 1) => {
   const simulation = new Simulation({ seed })
   let answer: A | undefined
@@ -40,7 +40,7 @@ const inside = <A>(call: () => A, seed = 1) => {
   return { answer, outcome, printed, refused: simulation.sandbox.firstEscape }
 }
 
-describe("what a program asks the platform", () => {
+describe("Node's built-in API", () => {
   it.each<readonly [what: string, ask: () => unknown, answer: unknown]>([
     ["its clock", () => [hrtime(), hrtime([0, 400_000]), hrtime.bigint()], [[0, 1_000_000], [0, 600_000], 1_000_000n]],
     ["how long it runs", () => [process.uptime(), performance.mark("a").startTime], [0.001, 1]],
@@ -55,12 +55,12 @@ describe("what a program asks the platform", () => {
     ["its memory", () => [process.memoryUsage().heapUsed, process.memoryUsage.rss()], [0, 2 ** 30]],
     ["its heap", () => [getHeapStatistics().used_heap_size, process.resourceUsage().maxRSS], [0, 0]],
     ["a hash", () => createHash("sha1").update("a").digest("hex").slice(0, 4), "86f7"],
-  ])("is answered by the simulation: %s", (_, ask, answer) => {
+  ])("returns simulated values for: %s", (_, ask, answer) => {
     expect(inside(ask)).toMatchObject({ answer, outcome: "quiescent" })
     if (answer !== "86f7" && answer !== "1/1/70") expect(ask()).not.toEqual(answer)
   })
 
-  it("is chance, which the seed names", () => {
+  it("derives randomness from the seed", () => {
     const bytes = () => [...randomFillSync(new Uint8Array(4), 2)]
     const throws = () => [randomUUID(), randomBytes(8).toString("hex"), randomInt(1000), randomInt(5, 7), bytes()]
     const { answer } = inside(throws)
@@ -71,7 +71,7 @@ describe("what a program asks the platform", () => {
     expect(throws()).not.toEqual(throws())
   })
 
-  it("is to be called back: by timers of the simulation", () => {
+  it("runs callbacks on simulated timers", () => {
     const told: (readonly [what: string, at: number])[] = []
     const tell = (what: string) => () => void told.push([what, performance.now()])
     inside(() => {
@@ -109,10 +109,10 @@ describe("what a program asks the platform", () => {
     expect(process.listenerCount("exit")).toBe(listeners)
   })
 
-  /** Of a stack in which lines are alike, Node writes some only. */
+  /** An error with a recursive stack, in which Node collapses the duplicate frames. */
   const deep = (calls: number): Error => (calls === 0 ? new Error("d") : deep(calls - 1))
 
-  it("is to print, by whichever door", () => {
+  it("sends all kinds of output to the trace", () => {
     const { printed } = inside(() => {
       process.stdout.write("a\n")
       writeSync(2, "b\n")
@@ -149,14 +149,14 @@ describe("what a program asks the platform", () => {
     ["process.chdir", () => process.chdir("/")],
     ["process.exit", () => process.exit(0)],
     ["process.kill", () => process.kill(process.pid)],
-  ])("is refused where it would reach the real machine: %s", (global, reach) => {
+  ])("refuses a call that would reach the host: %s", (global, reach) => {
     const { refused, outcome } = inside(reach)
     expect(outcome).toBe("escape")
     expect(refused).toMatchObject({ global, site: expect.stringContaining("platform.test.ts") })
     expect(existsSync(file)).toBe(false)
   })
 
-  it("is what it always was outside", () => {
+  it("is unchanged outside the sandbox", () => {
     appendFileSync(`${file}-outside`, "x")
     expect(readFileSync(`${file}-outside`, "utf8")).toBe("x")
     expect(now.call(performance)).toBeGreaterThan(1)

@@ -1,4 +1,4 @@
-/** Small worlds to break: a few nodes with a few lines of program each, and what their trace says of every message. */
+/** Helpers for tests of small worlds: a builder, minimal node programs, and queries on the trace. */
 import * as Effect from "effect/Effect"
 import { Kind, kindName, type Reason, reasons, type Strategy, type Trace } from "#sim"
 import { type Fault, type FaultKind, Network, ordinaryTopology, type Program, type Topology, World } from "#world"
@@ -16,13 +16,13 @@ export interface Globe {
 
 export const second = 1_000_000
 export const millis = 1000
-/** More events than any of these worlds needs. */
+/** An event budget that none of the test worlds reaches. */
 export const enough = 5_000_000
 
-/** The world that was made last: of two clocks of its nodes neither may be right. */
+/** The most recent world. `now` reads its time, because the clocks of nodes may be wrong. */
 let latest: World | undefined
 
-/** A world that has booted, with its faults to come. */
+/** Creates and boots a world, and schedules its faults. */
 export const globe = (programs: Readonly<Record<string, Program>>, more: Globe = {}): World => {
   const world = new World({
     seed: more.seed ?? 1,
@@ -44,7 +44,7 @@ export const globe = (programs: Readonly<Record<string, Program>>, more: Globe =
   return world
 }
 
-/** A fault from one instant for a time, in microseconds. */
+/** A fault that starts at `at` microseconds. */
 export const fault = (kind: FaultKind, target: string, at: number, more: Partial<Fault> = {}): Fault => ({
   id: `f-${kind}`,
   kind,
@@ -53,7 +53,7 @@ export const fault = (kind: FaultKind, target: string, at: number, more: Partial
   ...more,
 })
 
-/** Listens, says nothing, and lives for ever. */
+/** A program that accepts messages and never responds. */
 export const listening: Program = () =>
   Effect.gen(function* () {
     const network = yield* Network
@@ -61,7 +61,7 @@ export const listening: Program = () =>
     return yield* Effect.never
   })
 
-/** Sends so many datagrams, one every so many milliseconds, to each of its peers. */
+/** A program that sends `times` datagrams to each peer, one every `every` milliseconds. */
 export const talking =
   (peers: readonly string[], times: number, every = 1): Program =>
   () =>
@@ -75,7 +75,7 @@ export const talking =
       return yield* Effect.never
     })
 
-/** What became of a message. */
+/** The history of a message in the trace. */
 export interface Told {
   readonly n: number
   readonly from: string
@@ -88,7 +88,7 @@ export interface Told {
   copies: number
 }
 
-/** Every message of a run, by its number. */
+/** The histories of all messages of a run, in order of sending. */
 export const messages = (world: World): readonly Told[] => {
   const told = new Map<number, Told>()
   const name = (node: number) => world.nodes[node]?.id ?? "?"
@@ -111,7 +111,7 @@ export const messages = (world: World): readonly Told[] => {
   return [...told.values()]
 }
 
-/** What a trace says of some nodes, in words that do not depend on what else is in it. */
+/** The trace entries of some nodes, in a form that does not depend on the entries of other nodes. */
 export const told = (
   trace: Trace,
   nodes: readonly { readonly id: string }[],
@@ -128,16 +128,16 @@ export const told = (
   return lines
 }
 
-/** The instants of the entries of a kind at a node. */
+/** The times of a node's entries of one kind. */
 export const instants = (world: World, kind: Kind, id: string): readonly number[] =>
   [...world.simulation.trace]
     .filter((entry) => entry.kind === kind && world.nodes[entry.node]?.id === id)
     .map(({ at }) => at)
 
-/** The instant, in microseconds, whatever the clocks of nodes say. */
+/** The true simulated time, in microseconds. */
 export const now = (): number => latest?.simulation.now ?? 0
 
-/** Runs without the stacks of errors that nobody reads; the worlds are full of time-outs. */
+/** Runs a call without stack traces, which would make the many timeout errors slow. */
 export const quickly = <A>(call: () => A): A => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 0

@@ -1,4 +1,4 @@
-/** Bodies of HTTP, whole: as bytes for programs, and as text on their way wherever they are text. */
+/** Converts complete HTTP bodies between bytes, which programs use, and the text or base64 that simulated messages carry. */
 import * as Effect from "effect/Effect"
 import type * as HttpBody from "effect/http/HttpBody"
 import * as Random from "effect/Random"

@@ -1,4 +1,4 @@
-/** Effect's `HttpClient` on a simulated node, in the place of `NodeHttpClient.layerUndici`. Nodes are found by their names. */
+/** Effect's `HttpClient` on a simulated node, replacing `NodeHttpClient.layerUndici`. A URL's host is the name of a node. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Cookies from "effect/http/Cookies"

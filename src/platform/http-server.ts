@@ -1,4 +1,4 @@
-/** Effect's `HttpServer` on a simulated node, in the place of `NodeHttpServer.layer`. */
+/** Effect's `HttpServer` on a simulated node, replacing `NodeHttpServer.layer`. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

@@ -1,4 +1,4 @@
-/** Effect's `Socket` and `SocketServer` on simulated nodes, in the place of `NodeSocket.layerNet` and `NodeSocketServer.layer`. */
+/** Effect's `Socket` and `SocketServer` on simulated nodes, replacing `NodeSocket.layerNet` and `NodeSocketServer.layer`. */
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

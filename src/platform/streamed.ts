@@ -1,4 +1,4 @@
-/** Bodies of HTTP that come bit by bit, each over a connection of its own. */
+/** Streaming HTTP bodies. Each one uses its own connection. */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Stream from "effect/Stream"

@@ -1,6 +1,6 @@
 /**
- * Connections as TCP has them: bytes arrive once and in order, until one side ends it, or is gone. The world sends again what the network
- * loses, and does not say who has crashed: whoever has sent something that does not arrive asks whether the other side still knows of it.
+ * Simulated TCP connections: bytes arrive once and in order, until one side closes or crashes. The transport retransmits lost
+ * messages but does not report crashes, so a sender whose data does not arrive probes whether the peer still has the connection.
  */
 import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
