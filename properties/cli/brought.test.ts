@@ -6,10 +6,10 @@ import { describe, expect, it } from "vitest"
 import { decodeToken, encodeToken, scenarioOf } from "#run"
 import { holds } from "#testing"
 import { oneNode } from "../../demos/register.ts"
-import { lookup } from "../fixtures/brought.ts"
+import { lookup } from "../fixtures/user-systems.ts"
 import { ask, askJson } from "./ask.ts"
 
-const load = ["--load", fileURLToPath(new URL("../fixtures/brought.ts", import.meta.url))]
+const load = ["--load", fileURLToPath(new URL("../fixtures/user-systems.ts", import.meta.url))]
 const squeezed = (text: string): string => text.replace(/\s+/g, " ")
 
 describe("a system that somebody brings along", () => {

@@ -14,7 +14,7 @@ import { atEnd, client, defineSystem, serve } from "#kit"
 import { sqlite } from "#platform"
 import { breaks, holds } from "#testing"
 import { runs } from "../thorough.ts"
-import { enough, fault, globe, second } from "../world/globe.ts"
+import { enough, fault, globe, second } from "../world/test-world.ts"
 
 it.each([
   ["kept", ["1", undefined, 1]],

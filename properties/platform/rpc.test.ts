@@ -11,8 +11,8 @@ import * as Stream from "effect/Stream"
 import { expect, it } from "vitest"
 import { socket, socketServer } from "#platform"
 import type { Fault } from "#world"
-import { fault, second } from "../world/globe.ts"
-import { simulated } from "./machine.ts"
+import { fault, second } from "../world/test-world.ts"
+import { simulated } from "./harness.ts"
 
 class SoldOut extends Schema.TaggedError<SoldOut>()("SoldOut", { seats: Schema.Int }) {}
 

@@ -2,16 +2,16 @@
 import * as Result from "effect/Result"
 import { lessons } from "#lessons"
 import { Film } from "#ui/stage"
-import { diagramOf } from "./diagram.ts"
-import { movingPicture } from "./moving.ts"
+import { diagramOf } from "./mermaid.ts"
+import { movingPicture } from "./svg/film.ts"
 import { lessonPageOf, type Teaching } from "./page/lesson-page.ts"
-import { scriptFor } from "./page/script.ts"
+import { scriptFor } from "./page/bundle.ts"
 import { pageOf } from "./page/story-page.ts"
 import type { Shared, Told } from "./told.ts"
 
-export { contentsOf, type Written } from "./page/contents.ts"
+export { contentsOf, type Written } from "./page/site-index.ts"
 export type { Teaching } from "./page/lesson-page.ts"
-export { type Frame, pictureOf } from "./picture/picture.ts"
+export { type Frame, pictureOf } from "./svg/svg.ts"
 
 type Form = (told: Told) => Result.Result<string, string> | Promise<Result.Result<string, string>>
 

@@ -3,7 +3,7 @@ import * as Stream from "effect/Stream"
 import type { Connection } from "effect/sql/SqlConnection"
 import { classifySqliteError, SqlError } from "effect/sql/SqlError"
 import * as Statement from "effect/sql/Statement"
-import type { Shape } from "./sqlite-engine.ts"
+import type { Shape } from "./sqlite/engine.ts"
 
 /** Converts an SQLite error to an `SqlError`, classified by its result code. */
 export const failed = (cause: unknown, operation = "execute"): SqlError => {

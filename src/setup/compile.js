@@ -17,7 +17,7 @@ const modules = {
     "cli/watcher": "src/cli/watcher.ts",
     // The entry points from which the scripts of exported pages are bundled.
     "export/page/index": "src/export/page/index.ts",
-    "export/page/node": "src/export/page/node.ts",
+    "export/page/node-shims": "src/export/page/node-shims.ts",
   },
   external: (id) => !/^[.#]/.test(id) && !isAbsolute(id),
   treeshake: false,

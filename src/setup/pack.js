@@ -9,5 +9,5 @@ build()
 const tsc = [join(root, "node_modules/typescript/bin/tsc"), "-p", join(root, "src"), "--noCheck"]
 execFileSync(process.execPath, tsc, { stdio: ["ignore", 2, 2] })
 const { scenarios } = await import("../../dist/scenarios/index.js")
-const { scriptFor } = await import("../../dist/export/page/script.js")
+const { scriptFor } = await import("../../dist/export/page/bundle.js")
 for (const scenario of scenarios) await scriptFor(scenario)

@@ -11,7 +11,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
-import { hashText, join, Stream } from "./dice.ts"
+import { hashText, join, Stream } from "./prng.ts"
 
 export class Cause {
   /** The key of this cause's random stream. It is unique within a run, except for hash collisions. */

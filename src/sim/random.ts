@@ -1,6 +1,6 @@
 /** Effect's `Random` for a node. Each draw is keyed by the node and by the cause of the calling fiber. */
 import type * as Random from "effect/Random"
-import { join, Stream } from "./dice.ts"
+import { join, Stream } from "./prng.ts"
 import type { Simulation } from "./simulation.ts"
 
 export class NodeRandom implements Random.Random {

@@ -4,7 +4,7 @@
  * An entry is a row of numbers and an optional value. Rows are stored in chunks of typed arrays, and `Entry` objects are created on
  * reading. `watch` receives each entry as it is appended, so invariants can be checked without storing the trace.
  */
-import { hashText } from "./dice.ts"
+import { hashText } from "./prng.ts"
 
 /** The kinds of trace entries. The numbers are part of the digest: add new ones at the end, and never renumber. */
 export const Kind = {

@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 import type { Display, Fate, Playable } from "#lessons"
 import type { Family } from "#world"
-import type { Reader } from "./reader.ts"
+import type { Reader } from "./viewer.ts"
 
 /** Playback starts this many microseconds before the time of interest, to show what led to it. */
 const before = 250_000

@@ -2,9 +2,9 @@
 import { type Lesson, Played } from "#lessons"
 import type { Scenario } from "#run"
 import { element } from "./elements.ts"
-import { Learner } from "./learner.ts"
-import { Reader } from "./reader.ts"
-import { inputOf, type Sent } from "./story.ts"
+import { Learner } from "./lesson.ts"
+import { Reader } from "./viewer.ts"
+import { inputOf, type Sent } from "./embedded-run.ts"
 
 const opened = (scenarios: readonly Scenario[]) => {
   const sent: Sent = JSON.parse(element("story").textContent ?? "")

@@ -1,10 +1,10 @@
 import { type Lesson, type Played, shared, tellLesson } from "#lessons"
 import { parseTime, withLoaded } from "#run"
 import { Film } from "#ui/stage"
-import { escaped } from "../picture/marks.ts"
-import { details, drawing, written } from "./document.ts"
+import { escaped } from "../svg/cells.ts"
+import { details, drawing, written } from "./html.ts"
 import { sheetOf } from "./panel.ts"
-import { shortened } from "./story.ts"
+import { shortened } from "./embedded-run.ts"
 
 /** A lesson to export as a page. */
 export interface Teaching {

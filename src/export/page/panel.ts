@@ -1,5 +1,5 @@
 import { type Hint, type Line, lettersOf, nameOf, type Question, type Step } from "#lessons"
-import { escaped } from "../picture/marks.ts"
+import { escaped } from "../svg/cells.ts"
 
 const button = (key: string, says: string, isChosen = false): string =>
   `<button data-key="${key}" aria-keyshortcuts="${key}"${isChosen ? ' aria-pressed="true"' : ""}><kbd aria-hidden="true">${key}</kbd>${escaped(says)}</button>`

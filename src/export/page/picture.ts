@@ -1,8 +1,8 @@
 
 import type { Film, Shot } from "#ui/stage"
 import { Canvas } from "#ui/terminal"
-import { drawn, drawnFloat, marksOf, placeOf } from "../picture/marks.ts"
-import { cellHeight, cellWidth } from "../picture/shapes.ts"
+import { drawn, drawnFloat, marksOf, placeOf } from "../svg/cells.ts"
+import { cellHeight, cellWidth } from "../svg/glyphs.ts"
 
 /** A size in terminal cells. */
 export interface Size {

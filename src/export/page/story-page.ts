@@ -1,9 +1,9 @@
 import { replayCommand, withLoaded } from "#run"
-import { escaped } from "../picture/marks.ts"
+import { escaped } from "../svg/cells.ts"
 import type { Told } from "../told.ts"
-import { details, drawing, written } from "./document.ts"
-import { shortened } from "./story.ts"
-import { designOf, lookOf, stepsOf, verdictMarks, verdictOf } from "./words.ts"
+import { details, drawing, written } from "./html.ts"
+import { shortened } from "./embedded-run.ts"
+import { designOf, lookOf, stepsOf, verdictMarks, verdictOf } from "../summary.ts"
 
 const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1).replace(/\.$/, "")}.`
 

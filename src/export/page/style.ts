@@ -1,5 +1,5 @@
 /** The style sheet of exported pages. */
-import { colours, drawing } from "../picture/style.ts"
+import { colours, drawing } from "../svg/style.ts"
 
 const rules = `
 body{margin:0 auto;max-width:1080px;padding:1.2rem 1rem 3rem;background:var(--ground);color:var(--plain);font:16px/1.5 system-ui,sans-serif}

@@ -1,5 +1,5 @@
 import type { Canvas, Float } from "#ui/terminal"
-import { placeOf } from "./marks.ts"
+import { placeOf } from "../svg/cells.ts"
 
 /** The position of a label in one frame, in SVG units. */
 export interface Step {

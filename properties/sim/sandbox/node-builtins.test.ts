@@ -1,0 +1,168 @@
+/** Tests of the patched built-ins: inside the sandbox they are simulated or refused, and outside it they are unchanged. */
+
+import { exec } from "node:child_process"
+import { Console } from "node:console"
+import nodeCrypto, { createHash, randomBytes, randomFillSync, randomInt, randomUUID, scrypt } from "node:crypto"
+import { appendFile, appendFileSync, existsSync, mkdtempSync, ReadStream, readFileSync, writeSync } from "node:fs"
+import { readFile } from "node:fs/promises"
+import { createServer } from "node:http"
+import { connect, Socket } from "node:net"
+import { hostname, networkInterfaces, release, tmpdir } from "node:os"
+import { join } from "node:path"
+import { cwd, env, hrtime } from "node:process"
+import { DatabaseSync } from "node:sqlite"
+import { setTimeout as later, setImmediate as soon } from "node:timers"
+import { promisify } from "node:util"
+import { getHeapStatistics } from "node:v8"
+import { Worker } from "node:worker_threads"
+import { gzip } from "node:zlib"
+import { describe, expect, it } from "vitest"
+import { Kind, Simulation, traced, wrapPlatform } from "#sim"
+import { enough } from "../test-node.ts"
+
+const file = join(mkdtempSync(join(tmpdir(), "snowglobe-platform-")), "file")
+const madeBefore = createServer()
+const { now } = performance
+const { log } = new Console(process.stdout)
+const clock = new Intl.DateTimeFormat("en", { dateStyle: "short", timeZone: "UTC" })
+
+/** Runs a call inside the sandbox at 1 ms, and returns its result, its output and any escape. */
+const inside = <A>(call: () => A, seed = 1) => {
+  const simulation = new Simulation({ seed })
+  let answer: A | undefined
+  simulation.at(1000, () => {
+    try {
+      answer = call()
+    } catch {}
+  })
+  const outcome = simulation.advance(1_000_000, enough)
+  const printed = [...simulation.trace].flatMap(({ kind, value }) => (kind === Kind.log ? [value] : []))
+  return { answer, outcome, printed, refused: simulation.sandbox.firstEscape }
+}
+
+describe("Node's built-in API", () => {
+  it.each<readonly [what: string, ask: () => unknown, answer: unknown]>([
+    ["its clock", () => [hrtime(), hrtime([0, 400_000]), hrtime.bigint()], [[0, 1_000_000], [0, 600_000], 1_000_000n]],
+    ["how long it runs", () => [process.uptime(), performance.mark("a").startTime], [0.001, 1]],
+    ["how long that took", () => performance.measure("b", { start: 0.5 }).duration, 0.5],
+    ["when it began", () => performance.timeOrigin, Date.UTC(2026, 0)],
+    ["the date, by whoever formats it", () => [clock.format(), clock.formatToParts()[0]?.value], ["1/1/26", "1"]],
+    ["another date", () => clock.format(0), "1/1/70"],
+    ["its surroundings", () => [env.PATH, { ...process.env }, cwd(), process.pid], [undefined, {}, "/", 1]],
+    ["its machine", () => [hostname(), tmpdir()], ["node-1", "/tmp"]],
+    ["its kernel and network", () => [release(), Object.keys(networkInterfaces())], ["6.0.0", ["lo"]]],
+    ["its command line", () => [process.argv, process.ppid], [["/usr/bin/node"], 0]],
+    ["its memory", () => [process.memoryUsage().heapUsed, process.memoryUsage.rss()], [0, 2 ** 30]],
+    ["its heap", () => [getHeapStatistics().used_heap_size, process.resourceUsage().maxRSS], [0, 0]],
+    ["a hash", () => createHash("sha1").update("a").digest("hex").slice(0, 4), "86f7"],
+  ])("returns simulated values for: %s", (_, ask, answer) => {
+    expect(inside(ask)).toMatchObject({ answer, outcome: "quiescent" })
+    if (answer !== "86f7" && answer !== "1/1/70") expect(ask()).not.toEqual(answer)
+  })
+
+  it("derives randomness from the seed", () => {
+    const bytes = () => [...randomFillSync(new Uint8Array(4), 2)]
+    const throws = () => [randomUUID(), randomBytes(8).toString("hex"), randomInt(1000), randomInt(5, 7), bytes()]
+    const { answer } = inside(throws)
+    expect(answer).toEqual(inside(throws).answer)
+    expect(answer).not.toEqual(inside(throws, 2).answer)
+    expect([5, 6]).toContain(answer?.at(3))
+    expect(answer?.at(4)).toEqual([0, 0, expect.any(Number), expect.any(Number)])
+    expect(throws()).not.toEqual(throws())
+  })
+
+  it("runs callbacks on simulated timers", () => {
+    const told: (readonly [what: string, at: number])[] = []
+    const tell = (what: string) => () => void told.push([what, performance.now()])
+    inside(() => {
+      later(tell("later"), 20)
+      soon(tell("soon"))
+      randomBytes(4, tell("bytes"))
+      AbortSignal.timeout(30).onabort = tell("abort")
+    })
+    expect(told).toEqual([
+      ["soon", 1],
+      ["bytes", 1],
+      ["later", 21],
+      ["abort", 31],
+    ])
+  })
+
+  it("is simulated also through a variable that a module set after Snowglobe was imported", () => {
+    wrapPlatform()
+    const [copiedTimeout, copiedMicrotask] = [setTimeout, queueMicrotask]
+    const times: number[] = []
+    inside(() => {
+      copiedTimeout(() => times.push(performance.now()), 20)
+      copiedMicrotask(() => times.push(performance.now()))
+    })
+    expect(times).toEqual([1, 21])
+    const copies = { now: Date.now, random: Math.random }
+    expect(inside(() => [copies.now(), copies.random()]).answer).toEqual(
+      inside(() => [Date.now(), Math.random()]).answer,
+    )
+  })
+
+  it("never leaves a listener on the real process", () => {
+    const listeners = process.listenerCount("exit")
+    inside(() => process.addListener("exit", () => {}).prependListener("exit", () => {}))
+    expect(process.listenerCount("exit")).toBe(listeners)
+  })
+
+  /** An error with a recursive stack, in which Node collapses the duplicate frames. */
+  const deep = (calls: number): Error => (calls === 0 ? new Error("d") : deep(calls - 1))
+
+  it("sends all kinds of output to the trace", () => {
+    const { printed } = inside(() => {
+      process.stdout.write("a\n")
+      writeSync(2, "b\n")
+      log("c")
+      console.error(traced(() => deep(40)))
+    })
+    expect(printed).toEqual([
+      { level: "Info", words: ["a"] },
+      { level: "Error", words: ["b"] },
+      { level: "Info", words: ["c"] },
+      { level: "Error", words: [expect.stringMatching(/^Error: d at \S+node-builtins\.test\.ts:\d+:\d+$/)] },
+    ])
+  })
+
+  it.each<readonly [global: string, reach: () => unknown]>([
+    ["appendFileSync of node:fs", () => appendFileSync(file, "x")],
+    ["ReadStream of node:fs", () => new ReadStream(file as never)],
+    ["readFile of node:fs/promises", () => readFile(file)],
+    ["appendFile of node:fs", () => promisify(appendFile)(file, "x").catch(() => {})],
+    ["execFile of node:child_process", () => promisify(exec)(`touch ${file}`)],
+    ["connect of node:net", () => connect(1)],
+    ["Socket of node:net", () => new Socket()],
+    ["listen of node:net", () => madeBefore.listen(0)],
+    ["exec of node:sqlite", () => new DatabaseSync(":memory:").exec("SELECT 1")],
+    ["Worker of node:worker_threads", () => new Worker("", { eval: true })],
+    ["scrypt of node:crypto", () => scrypt("a", "b", 8, () => {})],
+    ["gzip of node:zlib", () => gzip("a", () => {})],
+    ["generateKeySync", () => nodeCrypto.generateKeySync("hmac", { length: 64 })],
+    ["fetch", () => fetch("http://localhost")],
+    ["CompressionStream", () => new CompressionStream("gzip")],
+    ["WebSocket", () => new WebSocket("ws://localhost")],
+    ["MessageChannel", () => new MessageChannel()],
+    ["process.stdin", () => process.stdin.on("data", () => {})],
+    ["process.chdir", () => process.chdir("/")],
+    ["process.exit", () => process.exit(0)],
+    ["process.kill", () => process.kill(process.pid)],
+  ])("refuses a call that would reach the host: %s", (global, reach) => {
+    const { refused, outcome } = inside(reach)
+    expect(outcome).toBe("escape")
+    expect(refused).toMatchObject({ global, site: expect.stringContaining("node-builtins.test.ts") })
+    expect(existsSync(file)).toBe(false)
+  })
+
+  it("is unchanged outside the sandbox", () => {
+    appendFileSync(`${file}-outside`, "x")
+    expect(readFileSync(`${file}-outside`, "utf8")).toBe("x")
+    expect(now.call(performance)).toBeGreaterThan(1)
+    process.env.SNOWGLOBE_TEST = "here"
+    expect([env.SNOWGLOBE_TEST, "SNOWGLOBE_TEST" in process.env]).toEqual(["here", true])
+    delete process.env.SNOWGLOBE_TEST
+    expect(Object.keys(process.env)).not.toContain("SNOWGLOBE_TEST")
+  })
+})

@@ -1,0 +1,52 @@
+/** The index page of a site of exported pages, with a thumbnail for each page. */
+import { escaped } from "../svg/cells.ts"
+import { pageStyle } from "./style.ts"
+
+export interface Written {
+  /** The heading under which the page is listed. */
+  readonly group: string
+  readonly title: string
+  readonly says: string
+  /** The file name of the page. `page` is its HTML. */
+  readonly file: string
+  readonly page: string
+}
+
+const rules = `
+nav{margin:.6rem 0 1rem}
+nav a{display:inline-block;margin:.1rem .9rem .1rem 0;color:var(--focus)}
+section{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(300px,100%),1fr));gap:1rem;margin-top:2rem}
+section>header{grid-column:1/-1}
+h2{font-size:1.2rem;margin:0}
+section>a{display:flex;flex-direction:column;border:1px solid var(--border);border-radius:8px;padding:.6rem .8rem;color:inherit;text-decoration:none;content-visibility:auto;contain-intrinsic-size:300px 290px}
+section>a:hover,section>a:focus-visible{border-color:var(--focus)}
+section>a>.small{flex:1;margin-bottom:.4rem}
+section figure{flex:none}
+section svg{height:170px}
+`
+
+/** Extracts the static figure that a page shows before its script runs. */
+const pictureIn = (page: string): string => /<figure>.*?<\/figure>/s.exec(page)?.[0] ?? ""
+
+const card = ({ title, says, file, page }: Written): string =>
+  `<a href="${escaped(encodeURI(file))}"><b>${escaped(title)}</b><span class="small">${escaped(says)}</span>${pictureIn(page)}</a>`
+
+/** The HTML of the index page. `abouts` has a description for each group. */
+export const contentsOf = (all: readonly Written[], abouts: Readonly<Record<string, string>>): string => {
+  const groups = [...Map.groupBy(all, ({ group }) => group)]
+  const links = groups.map(([name]) => `<a href="#${escaped(name)}">${escaped(name)}</a>`)
+  const sections = groups.map(
+    ([name, some]) =>
+      `<section id="${escaped(name)}"><header><h2>${escaped(name)}</h2><p class="small">${escaped(abouts[name] ?? "")}</p></header>${some.map(card).join("")}</section>`,
+  )
+  return `<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
+<title>Snowglobe: what goes wrong in distributed systems</title>
+<style>${pageStyle}${rules.replaceAll("\n", "")}</style></head><body><main>
+<h1>What goes wrong in distributed systems</h1>
+<p>Each page runs a simulated cluster in your browser. Crash a node or choose another design, and the simulation runs again.</p>
+<nav aria-label="Lessons and systems">${links.join("")}</nav>
+${sections.join("\n")}
+</main></body></html>
+`
+}

@@ -1,0 +1,436 @@
+/// <reference lib="dom" />
+/** The interactive part of an exported page. It plays the embedded run, and lets the user inject faults and change the design. */
+import * as Result from "effect/Result"
+import { applyDesign, formatTime, type Input, inPart, replayCommand, type Scenario, withFaults, withLoaded } from "#run"
+import { Film } from "#ui/stage"
+import { escaped } from "../svg/cells.ts"
+import { element, elementOf } from "./elements.ts"
+import { pictured, sizeOf, viewBox } from "./picture.ts"
+import { Player, type Where } from "./player.ts"
+import { inScript, type Sent, shortened } from "./embedded-run.ts"
+import { designOf, lookOf, sayInstant, stepsOf, verdictMarks, verdictOf } from "../summary.ts"
+
+/** The minimum width of a column in pixels, and the limits on a figure's number of columns. */
+const leastColumn = 8.2
+const columns = { least: 44, most: 116 }
+
+/** The maximum number of nodes in the target menu. */
+const mostNodes = 60
+
+/** Playback resumes this many microseconds before a fault that the user typed. */
+const before = 250_000
+
+/** The duration of a pause or an isolation that a button injects. A crash lasts until the recovery phase. */
+const lasting = "1s"
+
+const isStill = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
+
+/** The run to play, before any changes by the user. */
+export interface Shown extends Pick<Sent, "about" | "from"> {
+  readonly scenario: Scenario
+  readonly input: Input
+  /** Playback stops at this time, in microseconds, until it is resumed. */
+  readonly until?: number | undefined
+  /** Whether the verdict stays hidden until playback reaches it. */
+  readonly isSecret?: boolean
+  /** The terminal command to show. The default is the run's replay command. */
+  readonly line?: string | undefined
+}
+
+export class Reader {
+  readonly #load: Sent["load"]
+  readonly #player = new Player(() => this.#draw())
+  #shown: Shown
+  /** The current input, with the user's changes. */
+  #input: Input
+  #faults = ""
+  #design: Readonly<Record<string, string>> = {}
+  /** The id of the node that the fault buttons target. Empty means the leader. */
+  #victim = ""
+  #drawn: string[][] = []
+  #told = ""
+
+  constructor(shown: Shown, load: Sent["load"]) {
+    this.#load = load
+    this.#shown = shown
+    this.#input = shown.input
+    this.#listen()
+    this.show(shown)
+    document.body.classList.add("alive")
+  }
+
+  /** Plays another run. If the user prefers reduced motion, it jumps to the outcome. */
+  show(shown: Shown): void {
+    this.#shown = shown
+    this.#faults = ""
+    this.#design = {}
+    this.#begin(shown.from)
+  }
+
+  #begin(at: Where): void {
+    const { until } = this.#shown
+    this.#play(isStill() ? (until ?? "end") : at)
+    this.#player.turn(!isStill())
+  }
+
+  /** Resumes playback past its stop time, or stops it at the current time. */
+  turn(isPlaying: boolean): void {
+    const { films, shot } = this.#player
+    if (isPlaying && this.#shown.until === undefined) return
+    const until = isPlaying ? undefined : shot.at
+    this.#shown = { ...this.#shown, until }
+    this.#player.load({ films, at: isPlaying && isStill() ? "end" : shot.at, until })
+    this.#player.turn(isPlaying && !isStill())
+  }
+
+  /** The displayed state: the run's faults, the violation if playback has reached it, the time, and whether playback is over. */
+  get seen() {
+    const { lead, frame, shot, isAtEnd, isChanging } = this.#player
+    const isTold = lead !== undefined && !isChanging && frame >= lead.frames.told
+    const broken = isTold ? lead.broken : undefined
+    return {
+      faults: this.#input.faults,
+      broken,
+      at: broken?.at ?? shot.at,
+      isOver: isAtEnd && !isChanging && this.#shown.until === undefined,
+    }
+  }
+
+  get #isChanged(): boolean {
+    return this.#faults !== "" || Object.keys(this.#design).length > 0
+  }
+
+  /** The input with the given design choices and the user's faults. */
+  #inputUnder(design: Readonly<Record<string, string>>): Input {
+    const { scenario, input: first } = this.#shown
+    const applied = applyDesign(scenario, first, design)
+    const input = applied._tag === "ok" ? applied.input : first
+    return this.#faults === "" ? input : Result.getOrElse(withFaults(scenario, input, this.#faults), () => input)
+  }
+
+  /** The film with the user's changes. In a side-by-side comparison it is the second one. */
+  get #own(): Film | undefined {
+    return this.#player.films.at(-1)
+  }
+
+  /** Simulates the run again with the current changes, and seeks to `at`. */
+  #play(at: Where): void {
+    const { scenario, from, about, until } = this.#shown
+    this.#input = this.#inputUnder(this.#design)
+    const film = (design: Readonly<Record<string, string>>) =>
+      new Film(scenario, this.#inputUnder(design), { from, about, after: this.#own })
+    const isBeside = Object.keys(this.#design).length > 0 && elementOf(HTMLInputElement, "beside").checked
+    this.#player.load({ films: isBeside ? [film({}), film(this.#design)] : [film(this.#design)], at, until })
+    this.#choices()
+  }
+
+  /** Whether the verdict is still hidden. */
+  get #isSecret(): boolean {
+    const { isSecret = false, until } = this.#shown
+    const { broken, isOver } = this.seen
+    return until !== undefined || (isSecret && broken === undefined && !isOver)
+  }
+
+  // Rendering
+
+  #draw(): void {
+    const { films, shot, lead, waits } = this.#player
+    const getsReady = waits === undefined ? "" : `loading: ${Math.round(100 * waits)} %`
+    if (lead === undefined) {
+      element("time").textContent = getsReady
+      return
+    }
+    const stages = element("stages")
+    if (stages.childElementCount !== films.length || this.#drawn.length !== films.length) {
+      stages.innerHTML = films
+        .map(() => `<figure><figcaption></figcaption><svg role="img"><g/><g/></svg></figure>`)
+        .join("")
+      this.#drawn = films.map(() => [])
+    }
+    const across = films.length > 1 && stages.clientWidth > 700 ? 2 : 1
+    const room = Math.floor(stages.clientWidth / across / leastColumn)
+    const size = sizeOf(lead, Math.max(columns.least, Math.min(columns.most, room)))
+    for (const [nth, film] of films.entries()) {
+      const svg = stages.querySelectorAll("svg")[nth]
+      const seen = film === lead ? shot : { at: shot.at, rate: shot.rate }
+      const layers = [...pictured(film, seen, size), viewBox(size)]
+      for (const [layer, now] of layers.entries()) {
+        if (this.#drawn[nth]?.[layer] === now) continue
+        if (layer === 2) svg?.setAttribute("viewBox", now)
+        else if (svg?.children[layer] !== undefined) svg.children[layer].innerHTML = now
+      }
+      this.#drawn[nth] = layers
+    }
+    this.#tellTime(lead)
+    if (getsReady !== "") element("time").textContent = getsReady
+    this.#tellVerdicts()
+  }
+
+  #tellTime(lead: Film): void {
+    const { frame, last, shot, isPlaying, isAtEnd } = this.#player
+    const { count, told } = lead.frames
+    const slider = elementOf(HTMLInputElement, "at")
+    slider.max = String(last)
+    slider.value = String(frame)
+    const slowed = Math.round(1_000_000 / shot.rate)
+    const how = shot.playing !== undefined ? " · replay" : slowed > 1 && !isAtEnd ? ` · ${slowed}× slower` : ""
+    element("time").textContent = `${sayInstant(shot.at)}${how}`
+    if (!isPlaying) slider.setAttribute("aria-valuetext", element("time").textContent ?? "")
+    element("play").textContent = isPlaying ? "❚❚ Pause" : isAtEnd ? "↺ Replay" : "▶ Play"
+    const playing = shot.playing
+    const steps = playing?.playback.after(playing.millis).told
+    for (const [nth, item] of [...element("steps").children].entries())
+      item.classList.toggle("to-come", steps !== undefined && nth >= steps)
+    const share = (at: number) => `${((100 * at) / Math.max(1, last)).toFixed(1)}%`
+    const until = this.#isSecret ? frame : last
+    const marks = [
+      ...lead.blows.flatMap((at) => (at < until ? `<i style="left:${share(at)}"></i>` : [])),
+      ...(count > told && told < until ? [`<b style="left:${share(told)}"></b>`] : []),
+    ].join("")
+    if (element("marks").innerHTML !== marks) element("marks").innerHTML = marks
+  }
+
+  /** Updates the verdicts, captions, steps and replay command when they change. */
+  #tellVerdicts(): void {
+    const { films } = this.#player
+    const { lead } = this.#player
+    const own = this.#own
+    if (lead === undefined || own === undefined) return
+    const isSecret = this.#isSecret
+    const verdicts = films.map((film) => (isSecret ? "" : verdictOf(film)))
+    const now = [isSecret, ...verdicts, own.result?.digest, films.length, this.#isChanged].join("\n")
+    if (now === this.#told) return
+    this.#told = now
+    const looks = films.map((film) => (isSecret ? "dim" : lookOf(film)))
+    for (const [nth, film] of films.entries()) {
+      const figure = element("stages").children[nth]
+      const caption = figure?.querySelector("figcaption")
+      if (caption) {
+        const mark = verdictMarks[looks[nth] ?? "dim"]
+        caption.textContent = `${mark} ${this.#designOf(film)}`
+        caption.className = looks[nth] ?? ""
+      }
+      figure?.querySelector("svg")?.setAttribute("aria-label", verdicts[nth] || "The run so far")
+    }
+    element("verdict").textContent = verdicts.at(-1) ?? "No invariant is violated so far."
+    element("verdict").className = looks.at(-1) ?? ""
+    element("steps").innerHTML = isSecret ? "" : stepsOf(lead)
+    this.#tellNodes(own)
+    element("happened").textContent = films.length > 1 ? `What happened with ${this.#designOf(lead)}` : "What happened"
+    for (const each of document.querySelectorAll<HTMLElement>(".sent")) each.hidden = this.#isChanged
+    element("replay").dataset.digest = own.result?.digest ?? ""
+    element("replay").textContent = (this.#isChanged ? undefined : this.#shown.line) ?? this.#commandFor(own)
+  }
+
+  #designOf(film: Film): string {
+    return designOf(this.#shown.scenario, this.#inputUnder(film === this.#own ? this.#design : {}))
+  }
+
+  #commandFor({ result }: Film): string {
+    if (result === undefined) return "…"
+    const command = replayCommand(result)
+    return command === undefined
+      ? "This run is too long for a replay command. Save the page instead."
+      : withLoaded(command, this.#load)
+  }
+
+  /** Fills the menu of fault targets. */
+  #tellNodes(film: Film): void {
+    const nodes = film.nodesAt(this.#player.shot.at).filter(({ client }) => !client)
+    const leads = nodes.some(({ picture }) => picture?.isLeader === true)
+    const names = [...(leads ? [""] : []), ...nodes.slice(0, mostNodes).map(({ id }) => id)]
+    elementOf(HTMLSelectElement, "victims").innerHTML = names
+      .map((id) => {
+        const chosen = id === this.#victim ? " selected" : ""
+        return `<option value="${escaped(id)}"${chosen}>${id === "" ? "the leader" : escaped(id)}</option>`
+      })
+      .join("")
+  }
+
+  // Changing the run
+
+  #choices(): void {
+    const focus = document.activeElement instanceof HTMLElement ? { ...document.activeElement.dataset } : {}
+    const designs = element("designs")
+    const { scenario, input } = this.#shown
+    const rows = Object.entries(scenario.parts).flatMap(([as, part]) =>
+      Object.entries(part.system.designs).map(([name, { description, values, default: usual }]) => {
+        const choice = inPart(as, name)
+        const sent = input.design[choice] ?? part.design[name] ?? usual
+        const now = this.#design[choice] ?? sent
+        const buttons = Object.entries(values).map(
+          ([value, { description: says }]) =>
+            `<button data-choice="${escaped(choice)}" data-value="${escaped(value)}" aria-pressed="${value === now}" title="${escaped(says)}">${escaped(value)}</button>`,
+        )
+        const asks = escaped(description)
+        return {
+          isChosen: sent !== usual || now !== usual,
+          html: `<div role="group" aria-label="${asks}"><span>${asks}</span> ${buttons.join("")}</div>`,
+        }
+      }),
+    )
+    const [chosen, others] = [true, false].map((is) =>
+      rows
+        .filter(({ isChosen }) => isChosen === is)
+        .map(({ html }) => html)
+        .join(""),
+    )
+    const isOpen = designs.querySelector("details")?.open === true || chosen === ""
+    designs.innerHTML = `${chosen}${others === "" ? "" : `<details${isOpen ? " open" : ""}><summary>${chosen === "" ? "Design choices" : "Other choices"}</summary>${others}</details>`}`
+    // Restore the keyboard focus.
+    if (focus.choice !== undefined)
+      for (const button of designs.querySelectorAll("button"))
+        if (button.dataset.choice === focus.choice && button.dataset.value === focus.value) button.focus()
+    element("undo").hidden = !this.#isChanged
+    elementOf(HTMLInputElement, "faults").value = this.#faults
+  }
+
+  /** Injects a fault into the target node at the displayed time. */
+  #strike(kind: "crash" | "pause" | "isolate"): void {
+    const film = this.#own
+    if (film === undefined || element("change").hidden) return
+    const { at } = this.#player.shot
+    const nodes = film.nodesAt(at).filter(({ client, health }) => !client && health === "up")
+    const struck =
+      nodes.find(({ id }) => id === this.#victim) ?? nodes.find(({ picture }) => picture?.isLeader === true) ?? nodes[0]
+    if (struck === undefined) return
+    const instant = 1000 * Math.ceil(at / 1000)
+    const fault = `${kind}:${struck.id}@${formatTime(instant)}${kind === "crash" ? "" : `+${lasting}`}`
+    this.#faults = this.#faults === "" ? fault : `${this.#faults},${fault}`
+    this.#play(instant)
+    this.#player.turn(true)
+  }
+
+  /** Replaces the user's faults with the typed ones, or shows why they cannot be parsed. */
+  #write(faults: string): void {
+    const { scenario, input, from } = this.#shown
+    const struck = faults === "" ? Result.succeed(input) : withFaults(scenario, input, faults)
+    element("wrong").textContent = Result.match(struck, { onFailure: (line) => line, onSuccess: () => "" })
+    if (Result.isFailure(struck)) return
+    this.#faults = faults
+    const added = struck.success.faults.slice(input.faults.length)
+    this.#begin(Math.max(from, Math.min(...added.map(({ at }) => at)) - before))
+  }
+
+  #choose(choice: string, value: string): void {
+    this.#design = { ...this.#design, [choice]: value }
+    this.#play("story")
+    this.#player.turn(true)
+  }
+
+  #undo(): void {
+    this.#faults = ""
+    this.#design = {}
+    this.#begin(this.#shown.from)
+    element("play").focus()
+  }
+
+  /** The HTML of this page with the user's changes. The copy includes the simulator, so it works alone. */
+  saved(): string {
+    const { frame } = this.#player
+    this.#player.go(Number.POSITIVE_INFINITY)
+    const copy = document.documentElement.cloneNode(true) as HTMLElement
+    this.#player.go(frame)
+    copy.querySelector("body")?.classList.remove("alive")
+    for (const each of copy.querySelectorAll("head script, .sent[hidden], #lesson")) each.remove()
+    const story = copy.querySelector("#story")
+    const { scenario, from, about } = this.#shown
+    const input = shortened(scenario, this.#inputUnder(this.#design))
+    if (story !== null) story.textContent = inScript({ input, from, about, load: this.#load } satisfies Sent)
+    return `<!doctype html>\n${copy.outerHTML}`
+  }
+
+  #save(): void {
+    const link = document.createElement("a")
+    link.href = URL.createObjectURL(new Blob([this.saved()], { type: "text/html" }))
+    link.download = `${this.#shown.scenario.name.replaceAll("/", "-")}.html`
+    link.click()
+  }
+
+  // Keys and buttons
+
+  #step(direction: 1 | -1): void {
+    const { lead, frame } = this.#player
+    if (lead === undefined) return
+    this.#player.turn(false)
+    const { count, told } = lead.frames
+    const steps = lead.playback?.sequence.captions.map((_, nth) => lead.frameOfStep(nth)) ?? []
+    const stops = [0, ...lead.blows, ...(count > told ? steps : []), count - 1].sort((a, b) => a - b)
+    const stop = direction === 1 ? stops.find((each) => each > frame) : stops.findLast((each) => each < frame)
+    if (stop !== undefined) this.#player.go(stop)
+  }
+
+  readonly #acts: Readonly<Record<string, () => void>> = {
+    " ": () => this.#player.turn(!this.#player.isPlaying),
+    ArrowLeft: () => this.#step(-1),
+    ArrowRight: () => this.#step(1),
+    Home: () => this.#player.go(0),
+    End: () => this.#player.go(Number.POSITIVE_INFINITY),
+    r: () => {
+      this.#player.go(this.#player.lead?.frames.told ?? 0)
+      this.#player.turn(true)
+    },
+    x: () => this.#strike("crash"),
+    i: () => this.#strike("isolate"),
+  }
+
+  #listen(): void {
+    addEventListener("keydown", (event) => {
+      const { target, key } = event
+      const isOwn = target instanceof HTMLElement && target.matches("select,button,summary,a,input[type=checkbox]")
+      const isTyping =
+        target instanceof HTMLSelectElement || (target instanceof HTMLInputElement && target.type === "text")
+      if (event.ctrlKey || event.metaKey || event.altKey || isTyping) return
+      const act = isOwn && key === " " ? undefined : this.#acts[key]
+      if (act === undefined) return
+      event.preventDefault()
+      act()
+    })
+    const clicks: Readonly<Record<string, () => void>> = {
+      play: () => this.#acts[" "]?.(),
+      back: () => this.#step(-1),
+      next: () => this.#step(1),
+      crash: () => this.#strike("crash"),
+      freeze: () => this.#strike("pause"),
+      isolate: () => this.#strike("isolate"),
+      undo: () => this.#undo(),
+      save: () => this.#save(),
+      beside: () => this.#play(this.#player.shot.at),
+    }
+    for (const [id, act] of Object.entries(clicks)) element(id).addEventListener("click", act)
+    const at = elementOf(HTMLInputElement, "at")
+    at.addEventListener("input", () => {
+      const frame = Number(at.value)
+      this.#player.turn(false)
+      this.#player.go(frame)
+    })
+    element("written").addEventListener("submit", (event) => {
+      event.preventDefault()
+      this.#write(elementOf(HTMLInputElement, "faults").value.trim())
+    })
+    const victims = elementOf(HTMLSelectElement, "victims")
+    victims.addEventListener("change", () => {
+      this.#victim = victims.value
+    })
+    element("designs").addEventListener("click", ({ target }) => {
+      const { choice, value } = target instanceof HTMLElement ? target.dataset : {}
+      if (choice !== undefined && value !== undefined) this.#choose(choice, value)
+    })
+    element("steps").addEventListener("click", (event) => {
+      const step = event.target instanceof Element ? event.target.closest<HTMLElement>("[data-step]") : null
+      const { lead } = this.#player
+      if (step === null || lead === undefined) return
+      event.preventDefault()
+      this.#player.turn(false)
+      this.#player.go(lead.frameOfStep(Number(step.dataset.step)))
+    })
+    new ResizeObserver(() => this.#draw()).observe(element("stages"))
+    let seen = 0
+    addEventListener("beforeprint", () => {
+      seen = this.#player.frame
+      this.#player.turn(false)
+      this.#player.go(Number.POSITIVE_INFINITY)
+    })
+    addEventListener("afterprint", () => this.#player.go(seen))
+  }
+}

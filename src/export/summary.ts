@@ -1,0 +1,48 @@
+/** A run to export, and its summary in text (verdict, design and steps) for captions, screen readers, printing and search. */
+import { type Input, inPart, type Scenario } from "#run"
+import type { Film } from "#ui/stage"
+import { escaped } from "./svg/cells.ts"
+
+export const sayInstant = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
+
+/** The verdict as one sentence, or undefined while the run has no verdict yet. */
+export const verdictOf = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
+  if (broken !== undefined) {
+    const excuse = broken.untolerated === undefined ? "" : ` The invariant is ${broken.untolerated}.`
+    return `Violated: ${broken.because}.${excuse}`
+  }
+  if (result === undefined) return undefined
+  const { verdict, invariants } = result
+  const held = invariants.filter((each) => each.verdict === "holds").length
+  return verdict === "unknown"
+    ? `No verdict: ${invariants.find((each) => each.verdict === "unknown")?.waits ?? "no invariant was checked"}.`
+    : `No violation: ${held} of ${invariants.length} invariants were checked and hold.`
+}
+
+/** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
+export const lookOf = ({ broken, result }: Pick<Film, "broken" | "result">): keyof typeof verdictMarks =>
+  broken !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
+
+export const verdictMarks = { bad: "✗", ok: "✔", dim: "…" } as const
+
+/** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
+export const designOf = (scenario: Scenario, input: Pick<Input, "design">): string => {
+  const chosen = Object.entries(scenario.parts).flatMap(([as, { design, system }]) =>
+    Object.entries(system.designs).flatMap(([name, { default: usual }]) => {
+      const choice = inPart(as, name)
+      const value = input.design[choice] ?? design[name] ?? usual
+      return value === usual ? [] : `${choice}=${value}`
+    }),
+  )
+  return chosen.length === 0 ? "the default design" : chosen.join(" ")
+}
+
+/** The steps that led to the violation, as HTML list items. */
+export const stepsOf = ({ playback, cast }: Pick<Film, "playback" | "cast">): string =>
+  (playback?.sequence.captions ?? [])
+    .map(({ at, node, words, isBad }, nth) => {
+      const who = cast[node]?.id
+      const where = who === undefined || words.includes(who) ? "" : ` <span class="dim">(${escaped(who)})</span>`
+      return `<li${isBad ? ' class="bad"' : ""}><a href="#step${nth + 1}" data-step="${nth}"><time>${sayInstant(at)}</time> ${escaped(words)}</a>${where}</li>`
+    })
+    .join("")

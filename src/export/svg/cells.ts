@@ -1,0 +1,125 @@
+/**
+ * Converts the cells of a terminal canvas to SVG elements.
+ *
+ * Text is drawn in runs of one style, each stretched to its columns. Borders, bars, blocks, braille and symbols are drawn as paths,
+ * because fonts render them inconsistently. Floating labels can sit between cells.
+ */
+import { type Canvas, columnsOf, type Float, inkOf, type StyleId, showsOnBlank, tokenOf } from "#ui/terminal"
+import { cellHeight, cellWidth, shapeOf } from "./glyphs.ts"
+
+/** The layers from back to front: the backgrounds of inverse text, shapes, and text. */
+export const layers = ["behind", "shapes", "words"] as const
+
+/** One drawn item: path data or a text element, with its CSS classes. Marks with the same classes are merged. */
+export interface Mark {
+  readonly layer: (typeof layers)[number]
+  readonly look: string
+  readonly what: string
+}
+
+const baseline = 13.5
+const space = 0x20
+
+/** Removes control characters and replaces lone surrogates, which XML does not allow. */
+export const printable = (words: string): string => words.toWellFormed().replace(/[^\P{Cc}\n\t]/gu, "")
+
+/** Escapes text for an HTML or SVG element or attribute. */
+export const escaped = (words: string): string =>
+  printable(words).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;")
+
+/** The CSS classes for text or a shape in a terminal style. */
+const lookOf = (style: StyleId): { readonly ink: string; readonly weight: string; readonly isInverse: boolean } => {
+  const { bold, underline, inverse } = inkOf(style, { theme: "dark", level: "truecolor", ascii: false })
+  return {
+    ink: inverse ? "on" : tokenOf(style),
+    weight: `${bold ? " b" : ""}${underline ? " u" : ""}`,
+    isInverse: inverse,
+  }
+}
+
+const ground = (x: number, y: number, columns: number): string =>
+  `M${x} ${y}h${columns * cellWidth}v${cellHeight}h${-columns * cellWidth}z`
+
+const text = (x: number, y: number, words: string): string =>
+  `<text x="${x}" y="${y + baseline}" textLength="${columnsOf(words) * cellWidth}">${escaped(words)}</text>`
+
+/** The marks for all cells of a canvas, without its floating labels. */
+export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark[] => {
+  const marks: Mark[] = []
+  for (let row = 0; row < height; row++) {
+    const first = row * width
+    const isBlank = (column: number) =>
+      codes[first + column] === space && !showsOnBlank(styles[first + column] as StyleId)
+    const glyphAt = (column: number) => String.fromCodePoint(codes[first + column] as number)
+    for (let from = 0; from < width; from++) {
+      if (isBlank(from)) continue
+      const style = styles[first + from] as StyleId
+      const shape = shapeOf(glyphAt(from))
+      /** Whether a cell continues the run: text of the same style, or the same shape. Text runs also span single spaces. */
+      const joins = (column: number): boolean =>
+        column < width &&
+        !isBlank(column) &&
+        styles[first + column] === style &&
+        (shape === undefined ? shapeOf(glyphAt(column)) === undefined : codes[first + column] === codes[first + from])
+      let end = from + 1
+      const goesOver = shape === undefined && !showsOnBlank(style)
+      while (joins(end) || (goesOver && end < width && isBlank(end) && joins(end + 1))) end++
+      const { ink, weight, isInverse } = lookOf(style)
+      const [x, y, columns] = [from * cellWidth, row * cellHeight, end - from]
+      if (isInverse) marks.push({ layer: "behind", look: `${tokenOf(style)} fill`, what: ground(x, y, columns) })
+      if (shape !== undefined)
+        marks.push({ layer: "shapes", look: `${ink} ${shape.stroke}`, what: shape.path(x, y, columns) })
+      else {
+        const words = String.fromCodePoint(...codes.subarray(first + from, first + end))
+        marks.push({ layer: "words", look: ink + weight, what: text(x, y, words) })
+      }
+      from = end - 1
+    }
+  }
+  return marks
+}
+
+/** Renders marks from back to front, and merges those with the same classes. `group` can split a layer into its own groups. */
+export const drawn = (
+  marks: readonly Mark[],
+  group = (alike: readonly Mark[], draw: (some: readonly Mark[]) => string): string => draw(alike),
+): string =>
+  layers
+    .map((layer) =>
+      group(
+        marks.filter((mark) => mark.layer === layer),
+        (some) =>
+          Array.from(
+            Map.groupBy(some, ({ look }) => look),
+            ([look, alike]) => {
+              const parts = alike.map(({ what }) => what).join("")
+              return layer === "words" ? `<g class="${look}">${parts}</g>` : `<path class="${look}" d="${parts}"/>`
+            },
+          ).join(""),
+      ),
+    )
+    .join("")
+
+/** Renders a floating label in a group that `attributes` position. */
+export const drawnFloat = ({ words, style, isTall }: Omit<Float, "x" | "y">, attributes: string): string => {
+  const { ink, weight, isInverse } = lookOf(style)
+  const shape = shapeOf(words)
+  const extra = isTall ? cellHeight / 2 - 2 : 1
+  const width = columnsOf(words) * cellWidth
+  const behind = isInverse
+    ? `<rect class="${tokenOf(style)}" fill="currentColor" rx="4" y="${-extra}" width="${width}" height="${cellHeight + 2 * extra}"/>`
+    : ""
+  const inside =
+    shape === undefined
+      ? `<g class="${ink}${weight}">${text(0, 0, words)}</g>`
+      : `<path class="${ink} ${shape.stroke}" d="${shape.path(0, 0, 1)}"/>`
+  return `<g ${attributes}>${behind}${inside}</g>`
+}
+
+const rounded = (value: number): number => Math.round(value * 10) / 10
+
+/** The position of a floating label, in SVG units. */
+export const placeOf = ({ x, y }: Pick<Float, "x" | "y">): readonly [x: number, y: number] => [
+  rounded(x * cellWidth),
+  rounded(y * cellHeight),
+]

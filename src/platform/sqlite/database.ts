@@ -1,0 +1,139 @@
+/**
+ * Effect's `SqlClient` on a simulated node, replacing `SqliteClient.layer`: real SQLite, backed by a log on the simulated disk.
+ *
+ * As in the real layer, all fibers share one connection, and a transaction has exclusive use of it.
+ */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import type * as FileSystem from "effect/FileSystem"
+import * as Layer from "effect/Layer"
+import * as Reactivity from "effect/reactivity/Reactivity"
+import type * as Scope from "effect/Scope"
+import * as Semaphore from "effect/Semaphore"
+import * as SqlClient from "effect/sql/SqlClient"
+import type { SqlError } from "effect/sql/SqlError"
+import { connectionBy, dialect, failed } from "../sqlite-connection.ts"
+import { type Done, Engine, type Shape } from "./engine.ts"
+import { openLog, type TransactionLog } from "./transaction-log.ts"
+
+/** SQLite's result codes and messages for disk errors. */
+const diskErrors = {
+  full: { errcode: 13, message: "database or disk is full" },
+  damaged: { errcode: 11, message: "database disk image is malformed" },
+  closed: { errcode: 14, message: "unable to open database file" },
+} as const
+const failedBy = (trouble: keyof typeof diskErrors, operation?: string): SqlError =>
+  failed(Object.assign(new Error(diskErrors[trouble].message), diskErrors[trouble]), operation)
+
+const attempt = <A>(does: () => A): Effect.Effect<A, SqlError> =>
+  Effect.try({ try: does, catch: (cause) => failed(cause) })
+
+const begins = /^\s*begin\b/i
+const commits = /^\s*(?:commit|end)\b/i
+const rollsBack = /^\s*rollback\b(?!.*\bto\b)/i
+/** Statements that must be logged even if they change no rows. */
+const isStructural = /^\s*(?:create|drop|alter|pragma|savepoint|release|rollback)\b/i
+/** Statements that are not logged, because they cannot run in a transaction or do not affect the file. */
+const isAside = /^\s*(?:vacuum|attach|detach|pragma(?!\s+user_version\s*=))\b/i
+
+/** A database that one incarnation of a node has open. */
+export class Database {
+  readonly #engine: Engine
+  readonly #log: TransactionLog | undefined
+  /** The statements of the current transaction that changed something. */
+  #done: Done[] = []
+
+  constructor(engine: Engine, log: TransactionLog | undefined) {
+    this.#engine = engine
+    this.#log = log
+  }
+
+  get isTransaction(): boolean {
+    return this.#engine.isTransaction
+  }
+
+  /** Appends the transaction to the log, then commits it in memory. Rolls it back if the append fails. */
+  get #commit(): Effect.Effect<void, SqlError> {
+    return Effect.suspend(() => {
+      const engine = this.#engine
+      const written =
+        this.#done.length === 0 || this.#log === undefined ? Effect.void : this.#log.append([...this.#done])
+      return Effect.matchEffect(written, {
+        onFailure: () => {
+          engine.exec("ROLLBACK")
+          return Effect.fail(failedBy("full"))
+        },
+        onSuccess: () => attempt(() => engine.exec("COMMIT")),
+      })
+    })
+  }
+
+  run(sql: string, params: readonly unknown[], shape: Shape): Effect.Effect<readonly unknown[], SqlError> {
+    return Effect.withFiber((fiber) => {
+      const engine = this.#engine
+      const areBig = Context.get(fiber.context, SqlClient.SafeIntegers)
+      const execute = () => attempt(() => engine.run(sql, params as never, shape, areBig))
+      if (begins.test(sql) || rollsBack.test(sql)) {
+        return Effect.map(execute(), ({ rows }) => {
+          this.#done = []
+          return rows
+        })
+      }
+      if (commits.test(sql) && engine.isTransaction) return Effect.as(this.#commit, [])
+      if (isAside.test(sql)) return Effect.map(execute(), ({ rows }) => rows)
+      const isAlone = !engine.isTransaction
+      if (isAlone) {
+        this.#done = []
+        engine.exec("BEGIN")
+      }
+      const before = engine.changes
+      const executed = Effect.map(execute(), ({ rows, done }) => {
+        if (isStructural.test(sql) || engine.changes !== before) this.#done.push(done)
+        return rows
+      })
+      if (!isAlone) return executed
+      return Effect.tapError(
+        Effect.tap(executed, () => this.#commit),
+        () => Effect.sync(() => engine.isTransaction && engine.exec("ROLLBACK")),
+      )
+    })
+  }
+}
+
+export const openDatabase = (
+  filename: string,
+): Effect.Effect<Database, SqlError, FileSystem.FileSystem | Scope.Scope> =>
+  Effect.gen(function* () {
+    const engine = yield* Effect.acquireRelease(
+      Effect.sync(() => new Engine()),
+      (open) => Effect.sync(() => open.close()),
+    )
+    if (filename === ":memory:") return new Database(engine, undefined)
+    const path = filename.startsWith("/") ? filename : `/${filename.replace(/^\.\//, "")}`
+    const log = yield* Effect.mapError(openLog(path), () => failedBy("closed", "connect"))
+    if (log.isDamaged) return yield* failedBy("damaged", "connect")
+    for (const transaction of log.transactions) engine.again(transaction)
+    return new Database(engine, log)
+  })
+
+/** An `SqlClient` for a database file on the node's disk, or for `:memory:`. Fails if the file cannot be opened or is corrupt. */
+export const sqlite = ({
+  filename,
+}: {
+  readonly filename: string
+}): Layer.Layer<SqlClient.SqlClient, SqlError, FileSystem.FileSystem> =>
+  Layer.effect(
+    SqlClient.SqlClient,
+    Effect.gen(function* () {
+      const database = yield* openDatabase(filename)
+      const connection = connectionBy((...query) => database.run(...query))
+      return yield* SqlClient.make({
+        ...dialect,
+        ...SqlClient.makeSqliteAcquirers({
+          connection: Effect.succeed(connection),
+          semaphore: yield* Semaphore.make(1),
+          isTransaction: () => database.isTransaction,
+        }),
+      })
+    }),
+  ).pipe(Layer.provide(Reactivity.layer))

@@ -1,0 +1,267 @@
+/**
+ * Promises in simulated programs.
+ *
+ * V8's promise hooks report every promise that a program creates or awaits. After each event the kernel drains Node's microtask
+ * queue, so a continuation runs at the simulated time at which its promise settled.
+ *
+ * Node cannot drain that queue from inside a microtask, such as the body of an async test. A run that awaits a promise there is
+ * refused, with the line of the `await`.
+ *
+ * A queued continuation cannot be cancelled. Node runs it later, even if its run was refused or has ended. The hooks put such a
+ * stray continuation back into the sandbox of its run, where its timers never fire and its I/O is refused.
+ */
+import { EventEmitter } from "node:events"
+import { inspect } from "node:util"
+import { promiseHooks } from "node:v8"
+import type { Cause } from "../cause.ts"
+import type { Kernel } from "../interfaces.ts"
+import { placeIn, traced } from "../call-site.ts"
+
+const { _tickCallback: runMicrotasks } = process as unknown as { readonly _tickCallback?: () => void }
+
+/** Whether a simulated program has awaited a promise in this process. Until then, the host's queue is left alone. */
+let areWanted = false
+let wereRefused = false
+
+/** Runs the host's pending microtasks, which must not run in the sandbox. Returns false if Node cannot drain the queue here. */
+const emptyQueue = (): boolean => {
+  let isEmpty = false
+  void Promise.resolve().then(() => {
+    isEmpty = true
+  })
+  runMicrotasks?.()
+  return isEmpty
+}
+
+/** Whether a run that starts here can await promises. */
+export const mayWait = (): boolean => areWanted && watched === undefined && emptyQueue()
+
+/** Whether the last run was refused because it awaited a promise, and a second attempt from here would be allowed to. */
+export const mayWaitAgain = (): boolean => {
+  const wasRefused = wereRefused
+  wereRefused = false
+  return wasRefused && mayWait()
+}
+
+const realImmediate = setImmediate
+/** The sandbox replaces these methods on `process`. */
+const { listeners, on, removeAllListeners } = EventEmitter.prototype
+const rejection = "unhandledRejection"
+
+/** Calls `work` from a callback of the event loop, where simulated programs can await promises. */
+export const outsidePromises = <A>(work: () => A): Promise<A> =>
+  new Promise((resolve, reject) => {
+    realImmediate(() => {
+      try {
+        resolve(work())
+      } catch (error) {
+        reject(error)
+      }
+    })
+  })
+
+/** Effect's default scheduler. It is on the stack when a promise comes from a runtime other than the node's. */
+const othersScheduler = /\bSchedulerDispatcher\b|effect\/(?:dist|src)\/Scheduler\./
+/** The number of stack frames in which to look for it. */
+const nearby = 8
+
+const stackHere = (): string => {
+  const here = { stack: "" }
+  Error.captureStackTrace(here, init)
+  return here.stack
+}
+
+const isByOthersScheduler = (): boolean => {
+  const limit = Error.stackTraceLimit
+  Error.stackTraceLimit = nearby
+  const stack = stackHere()
+  Error.stackTraceLimit = limit
+  return othersScheduler.test(stack)
+}
+
+/** `inspect` is the only synchronous way to read the state of a promise. */
+const isRejected = (promise: Promise<unknown>): boolean =>
+  /^Promise \{\s*<rejected>/.test(inspect(promise, { depth: 0 }))
+
+const ignoreRejections = (promises: Iterable<Promise<unknown>>): void => {
+  for (const promise of promises) promise.catch(() => {})
+}
+
+/** What `Promises` needs from its sandbox. */
+export interface Enclosure {
+  /** Ends the run: what the program used, what to use instead, and the line that used it. */
+  readonly refuse: (what: string, instead: string, site: string) => void
+  /** Installs the sandbox, and returns a function that removes it. */
+  readonly install: () => () => void
+}
+
+/** The promises of one simulation. */
+export class Promises {
+  readonly #simulation: Kernel
+  readonly #sandbox: Enclosure
+  /** The line that created each promise, for as long as the run has not been allowed to await one. */
+  readonly #made = new Map<Promise<unknown>, string>()
+  /** The cause of each continuation, by the promise that the continuation settles. */
+  readonly #accounts = new Map<Promise<unknown>, Cause>()
+  #account: Cause | undefined = undefined
+  /** Whether Node can drain its queue during the current step. */
+  #mayWait = false
+  /** The host's listeners for unhandled rejections, while the simulation replaces them. */
+  #hostListeners: readonly unknown[] | undefined = undefined
+
+  constructor(simulation: Kernel, sandbox: Enclosure) {
+    this.#simulation = simulation
+    this.#sandbox = sandbox
+  }
+
+  /** Handles a new promise. `awaited` is the promise that it continues, if it comes from `await` or `then`. */
+  see(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
+    const simulation = this.#simulation
+    if (this.#mayWait && awaited !== undefined && !isByOthersScheduler()) {
+      simulation.awaitsPromises = true
+      this.#catchRejections()
+      this.#accounts.set(promise, simulation.runningCause())
+    } else if (!simulation.awaitsPromises || awaited !== undefined) {
+      this.#examine(promise, awaited)
+      // A promise that is never awaited can still be rejected.
+      if (this.#mayWait) {
+        simulation.awaitsPromises = true
+        this.#catchRejections()
+      }
+    }
+  }
+
+  /** Records which line created a promise, and refuses the run if the promise continues another one. */
+  #examine(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
+    const stack = traced(stackHere)
+    const site = placeIn(stack)
+    this.#made.set(promise, site)
+    if (awaited === undefined) return
+    const at = site || (this.#made.get(awaited) ?? "")
+    if (othersScheduler.test(stack)) {
+      this.#sandbox.refuse(
+        "a queue from another Effect runtime",
+        "create it when the node starts, not at module level",
+        at,
+      )
+      return
+    }
+    this.#refuseToWait(at)
+  }
+
+  #refuseToWait(site: string): void {
+    areWanted = true
+    wereRefused = true
+    this.#sandbox.refuse("a promise", "write it as an Effect, or start the run with holds or the command line", site)
+  }
+
+  /** A continuation starts. It runs under the cause of the code that awaited. */
+  resume(promise: Promise<unknown>): void {
+    this.#account = this.#simulation.account
+    this.#simulation.account = this.#accounts.get(promise) ?? this.#account
+    this.#accounts.delete(promise)
+  }
+
+  suspend(): void {
+    if (this.#account !== undefined) this.#simulation.account = this.#account
+    this.#account = undefined
+  }
+
+  /** Installs the sandbox for a stray continuation. If the run is only paused, it ends, because it would now depend on real time. */
+  confine(): () => void {
+    this.#sandbox.refuse("a promise that settled outside the simulation", "create it in the node's program", "")
+    return this.#sandbox.install()
+  }
+
+  /** An unhandled rejection ends a real process, so it is a defect of the node. */
+  #catchRejections(): void {
+    if (this.#hostListeners !== undefined) return
+    this.#hostListeners = listeners.call(process, rejection)
+    removeAllListeners.call(process, rejection)
+    on.call(process, rejection, (error: unknown) => this.#simulation.uncaught(error))
+  }
+
+  /** A step starts. A run that has awaited promises before is refused if Node cannot drain its queue now. */
+  enter(mayWait: boolean): void {
+    this.#mayWait = mayWait
+    if (!this.#simulation.awaitsPromises) return
+    if (mayWait) this.#catchRejections()
+    else this.#refuseToWait("")
+  }
+
+  /** A step ends. Runs the continuations that are ready, and restores the host's listeners. */
+  leave(): void {
+    if (this.#hostListeners === undefined) {
+      // Node would report a rejection to the host. The run is refused instead, so that a second attempt reports it as a defect.
+      const [, site] = [...this.#made].find(([promise]) => isRejected(promise)) ?? []
+      if (site !== undefined) this.#refuseToWait(site)
+      return
+    }
+    keepPromises()
+    removeAllListeners.call(process, rejection)
+    for (const listener of this.#hostListeners) on.call(process, rejection, listener as () => void)
+    this.#hostListeners = undefined
+  }
+
+  /** The run was refused, so the host must not see its rejections. */
+  disown(): void {
+    ignoreRejections(this.#made.keys())
+    this.#made.clear()
+  }
+}
+
+/** The promises of the simulation whose sandbox is installed. */
+let watched: Promises | undefined
+/** The simulation that created each promise. */
+const owners = new WeakMap<Promise<unknown>, Promises>()
+/** Once a simulation has created a promise, a stray continuation can run at any time, so the hooks stay installed. */
+let mayStray = false
+/** The stray continuation that is running: how to remove its sandbox, and the promises that it has settled. */
+let stray: { readonly remove: () => void; readonly settled: Promise<unknown>[] } | undefined
+let unhook: (() => void) | undefined
+
+const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void => {
+  if (watched === undefined) return
+  mayStray = true
+  owners.set(promise, watched)
+  if (stray === undefined) watched.see(promise, awaited)
+}
+
+const before = (promise: Promise<unknown>): void => {
+  const owner = owners.get(promise)
+  if (owner === undefined || owner === watched) watched?.resume(promise)
+  else stray = { remove: owner.confine(), settled: [] }
+}
+
+const settled = (promise: Promise<unknown>): void => {
+  stray?.settled.push(promise)
+}
+
+const after = (): void => {
+  if (stray === undefined) {
+    watched?.suspend()
+    return
+  }
+  const { remove, settled } = stray
+  remove()
+  // The handlers belong to the host. Otherwise each of them would be a stray continuation too.
+  const outer = watchPromises(undefined)
+  stray = undefined
+  ignoreRejections(settled)
+  watchPromises(outer)
+}
+
+/** Reports promises to `next` from now on, and returns the previous receiver, because simulations can be nested. */
+export const watchPromises = (next: Promises | undefined): Promises | undefined => {
+  const previous = watched
+  watched = next
+  if (next !== undefined) unhook ??= promiseHooks.createHook({ init, before, after, settled } as never) as () => void
+  else if (!mayStray) {
+    unhook?.()
+    unhook = undefined
+  }
+  return previous
+}
+
+/** Runs every continuation whose promise has settled. */
+export const keepPromises = (): void => runMicrotasks?.()

@@ -1,0 +1,154 @@
+/**
+ * The sandbox, which replaces the host's globals while the kernel runs.
+ *
+ * Time, randomness, timers and the console come from the simulation. Any other access to the host, such as the real network or
+ * event loop, ends the run without a verdict, and is recorded with its node and call site. Host code never sees the replacements,
+ * because a step is one synchronous call.
+ */
+
+import type { Kernel } from "../interfaces.ts"
+import type { Glass } from "./node-builtins.ts"
+import { placeIn, traced } from "../call-site.ts"
+import { putUnder } from "./patch-globals.ts"
+import { mayWait, Promises, watchPromises } from "./promises.ts"
+import { answerFrom, fill, performanceNow, random, timers, uuid, VirtualDate, virtualConsole } from "./virtual-globals.ts"
+
+/** An attempt by simulated code to reach the host. */
+export interface Escape {
+  /** The name of the forbidden API. */
+  readonly global: string
+  /** The index of the running node, or -1. */
+  readonly node: number
+  /** The call site, for error messages. It is never part of the trace. */
+  readonly site: string
+  /** A hint on what to use instead. */
+  readonly instead: string
+  /** The index of the trace entry that caused the call, or -1. */
+  readonly entry: number
+}
+
+/** The line in user code that called a function, directly or through a library. It is empty if that line has left the stack. */
+const callSite = (called: Glass["refuse"]): string =>
+  traced(() => {
+    const here = { stack: "" }
+    Error.captureStackTrace(here, called)
+    return placeIn(here.stack)
+  })
+
+type Globals = Record<string, unknown>
+
+const swap = (on: unknown, name: string, value: unknown) => ({
+  on: on as Globals,
+  name,
+  virtual: { value, configurable: true, writable: true, enumerable: false },
+})
+
+let made: readonly ReturnType<typeof swap>[] | undefined
+
+/** The replacements for globals. They are created on first use, like the virtual console. */
+const swaps = (): NonNullable<typeof made> => {
+  made ??= [
+    swap(globalThis, "console", virtualConsole()),
+    swap(globalThis, "Date", VirtualDate),
+    swap(performance, "now", performanceNow),
+    swap(Math, "random", random),
+    swap(crypto, "getRandomValues", fill),
+    swap(crypto, "randomUUID", uuid),
+    swap(globalThis, "setTimeout", timers.setTimeout),
+    swap(globalThis, "setInterval", timers.setInterval),
+    swap(globalThis, "setImmediate", timers.soon),
+    swap(globalThis, "clearTimeout", timers.clear),
+    swap(globalThis, "clearInterval", timers.clear),
+    swap(globalThis, "clearImmediate", timers.clear),
+    swap(globalThis, "queueMicrotask", (task: () => void) => void timers.soon(task)),
+    // Replaced on every step, because a test runner may restore `nextTick` between two files.
+    swap(process, "nextTick", timers.soon),
+  ]
+  return made
+}
+
+/** The sandbox of one simulation. call-site.ts looks for the name `Sandbox.enter` in stack traces. */
+export class Sandbox {
+  readonly escapes: Escape[] = []
+  readonly #simulation: Kernel
+  readonly #glass: Glass
+  readonly #promises: Promises
+  #inside = false
+
+  constructor(simulation: Kernel) {
+    this.#simulation = simulation
+    const refuse = (name: string, instead: string): never => {
+      this.#escaped(name, instead, callSite(refuse))
+      throw new Error(`${name} cannot be used in a simulation`)
+    }
+    const numbering = () => {
+      const process = simulation.runningProcess()
+      return process && (() => process.requests++)
+    }
+    this.#glass = {
+      refuse,
+      hostname: () => simulation.hostname(simulation.runningNode()),
+      env: {},
+      numbering,
+      numbersRequests: false,
+    }
+    this.#promises = new Promises(simulation, {
+      refuse: (...refused) => this.#escaped(...refused),
+      install: () => this.#install(),
+    })
+  }
+
+  /** Records an escape, and ends the run. */
+  #escaped(global: string, instead: string, site: string): void {
+    const simulation = this.#simulation
+    const { parent: entry } = simulation.runningCause()
+    this.escapes.push({ global, node: simulation.runningNode(), site, instead, entry })
+    simulation.escaped()
+    simulation.halt()
+  }
+
+  /** Runs one synchronous call inside the sandbox. It is reentrant. */
+  enter<A>(call: () => A): A {
+    if (this.#inside) return call()
+    const canAwait = mayWait()
+    const remove = this.#install()
+    this.#promises.enter(canAwait)
+    try {
+      return call()
+    } finally {
+      try {
+        this.#promises.leave()
+      } finally {
+        remove()
+      }
+      if (this.escapes.length > 0) this.#promises.disown()
+    }
+  }
+
+  /** Puts the simulated globals in place, and returns a function that restores the previous ones. */
+  #install(): () => void {
+    const virtuals = swaps()
+    const outerGlass = putUnder(this.#glass)
+    const outerKernel = answerFrom(this.#simulation)
+    const outerPromises = watchPromises(this.#promises)
+    const real = virtuals.map(({ on, name }) => Object.getOwnPropertyDescriptor(on, name))
+    for (const { on, name, virtual } of virtuals) Object.defineProperty(on, name, virtual)
+    const wasInside = this.#inside
+    this.#inside = true
+    return () => {
+      answerFrom(outerKernel)
+      putUnder(outerGlass)
+      watchPromises(outerPromises)
+      virtuals.forEach(({ on, name }, i) => {
+        const descriptor = real[i]
+        if (descriptor === undefined) delete on[name]
+        else Object.defineProperty(on, name, descriptor)
+      })
+      this.#inside = wasInside
+    }
+  }
+
+  get firstEscape(): Escape | undefined {
+    return this.escapes[0]
+  }
+}

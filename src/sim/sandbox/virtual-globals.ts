@@ -1,0 +1,216 @@
+/**
+ * The globals that the sandbox installs: `Date` on the node's clock, seeded random numbers, simulated timers, and a console that
+ * writes to the trace.
+ */
+import { Console } from "node:console"
+import { inspect } from "node:util"
+import { draw, Stream } from "../prng.ts"
+import { epochMillis } from "../hardware-clock.ts"
+import type { Kernel } from "../interfaces.ts"
+import { dateValue, parseDate } from "./locale.ts"
+import { toldWithPlace } from "../call-site.ts"
+import type { Callback, Timer } from "../timeline.ts"
+import { Kind } from "../trace.ts"
+
+type Task = (...args: readonly unknown[]) => void
+
+const runTask: Callback = { run: (task) => (task as () => void)() }
+
+/**
+ * The running simulation, if any, and the most recent one. The virtual globals read these variables instead of capturing a
+ * simulation, because V8 retains old values of globals for a while, which would keep every run in memory.
+ */
+let running: Kernel | undefined
+let last: Kernel
+
+/** Connects the virtual globals to a simulation. Returns the previous one, because simulations can be nested. */
+export const answerFrom = (simulation: Kernel | undefined): Kernel | undefined => {
+  const before = running
+  running = simulation
+  last = simulation ?? last
+  return before
+}
+
+// Time
+
+/** The hardware clock of the running node. If no node is running, the globals use the simulation's time. */
+const clock = () => last.runningProcess()?.clock
+const steadyMicros = () => clock()?.elapsed(last.now) ?? last.now
+const nowMillis = () => epochMillis + Math.floor((steadyMicros() + (clock()?.offset ?? 0)) / 1000)
+
+export const VirtualDate = new Proxy(Date, {
+  construct: (target, args: unknown[], newTarget) =>
+    Reflect.construct(target, [args.length === 0 ? nowMillis() : dateValue(args)], newTarget) as Date,
+  apply: (target) => new target(nowMillis()).toString(),
+  get: (target, key) => (key === "now" ? nowMillis : key === "parse" ? parseDate : Reflect.get(target, key)),
+})
+
+export const performanceNow = () => steadyMicros() / 1000
+
+/** Converts milliseconds on the node's clock to microseconds of simulated time. */
+const micros = (millis: number) => clock()?.onTimeline(millis * 1000) ?? Math.max(0, Math.round(millis * 1000))
+
+// Randomness
+
+const draws = () => draw(last.seed, Stream.global, last.runningCause().next()) >>> 0
+
+export const random = () => draws() / 0x1_0000_0000
+
+export const fill = <A extends ArrayBufferView>(array: A): A => {
+  const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength)
+  for (let i = 0; i < bytes.length; i++) bytes[i] = draws()
+  return array
+}
+
+export const uuid = () => {
+  const hex = Array.from({ length: 4 }, () => draws().toString(16).padStart(8, "0")).join("")
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20)}`
+}
+
+// Timers
+
+/** The timers of each simulation that a program has converted to numbers. A timer's number is its position plus 1. */
+const numbered = new WeakMap<Kernel, Timeout[]>()
+
+/** The simulated counterpart of Node's `Timeout`. */
+class Timeout {
+  timer: Timer | undefined = undefined
+  /** Sets the timer again, with the same delay and callback. */
+  restart = (): void => {}
+  seq = 0
+  isOver = false
+
+  refresh(): this {
+    if (this.isOver || this.timer === undefined) return this
+    last.timeline.cancel(this.timer, this.seq)
+    this.restart()
+    return this
+  }
+
+  close(): this {
+    clear(this)
+    return this
+  }
+
+  [Symbol.toPrimitive](): number {
+    const all = numbered.get(last) ?? []
+    numbered.set(last, all)
+    return all.indexOf(this) + 1 || all.push(this)
+  }
+
+  ref(): this {
+    return this
+  }
+
+  unref(): this {
+    return this
+  }
+
+  hasRef(): boolean {
+    return true
+  }
+}
+
+/** Wraps a callback so that it runs under the current cause, and its exceptions are reported as defects of its node. */
+const kept = (task: Task, args: readonly unknown[]) => {
+  const simulation = last
+  const cause = simulation.runningCause()
+  return () => {
+    const before = simulation.account
+    simulation.account = cause
+    try {
+      task(...args)
+    } catch (error) {
+      simulation.uncaught(error)
+    } finally {
+      simulation.account = before
+    }
+  }
+}
+
+const set = (timeout: Timeout, millis: number, task: () => void): Timeout => {
+  // Node treats a delay that is not a number as the shortest one.
+  const at = last.now + micros(Math.max(0, Number(millis) || 0))
+  // A timer that comes due during a pause leaves the timeline, so cancelling it there is not enough.
+  const unlessCleared = () => {
+    if (!timeout.isOver && timeout.seq === seq) task()
+  }
+  timeout.timer = last.timeline.set(at, last.runningProcess(), runTask, unlessCleared)
+  const { seq } = timeout.timer
+  timeout.seq = seq
+  timeout.restart = () => void set(timeout, millis, task)
+  return timeout
+}
+
+const clear = (given: Timeout | number | string | undefined): void => {
+  const timeout = typeof given === "object" ? given : numbered.get(last)?.[Number(given) - 1]
+  if (timeout?.timer === undefined) return
+  timeout.isOver = true
+  last.timeline.cancel(timeout.timer, timeout.seq)
+}
+
+const soon = (task: Task, ...args: readonly unknown[]) => set(new Timeout(), 0, kept(task, args))
+
+export const timers = {
+  setTimeout: Object.assign(
+    (task: Task, millis = 0, ...args: readonly unknown[]) => set(new Timeout(), millis, kept(task, args)),
+    {
+      [Symbol.for("nodejs.util.promisify.custom")]: (millis: number, value: unknown) =>
+        new Promise((resolve) => setTimeout(resolve, millis, value)),
+    },
+  ),
+  setInterval: (task: Task, millis = 1, ...args: readonly unknown[]) => {
+    const interval = new Timeout()
+    const again = kept(task, args)
+    const period = Math.max(1, Number(millis) || 1)
+    const next = () => {
+      const { seq } = interval
+      again()
+      // The callback may have cleared or refreshed the interval.
+      if (!interval.isOver && interval.seq === seq) set(interval, period, next)
+    }
+    return set(interval, period, next)
+  },
+  clear,
+  soon,
+}
+
+// Console
+
+/** Formats a logged value on one line. */
+export const sayValue = (value: unknown): string =>
+  typeof value === "string" ? value : toldWithPlace(inspect(value, { breakLength: Number.POSITIVE_INFINITY }))
+
+/**
+ * The output stream of the virtual console, which appends one trace entry per call. A library such as Effect may cache this console
+ * and use it after the run, so it then writes to the real stream.
+ */
+const sink = (level: "Info" | "Error", real: NodeJS.WritableStream) => ({
+  write: (text: string) => {
+    if (running === undefined) return void real.write(text)
+    const { trace, now } = running
+    const told = { level, words: [toldWithPlace(text.replace(/\n$/, ""))] }
+    trace.append(now, Kind.log, 0, running.runningNode(), -1, 0, running.runningCause().parent, told)
+  },
+  once: () => {},
+  removeListener: () => {},
+  listenerCount: () => 0,
+})
+
+let made: typeof console | undefined
+
+/** A Node console that writes to the trace and measures simulated time. It is created on first use. */
+export const virtualConsole = (): typeof console => {
+  if (made !== undefined) return made
+  const stdout = sink("Info", process.stdout) as unknown as NodeJS.WritableStream
+  const stderr = sink("Error", process.stderr) as unknown as NodeJS.WritableStream
+  const virtual = new Console({ stdout, stderr, ignoreErrors: false, colorMode: false })
+  const since = new Map<string, number>()
+  const took = (label = "default") => `${label}: ${performance.now() - (since.get(label) ?? 0)} ms`
+  made = Object.assign(virtual, {
+    time: (label = "default") => void since.set(label, performance.now()),
+    timeLog: (label?: string, ...more: unknown[]) => virtual.log(took(label), ...more),
+    timeEnd: (label?: string) => virtual.log(took(label)),
+  })
+  return made
+}

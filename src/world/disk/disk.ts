@@ -1,0 +1,126 @@
+/**
+ * The simulated disk of a node, with its faults and its behaviour on power loss.
+ *
+ * Each incarnation of the node uses it through Effect's `FileSystem`. As on a real disk, a write is only buffered, and `File.sync`
+ * makes a file's contents durable. A file's name is durable only after its directory is opened ("r") and synced. The fault injector
+ * turns faults on and off.
+ */
+import type * as FileSystem from "effect/FileSystem"
+import { below, between } from "#sim"
+import type { PowerLoss } from "./page-cache.ts"
+import { Image } from "./image.ts"
+import type { DiskHost } from "./operations.ts"
+import { fileSystemOf } from "./file-system.ts"
+import { Slowness } from "../slowness.ts"
+import type { Range } from "../network/topology.ts"
+
+export type { PowerLoss } from "./page-cache.ts"
+
+/** The numbers of unsynced changes that a power loss lost, tore and kept, and the paths of the lost and torn ones. */
+export interface Losses {
+  readonly lost: number
+  readonly torn: number
+  readonly kept: number
+  readonly paths: readonly string[]
+}
+
+export class Disk {
+  readonly #sync: Range
+  #image = new Image()
+  #incarnation = 0
+  #stalled = false
+  #waiting: (() => void)[] = []
+
+  /** While true, syncs succeed but make nothing durable. The next normal sync covers the skipped changes. */
+  lying = false
+  /** While true, creating or growing a file fails. */
+  full = false
+  /** The slowdown of syncs. */
+  readonly slowness = new Slowness()
+  /** If true, the next write at a nonzero offset of a non-empty file lands at a lower offset. That write resets the flag. */
+  misdirecting = false
+
+  /** `sync` is the range of a sync's duration, in microseconds. */
+  constructor(options: { readonly sync: Range }) {
+    this.#sync = options.sync
+  }
+
+  /** Creates the file system for a new incarnation. Earlier file systems and their open files stop working. */
+  fileSystem(host: DiskHost): FileSystem.FileSystem {
+    this.#endLife()
+    const incarnation = this.#incarnation
+    return fileSystemOf(
+      {
+        faults: this,
+        image: this.#image,
+        alive: () => incarnation === this.#incarnation,
+        stalled: () => this.#stalled,
+        whenFree: (task) => this.#whenFree(task),
+        syncMicros: (die) => Math.round(between(die, ...this.#sync) * this.slowness.factor),
+      },
+      host,
+    )
+  }
+
+  /** Ends the current incarnation, and decides which unsynced changes survive. `random(n)` gives the bits for the n-th decision. */
+  powerLoss(mode: PowerLoss, die: (n: number) => number): Losses {
+    this.#endLife()
+    let asked = 0
+    const { lost, torn, kept, paths } = this.#image.powerLoss(mode, () => die(asked++))
+    return { lost, torn, kept, paths: [...paths] }
+  }
+
+  /** Erases the disk. Active faults remain. */
+  wipe(): void {
+    this.#endLife()
+    this.#image = new Image()
+  }
+
+  /** Blocks reads and syncs, including those in progress, until `unstall`. */
+  stall(): void {
+    this.#stalled = true
+  }
+
+  unstall(): void {
+    this.#stalled = false
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const task of waiting) this.#whenFree(task)
+  }
+
+  /** Flips one bit of a durable byte, and of its cached copy. */
+  rot(die: (n: number) => number): { readonly path: string; readonly offset: number } | undefined {
+    const files = this.#image.files("durable")
+    let bytes = 0
+    for (const inode of files.values()) bytes += inode.durableLength
+    let offset = below(die(0), bytes)
+    for (const [path, inode] of files) {
+      if (offset < inode.durableLength) {
+        inode.flip(offset, 1 << below(die(1), 8))
+        return { path, offset }
+      }
+      offset -= inode.durableLength
+    }
+    return undefined
+  }
+
+  /** The durable contents of each file, by path. */
+  durable(): ReadonlyMap<string, Uint8Array> {
+    return new Map([...this.#image.files("durable")].map(([path, inode]) => [path, inode.durable()]))
+  }
+
+  /** The contents of each file that a program would read now, by path. */
+  cached(): ReadonlyMap<string, Uint8Array> {
+    return new Map([...this.#image.files("cached")].map(([path, inode]) => [path, inode.cached()]))
+  }
+
+  #whenFree(task: () => void): void {
+    if (this.#stalled) this.#waiting.push(task)
+    else task()
+  }
+
+  #endLife(): void {
+    this.#incarnation++
+    this.#waiting = []
+  }
+}

@@ -1,0 +1,84 @@
+/** Path resolution and file metadata for the simulated disk. There are no links, so each file has one normalized path. */
+import * as ByteSize from "effect/ByteSize"
+import type * as FileSystem from "effect/FileSystem"
+import * as Option from "effect/Option"
+import { Inode, sectorBytes } from "./page-cache.ts"
+import { isDirectory, isRoot, notDirectory, notFound } from "./errors.ts"
+import { Directory, type DirectoryEntry, type Node } from "./image.ts"
+
+/** A resolved path. `node` is undefined if nothing exists there, and `parent` is undefined for the root. */
+export interface PathTarget {
+  readonly path: string
+  readonly parent: Directory | undefined
+  readonly name: string
+  readonly node: Node | undefined
+}
+
+/** The components of a path, with `.` and `..` resolved. A relative path starts at the root. */
+export const namesOf = (path: string): readonly string[] => {
+  const names: string[] = []
+  for (const name of path.split("/")) {
+    if (name === "..") names.pop()
+    else if (name !== "" && name !== ".") names.push(name)
+  }
+  return names
+}
+
+export const found = ({ node }: PathTarget): Node => {
+  if (node === undefined) throw notFound
+  return node
+}
+
+export const fileAt = (place: PathTarget): Inode => {
+  const node = found(place)
+  if (node instanceof Directory) throw isDirectory
+  return node
+}
+
+export const directoryAt = (place: PathTarget): Directory => {
+  const node = found(place)
+  if (node instanceof Inode) throw notDirectory
+  return node
+}
+
+export const entry = ({ path, parent, name, node }: PathTarget, after: Node | undefined): DirectoryEntry => {
+  if (parent === undefined) throw isRoot
+  return { directory: parent, name, path, before: node, after }
+}
+
+export const within = (
+  { path, name, node }: { path: string; name: string; node: Node | undefined },
+  parent: Directory,
+): PathTarget => ({
+  path: path === "/" ? `/${name}` : `${path}/${name}`,
+  parent,
+  name,
+  node,
+})
+
+const dateOf = (micros: number): Option.Option<Date> => Option.some(new Date(Math.floor(micros / 1000)))
+
+export const microsOf = (time: Date | number): number =>
+  typeof time === "number" ? time * 1_000_000 : time.getTime() * 1000
+
+export const typeOf = (node: Node): FileSystem.File.Type => (node instanceof Directory ? "Directory" : "File")
+
+export const infoOf = (node: Node): FileSystem.File.Info => {
+  const size = node instanceof Inode ? node.length : 0
+  return {
+    type: typeOf(node),
+    mtime: dateOf(node.modified),
+    atime: dateOf(node.accessed),
+    birthtime: dateOf(node.born),
+    dev: 1n,
+    ino: Option.some(BigInt(node.number)),
+    mode: node.mode,
+    nlink: Option.some(1n),
+    uid: Option.none(),
+    gid: Option.none(),
+    rdev: Option.none(),
+    size: ByteSize.bytes(size),
+    blksize: Option.some(ByteSize.bytes(sectorBytes)),
+    blocks: Option.some(BigInt(Math.ceil(size / sectorBytes))),
+  }
+}

@@ -1,0 +1,280 @@
+/** The fault injector: it applies each fault to nodes, disks, clocks or links at its start time, and undoes it at its end. */
+import { below, between, hashText, join, Kind, type Simulation, Stream } from "#sim"
+import type { Directory, Node } from "./node/directory.ts"
+import { endOf, type Fault, faultShape, nodesOf, plannedLength, strikesOneMessage } from "./fault.ts"
+import type { Machines } from "./node/lifecycle.ts"
+import type { Transport } from "./network/transport.ts"
+
+/** An active fault, with its position in injection order and the function that ends it. */
+interface InForce {
+  readonly id: string
+  readonly rank: number
+  readonly end: () => void
+}
+
+/**
+ * The order of events at one time: faults begin in injection order, then the recovery phase begins, then faults end. A fault that
+ * the user injects interactively is ordered as if it had been in the input from the start.
+ */
+const calmRank = 0x1000_0000
+const endRank = calmRank + 1
+
+const swizzleShare = 0.4
+
+export class Faults {
+  readonly #simulation: Simulation
+  readonly #directory: Directory
+  readonly #machines: Machines
+  readonly #transport: Transport
+  readonly #calmAt: number
+  /** The faults that have had an effect so far. */
+  readonly fired = new Set<Fault>()
+  /** The active faults, in order of their start. This is not a map, because two faults may share an id and end separately. */
+  readonly #inForce = new Set<InForce>()
+  #injected = 0
+  #begun = 0
+  #calm = false
+
+  /** `calmAt` is the start of the recovery phase in microseconds. Faults without a duration end then. */
+  constructor(simulation: Simulation, directory: Directory, machines: Machines, transport: Transport, calmAt: number) {
+    this.#simulation = simulation
+    this.#directory = directory
+    this.#machines = machines
+    this.#transport = transport
+    this.#calmAt = calmAt
+  }
+
+  /** Schedules a fault for its start time, or for now if that has passed. */
+  inject(fault: Fault): void {
+    const rank = this.#injected++
+    this.#simulation.ahead(fault.at, rank, () => this.#begin(fault, rank))
+  }
+
+  /** Ends the active faults with this id early, at `at` microseconds. Returns whether there are any. */
+  heal(id: string, at: number): boolean {
+    const found = [...this.#inForce].filter((each) => each.id === id)
+    for (const { rank, end } of found) this.#simulation.ahead(at, endRank + rank, end)
+    return found.length > 0
+  }
+
+  #begin(fault: Fault, rank: number): void {
+    if (this.#calm) return
+    const shape = faultShape(fault.kind)
+    const simulation = this.#simulation
+    const target = this.#directory.node(fault.target)
+    const number = ++this.#begun
+    const told = begun(fault)
+    const entry = simulation.trace.append(simulation.now, Kind.fault, 0, target?.index ?? -1, -1, number, -1, told)
+    const ends = this.#apply(fault, target, entry)
+    const end = () => {
+      if (!this.#inForce.delete(force)) return
+      if (!shape.instant) {
+        simulation.trace.append(simulation.now, Kind.heal, 0, target?.index ?? -1, -1, number, entry, told)
+      }
+      ends()
+    }
+    const force = { id: fault.id, rank, end }
+    this.#inForce.add(force)
+    if (strikesOneMessage(fault.kind)) {
+      // If the target message is being held, the fault applies now. Otherwise it stays active until the message is sent.
+      if (this.#transport.release(fault)) end()
+      return
+    }
+    const until = endOf(fault, this.#calmAt)
+    if (shape.instant) end()
+    else if (until < this.#calmAt) simulation.ahead(until, endRank + rank, end)
+  }
+
+  /** Applies a fault, and returns a function that undoes it. */
+  #apply(fault: Fault, node: Node | undefined, entry: number): () => void {
+    const nothing = () => {}
+    if (faultShape(fault.kind).family === "network" || fault.kind === "sever" || fault.kind === "degrade") {
+      return fault.kind === "swizzle" ? this.#swizzle(fault) : this.#activate(fault)
+    }
+    const value = fault.value ?? 0
+    const simulation = this.#simulation
+    if (fault.kind === "power") {
+      const hit = this.#directory.nodes.filter((each) => !each.client && each.region === fault.target)
+      if (hit.length > 0) this.fired.add(fault)
+      for (const each of hit) this.#machines.down(each, fault, entry)
+      return () => {
+        for (const each of hit) this.#machines.up(each)
+      }
+    }
+    if (fault.kind === "upgrade") return this.#upgrade(fault, entry)
+    if (node === undefined) return nothing
+    this.fired.add(fault)
+    const salt = join(join(simulation.seed, Stream.fault), hashText(fault.id))
+    switch (fault.kind) {
+      case "crash":
+        this.#machines.down(node, fault, entry)
+        return () => this.#machines.up(node)
+      case "bounce":
+        if (node.incarnation === undefined) {
+          this.fired.delete(fault)
+          return nothing
+        }
+        this.#machines.down(node, fault, entry)
+        return () => this.#machines.up(node)
+      case "wipe":
+        this.#machines.down(node, fault, entry)
+        node.disk.wipe()
+        node.replaced = true
+        return () => this.#machines.up(node)
+      case "stop":
+        this.#machines.stop(node, entry)
+        return () => this.#machines.up(node)
+      case "pause":
+        this.#machines.pause(node, entry)
+        return () => this.#machines.resume(node)
+      case "lie":
+        node.disk.lying = true
+        return () => {
+          node.disk.lying = false
+        }
+      case "rot": {
+        const spot = node.disk.rot((n) => join(salt, n))
+        if (spot === undefined) this.fired.delete(fault)
+        else {
+          simulation.trace.append(simulation.now, Kind.damage, 0, node.index, -1, spot.offset, entry, {
+            path: spot.path,
+            how: "rot",
+          })
+        }
+        return nothing
+      }
+      case "misdirect":
+        node.disk.misdirecting = true
+        return () => {
+          node.disk.misdirecting = false
+        }
+      case "full":
+        node.disk.full = true
+        return () => {
+          node.disk.full = false
+        }
+      case "slow":
+        return node.disk.slowness.add(value)
+      case "slow-cpu":
+        return node.slowness.add(value)
+      case "stall":
+        node.disk.stall()
+        return () => node.disk.unstall()
+      case "skew":
+        node.clock.offset += value
+        return () => {
+          node.clock.offset -= value
+        }
+      case "jump":
+        node.clock.offset += value
+        return nothing
+      case "drift":
+        node.clock.setDrift(simulation.now, node.clock.drift + value)
+        return () => node.clock.setDrift(simulation.now, node.clock.drift - value)
+      default:
+        return nothing
+    }
+  }
+
+  #activate(fault: Fault, clogged?: string): () => void {
+    const active = this.#transport.impose(fault, clogged)
+    return () => {
+      this.#transport.lift(active)
+      if (active.hits > 0) this.fired.add(fault)
+    }
+  }
+
+  /** Clogs the links of a random subset of nodes in a random order, and releases them in another. */
+  #swizzle(fault: Fault): () => void {
+    const simulation = this.#simulation
+    const start = simulation.now
+    const length = plannedLength(fault, this.#calmAt)
+    const salt = join(join(simulation.seed, Stream.fault), hashText(fault.id))
+    const servers = this.#directory.nodes.filter((node) => !node.client).map((node) => node.id)
+    const releases: (() => void)[] = []
+    let over = false
+    for (const id of nodesOf(fault.target, servers)) {
+      const die = join(salt, hashText(id))
+      if (below(die, 2) === 0) continue
+      const share = Math.floor(length * swizzleShare)
+      const from = start + between(join(die, 1), 0, share)
+      const until = start + length - between(join(die, 2), 0, share)
+      let release: (() => void) | undefined
+      simulation.at(from, () => {
+        if (!over) release = this.#activate(fault, id)
+      })
+      const settle = () => {
+        release?.()
+        release = undefined
+      }
+      simulation.at(until, settle)
+      releases.push(settle)
+    }
+    return () => {
+      over = true
+      for (const release of releases) release()
+    }
+  }
+
+  /** A rolling restart: stops and restarts the nodes one at a time. */
+  #upgrade(fault: Fault, entry: number): () => void {
+    const simulation = this.#simulation
+    const servers = this.#directory.nodes.filter((node) => !node.client).map((node) => node.id)
+    const nodes = nodesOf(fault.target, servers).flatMap((id) => this.#directory.node(id) ?? [])
+    const start = simulation.now
+    const slice = Math.floor(plannedLength(fault, this.#calmAt) / Math.max(1, nodes.length))
+    let over = false
+    let stopped: Node | undefined
+    const back = () => {
+      if (stopped !== undefined) this.#machines.up(stopped)
+      stopped = undefined
+    }
+    this.fired.add(fault)
+    nodes.forEach((node, nth) => {
+      simulation.at(start + nth * slice, () => {
+        back()
+        if (over) return
+        stopped = node
+        this.#machines.stop(node, entry)
+      })
+    })
+    return () => {
+      over = true
+      back()
+    }
+  }
+
+  /**
+   * Schedules the recovery phase at `at` microseconds. All faults end, the `core` nodes restart, and the other servers are shut
+   * down for good. If it is scheduled twice, only the earlier one takes effect.
+   */
+  calm(at: number, core: readonly string[], then = () => {}): void {
+    this.#simulation.ahead(at, calmRank, () => {
+      if (this.#calm) return
+      then()
+      const { trace, now } = this.#simulation
+      const entry = trace.append(now, Kind.calm, 0, -1, -1, 0, -1, { core })
+      for (const node of this.#directory.nodes) {
+        if (!node.client && !core.includes(node.id)) node.gone = true
+      }
+      for (const { end } of [...this.#inForce]) end()
+      this.#calm = true
+      for (const node of this.#directory.nodes) {
+        if (node.gone) this.#machines.crash(node, "lost", undefined, entry)
+      }
+    })
+  }
+}
+
+/**
+ * A fault as the trace records it. The keys have a fixed order, so the digest does not depend on the fault's source. The duration
+ * is omitted, so that ending a fault early does not change earlier entries.
+ */
+const begun = ({ id, kind, target, at, value, mode }: Fault): Fault => ({
+  id,
+  kind,
+  target,
+  at,
+  ...(value !== undefined && { value }),
+  ...(mode !== undefined && { mode }),
+})

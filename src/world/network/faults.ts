@@ -1,0 +1,196 @@
+/**
+ * The active network faults, and their effect on each message.
+ *
+ * Each random draw is keyed by both the message and the fault, so removing a fault does not change the draws of the others.
+ */
+import { between, chance, exponential, hashText, join, type Reason, Stream, tailed } from "#sim"
+import { type Fault, groupsOf, linkEnds, messageAim } from "../fault.ts"
+
+/** A node at one end of a link. */
+export interface LinkEnd {
+  readonly id: string
+  readonly region: string
+  /** The hash of the id, which keys random draws. */
+  readonly name: number
+}
+
+/** The combined effect of the active faults on a message. */
+export interface Delivery {
+  /** The reason why the message is lost, or `none`. */
+  lostTo: Reason
+  /** The fault that holds the message until the fault ends, if any. */
+  heldBy: ActiveFault | undefined
+  /** The extra latency, in microseconds. */
+  delay: number
+  /** Whether the message is duplicated. */
+  twice: boolean
+  /** Whether the message fails its checksum on arrival. */
+  corrupt: boolean
+}
+
+export interface ActiveFault {
+  readonly fault: Fault
+  readonly salt: number
+  readonly affects: (from: LinkEnd, to: LinkEnd) => boolean
+  /** The number of messages that the fault has affected. */
+  hits: number
+}
+
+/** Formats a message key as in the target of a `drop` fault. */
+export const formatMessageKey = (key: number): string => (key >>> 0).toString(16)
+
+const matches = (pattern: string, place: LinkEnd): boolean => pattern === "*" || pattern === place.id
+
+/** A predicate for the links that a network or region fault affects. For a swizzle, these are the links of the node `clogged`. */
+export const linksOf = (fault: Fault, clogged: string | undefined): ((from: LinkEnd, to: LinkEnd) => boolean) => {
+  switch (fault.kind) {
+    case "partition": {
+      const [left, right] = groupsOf(fault.target) ?? [[], []]
+      return (from, to) =>
+        (left.includes(from.id) && right.includes(to.id)) || (right.includes(from.id) && left.includes(to.id))
+    }
+    case "isolate":
+      // A node's messages to itself do not cross the network.
+      return (from, to) => (from.id === fault.target) !== (to.id === fault.target)
+    case "swizzle":
+      return (from, to) => (from.id === clogged) !== (to.id === clogged)
+    case "sever":
+    case "degrade":
+      return (from, to) => (from.region === fault.target) !== (to.region === fault.target)
+    case "drop":
+    case "late":
+    case "twice": {
+      const aim = messageAim(fault.target)
+      return (from, to) => aim !== undefined && matches(aim.from, from) && matches(aim.to, to)
+    }
+    default: {
+      const ends = linkEnds(fault.target)
+      return (from, to) => ends !== undefined && matches(ends[0], from) && matches(ends[1], to)
+    }
+  }
+}
+
+const severing: Partial<Record<Fault["kind"], Reason>> = {
+  cut: "cut",
+  partition: "partitioned",
+  isolate: "isolated",
+  sever: "region cut",
+}
+
+/** The extra delay that a latency fault adds to a message, in microseconds. */
+const lateness = (fault: Fault, die: number, pair: number): number => {
+  const value = fault.value ?? 0
+  switch (fault.mode) {
+    case "uniform":
+      return between(die, 0, value)
+    case "exponential":
+      return exponential(die, value)
+    case "tailed":
+      return tailed(die, value)
+    case "pair":
+      return between(pair, 0, value)
+    default:
+      return value
+  }
+}
+
+export class NetworkFaults {
+  readonly #seed: number
+  readonly #active: ActiveFault[] = []
+
+  constructor(seed: number) {
+    this.#seed = seed
+  }
+
+  /** Whether no fault is active, in which case the transport skips `deliveryOf`. */
+  get isEmpty(): boolean {
+    return this.#active.length === 0
+  }
+
+  /** Activates a fault. For a swizzle, `node` is the node to clog. */
+  add(fault: Fault, node?: string): ActiveFault {
+    const active: ActiveFault = { fault, salt: hashText(fault.id), affects: linksOf(fault, node), hits: 0 }
+    this.#active.push(active)
+    return active
+  }
+
+  remove(active: ActiveFault): void {
+    const index = this.#active.indexOf(active)
+    if (index >= 0) this.#active.splice(index, 1)
+  }
+
+  /** Applies the active faults to the message with this key. `normalLatency` is its maximum latency without faults, in microseconds. */
+  deliveryOf(from: LinkEnd, to: LinkEnd, key: number, usual: number): Delivery {
+    const delivery: Delivery = { lostTo: "none", heldBy: undefined, delay: 0, twice: false, corrupt: false }
+    /** A fault that targets this very message overrides any clog. */
+    let isDecided = false
+    for (const active of this.#active) {
+      if (!active.affects(from, to)) continue
+      const { fault } = active
+      const die = join(key, active.salt)
+      const value = fault.value ?? 0
+      switch (fault.kind) {
+        case "loss":
+          if (!chance(join(die, Stream.loss), value)) continue
+          delivery.lostTo = "lost"
+          break
+        case "drop":
+          if (formatMessageKey(key) !== messageAim(fault.target)?.key) continue
+          delivery.lostTo = "dropped by hand"
+          break
+        case "late":
+        case "twice":
+          if (formatMessageKey(key) !== messageAim(fault.target)?.key) continue
+          isDecided = true
+          if (fault.kind === "late") delivery.delay += value
+          else delivery.twice = true
+          break
+        case "corrupt":
+          if (!chance(join(die, Stream.corrupt), value)) continue
+          delivery.corrupt = true
+          break
+        case "duplicate":
+          if (!chance(join(die, Stream.duplicate), value)) continue
+          delivery.twice = true
+          break
+        case "reorder":
+          if (!chance(join(die, Stream.reorder), value)) continue
+          delivery.delay += between(join(die, Stream.latency), usual, usual * 10)
+          break
+        case "latency":
+          delivery.delay += lateness(fault, join(die, Stream.latency), this.#pair(from, to, active))
+          break
+        case "degrade":
+          delivery.delay += value
+          break
+        case "clog":
+        case "swizzle":
+          delivery.heldBy ??= active
+          break
+        default:
+          delivery.lostTo = severing[fault.kind] ?? "none"
+      }
+      active.hits++
+      if (delivery.lostTo !== "none") return delivery
+    }
+    if (isDecided) delivery.heldBy = undefined
+    return delivery
+  }
+
+  /** Random bits that are fixed for a fault and a directed pair of nodes. */
+  #pair(from: LinkEnd, to: LinkEnd, { salt }: ActiveFault): number {
+    return join(join(this.#seed, join(from.name, to.name)), salt)
+  }
+
+  /** The reason why a link that is now down drops a message in flight, or `none`. */
+  intercepts(from: LinkEnd, to: LinkEnd): Reason {
+    for (const active of this.#active) {
+      const reason = severing[active.fault.kind]
+      if (reason !== undefined && active.affects(from, to)) {
+        active.hits++
+        return reason
+      }
+    }
+    return "none"
+  }
+}

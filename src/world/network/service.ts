@@ -1,0 +1,89 @@
+/** The `Network` service of a node: datagrams, and calls with a timeout. Messages are immutable plain data. */
+import * as Context from "effect/Context"
+import * as Data from "effect/Data"
+import type * as Effect from "effect/Effect"
+import type * as Exit from "effect/Exit"
+import type * as FileSystem from "effect/FileSystem"
+import type { Facts } from "../node/services.ts"
+import type { Processor } from "../processor.ts"
+import type { Tracer } from "../tracer.ts"
+
+/** No response arrived within `millis` milliseconds. The request may or may not have been executed. */
+export class CallTimeout extends Data.TaggedError("CallTimeout")<{ readonly to: string; readonly millis: number }> {
+  override get message(): string {
+    return `no answer from ${this.to} within ${this.millis} ms`
+  }
+}
+
+/** The services that every node provides, in addition to Effect's `Clock` and `Random`. */
+export type Hardware = Network | FileSystem.FileSystem | Facts | Processor
+
+/**
+ * Handles a message, and returns the response, or undefined for none. `operation` is the id of the client operation that caused the
+ * message, or empty. Each message gets its own fiber, unless the handler returns an `Exit`.
+ */
+export type Handler<E = never> = (
+  message: unknown,
+  from: string,
+  operation: string,
+) => Effect.Effect<unknown, E, Hardware>
+
+/** Maps a handler's exit to the response. It can turn a failure into an error response, or into no response (`undefined`). */
+export type Conclude = (ended: Exit.Exit<unknown, unknown>, message: unknown) => Exit.Exit<unknown>
+
+/**
+ * A connection to the current incarnation of a node. Messages arrive once and in order, unless either side crashes. A crash is not
+ * signalled, so the caller needs a `timeout`, in milliseconds.
+ */
+export interface Exchange {
+  readonly send: (message: unknown) => void
+  /** Whether all sent messages have arrived, as TCP acknowledgements would show. */
+  readonly hasArrived: () => boolean
+  readonly ask: (message: unknown, timeout: number, resume: (answer: Exit.Exit<unknown, CallTimeout>) => void) => void
+  /** Closes the connection with a final message. If no message has arrived yet, all of them are dropped instead. */
+  readonly giveUp: (message: unknown) => void
+}
+
+export class Network extends Context.Service<
+  Network,
+  {
+    /** The id of this node. */
+    readonly self: string
+    /**
+     * State that libraries keep for this incarnation, under their own keys. A global `WeakMap` would delay garbage collection of
+     * whole runs.
+     */
+    readonly memory: Map<object, unknown>
+    /** Sends a datagram, without waiting or acknowledgement. Like the other methods, it dies if the node `to` does not exist. */
+    readonly send: (to: string, message: unknown) => Effect.Effect<void>
+    /** Like `send`, but synchronous, so that a handler that neither waits nor fails needs no fiber. */
+    readonly sendUnsafe: (to: string, message: unknown) => void
+    /** Sends a request and waits for its response. Fails with `CallTimeout` after `timeout` milliseconds. */
+    readonly call: (
+      to: string,
+      message: unknown,
+      options: { readonly timeout: number },
+    ) => Effect.Effect<unknown, CallTimeout>
+    /**
+     * The callback form of `call`, for RPC libraries. It sends under the running fiber's cause, and passes the outcome to `resume`.
+     * `ordered` requests share one connection per pair of nodes.
+     */
+    readonly ask: (
+      to: string,
+      message: unknown,
+      options: { readonly timeout: number; readonly ordered: boolean },
+      resume: (answer: Exit.Exit<unknown, CallTimeout>) => void,
+    ) => void
+    /** Opens a connection to a node. */
+    readonly open: (to: string) => Exchange
+    /** Installs a tracer for this node's messages. */
+    readonly trace: (tracer: Tracer) => void
+    /** Whether this node handles messages. */
+    readonly isServing: () => boolean
+    /** Handles messages from now on. A second call replaces the handler. */
+    readonly serve: {
+      (handler: Handler): Effect.Effect<void>
+      (handler: Handler<unknown>, conclude: Conclude): Effect.Effect<void>
+    }
+  }
+>()("snowglobe/Network") {}

@@ -1,0 +1,128 @@
+/** The lifecycle of nodes: boot, crash, clean stop, pause, and restart after a failure. */
+import { Cause as Account, hashText, join, Kind, Stream } from "#sim"
+import type { Node } from "./directory.ts"
+import { type Fault, faultShape } from "../fault.ts"
+import { Incarnation, type Surroundings } from "./incarnation.ts"
+import type { Transport } from "../network/transport.ts"
+
+/** The grace period of a clean stop, in microseconds. After it, the process is killed. */
+const graceMicros = 1_000_000
+/** The delay before a failed program is restarted, in microseconds. */
+const restartMicros = 1_000_000
+
+export class Machines {
+  readonly #world: Surroundings
+  readonly #transport: Transport
+
+  constructor(world: Surroundings, transport: Transport) {
+    this.#world = world
+    this.#transport = transport
+  }
+
+  /** Starts a node's program, unless it is already running or the node is shut down for good. */
+  boot(node: Node): void {
+    if (node.incarnation !== undefined || node.gone) return
+    const { simulation } = this.#world
+    const entry = this.#note(Kind.boot, node, node.incarnations, -1)
+    const incarnation = new Incarnation(this.#world, node)
+    node.incarnation = incarnation
+    node.bootedAt = simulation.now
+    const bootstrap = node.incarnations === 0
+    const cause = new Account(join(join(node.name, hashText("boot")), node.incarnations), entry)
+    node.incarnations++
+    if (node.pauses > 0) incarnation.process.pause()
+    simulation.runAs(incarnation.process, () => {
+      const fiber = incarnation.run(node.program(bootstrap, node.replaced), cause)
+      node.main = fiber
+      this.#world.watch(fiber, node, "program")
+      fiber.addObserver((exit) => {
+        if (exit._tag === "Failure" && incarnation.alive) this.#world.failed(node, exit.cause)
+      })
+    })
+  }
+
+  /** Crashes a node with a power loss. `mode` is the `PowerLoss` that decides which unsynced changes survive. */
+  crash(node: Node, mode: string, fault: Fault | undefined, cause: number): void {
+    const { incarnation } = node
+    if (incarnation === undefined) return
+    incarnation.drop()
+    node.incarnation = undefined
+    node.main = undefined
+    const salt = join(join(this.#world.simulation.seed, Stream.disk), join(hashText(fault?.id ?? "calm"), node.name))
+    const loss = node.disk.powerLoss(mode as "lost", (n) => join(salt, n))
+    this.#note(Kind.crash, node, node.incarnations - 1, cause, loss)
+    this.#transport.turnAway(incarnation)
+  }
+
+  /** Crashes a node, and keeps it down until there is a matching call of `up`. */
+  down(node: Node, fault: Fault, cause: number): void {
+    node.downs++
+    this.crash(node, fault.mode ?? faultShape(fault.kind).modes[0] ?? "lost", fault, cause)
+  }
+
+  up(node: Node): void {
+    node.downs--
+    if (node.downs === 0) this.boot(node)
+  }
+
+  /** Stops a node cleanly: interrupts its program, and kills it if it is still running after the grace period. */
+  stop(node: Node, cause: number): void {
+    node.downs++
+    const { incarnation, main } = node
+    if (incarnation === undefined || main === undefined) return
+    const { simulation } = this.#world
+    this.#note(Kind.stop, node, node.incarnations - 1, cause)
+    const finish = () => {
+      if (node.incarnation !== incarnation) return
+      this.#exit(node, incarnation, cause)
+      if (node.downs === 0) this.boot(node)
+    }
+    simulation.runAs(incarnation.process, () => {
+      main.addObserver(finish)
+      main.interruptUnsafe()
+    })
+    simulation.at(simulation.now + graceMicros, finish)
+  }
+
+  /** Ends a process without a power loss, so the operating system writes back the page cache. */
+  #exit(node: Node, incarnation: Incarnation, cause: number): void {
+    incarnation.drop()
+    node.incarnation = undefined
+    node.main = undefined
+    node.disk.powerLoss("kept", () => 0)
+    this.#note(Kind.stopped, node, node.incarnations - 1, cause)
+    this.#transport.turnAway(incarnation)
+  }
+
+  /** Pauses a node until there is a matching call of `resume`. */
+  pause(node: Node, cause: number): void {
+    if (node.pauses++ === 0 && node.incarnation !== undefined) {
+      node.incarnation.process.pause()
+      this.#note(Kind.pause, node, 0, cause)
+    }
+  }
+
+  resume(node: Node): void {
+    node.pauses--
+    if (node.pauses === 0 && node.incarnation !== undefined) {
+      this.#note(Kind.resume, node, 0, -1)
+      node.incarnation.process.resume()
+    }
+  }
+
+  #note(kind: Kind, node: Node, life: number, cause: number, value?: unknown): number {
+    const { trace, now } = this.#world.simulation
+    const detail = kind === Kind.boot ? Math.min(life, 0xffff) : 0
+    return trace.append(now, kind, detail, node.index, -1, life, cause, value)
+  }
+
+  /** Ends a program that failed, and restarts it after a delay. `entry` is the trace entry that records the failure. */
+  restart(node: Node, entry: number): void {
+    const { incarnation } = node
+    if (incarnation === undefined) return
+    const { simulation } = this.#world
+    this.#exit(node, incarnation, entry)
+    node.downs++
+    simulation.at(simulation.now + restartMicros, () => this.up(node))
+  }
+}
