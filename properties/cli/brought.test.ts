@@ -66,7 +66,7 @@ describe("a system that somebody brings along", () => {
   it("is told where two runs part, if something outlives them", async () => {
     const { out } = await ask("run", "tally/storm", ...load)
     expect(squeezed(out)).toMatch(
-      /two runs of this input diverge at [\d.]+ ms, with .*: `answered` \(brought\.ts:\d+\) is defined outside the nodes/,
+      /two runs of this input diverge at [\d.]+ ms, with .*: `answered` \(user-systems\.ts:\d+\) is defined outside the nodes/,
     )
   })
 

@@ -4,8 +4,8 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { pictureOf } from "../../src/export/svg/svg.ts"
 import { shapeOf } from "../../src/export/svg/glyphs.ts"
+import { pictureOf } from "../../src/export/svg/svg.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { glyphs, heights } from "../../src/ui/terminal/glyphs.ts"
 import { type Style, style } from "../../src/ui/terminal/theme.ts"

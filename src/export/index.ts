@@ -3,14 +3,13 @@ import * as Result from "effect/Result"
 import { lessons } from "#lessons"
 import { Film } from "#ui/stage"
 import { diagramOf } from "./mermaid.ts"
-import { movingPicture } from "./svg/film.ts"
-import { lessonPageOf, type Teaching } from "./page/lesson-page.ts"
 import { scriptFor } from "./page/bundle.ts"
-import { pageOf } from "./page/story-page.ts"
-import type { Shared, Told } from "./told.ts"
+import { lessonPageOf, pageOf, type Teaching } from "./page/html.ts"
+import type { Shared, Told } from "./summary.ts"
+import { movingPicture } from "./svg/film.ts"
 
+export type { Teaching } from "./page/html.ts"
 export { contentsOf, type Written } from "./page/site-index.ts"
-export type { Teaching } from "./page/lesson-page.ts"
 export { type Frame, pictureOf } from "./svg/svg.ts"
 
 type Form = (told: Told) => Result.Result<string, string> | Promise<Result.Result<string, string>>

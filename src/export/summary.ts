@@ -1,5 +1,5 @@
 /** A run to export, and its summary in text (verdict, design and steps) for captions, screen readers, printing and search. */
-import { type Input, inPart, type Scenario } from "#run"
+import { type Input, inPart, type RunResult, type Scenario } from "#run"
 import type { Film } from "#ui/stage"
 import { escaped } from "./svg/cells.ts"
 
@@ -46,3 +46,19 @@ export const stepsOf = ({ playback, cast }: Pick<Film, "playback" | "cast">): st
       return `<li${isBad ? ' class="bad"' : ""}><a href="#step${nth + 1}" data-step="${nth}"><time>${sayInstant(at)}</time> ${escaped(words)}</a>${where}</li>`
     })
     .join("")
+
+/** A run to export. */
+export interface Shared {
+  readonly result: RunResult
+  /** The violated invariant and its report, if there is a violation. */
+  readonly broken?: { readonly invariant: string; readonly report: readonly string[] }
+  /** The files that the command line needs as `--load` to replay the run. */
+  readonly load: readonly string[]
+  /** The link to the index page, if the page is part of a site. */
+  readonly home?: string
+}
+
+/** A run to export, with its film. */
+export interface Told extends Shared {
+  readonly film: Film
+}

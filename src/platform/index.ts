@@ -8,8 +8,8 @@ import { layerHttpServer } from "./http-server.ts"
 
 export { httpClient } from "./http-client.ts"
 export { socket, socketServer } from "./socket.ts"
-export { sqlite } from "./sqlite/database.ts"
 export { sqliteClient, sqliteServer } from "./sqlite/client-server.ts"
+export { sqlite } from "./sqlite/database.ts"
 
 /** Disables compression, because Node compresses on its thread pool, and a simulation cannot wait for that. */
 const platform = Layer.effect(

@@ -1,15 +1,16 @@
 /** The simulation kernel: virtual time, seeded randomness, scheduling and the trace. It knows nothing of nodes or networks. */
-export { Cause, CurrentCause, causeOf, named, uncaused, withCause } from "./cause.ts"
-export { NodeClock } from "./clock-and-random.ts"
-export { below, between, chance, draw, exponential, hashText, join, mix, Stream, tailed } from "./prng.ts"
-export { epochMillis, HardwareClock } from "./hardware-clock.ts"
-export { closed, closedGlobals } from "./sandbox/node-builtins.ts"
+
 export { callingFile, placeDuring, placeIn, toldWithPlace, traced, withoutStack } from "./call-site.ts"
+export { Cause, CurrentCause, causeOf, named, uncaused, withCause } from "./cause.ts"
+export { NodeClock, NodeRandom } from "./clock-and-random.ts"
+export { epochMillis, HardwareClock } from "./hardware-clock.ts"
+export { below, between, chance, draw, exponential, hashText, join, mix, Stream, tailed } from "./prng.ts"
+export { closed, closedGlobals } from "./sandbox/node-builtins.ts"
 export { inBatch, numberRequests, outsideGlass, wrapPlatform } from "./sandbox/patch-globals.ts"
-export { dicePerFiber, Process, type Strategy, strategies } from "./scheduler.ts"
 export { mayWaitAgain, outsidePromises } from "./sandbox/promises.ts"
-export { NodeRandom } from "./random.ts"
 export type { Escape } from "./sandbox/sandbox.ts"
+export { sayValue } from "./sandbox/virtual-globals.ts"
+export { dicePerFiber, Process, type Strategy, strategies } from "./scheduler.ts"
 export { type Outcome, Simulation, type SimulationOptions } from "./simulation.ts"
 export { type Callback, Timeline, Timer } from "./timeline.ts"
 export {
@@ -24,4 +25,3 @@ export {
   reasons,
   Trace,
 } from "./trace.ts"
-export { sayValue } from "./sandbox/virtual-globals.ts"

@@ -1,9 +1,9 @@
 /** The fault injector: it applies each fault to nodes, disks, clocks or links at its start time, and undoes it at its end. */
 import { below, between, hashText, join, Kind, type Simulation, Stream } from "#sim"
-import type { Directory, Node } from "./node/directory.ts"
 import { endOf, type Fault, faultShape, nodesOf, plannedLength, strikesOneMessage } from "./fault.ts"
-import type { Machines } from "./node/lifecycle.ts"
 import type { Transport } from "./network/transport.ts"
+import type { Directory, Node } from "./node/directory.ts"
+import type { Machines } from "./node/lifecycle.ts"
 
 /** An active fault, with its position in injection order and the function that ends it. */
 interface InForce {

@@ -1,9 +1,13 @@
 /** Generates the HTML page of a run or a lesson: one file that includes the simulator, and is readable without JavaScript. */
-import type { Film, Shot } from "#ui/stage"
+
+import { gzipSync } from "node:zlib"
+import { type Lesson, lettersOf, nameOf, type Played, type Question, shared, tellLesson } from "#lessons"
+import { parseTime, replayCommand, withLoaded } from "#run"
+import { Film, type Shot } from "#ui/stage"
+import { designOf, lookOf, stepsOf, type Told, verdictMarks, verdictOf } from "../summary.ts"
 import { escaped } from "../svg/cells.ts"
-import { packed } from "./packed.ts"
-import { pictured, sizeOf, viewBox } from "./picture.ts"
-import { inScript, type Sent } from "./embedded-run.ts"
+import { pictured, sizeOf, viewBox } from "../svg/film.ts"
+import { inScript, type Sent, shortened } from "./embedded-run.ts"
 import { pageStyle } from "./style.ts"
 
 const columns = 114
@@ -30,7 +34,7 @@ interface Contents {
   readonly home?: string | undefined
 }
 
-export const written = (page: Contents): string => `<!doctype html>
+const written = (page: Contents): string => `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}"><meta name="viewport" content="width=device-width,initial-scale=1">
 <title>${escaped(page.title)}</title>
 <meta name="description" content="${page.verdict}">
@@ -61,12 +65,109 @@ ${packed(page.script)}
 </body></html>
 `
 
-export const drawing = (film: Film, shot: Shot, label: string): string => {
+const drawing = (film: Film, shot: Shot, label: string): string => {
   const size = sizeOf(film, columns)
   const [standing, moving] = pictured(film, shot, size)
   return `<svg role="img" aria-label="${label}" viewBox="${viewBox(size)}"><g>${standing}</g><g>${moving}</g></svg>`
 }
 
 /** A collapsed section of preformatted text. */
-export const details = (summary: string, lines: readonly string[]): string =>
+const details = (summary: string, lines: readonly string[]): string =>
   `<details class="sent"><summary>${summary}</summary><pre tabindex="0">${escaped(lines.join("\n"))}</pre></details>`
+
+/** A question as static HTML, for printing and for browsers without JavaScript. */
+const sheetOf = ({ asks, answers }: Question): string =>
+  `<h2>${nameOf("predict")}</h2><p class="strong">${escaped(asks)}</p><ol type="a">${lettersOf(answers)
+    .map((_, nth) => `<li>${escaped(answers[nth]?.says ?? "")}</li>`)
+    .join("")}</ol>`
+
+/** A lesson to export as a page. */
+export interface Teaching {
+  readonly lesson: Lesson
+  readonly number: number
+  readonly played: Played
+  /** The files that the command line needs as `--load` for this lesson. */
+  readonly load: readonly string[]
+  /** Links to the index page and to the next lesson, if the page is part of a site. */
+  readonly home?: string
+  readonly next?: string | undefined
+}
+
+/** The page of a lesson. It reveals nothing beyond the question until the student answers. */
+export const lessonPageOf = ({ lesson, number, played, load, home, next }: Teaching, script: string): string => {
+  const { title, scene, invariant, questions } = lesson
+  const { scenario, input } = played.input(lesson, {})
+  const at = Math.max(0, (parseTime(questions[0]?.at ?? "") ?? 0) - 1)
+  const film = new Film(scenario, input, { from: at, about: [invariant] })
+  while (film.now < at && film.result === undefined) film.make(1000)
+  return written({
+    title: `${title} · a lesson`,
+    about: `Lesson ${number} · ${escaped(scenario.name)}`,
+    heading: escaped(title),
+    look: "plain",
+    verdict: escaped(scene),
+    caption: "",
+    picture: drawing(film, { at, rate: 1 }, "The run is paused just before the event that the question is about."),
+    lesson: questions.map(sheetOf).join(""),
+    steps: "",
+    command: withLoaded(shared(number, {}), load),
+    more: details("Full lesson text, with answers", [...tellLesson(played, number, lesson)].flat()),
+    sent: { input: shortened(scenario, input), from: at, about: [invariant], load, lesson: { title, number, next } },
+    script,
+    home,
+  })
+}
+
+/** The Base85 alphabet starts at this character code. Its 21st character, `<`, is special in HTML, so `}` replaces it. */
+const first = 40
+const [bracket, instead] = ["<", "}"]
+
+const digits = (word: number): string =>
+  String.fromCharCode(...[85 ** 4, 85 ** 3, 85 ** 2, 85, 1].map((unit) => first + (Math.floor(word / unit) % 85)))
+
+/**
+ * Returns an element with the gzipped script, and a script that unpacks and runs it. Base85 encodes 4 bytes as 5 characters, which
+ * is 1/16 shorter than base64.
+ */
+const packed = (script: string): string => {
+  const bytes = gzipSync(script, { level: 9 })
+  const padded = Buffer.concat([bytes, Buffer.alloc(3)])
+  let text = ""
+  for (let at = 0; at < bytes.length; at += 4) text += digits(padded.readUInt32BE(at))
+  return `<script type="text/plain" id="code" data-size="${bytes.length}">${text.replaceAll(bracket, instead)}</script>
+<script>${start}</script>`
+}
+
+const start = `(async()=>{const e=document.getElementById("code"),t=e.textContent,b=new Uint8Array(t.length/5*4);for(let i=0,o=0;i<t.length;){let v=0;for(let n=0;n<5;n++){const c=t.charCodeAt(i++);v=v*85+(c===125?20:c-40)}for(const u of[16777216,65536,256,1])b[o++]=v/u&255}const s=document.createElement("script");s.textContent=await new Response(new Blob([b.subarray(0,e.dataset.size)]).stream().pipeThrough(new DecompressionStream("gzip"))).text();document.head.append(s)})()`
+
+const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1).replace(/\.$/, "")}.`
+
+/** The page of a run: its verdict, the steps that led to it, and the simulator to replay and change it. */
+export const pageOf = ({ film, result, load, home, broken: shared }: Told, script: string): string => {
+  const { broken } = film
+  const { scenario, input } = result
+  const look = lookOf(film)
+  const mark = verdictMarks[look]
+  const verdict = escaped(verdictOf(film) ?? "")
+  const command = replayCommand(result)
+  return written({
+    title: `${mark} ${broken?.name ?? ""} · ${scenario.name}`,
+    about: escaped(broken === undefined ? scenario.name : `${scenario.name}: ${scenario.summary}`),
+    heading: escaped(broken?.description ?? sentence(scenario.summary)),
+    look,
+    verdict,
+    caption: escaped(`${mark} ${designOf(scenario, input)}`),
+    picture: drawing(film, film.shot(film.frames.count - 1), verdict),
+    steps: stepsOf(film),
+    command: command === undefined ? "This run is too long for a replay command." : withLoaded(command, load),
+    more: shared === undefined ? "" : details("Full report", shared.report),
+    sent: {
+      input: shortened(scenario, input),
+      from: film.opening,
+      about: broken === undefined ? scenario.about : [broken.name],
+      load,
+    },
+    script,
+    home,
+  })
+}

@@ -1,10 +1,9 @@
 /** The browser entry point of an exported page. The page's script calls it with the bundled scenarios and lessons. */
 import { type Lesson, Played } from "#lessons"
 import type { Scenario } from "#run"
-import { element } from "./elements.ts"
-import { Learner } from "./lesson.ts"
-import { Reader } from "./viewer.ts"
 import { inputOf, type Sent } from "./embedded-run.ts"
+import { Learner } from "./lesson.ts"
+import { element, Reader } from "./viewer.ts"
 
 const opened = (scenarios: readonly Scenario[]) => {
   const sent: Sent = JSON.parse(element("story").textContent ?? "")

@@ -1,12 +1,25 @@
 /// <reference lib="dom" />
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
-import { type Lesson, type Notes, noNotes, type Played, shared, Tutor } from "#lessons"
+import {
+  type Display,
+  type Fate,
+  type Hint,
+  type Lesson,
+  type Line,
+  type Notes,
+  nameOf,
+  noNotes,
+  type Playable,
+  type Played,
+  type Step,
+  shared,
+  Tutor,
+} from "#lessons"
 import { withLoaded } from "#run"
-import { PageStage } from "./display.ts"
-import { element } from "./elements.ts"
-import { panel, panelOf } from "./panel.ts"
-import type { Reader } from "./viewer.ts"
+import type { Family } from "#world"
+import { escaped } from "../svg/cells.ts"
 import type { Taught } from "./embedded-run.ts"
+import { element, type Reader } from "./viewer.ts"
 
 interface Given {
   readonly lesson: Lesson
@@ -93,5 +106,100 @@ export class Learner {
       },
       { capture: true },
     )
+  }
+}
+
+/** Playback starts this many microseconds before the time of interest, to show what led to it. */
+const before = 250_000
+
+/** The instructions for injecting a fault of this family with the page's controls. */
+const strikes = (family: Family | undefined): string => {
+  if (family === "network") return "Isolate a node, or type a link fault such as latency:n1->n2=100ms@1s+2s."
+  if (family === "node") return "Crash or pause a node, or type a fault such as crash:n1@1s+500."
+  return "Crash, pause or isolate a node, or type a fault such as isolate:n1@1s+500."
+}
+
+/** Adapts the viewer to the display interface that the tutor drives. */
+class PageStage implements Display {
+  readonly #reader: Reader
+  readonly #invariant: string
+  readonly #line: string
+
+  /** `invariant` is the lesson's invariant. `line` is the terminal command that the page shows while a run is paused. */
+  constructor(reader: Reader, invariant: string, line: string) {
+    this.#reader = reader
+    this.#invariant = invariant
+    this.#line = line
+  }
+
+  show(playable: Playable, at: number, plays = false): void {
+    const from = Math.max(0, at - before)
+    const held = plays ? {} : { until: at, line: this.#line }
+    this.#reader.show({ ...playable, from, about: [this.#invariant], isSecret: true, ...held })
+  }
+
+  showBreak(playable: Playable, { invariant, at }: NonNullable<Fate["broken"]>): void {
+    this.#reader.show({ ...playable, from: Math.max(0, at - before), about: [invariant], isSecret: true })
+  }
+
+  turn(isPlaying: boolean): void {
+    this.#reader.turn(isPlaying)
+  }
+
+  get isBroken(): boolean {
+    return this.#reader.seen.broken !== undefined
+  }
+
+  get isOver(): boolean {
+    return this.#reader.seen.isOver
+  }
+
+  get head(): number {
+    return this.#reader.seen.at
+  }
+
+  get breaks(): number {
+    return this.isBroken ? 1 : 0
+  }
+
+  /** The faults as of the displayed time. Future faults and future end times are hidden, although the page knows them. */
+  get faults() {
+    const { faults, at: now } = this.#reader.seen
+    return faults.flatMap(({ for: lasting, ...fault }) => {
+      if (fault.at > now) return []
+      return lasting === undefined || fault.at + lasting > now ? fault : { ...fault, for: lasting }
+    })
+  }
+
+  strikes(family: Family | undefined) {
+    return { says: strikes(family), hints: [] }
+  }
+}
+
+const button = (key: string, says: string, isChosen = false): string =>
+  `<button data-key="${key}" aria-keyshortcuts="${key}"${isChosen ? ' aria-pressed="true"' : ""}><kbd aria-hidden="true">${key}</kbd>${escaped(says)}</button>`
+
+const isKey = (lead: string): boolean => /^[a-z]$/.test(lead)
+
+const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1)}`
+
+const paragraph = ({ lead, words, look = "plain" }: Line): string =>
+  `<p class="${look}">${lead === undefined ? "" : `<b${/^\w+$/.test(lead) ? ' class="dim"' : ""}>${escaped(lead)}</b> `}${escaped(words)}</p>`
+
+/** The panel's containers. They are never replaced, because a screen reader only announces changes to an existing live region. */
+const panel = `<h2 id="step"></h2><div id="says" role="status"></div><div id="options" class="bar"></div><div id="keys" class="bar"></div>`
+
+/** The HTML of each container, by id. A line that starts with a letter becomes an answer button. */
+const panelOf = (step: Step, lines: readonly Line[], hints: readonly Hint[]) => {
+  const options = lines.filter(({ lead = "" }) => isKey(lead))
+  const keys = hints.filter(({ keys }) => /^(\w|\?|space|enter)$/.test(keys))
+  return {
+    step: nameOf(step),
+    says: lines
+      .filter((line) => line.words !== "" && !options.includes(line))
+      .map(paragraph)
+      .join(""),
+    options: options.map(({ lead = "", words, look }) => button(lead, words, look === "ok")).join(""),
+    keys: keys.map(({ keys, label }) => button(keys, sentence(label))).join(""),
   }
 }

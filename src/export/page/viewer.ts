@@ -3,12 +3,11 @@
 import * as Result from "effect/Result"
 import { applyDesign, formatTime, type Input, inPart, replayCommand, type Scenario, withFaults, withLoaded } from "#run"
 import { Film } from "#ui/stage"
-import { escaped } from "../svg/cells.ts"
-import { element, elementOf } from "./elements.ts"
-import { pictured, sizeOf, viewBox } from "./picture.ts"
-import { Player, type Where } from "./player.ts"
-import { inScript, type Sent, shortened } from "./embedded-run.ts"
 import { designOf, lookOf, sayInstant, stepsOf, verdictMarks, verdictOf } from "../summary.ts"
+import { escaped } from "../svg/cells.ts"
+import { pictured, sizeOf, viewBox } from "../svg/film.ts"
+import { inScript, type Sent, shortened } from "./embedded-run.ts"
+import { Player, type Where } from "./player.ts"
 
 /** The minimum width of a column in pixels, and the limits on a figure's number of columns. */
 const leastColumn = 8.2
@@ -434,3 +433,12 @@ export class Reader {
     addEventListener("afterprint", () => this.#player.go(seen))
   }
 }
+
+/** Finds an element by id. Throws if it is missing or is not an instance of `kind`. */
+export const elementOf = <A extends HTMLElement>(kind: new () => A, id: string): A => {
+  const found = document.getElementById(id)
+  if (found instanceof kind) return found
+  throw new Error(`the page has no element with the id ${id}`)
+}
+
+export const element = (id: string): HTMLElement => elementOf(HTMLElement, id)

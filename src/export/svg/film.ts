@@ -1,9 +1,10 @@
 /** Draws the film of a run as SVG: as one animated file, or frame by frame for an HTML page. */
-import { frameMillis } from "#ui/stage"
+import { type Film, frameMillis, type Shot } from "#ui/stage"
 import { Canvas } from "#ui/terminal"
-import { designOf } from "../summary.ts"
+import { designOf, type Told } from "../summary.ts"
+import { drawn, drawnFloat, marksOf, placeOf } from "./cells.ts"
+import { cellHeight, cellWidth } from "./glyphs.ts"
 import { type Frame, pictureOf } from "./svg.ts"
-import type { Told } from "../told.ts"
 
 const columns = 112
 const mostRows = 30
@@ -14,6 +15,7 @@ const most = 240
 /** How long the last frame is shown, in milliseconds. */
 const hold = 4000
 
+/** An animated SVG of the violation, or of the start of the run if there is none. */
 export const movingPicture = ({ film, result: { scenario, input } }: Told): string => {
   const { broken } = film
   const { count, told } = film.frames
@@ -29,4 +31,38 @@ export const movingPicture = ({ film, result: { scenario, input } }: Told): stri
     frames.push({ canvas, millis: isLast ? hold : every * frameMillis })
   }
   return pictureOf(frames, `${scenario.name} · ${designOf(scenario, input)}`)
+}
+
+/** A size in terminal cells. */
+export interface Size {
+  readonly columns: number
+  readonly rows: number
+}
+
+/** The maximum number of rows. A phone gets more, because its rows are shorter. */
+const rowLimits = { wide: 31, narrow: 34 }
+/** A figure with fewer columns than this uses the phone layout. */
+const narrow = 70
+
+/** The size of a film's figure at a given width. */
+export const sizeOf = (film: Film, columns: number): Size => ({
+  columns,
+  rows: film.rowsIn(columns, columns < narrow ? rowLimits.narrow : rowLimits.wide),
+})
+
+export const viewBox = ({ columns, rows }: Size): string => `0 0 ${columns * cellWidth} ${rows * cellHeight}`
+
+/** One frame as two layers of SVG: the cells, and the floating labels, which change more often. */
+export const pictured = (
+  film: Film,
+  shot: Shot,
+  { columns, rows }: Size,
+  selected?: number,
+): readonly [standing: string, moving: string] => {
+  const canvas = Canvas.floating(columns, rows)
+  film.paint(canvas, shot, selected)
+  return [
+    drawn(marksOf(canvas)),
+    canvas.floats.map((float) => drawnFloat(float, `transform="translate(${placeOf(float).join(" ")})"`)).join(""),
+  ]
 }

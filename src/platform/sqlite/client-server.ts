@@ -16,10 +16,9 @@ import * as SqlClient from "effect/sql/SqlClient"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
 import type { Network } from "#world"
 import { socket, socketServer } from "../socket.ts"
-import { fromJson, toJson } from "../sql-json.ts"
-import { type Database, openDatabase } from "./database.ts"
-import { connectionBy, dialect, failed } from "../sqlite-connection.ts"
+import { connectionBy, type Database, dialect, failed, openDatabase } from "./database.ts"
 import type { Shape } from "./engine.ts"
+import { fromJson, toJson } from "./engine.ts"
 
 /** A request of the wire protocol. Each request and each reply is one line of JSON. */
 interface Query {

@@ -4,8 +4,8 @@ import * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
 import type * as Scope from "effect/Scope"
 import { frame, syncDirectory, unframe } from "#kit"
-import { fromJson, toJson } from "../sql-json.ts"
 import type { Done } from "./engine.ts"
+import { fromJson, toJson } from "./engine.ts"
 
 export interface TransactionLog {
   readonly transactions: readonly (readonly Done[])[]

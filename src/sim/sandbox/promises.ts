@@ -13,9 +13,9 @@
 import { EventEmitter } from "node:events"
 import { inspect } from "node:util"
 import { promiseHooks } from "node:v8"
+import { placeIn, traced } from "../call-site.ts"
 import type { Cause } from "../cause.ts"
 import type { Kernel } from "../interfaces.ts"
-import { placeIn, traced } from "../call-site.ts"
 
 const { _tickCallback: runMicrotasks } = process as unknown as { readonly _tickCallback?: () => void }
 

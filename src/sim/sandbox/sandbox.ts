@@ -6,12 +6,21 @@
  * because a step is one synchronous call.
  */
 
+import { placeIn, traced } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
 import type { Glass } from "./node-builtins.ts"
-import { placeIn, traced } from "../call-site.ts"
 import { putUnder } from "./patch-globals.ts"
 import { mayWait, Promises, watchPromises } from "./promises.ts"
-import { answerFrom, fill, performanceNow, random, timers, uuid, VirtualDate, virtualConsole } from "./virtual-globals.ts"
+import {
+  answerFrom,
+  fill,
+  performanceNow,
+  random,
+  timers,
+  uuid,
+  VirtualDate,
+  virtualConsole,
+} from "./virtual-globals.ts"
 
 /** An attempt by simulated code to reach the host. */
 export interface Escape {

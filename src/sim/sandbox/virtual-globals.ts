@@ -4,13 +4,13 @@
  */
 import { Console } from "node:console"
 import { inspect } from "node:util"
-import { draw, Stream } from "../prng.ts"
+import { toldWithPlace } from "../call-site.ts"
 import { epochMillis } from "../hardware-clock.ts"
 import type { Kernel } from "../interfaces.ts"
-import { dateValue, parseDate } from "./locale.ts"
-import { toldWithPlace } from "../call-site.ts"
+import { draw, Stream } from "../prng.ts"
 import type { Callback, Timer } from "../timeline.ts"
 import { Kind } from "../trace.ts"
+import { dateValue, parseDate } from "./locale.ts"
 
 type Task = (...args: readonly unknown[]) => void
 

@@ -7,12 +7,12 @@
  */
 import type * as FileSystem from "effect/FileSystem"
 import { below, between } from "#sim"
-import type { PowerLoss } from "./page-cache.ts"
+import { Slowness } from "../fault.ts"
+import type { Range } from "../network/topology.ts"
+import { fileSystemOf } from "./file-system.ts"
 import { Image } from "./image.ts"
 import type { DiskHost } from "./operations.ts"
-import { fileSystemOf } from "./file-system.ts"
-import { Slowness } from "../slowness.ts"
-import type { Range } from "../network/topology.ts"
+import type { PowerLoss } from "./page-cache.ts"
 
 export type { PowerLoss } from "./page-cache.ts"
 

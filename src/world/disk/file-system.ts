@@ -9,7 +9,6 @@ import * as FileSystem from "effect/FileSystem"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import type { Inode } from "./page-cache.ts"
 import {
   beforeStart,
   closed,
@@ -23,6 +22,7 @@ import {
 } from "./errors.ts"
 import { Directory, type Node, sorted } from "./image.ts"
 import { type Access, type Answer, accessOf, type Device, type DiskHost, FileOperations } from "./operations.ts"
+import type { Inode } from "./page-cache.ts"
 import { directoryAt, fileAt, found, infoOf, microsOf, type PathTarget, typeOf } from "./paths.ts"
 
 /** An open file or directory. */

@@ -8,7 +8,6 @@ import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
 import { below } from "#sim"
-import { Inode } from "./page-cache.ts"
 import {
   exists,
   IoError,
@@ -25,6 +24,7 @@ import {
   tooLarge,
 } from "./errors.ts"
 import { Directory, type DirectoryEntry, type Image, type Node, sorted } from "./image.ts"
+import { Inode } from "./page-cache.ts"
 import { directoryAt, entry, fileAt, found, namesOf, type PathTarget, within } from "./paths.ts"
 
 /** The services that a disk needs from the node's incarnation. */

@@ -4,9 +4,7 @@ import * as Data from "effect/Data"
 import type * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
 import type * as FileSystem from "effect/FileSystem"
-import type { Facts } from "../node/services.ts"
-import type { Processor } from "../processor.ts"
-import type { Tracer } from "../tracer.ts"
+import type { Facts, Processor, Tracer } from "../node/services.ts"
 
 /** No response arrived within `millis` milliseconds. The request may or may not have been executed. */
 export class CallTimeout extends Data.TaggedError("CallTimeout")<{ readonly to: string; readonly millis: number }> {

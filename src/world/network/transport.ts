@@ -15,14 +15,14 @@ import {
   type Simulation,
   Stream,
 } from "#sim"
-import { type Connection, pauseAfter, type Way } from "./connection.ts"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
-import type { Directory, Node } from "../node/directory.ts"
-import { kilometresBetween } from "../earth.ts"
 import { type Fault, messageAim } from "../fault.ts"
+import type { Directory, Node } from "../node/directory.ts"
 import type { Incarnation } from "../node/incarnation.ts"
+import { type Connection, pauseAfter, type Way } from "./connection.ts"
 import { type ActiveFault, formatMessageKey, linksOf, NetworkFaults } from "./faults.ts"
 import type { Earth, Range } from "./topology.ts"
+import { kilometresBetween } from "./topology.ts"
 
 /** The kinds of messages. The number is the `detail` of a `send` entry. */
 export const MessageKind = { datagram: 0, request: 1, answer: 2 } as const

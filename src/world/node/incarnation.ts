@@ -35,13 +35,12 @@ import {
   sayValue,
   toldWithPlace,
 } from "#sim"
-import { Connection } from "../network/connection.ts"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
-import { Facts } from "./services.ts"
+import { Connection } from "../network/connection.ts"
 import { CallTimeout, type Conclude, type Handler, type Hardware, Network } from "../network/service.ts"
 import type { Node } from "./node.ts"
-import { Processor } from "../processor.ts"
-import type { Tracer } from "../tracer.ts"
+import type { Tracer } from "./services.ts"
+import { Facts, Processor } from "./services.ts"
 import { CurrentUnobservedFailures, type UnobservedFailures } from "./unobserved-failures.ts"
 
 interface Pending {

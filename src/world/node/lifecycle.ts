@@ -1,9 +1,9 @@
 /** The lifecycle of nodes: boot, crash, clean stop, pause, and restart after a failure. */
 import { Cause as Account, hashText, join, Kind, Stream } from "#sim"
-import type { Node } from "./directory.ts"
 import { type Fault, faultShape } from "../fault.ts"
-import { Incarnation, type Surroundings } from "./incarnation.ts"
 import type { Transport } from "../network/transport.ts"
+import type { Node } from "./directory.ts"
+import { Incarnation, type Surroundings } from "./incarnation.ts"
 
 /** The grace period of a clean stop, in microseconds. After it, the process is killed. */
 const graceMicros = 1_000_000

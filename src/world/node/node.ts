@@ -6,10 +6,10 @@
 import type * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
 import { HardwareClock, hashText } from "#sim"
-import type { End } from "../network/connection.ts"
 import type { Disk } from "../disk/disk.ts"
+import { Slowness } from "../fault.ts"
+import type { End } from "../network/connection.ts"
 import type { Hardware } from "../network/service.ts"
-import { Slowness } from "../slowness.ts"
 import type { Topology } from "../network/topology.ts"
 
 /** A node's main program. `bootstrap` is true in its first incarnation, and `replaced` is true if its disk has ever been wiped. */

@@ -2,6 +2,12 @@
 import * as Context from "effect/Context"
 import type { Cause } from "#sim"
 
+/**
+ * Records facts in the trace, as a production program would write to its structured log.
+ *
+ * A fact is plain data that names an action, such as an appended entry, and never the node's own claim to be correct. Invariants
+ * compare the facts of different nodes with each other and with what clients observed.
+ */
 export class Facts extends Context.Service<
   Facts,
   {
@@ -11,3 +17,29 @@ export class Facts extends Context.Service<
     readonly cause: () => Cause
   }
 >()("snowglobe/Facts") {}
+
+/** The CPU of a node, for code that simulates work. */
+export class Processor extends Context.Service<
+  Processor,
+  {
+    /** 1 at full speed, 0.2 under a 5× slowdown. In production it is always 1, because the real work takes longer instead. */
+    readonly speed: () => number
+    /** Functions that each report a CPU utilization from 0 to 1. Code that simulates work adds one, and monitoring shows their sum. */
+    readonly usage: (() => number)[]
+  }
+>()("snowglobe/Processor") {}
+
+/**
+ * Hooks for distributed tracing, which propagate headers between messages as OpenTelemetry does. `work` is an opaque object that
+ * identifies the handling of one incoming message.
+ */
+export interface Tracer {
+  /** Called before an incoming message is handled. `header` is the header that its sender attached. */
+  readonly begins: (work: object, message: unknown, operation: string, header: unknown) => void
+  /** Called for each message that the work sends, including its response. Returns the header to attach. */
+  readonly sends: (work: object, isRequest: boolean) => unknown
+  /** Called when a request that the work sent gets a response or times out. */
+  readonly isAnswered: (work: object, header: unknown) => void
+  /** Called when the handler finishes, with its response, if any. */
+  readonly ends: (work: object, answer: unknown) => void
+}
