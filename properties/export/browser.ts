@@ -23,7 +23,7 @@ const quiet = [
   ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
 ]
 
-interface Answer {
+interface ProtocolMessage {
   readonly id?: number
   readonly sessionId?: string
   readonly method?: string
@@ -34,11 +34,11 @@ interface Answer {
 
 export interface Page {
   /** Evaluates an expression in the page, and awaits its value. */
-  readonly ask: (expression: string) => Promise<unknown>
+  readonly evaluate: (expression: string) => Promise<unknown>
   /** Waits until an expression is true. */
   readonly until: (expression: string) => Promise<void>
   /** The page's exceptions, log entries and network requests so far. */
-  readonly troubles: () => readonly string[]
+  readonly problems: () => readonly string[]
 }
 
 export interface Browser extends AsyncDisposable {
@@ -46,33 +46,33 @@ export interface Browser extends AsyncDisposable {
   readonly open: (file: string, isStill?: boolean) => Promise<Page>
 }
 
-const patience = 100_000
+const timeoutMillis = 100_000
 
 export const openBrowser = async (): Promise<Browser> => {
   const profile = mkdtempSync(join(tmpdir(), "snowglobe-chromium-"))
   const child = spawn(chromium ?? "", [...quiet, `--user-data-dir=${profile}`, "about:blank"])
   const ended = new Promise((resolve) => child.on("exit", resolve))
   const address = await new Promise<string>((resolve) => {
-    let said = ""
+    let output = ""
     child.stderr.on("data", (text) => {
-      said += text
-      const [, found] = /DevTools listening on (\S+)/.exec(said) ?? []
+      output += text
+      const [, found] = /DevTools listening on (\S+)/.exec(output) ?? []
       if (found !== undefined) resolve(found)
     })
   })
   const socket = new WebSocket(address)
   await new Promise((resolve) => socket.addEventListener("open", resolve))
-  const waiting = new Map<number, (answer: Answer) => void>()
-  const told: Answer[] = []
+  const waiting = new Map<number, (answer: ProtocolMessage) => void>()
+  const events: ProtocolMessage[] = []
   socket.addEventListener("message", ({ data }) => {
-    const answer: Answer = JSON.parse(String(data))
-    if (answer.id === undefined) told.push(answer)
+    const answer: ProtocolMessage = JSON.parse(String(data))
+    if (answer.id === undefined) events.push(answer)
     else waiting.get(answer.id)?.(answer)
   })
-  let asked = 0
+  let lastId = 0
   const send = async (method: string, params: object, sessionId?: string) => {
-    const id = ++asked
-    const answered = new Promise<Answer>((resolve) => waiting.set(id, resolve))
+    const id = ++lastId
+    const answered = new Promise<ProtocolMessage>((resolve) => waiting.set(id, resolve))
     socket.send(JSON.stringify({ id, method, params, ...(sessionId !== undefined && { sessionId }) }))
     const { error, result = {} } = await answered
     if (error !== undefined) throw new Error(`${method}: ${error.message}`)
@@ -86,7 +86,7 @@ export const openBrowser = async (): Promise<Browser> => {
     const features = [{ name: "prefers-reduced-motion", value: isStill ? "reduce" : "" }]
     await send("Emulation.setEmulatedMedia", { features }, sessionId)
     await send("Page.navigate", { url: pathToFileURL(file).href }, sessionId)
-    const ask = async (expression: string) => {
+    const evaluate = async (expression: string) => {
       const { result } = await send(
         "Runtime.evaluate",
         { expression, awaitPromise: true, returnByValue: true },
@@ -95,13 +95,13 @@ export const openBrowser = async (): Promise<Browser> => {
       return result?.value
     }
     const until = async (expression: string) => {
-      for (const end = performance.now() + patience; (await ask(expression)) !== true; ) {
-        if (performance.now() > end) throw new Error(`it never came to ${expression}: ${troubles().join("\n")}`)
+      for (const end = performance.now() + timeoutMillis; (await evaluate(expression)) !== true; ) {
+        if (performance.now() > end) throw new Error(`it never came to ${expression}: ${problems().join("\n")}`)
         await new Promise((resolve) => setTimeout(resolve, 50))
       }
     }
-    const troubles = () =>
-      told
+    const problems = () =>
+      events
         .filter((event) => event.sessionId === sessionId)
         .flatMap(({ method, params }) => {
           const isRequest = method === "Network.requestWillBeSent" && !JSON.stringify(params).includes('"url":"file:')
@@ -109,7 +109,7 @@ export const openBrowser = async (): Promise<Browser> => {
             ? `${method} ${JSON.stringify(params).slice(0, 600)}`
             : []
         })
-    return { ask, until, troubles }
+    return { evaluate, until, problems }
   }
   return {
     open,

@@ -30,8 +30,8 @@ const save = async (name: string, ...run: readonly string[]): Promise<string> =>
 describe("a Mermaid diagram", () => {
   it("shows the messages and the violation in order", async () => {
     const text = await save("lost-write.mmd", ...crashed)
-    const told = ["actor p3 as c1", "p3->>p0: w10", "c1 gets an ack for w10", "n1: power fails", "is lost"]
-    const places = told.map((words) => text.indexOf(words))
+    const expected = ["actor p3 as c1", "p3->>p0: w10", "c1 gets an ack for w10", "n1: power fails", "is lost"]
+    const places = expected.map((words) => text.indexOf(words))
     expect(places).not.toContain(-1)
     expect(places).toEqual(places.toSorted((a, b) => a - b))
     expect(text.length).toBeLessThan(2000)
@@ -74,21 +74,21 @@ describe("the heading of a page", () => {
 })
 
 /** Waits until the page has finished a run with a digest other than `before`, and returns that digest and the replay command. */
-const played = async (page: Page, before = "") => {
+const finishedRun = async (page: Page, before = "") => {
   const replay = `document.getElementById("replay")`
   await page.until(`(${replay}.dataset.digest ?? "") !== "" && ${replay}.dataset.digest !== "${before}"`)
   return {
-    digest: String(await page.ask(`${replay}.dataset.digest`)),
-    line: String(await page.ask(`${replay}.textContent`)),
+    digest: String(await page.evaluate(`${replay}.dataset.digest`)),
+    line: String(await page.evaluate(`${replay}.textContent`)),
   }
 }
 
 const axe = readFileSync(fileURLToPath(import.meta.resolve("axe-core")), "utf8")
 
 /** The page's accessibility violations, according to axe. */
-const barriersOf = async (page: Page): Promise<unknown> => {
-  await page.ask(`${axe};0`)
-  return page.ask("axe.run().then(({ violations }) => violations.map(({ help, nodes }) => help + nodes[0].html))")
+const accessibilityViolations = async (page: Page): Promise<unknown> => {
+  await page.evaluate(`${axe};0`)
+  return page.evaluate("axe.run().then(({ violations }) => violations.map(({ help, nodes }) => help + nodes[0].html))")
 }
 
 /** The digest that a replay command gives on the command line. */
@@ -113,48 +113,48 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
 
   it("has the same digest as the command line, also after the user changes the design and the faults", async () => {
     const page = await open(...crashed)
-    const first = await played(page)
+    const first = await finishedRun(page)
     expect(await digestOf(first.line)).toBe(first.digest)
-    await page.ask(`document.querySelector("[data-value=quorum]").click()`)
-    const other = await played(page, first.digest)
+    await page.evaluate(`document.querySelector("[data-value=quorum]").click()`)
+    const other = await finishedRun(page, first.digest)
     expect(other.line).toContain("--design ack=quorum")
     expect(await digestOf(other.line)).toBe(other.digest)
-    expect(await page.ask(`document.getElementById("verdict").textContent`)).toContain("No violation")
-    expect(await page.ask(`document.querySelectorAll("figure").length`)).toBe(2)
-    expect(await barriersOf(page)).toEqual([])
+    expect(await page.evaluate(`document.getElementById("verdict").textContent`)).toContain("No violation")
+    expect(await page.evaluate(`document.querySelectorAll("figure").length`)).toBe(2)
+    expect(await accessibilityViolations(page)).toEqual([])
 
     const write = (faults: string) =>
-      page.ask(
+      page.evaluate(
         `document.getElementById("faults").value = "${faults}"; document.getElementById("written").requestSubmit()`,
       )
     await write("crash:n9@1s")
-    expect(await page.ask(`document.getElementById("wrong").textContent`)).toContain("unknown node 'n9'")
+    expect(await page.evaluate(`document.getElementById("wrong").textContent`)).toContain("unknown node 'n9'")
     await write("isolate:n2@834+264")
-    const written = await played(page, other.digest)
+    const written = await finishedRun(page, other.digest)
     expect(written.line).toContain("isolate:n2@834ms+264ms")
     expect(await digestOf(written.line)).toBe(written.digest)
-    expect(page.troubles()).toEqual([])
+    expect(page.problems()).toEqual([])
   })
 
   it("escapes hostile names", async () => {
     const page = await open(...hostile, ...load)
-    await played(page)
-    expect(await page.ask("document.title")).toContain("✗ polite · words/storm")
-    expect(await page.ask(`document.querySelectorAll("img").length`)).toBe(0)
-    expect(await barriersOf(page)).toEqual([])
-    expect(page.troubles()).toEqual([])
+    await finishedRun(page)
+    expect(await page.evaluate("document.title")).toContain("✗ polite · words/storm")
+    expect(await page.evaluate(`document.querySelectorAll("img").length`)).toBe(0)
+    expect(await accessibilityViolations(page)).toEqual([])
+    expect(page.problems()).toEqual([])
   })
 
   it.runIf(isThorough).each(scenarios.map(({ name }) => name))(
     "of %s has the command line's digest, also after a crash",
     async (name) => {
       const page = await open(name)
-      const first = await played(page)
+      const first = await finishedRun(page)
       expect(first.digest).toBe((await askJson("run", name)).json.digest)
-      await page.ask(`document.getElementById("crash").click()`)
-      const { digest, line } = await played(page, first.digest)
+      await page.evaluate(`document.getElementById("crash").click()`)
+      const { digest, line } = await finishedRun(page, first.digest)
       if (line.startsWith("npx")) expect(await digestOf(line)).toBe(digest)
-      expect(page.troubles()).toEqual([])
+      expect(page.problems()).toEqual([])
     },
   )
 
@@ -170,28 +170,30 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     const says = (words: string) => page.until(`document.getElementById("lesson").innerText.includes("${words}")`)
     const press = async (keys: string) => {
       for (const key of keys)
-        await page.ask(`document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "${key}", bubbles: true }))`)
+        await page.evaluate(
+          `document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "${key}", bubbles: true }))`,
+        )
     }
     await says("1 PREDICT")
     await page.until(`document.body.classList.contains("alive")`)
-    expect(await page.ask(`document.getElementById("steps").childElementCount`)).toBe(0)
+    expect(await page.evaluate(`document.getElementById("steps").childElementCount`)).toBe(0)
     await press(`${letterOf(questions[0]?.answers.findIndex(({ rightIf }) => rightIf !== undefined) ?? 0)}`)
     await says("Wrong. The answer: ")
-    expect(await barriersOf(page)).toEqual([])
+    expect(await accessibilityViolations(page)).toEqual([])
     await press("y")
     await says("This is that run.")
-    expect(page.troubles()).toEqual([])
+    expect(page.problems()).toEqual([])
     if (!isThorough) return
     await press(" ")
     await press(isPuzzle(challenge) ? challenge.par : "hhh")
     await says("✔ reached")
     await press(" ")
     await says("4 REPAIR IT")
-    const sound = letterOf(repairs.findIndex((repair) => classroom.isSound(lesson, repair)))
-    await press(sound)
-    await says(`✔ ${sound} `)
+    const correct = letterOf(repairs.findIndex((repair) => classroom.isSound(lesson, repair)))
+    await press(correct)
+    await says(`✔ ${correct} `)
     await press(" ")
-    await says(`--repair ${sound}`)
-    expect(page.troubles()).toEqual([])
+    await says(`--repair ${correct}`)
+    expect(page.problems()).toEqual([])
   })
 })

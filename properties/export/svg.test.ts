@@ -164,14 +164,14 @@ describe("an animated SVG", () => {
       { minLength: 1, maxLength: 12 },
     )
     await fc.assert(
-      fc.property(frames, (told) => {
+      fc.property(frames, (specs) => {
         const svg = pictureOf(
-          told.map(({ words, millis }) => ({ canvas: frame(words), millis })),
+          specs.map(({ words, millis }) => ({ canvas: frame(words), millis })),
           "film",
         )
         expect(svg.split(">stays<")).toHaveLength(2)
         let start = 0
-        for (const { words, millis } of told) {
+        for (const { words, millis } of specs) {
           expect(seenAt(svg, start + millis / 2)).toEqual(["stays", ...(words === "" ? [] : [words])])
           start += millis
         }

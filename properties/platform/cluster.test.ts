@@ -12,29 +12,31 @@ import { Kind } from "#world"
 import { fencedFrozenRunner, fencedStorm, frozenRunner, storm } from "../../demos/cluster/simulation.ts"
 import { isThorough } from "../thorough.ts"
 
-const played = (scenario: Scenario) => {
+const runScript = (scenario: Scenario) => {
   const { digest, invariants, trace } = run(scenario, scenario.story(1))
   const [part] = Object.values(scenario.parts)
-  const said = new Set([...trace].flatMap(({ kind, value }) => (kind === Kind.deliver ? part?.system.say(value) : [])))
-  return { digest, said, broken: invariants.flatMap(({ name, verdict }) => (verdict === "violated" ? name : [])) }
+  const messages = new Set(
+    [...trace].flatMap(({ kind, value }) => (kind === Kind.deliver ? part?.system.say(value) : [])),
+  )
+  return { digest, messages, violated: invariants.flatMap(({ name, verdict }) => (verdict === "violated" ? name : [])) }
 }
 
 it("loses acknowledged changes when a runner that relies on a lease alone is paused", () => {
-  const first = played(frozenRunner)
-  expect(first.broken).toEqual(["one-runner-at-a-time", "what-is-confirmed-is-counted"])
-  expect([...first.said]).toEqual(
+  const first = runScript(frozenRunner)
+  expect(first.violated).toEqual(["one-runner-at-a-time", "what-is-confirmed-is-counted"])
+  expect([...first.messages]).toEqual(
     expect.arrayContaining(["Add id a3, amount 5", "7", "ping", "SELECT * FROM changes ORDER BY id", "6 rows"]),
   )
-  expect(played(fencedFrozenRunner).broken).toEqual([])
+  expect(runScript(fencedFrozenRunner).violated).toEqual([])
   // The result does not depend on earlier runs in this process.
-  expect(played(frozenRunner)).toEqual(first)
+  expect(runScript(frozenRunner)).toEqual(first)
 })
 
 const demo = fileURLToPath(new URL("../../demos/cluster/simulation.ts", import.meta.url))
 const cli = fileURLToPath(new URL("../../src/cli/bin.ts", import.meta.url))
 
 it.runIf(isThorough)("gives the same digest in another process", () => {
-  const { digest } = played(fencedFrozenRunner)
+  const { digest } = runScript(fencedFrozenRunner)
   const command = [cli, "run", fencedFrozenRunner.name, "--load", demo, "--json"]
   expect(execFileSync("node", ["--conditions=snowglobe-source", ...command], { encoding: "utf8" })).toContain(digest)
 })

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { Machine } from "#kit"
 import type { Fault, World } from "#world"
-import { enough, globe, second } from "../world/test-world.ts"
+import { eventBudget, second, testWorld } from "../world/test-world.ts"
 
 /** Runs for 60 s of simulated time, and returns the client's result, if it finished, and the world. */
 export const simulated = <A, E>(
@@ -17,10 +17,10 @@ export const simulated = <A, E>(
       answer = got
     }),
   )
-  const world = globe(
+  const world = testWorld(
     { server: () => Layer.launch(Layer.fresh(service)), client: () => Effect.andThen(answered, Effect.never) },
     { faults, calmAt: 50 * second },
   )
-  world.advance(60 * second, enough)
+  world.advance(60 * second, eventBudget)
   return { answer, world }
 }

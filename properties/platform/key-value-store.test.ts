@@ -14,7 +14,7 @@ import { atEnd, client, defineSystem, serve } from "#kit"
 import { sqlite } from "#platform"
 import { breaks, holds } from "#testing"
 import { runs } from "../thorough.ts"
-import { enough, fault, globe, second } from "../world/test-world.ts"
+import { eventBudget, fault, second, testWorld } from "../world/test-world.ts"
 
 it.each([
   ["kept", ["1", undefined, 1]],
@@ -29,9 +29,9 @@ it.each([
     yield* store.remove("b")
     return yield* Effect.never
   }).pipe(Effect.provide(KeyValueStore.layerFileSystem("/data").pipe(Layer.provide(Path.layer))))
-  globe({ server: () => program }, { faults: [fault("bounce", "server", second, { mode })] }).advance(
+  testWorld({ server: () => program }, { faults: [fault("bounce", "server", second, { mode })] }).advance(
     2 * second,
-    enough,
+    eventBudget,
   )
   expect(found).toEqual([[undefined, undefined, 0], after])
 })

@@ -36,12 +36,12 @@ const server = RpcServer.layer(Seats).pipe(
 const client = Effect.gen(function* () {
   yield* Effect.sleep("1 second")
   const { Count, Reserve } = yield* RpcClient.make(Seats)
-  const told = <A, E extends { readonly _tag: string }>(effect: Effect.Effect<A, E>) =>
+  const outcomeOf = <A, E extends { readonly _tag: string }>(effect: Effect.Effect<A, E>) =>
     Effect.match(effect, { onSuccess: (answer) => answer, onFailure: ({ _tag }) => _tag })
   return [
-    yield* told(Reserve({ seats: 2 })),
-    yield* told(Reserve({ seats: 4 })),
-    yield* told(Stream.runCollect(Count({ to: 3 }))),
+    yield* outcomeOf(Reserve({ seats: 2 })),
+    yield* outcomeOf(Reserve({ seats: 4 })),
+    yield* outcomeOf(Stream.runCollect(Count({ to: 3 }))),
   ]
 }).pipe(
   Effect.scoped,
@@ -52,10 +52,10 @@ it.each([
   ["text", RpcSerialization.layerNdjson],
   ["bytes", RpcSerialization.layerSchemaBinary()],
 ])("carries requests, errors and streams as %s, deterministically", (_, serialization) => {
-  const play = (faults: readonly Fault[] = []) =>
+  const simulate = (faults: readonly Fault[] = []) =>
     simulated(Layer.provide(server, serialization), Effect.provide(client, serialization), faults)
-  const { answer, world } = play()
+  const { answer, world } = simulate()
   expect(answer).toEqual([new Date(Date.UTC(2026, 0, 1, 0, 0, 1)), "SoldOut", [1, 2, 3]])
-  expect(play().world.simulation.trace.digest).toBe(world.simulation.trace.digest)
-  expect(play([fault("bounce", "server", 1.15 * second)]).answer?.at(2)).toBe("RpcClientError")
+  expect(simulate().world.simulation.trace.digest).toBe(world.simulation.trace.digest)
+  expect(simulate([fault("bounce", "server", 1.15 * second)]).answer?.at(2)).toBe("RpcClientError")
 })

@@ -6,12 +6,12 @@ import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { below, between, chance, draw, exponential, hashText, join, mix, Simulation, Stream, tailed } from "#sim"
-import { bare, enough } from "./test-node.ts"
+import { below, between, chance, draw, exponential, hashText, join, mix, pareto, Simulation, Stream } from "#sim"
+import { eventBudget, testNode } from "./test-node.ts"
 
 const word = fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff })
 const many = 40_000
-const dice = (seed: number, stream: number) => Array.from({ length: many }, (_, key) => draw(seed, stream, key))
+const sample = (seed: number, stream: number) => Array.from({ length: many }, (_, key) => draw(seed, stream, key))
 
 /** Pearson's chi-squared statistic for equally likely cells. */
 const chiSquare = (cells: readonly number[]): number => {
@@ -20,7 +20,7 @@ const chiSquare = (cells: readonly number[]): number => {
 }
 
 /** The rejection threshold: 4 standard deviations above the mean of the chi-squared distribution. */
-const suspicious = (cells: number): number => cells - 1 + 4 * Math.sqrt(2 * (cells - 1))
+const threshold = (cells: number): number => cells - 1 + 4 * Math.sqrt(2 * (cells - 1))
 
 const count = (values: readonly number[], cells: number): readonly number[] => {
   const counts = new Array<number>(cells).fill(0)
@@ -42,11 +42,11 @@ describe("a draw", () => {
   it("is an int32 that changes with the seed, the stream and the key", async () => {
     await fc.assert(
       fc.property(word, word, word, word, (seed, stream, key, other) => {
-        const die = draw(seed, stream, key)
-        expect(die | 0).toBe(die)
-        if (other !== seed) expect(draw(other, stream, key)).not.toBe(die)
-        if (other !== stream) expect(draw(seed, other, key)).not.toBe(die)
-        if (other !== key) expect(draw(seed, stream, other)).not.toBe(die)
+        const bits = draw(seed, stream, key)
+        expect(bits | 0).toBe(bits)
+        if (other !== seed) expect(draw(other, stream, key)).not.toBe(bits)
+        if (other !== stream) expect(draw(seed, other, key)).not.toBe(bits)
+        if (other !== key) expect(draw(seed, stream, other)).not.toBe(bits)
       }),
     )
   })
@@ -59,10 +59,10 @@ describe("a draw", () => {
   it("flips half of its bits when one bit of its key flips", () => {
     const ones = (word: number) => (word >>> 0).toString(2).replaceAll("0", "").length
     for (let bit = 0; bit < 32; bit++) {
-      let turned = 0
-      for (let key = 0; key < 500; key++) turned += ones(draw(7, 1, key) ^ draw(7, 1, key ^ (1 << bit)))
-      expect(turned / 500).toBeGreaterThan(14)
-      expect(turned / 500).toBeLessThan(18)
+      let flipped = 0
+      for (let key = 0; key < 500; key++) flipped += ones(draw(7, 1, key) ^ draw(7, 1, key ^ (1 << bit)))
+      expect(flipped / 500).toBeGreaterThan(14)
+      expect(flipped / 500).toBeLessThan(18)
     }
   })
 
@@ -73,26 +73,26 @@ describe("a draw", () => {
     expect(draw(1, Stream.latency, 42)).toBe(1691936415)
     expect(draw(0xffff_ffff | 0, Stream.disk, -1)).toBe(-1887797159)
     const three = [1, 2, 3].map((key) => draw(7, Stream.loss, key))
-    expect(three.map((die) => between(die, 300, 700))).toEqual([471, 563, 322])
-    expect(three.map((die) => exponential(die, 5000))).toEqual([4249, 2105, 14_490])
-    expect(three.map((die) => tailed(die, 5000))).toEqual([11_695, 7617, 90_697])
+    expect(three.map((bits) => between(bits, 300, 700))).toEqual([471, 563, 322])
+    expect(three.map((bits) => exponential(bits, 5000))).toEqual([4249, 2105, 14_490])
+    expect(three.map((bits) => pareto(bits, 5000))).toEqual([11_695, 7617, 90_697])
   })
 })
 
 describe("the distributions", () => {
   it("stay in range for all inputs, including the extremes", async () => {
-    const die = fc.oneof(word, fc.constantFrom(0, -1, 1, 0x7fff_ffff, -0x8000_0000))
+    const bits = fc.oneof(word, fc.constantFrom(0, -1, 1, 0x7fff_ffff, -0x8000_0000))
     await fc.assert(
-      fc.property(die, fc.integer({ min: 1, max: 1e9 }), fc.integer({ min: -1e6, max: 1e6 }), (die, span, min) => {
-        const low = below(die, span)
+      fc.property(bits, fc.integer({ min: 1, max: 1e9 }), fc.integer({ min: -1e6, max: 1e6 }), (bits, span, min) => {
+        const low = below(bits, span)
         expect(Number.isInteger(low) && low >= 0 && low < span).toBe(true)
-        const inside = between(die, min, min + span)
+        const inside = between(bits, min, min + span)
         expect(Number.isInteger(inside) && inside >= min && inside <= min + span).toBe(true)
-        expect(chance(die, 0)).toBe(false)
-        expect(chance(die, 1000)).toBe(true)
-        const late = exponential(die, span)
+        expect(chance(bits, 0)).toBe(false)
+        expect(chance(bits, 1000)).toBe(true)
+        const late = exponential(bits, span)
         expect(Number.isInteger(late) && late >= 0 && late <= span * 23).toBe(true)
-        const later = tailed(die, span)
+        const later = pareto(bits, span)
         expect(Number.isInteger(later) && later >= span && later <= span * 100).toBe(true)
       }),
       { numRuns: 1000 },
@@ -100,34 +100,34 @@ describe("the distributions", () => {
   })
 
   it.each([2, 3, 10, 97, 1000])("are uniform over %i cells", (cells) => {
-    const values = dice(1, Stream.pick)
+    const values = sample(1, Stream.pick)
     expect(
       chiSquare(
         count(
-          values.map((die) => below(die, cells)),
+          values.map((bits) => below(bits, cells)),
           cells,
         ),
       ),
-    ).toBeLessThan(suspicious(cells))
-    const shifted = values.map((die) => between(die, -5, cells - 6) + 5)
-    expect(chiSquare(count(shifted, cells))).toBeLessThan(suspicious(cells))
+    ).toBeLessThan(threshold(cells))
+    const shifted = values.map((bits) => between(bits, -5, cells - 6) + 5)
+    expect(chiSquare(count(shifted, cells))).toBeLessThan(threshold(cells))
   })
 
   it("are uniform for consecutive seeds and streams", () => {
     const bySeed = Array.from({ length: many }, (_, seed) => below(draw(seed, Stream.loss, 0), 100))
     const byStream = Array.from({ length: many }, (_, stream) => below(draw(3, stream, 0), 100))
-    expect(chiSquare(count(bySeed, 100))).toBeLessThan(suspicious(100))
-    expect(chiSquare(count(byStream, 100))).toBeLessThan(suspicious(100))
+    expect(chiSquare(count(bySeed, 100))).toBeLessThan(threshold(100))
+    expect(chiSquare(count(byStream, 100))).toBeLessThan(threshold(100))
   })
 
   it("are independent for consecutive keys", () => {
-    const values = dice(2, Stream.pick)
-    const pairs = values.slice(1).map((die, i) => below(die, 10) * 10 + below(values[i] as number, 10))
-    expect(chiSquare(count(pairs, 100))).toBeLessThan(suspicious(100))
+    const values = sample(2, Stream.pick)
+    const pairs = values.slice(1).map((bits, i) => below(bits, 10) * 10 + below(values[i] as number, 10))
+    expect(chiSquare(count(pairs, 100))).toBeLessThan(threshold(100))
   })
 
   it.each([1, 50, 300, 999])("give true in %i of 1000 draws", (permille) => {
-    const hits = dice(3, Stream.loss).filter((die) => chance(die, permille)).length
+    const hits = sample(3, Stream.loss).filter((bits) => chance(bits, permille)).length
     const expected = (many * permille) / 1000
     const deviation = Math.sqrt(expected * (1 - permille / 1000))
     expect(Math.abs(hits - expected)).toBeLessThan(4 * deviation)
@@ -135,7 +135,7 @@ describe("the distributions", () => {
 
   it("have the mean and the quantiles of the exponential distribution", () => {
     const mean = 20_000
-    const values = dice(4, Stream.latency).map((die) => exponential(die, mean))
+    const values = sample(4, Stream.latency).map((bits) => exponential(bits, mean))
     const average = values.reduce((sum, value) => sum + value, 0) / many
     expect(Math.abs(average / mean - 1)).toBeLessThan(0.02)
     for (const [share, quantile] of [
@@ -150,15 +150,15 @@ describe("the distributions", () => {
 
   it("agree with Math.log to the microsecond", async () => {
     await fc.assert(
-      fc.property(word, (die) => {
-        const exact = -1_000_000 * Math.log(((die >>> 0) + 0.5) / 2 ** 32)
-        expect(Math.abs(exponential(die, 1_000_000) - exact)).toBeLessThanOrEqual(0.500_001)
+      fc.property(word, (bits) => {
+        const exact = -1_000_000 * Math.log(((bits >>> 0) + 0.5) / 2 ** 32)
+        expect(Math.abs(exponential(bits, 1_000_000) - exact)).toBeLessThanOrEqual(0.500_001)
       }),
     )
   })
 
   it("have a Pareto tail that reaches k times the scale in 1 of k draws", () => {
-    const values = dice(5, Stream.latency).map((die) => tailed(die, 1000))
+    const values = sample(5, Stream.latency).map((bits) => pareto(bits, 1000))
     for (const k of [2, 10, 50]) {
       const over = values.filter((value) => value >= k * 1000).length / many
       expect(Math.abs(over * k - 1)).toBeLessThan(0.1)
@@ -169,13 +169,13 @@ describe("the distributions", () => {
 describe("a node's Random", () => {
   const drawn = <A>(one: Effect.Effect<A>, cause = "this", before: readonly string[] = []): readonly A[] => {
     const simulation = new Simulation({ seed: 11 })
-    const { run } = bare(simulation)
+    const { run } = testNode(simulation)
     const all: A[] = []
-    const draw = Effect.map(one, (die) => all.push(die))
+    const draw = Effect.map(one, (bits) => all.push(bits))
     for (const other of before) run(Effect.asVoid(Effect.replicateEffect(draw, 3)), other)
     all.length = 0
     run(Effect.asVoid(Effect.replicateEffect(draw, 2000)), cause)
-    simulation.advance(0, enough)
+    simulation.advance(0, eventBudget)
     return all
   }
 
@@ -184,11 +184,11 @@ describe("a node's Random", () => {
     expect(doubles).toHaveLength(2000)
     expect(doubles.every((number) => number >= 0 && number < 1)).toBe(true)
     const tenths = doubles.map((number) => Math.floor(number * 10))
-    expect(chiSquare(count(tenths, 10))).toBeLessThan(suspicious(10))
+    expect(chiSquare(count(tenths, 10))).toBeLessThan(threshold(10))
     const whole = drawn(Random.nextInt)
     expect(whole.every(Number.isSafeInteger)).toBe(true)
     const eighths = whole.map((number) => Math.floor((number / Number.MAX_SAFE_INTEGER + 1) * 4))
-    expect(chiSquare(count(eighths, 8))).toBeLessThan(suspicious(8))
+    expect(chiSquare(count(eighths, 8))).toBeLessThan(threshold(8))
   })
 
   it("gives a cause the same draws regardless of what other causes drew before", () => {

@@ -17,14 +17,14 @@ import {
   type Strategy,
 } from "#sim"
 
-export interface Bare {
+export interface TestNode {
   readonly process: Process
   readonly hardware: HardwareClock
   /** Starts a program under a new cause with the given name. */
   readonly run: <A, E>(program: Effect.Effect<A, E>, cause?: string) => Fiber.Fiber<A, E>
 }
 
-export const bare = (simulation: Simulation, name = "n1", strategy: Strategy = "fifo", node = 0): Bare => {
+export const testNode = (simulation: Simulation, name = "n1", strategy: Strategy = "fifo", node = 0): TestNode => {
   const process = new Process(simulation, node, hashText(name), strategy)
   const hardware = new HardwareClock()
   const context = Context.makeUnsafe<never>(
@@ -45,4 +45,4 @@ export const bare = (simulation: Simulation, name = "n1", strategy: Strategy = "
 }
 
 /** An event budget that none of the test programs reaches. */
-export const enough = 1_000_000
+export const eventBudget = 1_000_000

@@ -11,7 +11,7 @@ import type { System } from "#kit"
 import { drawValues, type Input, inputFormat, ordinaryStorm, run, type Scenario, storm } from "#run"
 import { scenarios } from "#scenarios"
 import { Network, ordinaryTopology } from "#world"
-import { millis, quickly, second } from "./test-world.ts"
+import { millis, second, withoutStackTraces } from "./test-world.ts"
 
 const storms = scenarios.filter(({ name }) => name.endsWith("/storm"))
 const each = Math.ceil(30 / storms.length)
@@ -90,7 +90,8 @@ const counted = (how: "in place" | "in a copy", check: boolean): string => {
 describe("check mode", () => {
   it.each(storms)("changes nothing in $name: no two nodes share an object", { tags: "slow" }, (scenario) => {
     for (const input of drawValues(storm(scenario, short), { seed: 30, numRuns: each })) {
-      const digest = (check: boolean) => quickly(() => run(scenario, input, { keep: "nothing", check }).digest)
+      const digest = (check: boolean) =>
+        withoutStackTraces(() => run(scenario, input, { keep: "nothing", check }).digest)
       expect(digest(true)).toBe(digest(false))
     }
   })

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { Kind, kindName, type Reason, reasons, type Strategy, type Trace } from "#sim"
 import { type Fault, type FaultKind, Network, ordinaryTopology, type Program, type Topology, World } from "#world"
 
-export interface Globe {
+export interface TestWorldOptions {
   readonly seed?: number
   readonly strategy?: Strategy
   readonly calmAt?: number
@@ -17,13 +17,13 @@ export interface Globe {
 export const second = 1_000_000
 export const millis = 1000
 /** An event budget that none of the test worlds reaches. */
-export const enough = 5_000_000
+export const eventBudget = 5_000_000
 
 /** The most recent world. `now` reads its time, because the clocks of nodes may be wrong. */
 let latest: World | undefined
 
 /** Creates and boots a world, and schedules its faults. */
-export const globe = (programs: Readonly<Record<string, Program>>, more: Globe = {}): World => {
+export const testWorld = (programs: Readonly<Record<string, Program>>, more: TestWorldOptions = {}): World => {
   const world = new World({
     seed: more.seed ?? 1,
     strategy: more.strategy ?? "fifo",
@@ -54,7 +54,7 @@ export const fault = (kind: FaultKind, target: string, at: number, more: Partial
 })
 
 /** A program that accepts messages and never responds. */
-export const listening: Program = () =>
+export const listener: Program = () =>
   Effect.gen(function* () {
     const network = yield* Network
     yield* network.serve(() => Effect.void)
@@ -62,7 +62,7 @@ export const listening: Program = () =>
   })
 
 /** A program that sends `times` datagrams to each peer, one every `every` milliseconds. */
-export const talking =
+export const sender =
   (peers: readonly string[], times: number, every = 1): Program =>
   () =>
     Effect.gen(function* () {
@@ -76,7 +76,7 @@ export const talking =
     })
 
 /** The history of a message in the trace. */
-export interface Told {
+export interface MessageHistory {
   readonly n: number
   readonly from: string
   readonly to: string
@@ -89,17 +89,17 @@ export interface Told {
 }
 
 /** The histories of all messages of a run, in order of sending. */
-export const messages = (world: World): readonly Told[] => {
-  const told = new Map<number, Told>()
+export const messages = (world: World): readonly MessageHistory[] => {
+  const histories = new Map<number, MessageHistory>()
   const name = (node: number) => world.nodes[node]?.id ?? "?"
   for (const { kind, at, node, peer, n, detail, value } of world.simulation.trace) {
     if (kind === Kind.send) {
       const [from, to] = [name(node), name(peer)]
-      told.set(n, { n, from, to, message: value, sent: at, delivered: [], dropped: [], held: [], copies: 1 })
+      histories.set(n, { n, from, to, message: value, sent: at, delivered: [], dropped: [], held: [], copies: 1 })
       continue
     }
     if (kind !== Kind.deliver && kind !== Kind.drop && kind !== Kind.hold && kind !== Kind.duplicate) continue
-    const message = told.get(n)
+    const message = histories.get(n)
     if (message === undefined) throw new Error(`Nobody sent message ${n}.`)
     const reason = reasons[detail] as Reason
     if (kind === Kind.deliver) message.delivered.push(at)
@@ -108,11 +108,11 @@ export const messages = (world: World): readonly Told[] => {
     else message.copies++
     if (message.delivered.length + message.dropped.length > message.copies) throw new Error(`${n} arrived too often.`)
   }
-  return [...told.values()]
+  return [...histories.values()]
 }
 
 /** The trace entries of some nodes, in a form that does not depend on the entries of other nodes. */
-export const told = (
+export const entriesOf = (
   trace: Trace,
   nodes: readonly { readonly id: string }[],
   ids: readonly string[],
@@ -129,7 +129,7 @@ export const told = (
 }
 
 /** The times of a node's entries of one kind. */
-export const instants = (world: World, kind: Kind, id: string): readonly number[] =>
+export const timesOf = (world: World, kind: Kind, id: string): readonly number[] =>
   [...world.simulation.trace]
     .filter((entry) => entry.kind === kind && world.nodes[entry.node]?.id === id)
     .map(({ at }) => at)
@@ -138,7 +138,7 @@ export const instants = (world: World, kind: Kind, id: string): readonly number[
 export const now = (): number => latest?.simulation.now ?? 0
 
 /** Runs a call without stack traces, which would make the many timeout errors slow. */
-export const quickly = <A>(call: () => A): A => {
+export const withoutStackTraces = <A>(call: () => A): A => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 0
   try {

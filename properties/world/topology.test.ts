@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { Kind } from "#sim"
 import { earth } from "#systems"
 import { type Coordinates, kilometresBetween, lightInGlass, Network } from "#world"
-import { enough, globe, listening, second } from "./test-world.ts"
+import { eventBudget, listener, second, testWorld } from "./test-world.ts"
 
 const place = fc.record({
   latitude: fc.double({ min: -90, max: 90, noNaN: true }),
@@ -13,7 +13,7 @@ const place = fc.record({
 })
 
 /** The same distance, computed with the trigonometric functions of `Math`. */
-const textbook = (from: Coordinates, to: Coordinates): number => {
+const reference = (from: Coordinates, to: Coordinates): number => {
   const radians = (degrees: number) => (degrees * Math.PI) / 180
   const [a, b] = [radians(from.latitude), radians(to.latitude)]
   const east = radians(to.longitude - from.longitude)
@@ -30,7 +30,7 @@ describe("a great-circle distance", () => {
       fc.property(place, place, (from, to) => {
         const far = kilometresBetween(from, to)
         expect(Number.isInteger(far)).toBe(true)
-        expect(Math.abs(far - textbook(from, to))).toBeLessThan(1.01)
+        expect(Math.abs(far - reference(from, to))).toBeLessThan(1.01)
         expect(kilometresBetween(to, from)).toBe(far)
       }),
     )
@@ -53,11 +53,11 @@ describe("the speed of light in fibre, plus 10 ms for each last mile,", () => {
   ] as const
 
   // Source: article 004, lines 237 to 240. Real cable routes are up to 1/3 longer than the great circle.
-  it.each(article)("explains most of the article's round-trip time to %s", (_, city, said) => {
+  it.each(article)("explains most of the article's round-trip time to %s", (_, city, reported) => {
     const there = kilometresBetween(virginia, city as Coordinates) * lightInGlass
     const millis = (2 * there) / 1000 + 20
-    expect(millis / said).toBeGreaterThan(0.7)
-    expect(millis / said).toBeLessThan(1.2)
+    expect(millis / reported).toBeGreaterThan(0.7)
+    expect(millis / reported).toBeLessThan(1.2)
   })
 })
 
@@ -69,14 +69,14 @@ describe("a message between regions", () => {
       return yield* Effect.never
     })
   const took = (microsPerKilometre: number) => {
-    const world = globe(
-      { from: talk, near: listening, far: listening, lost: listening },
+    const world = testWorld(
+      { from: talk, near: listener, far: listener, lost: listener },
       {
         regions: { from: "us-east", near: "new-york", far: "tokyo", lost: "atlantis" },
         topology: { remote: [1000, 1000], earth: { ...earth, microsPerKilometre } },
       },
     )
-    world.advance(second, enough)
+    world.advance(second, eventBudget)
     const entries = [...world.simulation.trace]
     return entries.filter(({ kind }) => kind === Kind.deliver).map(({ at }) => at)
   }

@@ -2,43 +2,43 @@
 import * as Result from "effect/Result"
 import { lessons } from "#lessons"
 import { Film } from "#ui/stage"
-import { diagramOf } from "./mermaid.ts"
+import { toMermaid } from "./mermaid.ts"
 import { scriptFor } from "./page/bundle.ts"
-import { lessonPageOf, pageOf, type Teaching } from "./page/html.ts"
-import type { Shared, Told } from "./summary.ts"
-import { movingPicture } from "./svg/film.ts"
+import { renderLessonPage, renderRunPage, type Teaching } from "./page/html.ts"
+import type { FilmedRun, RunExport } from "./summary.ts"
+import { renderAnimation } from "./svg/film.ts"
 
 export type { Teaching } from "./page/html.ts"
 export { contentsOf, type Written } from "./page/site-index.ts"
 export { type Frame, pictureOf } from "./svg/svg.ts"
 
-type Form = (told: Told) => Result.Result<string, string> | Promise<Result.Result<string, string>>
+type Format = (run: FilmedRun) => Result.Result<string, string> | Promise<Result.Result<string, string>>
 
 /** The export formats, by file extension. */
-const forms: Readonly<Record<string, Form>> = {
+const formats: Readonly<Record<string, Format>> = {
   ".mmd": ({ film }) =>
     film.playback === undefined
       ? Result.fail("a diagram needs a violation, and this run has none; use .svg or .html")
-      : Result.succeed(diagramOf(film)),
-  ".svg": (told) => Result.succeed(movingPicture(told)),
-  ".html": async (told) => Result.map(await scriptFor(told.result.scenario), (script) => pageOf(told, script)),
+      : Result.succeed(toMermaid(film)),
+  ".svg": (run) => Result.succeed(renderAnimation(run)),
+  ".html": async (run) => Result.map(await scriptFor(run.result.scenario), (script) => renderRunPage(run, script)),
 }
 
-export const isForm = (ending: string): boolean => Object.hasOwn(forms, ending)
+export const isForm = (extension: string): boolean => Object.hasOwn(formats, extension)
 
 /** Exports a run in the format of a file extension, such as `.svg`. Returns the file's contents, or fails with a one-line reason. */
-export const tellIn = async (ending: string, shared: Shared): Promise<Result.Result<string, string>> => {
-  const { result, broken } = shared
+export const tellIn = async (extension: string, exported: RunExport): Promise<Result.Result<string, string>> => {
+  const { result, broken } = exported
   const { scenario, input, outcome } = result
   if (outcome === "stopped") return Result.fail("the run was stopped before it finished")
   const film = Film.whole(scenario, input, broken === undefined ? {} : { about: [broken.invariant] })
-  return forms[ending]?.({ ...shared, film }) ?? Result.fail(`there is no file format ${ending}`)
+  return formats[extension]?.({ ...exported, film }) ?? Result.fail(`there is no file format ${extension}`)
 }
 
 /** Exports a lesson as an HTML page. Fails with a one-line reason if its script cannot be bundled. */
-export const teachIn = async (teaching: Teaching): Promise<Result.Result<string, string>> => {
-  const { lesson, load, played } = teaching
+export const teachIn = async (request: Teaching): Promise<Result.Result<string, string>> => {
+  const { lesson, load, played } = request
   const { scenario } = played.input(lesson, {})
   const script = await scriptFor(scenario, lessons.includes(lesson) ? [] : load)
-  return Result.map(script, (script) => lessonPageOf(teaching, script))
+  return Result.map(script, (script) => renderLessonPage(request, script))
 }

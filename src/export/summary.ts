@@ -1,15 +1,15 @@
 /** A run to export, and its summary in text (verdict, design and steps) for captions, screen readers, printing and search. */
 import { type Input, inPart, type RunResult, type Scenario } from "#run"
 import type { Film } from "#ui/stage"
-import { escaped } from "./svg/cells.ts"
+import { escapeXml } from "./svg/cells.ts"
 
-export const sayInstant = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
+export const formatSeconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
 
 /** The verdict as one sentence, or undefined while the run has no verdict yet. */
-export const verdictOf = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
+export const formatVerdict = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
   if (broken !== undefined) {
-    const excuse = broken.untolerated === undefined ? "" : ` The invariant is ${broken.untolerated}.`
-    return `Violated: ${broken.because}.${excuse}`
+    const note = broken.untolerated === undefined ? "" : ` The invariant is ${broken.untolerated}.`
+    return `Violated: ${broken.because}.${note}`
   }
   if (result === undefined) return undefined
   const { verdict, invariants } = result
@@ -26,29 +26,29 @@ export const lookOf = ({ broken, result }: Pick<Film, "broken" | "result">): key
 export const verdictMarks = { bad: "✗", ok: "✔", dim: "…" } as const
 
 /** The design choices of a run that differ from the defaults, as `choice=value` pairs. */
-export const designOf = (scenario: Scenario, input: Pick<Input, "design">): string => {
+export const formatDesign = (scenario: Scenario, input: Pick<Input, "design">): string => {
   const chosen = Object.entries(scenario.parts).flatMap(([as, { design, system }]) =>
-    Object.entries(system.designs).flatMap(([name, { default: usual }]) => {
+    Object.entries(system.designs).flatMap(([name, { default: defaultValue }]) => {
       const choice = inPart(as, name)
-      const value = input.design[choice] ?? design[name] ?? usual
-      return value === usual ? [] : `${choice}=${value}`
+      const value = input.design[choice] ?? design[name] ?? defaultValue
+      return value === defaultValue ? [] : `${choice}=${value}`
     }),
   )
   return chosen.length === 0 ? "the default design" : chosen.join(" ")
 }
 
 /** The steps that led to the violation, as HTML list items. */
-export const stepsOf = ({ playback, cast }: Pick<Film, "playback" | "cast">): string =>
+export const renderSteps = ({ playback, cast }: Pick<Film, "playback" | "cast">): string =>
   (playback?.sequence.captions ?? [])
     .map(({ at, node, words, isBad }, nth) => {
       const who = cast[node]?.id
-      const where = who === undefined || words.includes(who) ? "" : ` <span class="dim">(${escaped(who)})</span>`
-      return `<li${isBad ? ' class="bad"' : ""}><a href="#step${nth + 1}" data-step="${nth}"><time>${sayInstant(at)}</time> ${escaped(words)}</a>${where}</li>`
+      const where = who === undefined || words.includes(who) ? "" : ` <span class="dim">(${escapeXml(who)})</span>`
+      return `<li${isBad ? ' class="bad"' : ""}><a href="#step${nth + 1}" data-step="${nth}"><time>${formatSeconds(at)}</time> ${escapeXml(words)}</a>${where}</li>`
     })
     .join("")
 
 /** A run to export. */
-export interface Shared {
+export interface RunExport {
   readonly result: RunResult
   /** The violated invariant and its report, if there is a violation. */
   readonly broken?: { readonly invariant: string; readonly report: readonly string[] }
@@ -59,6 +59,6 @@ export interface Shared {
 }
 
 /** A run to export, with its film. */
-export interface Told extends Shared {
+export interface FilmedRun extends RunExport {
   readonly film: Film
 }

@@ -6,7 +6,7 @@ import { built, isBuiltOf, root, sources, stamp } from "./build.js"
 
 const scratch = join(root, "node_modules/.snowglobe")
 /** The age in milliseconds at which an unfinished build counts as abandoned. */
-const leftAfter = 600_000
+const abandonedAfterMillis = 600_000
 
 /** The published package: one output file per module, with dependencies imported from the user's project. */
 const modules = {
@@ -56,5 +56,5 @@ rmSync(join(built, "before"), { recursive: true, force: true })
 // Remove abandoned builds.
 for (const name of readdirSync(scratch)) {
   const left = join(scratch, name)
-  if (Date.now() - statSync(left).mtimeMs > leftAfter) rmSync(left, { recursive: true, force: true })
+  if (Date.now() - statSync(left).mtimeMs > abandonedAfterMillis) rmSync(left, { recursive: true, force: true })
 }

@@ -21,49 +21,49 @@ export class Cause {
   /** The id of the client operation that led to this cause, across any number of messages. It is empty if there is none. */
   readonly operation: string
   /** The original cause from which this one was forked, or itself. */
-  readonly whole: Cause
+  readonly root: Cause
   /** How often a fiber with this cause has woken from a sleep. Each round of a loop gets its own random stream. */
   wakes = 0
   /** The number of requests without a response. It is counted on the root cause. */
   unanswered = 0
   /** The numbers of random draws and of scheduling decisions in this round. */
-  drawn = 0
+  draws = 0
   steps = 0
   /** The messages sent per link in this round. Most rounds use one link, so only further links need the array of link, count pairs. */
   #link = 0
   #onLink = 0
-  #elsewhere: number[] | undefined = undefined
+  #otherLinks: number[] | undefined = undefined
 
   constructor(key: number, parent: number, operation = "", whole?: Cause) {
     this.key = key
     this.parent = parent
     this.operation = operation
-    this.whole = whole ?? this
+    this.root = whole ?? this
   }
 
   /** Creates the cause of a new fiber. Its key derives from the forking cause and that cause's position in its stream. */
-  share(forkedBy: Cause): Cause {
-    return new Cause(join(this.key ^ Stream.fiber, forkedBy.next()), this.parent, this.operation, this.whole)
+  fork(forkedBy: Cause): Cause {
+    return new Cause(join(this.key ^ Stream.fiber, forkedBy.next()), this.parent, this.operation, this.root)
   }
 
   /** The key of the next random draw. */
   next(): number {
-    return join(this.key, Math.imul(this.wakes, 0x10001) + this.drawn++)
+    return join(this.key, Math.imul(this.wakes, 0x10001) + this.draws++)
   }
 
   /** The key of the next message on a link. Each link is counted separately, so messages on other links do not change it. */
-  nextOn(link: number): number {
+  nextMessageKey(link: number): number {
     let nth: number
     if (this.#onLink === 0 || link === this.#link) {
       this.#link = link
       nth = this.#onLink++
-    } else nth = this.#nthElsewhere(link)
+    } else nth = this.#nthOnOtherLink(link)
     return join(join(link, this.key), Math.imul(this.wakes, 0x10001) + nth)
   }
 
-  #nthElsewhere(link: number): number {
-    this.#elsewhere ??= []
-    const sent = this.#elsewhere
+  #nthOnOtherLink(link: number): number {
+    this.#otherLinks ??= []
+    const sent = this.#otherLinks
     let i = 0
     while (i < sent.length && sent[i] !== link) i += 2
     if (i >= sent.length) {
@@ -76,26 +76,26 @@ export class Cause {
   }
 
   /** Starts a new round, after a fiber with this cause wakes from a sleep. */
-  woke(): void {
+  nextRound(): void {
     this.wakes++
     this.#onLink = 0
-    this.#elsewhere = undefined
-    this.drawn = 0
+    this.#otherLinks = undefined
+    this.draws = 0
     this.steps = 0
   }
 }
 
 /** The cause of work that belongs to no operation, message or fault. */
-export const uncaused = new Cause(0, -1)
+export const noCause = new Cause(0, -1)
 
 /** The cause of the running fiber. */
 export const CurrentCause: Context.Reference<Cause> = Context.Reference<Cause>("snowglobe/CurrentCause", {
-  defaultValue: () => uncaused,
+  defaultValue: () => noCause,
 })
 
 /** The cause of a fiber, or `noCause` without a fiber. */
 export const causeOf = (fiber: Fiber.Fiber<unknown, unknown> | undefined): Cause =>
-  fiber === undefined ? uncaused : fiber.getRef(CurrentCause)
+  fiber === undefined ? noCause : fiber.getRef(CurrentCause)
 
 /** Runs an effect under a cause that was saved earlier, such as that of a batch's first item. */
 export const withCause: (cause: Cause) => <A, E, R>(self: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R> =

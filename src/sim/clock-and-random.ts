@@ -22,7 +22,7 @@ interface Sleeper {
 const wake: Callback = {
   run(payload) {
     const sleeper = payload as Sleeper
-    sleeper.cause.woke()
+    sleeper.cause.nextRound()
     sleeper.resume(Effect.void)
   },
 }
@@ -80,7 +80,7 @@ export class NodeClock implements Clock.Clock {
     return Effect.callback<void>((resume) => {
       const { timeline, now } = this.#process.simulation
       const cause = causeOf(Fiber.getCurrent())
-      const micros = this.#hardware.onTimeline(millis * 1000)
+      const micros = this.#hardware.toSimulatedMicros(millis * 1000)
       const timer: Timer = timeline.set(now + micros, this.#process, wake, { cause, resume } satisfies Sleeper)
       // A finalizer makes a sleep 20 % slower, so short sleeps have none. If one is interrupted, its timer fires without effect.
       if (micros < longSleepMicros) return
@@ -102,18 +102,18 @@ export class NodeRandom implements Random.Random {
     this.#salt = join(join(simulation.seed, Stream.random), name)
   }
 
-  #die(): number {
+  #nextBits(): number {
     return join(this.#salt, this.#simulation.runningCause().next()) >>> 0
   }
 
   nextIntUnsafe(): number {
-    const high = this.#die()
-    const low = this.#die()
+    const high = this.#nextBits()
+    const low = this.#nextBits()
     const magnitude = high * 0x20_0000 + (low >>> 11)
     return (low & 1) === 0 ? magnitude : 0 - magnitude
   }
 
   nextDoubleUnsafe(): number {
-    return this.#die() / 0x1_0000_0000
+    return this.#nextBits() / 0x1_0000_0000
   }
 }

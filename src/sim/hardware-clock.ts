@@ -10,28 +10,28 @@ export const epochMillis = 1_767_225_600_000
 
 const million = 1_000_000
 /** The minimum drift in ppm, which is 10 % speed. Drift faults add up, and a stopped clock would never fire a timer. */
-const slowest = -900_000
+const minDrift = -900_000
 
 export class HardwareClock {
   /** How far wall-clock time is ahead because of skew and jumps, in microseconds. */
   offset = 0
   /** The requested drift in ppm. A negative value slows the clock. */
-  #told = 0
+  #requestedDrift = 0
   /** The effective drift, which is at least `minDrift`. */
   #drift = 0
   #anchorTimeline = 0
   #anchorLocal = 0
 
   get drift(): number {
-    return this.#told
+    return this.#requestedDrift
   }
 
   /** Changes the rate from `now` (microseconds) on. */
   setDrift(now: number, partsPerMillion: number): void {
     this.#anchorLocal = this.elapsed(now)
     this.#anchorTimeline = now
-    this.#told = partsPerMillion
-    this.#drift = Math.max(slowest, partsPerMillion)
+    this.#requestedDrift = partsPerMillion
+    this.#drift = Math.max(minDrift, partsPerMillion)
   }
 
   /** The microseconds that this clock has counted from the start of the run to the simulated time `now`. */
@@ -41,7 +41,7 @@ export class HardwareClock {
   }
 
   /** Converts a duration on this clock to simulated time, in microseconds. This is the only place that rounds durations. */
-  onTimeline(micros: number): number {
+  toSimulatedMicros(micros: number): number {
     return Math.max(0, Math.round(this.#drift === 0 ? micros : (micros * million) / (million + this.#drift)))
   }
 }

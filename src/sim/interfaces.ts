@@ -27,7 +27,7 @@ export interface Kernel {
   readonly timeline: Timeline
   readonly trace: Trace
   /** The cause of program code that runs outside any fiber, such as a timer callback. */
-  account: Cause
+  ambientCause: Cause
   /** Whether a program has awaited a promise. */
   awaitsPromises: boolean
   readonly uncaught: (error: unknown) => void

@@ -27,13 +27,13 @@ export const hashText = (text: string): number => {
 export const draw = (seed: number, stream: number, key: number): number => join(join(seed, stream), key)
 
 /** A uniform integer in [0, bound). */
-export const below = (die: number, bound: number): number => Math.floor(((die >>> 0) / 0x1_0000_0000) * bound)
+export const below = (bits: number, bound: number): number => Math.floor(((bits >>> 0) / 0x1_0000_0000) * bound)
 
 /** A uniform integer in [min, max]. */
-export const between = (die: number, min: number, max: number): number => min + below(die, max - min + 1)
+export const between = (bits: number, min: number, max: number): number => min + below(bits, max - min + 1)
 
 /** True with a probability of `permille` / 1000. */
-export const chance = (die: number, permille: number): boolean => below(die, 1000) < permille
+export const chance = (bits: number, permille: number): boolean => below(bits, 1000) < permille
 
 /** The natural logarithm of x in (0, 1]. It uses the series of artanh, so every engine gives the same bits. */
 const logarithm = (x: number): number => {
@@ -55,12 +55,12 @@ const logarithm = (x: number): number => {
 }
 
 /** An exponentially distributed value with this mean, rounded to an integer. */
-export const exponential = (die: number, mean: number): number =>
-  Math.round(-mean * logarithm(((die >>> 0) + 0.5) / 0x1_0000_0000))
+export const exponential = (bits: number, mean: number): number =>
+  Math.round(-mean * logarithm(((bits >>> 0) + 0.5) / 0x1_0000_0000))
 
 /** A long-tailed integer (Pareto with shape 1). The minimum is `scale`, the median is 2 × `scale`, and the cap is 100 × `scale`. */
-export const tailed = (die: number, scale: number): number =>
-  Math.round(Math.min(scale / (((die >>> 0) + 1) / 0x1_0000_0000), scale * 100))
+export const pareto = (bits: number, scale: number): number =>
+  Math.round(Math.min(scale / (((bits >>> 0) + 1) / 0x1_0000_0000), scale * 100))
 
 /** The ids of the random streams. They keep different uses of one key independent. */
 export const Stream = {

@@ -85,7 +85,7 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
     if (this.#unstarted.size > 0) this.#begin(fiber)
     if (!this.alive || this.paused) return true
     if (fiber.currentOpCount >= operationsBeforeYield) {
-      this.simulation.toil()
+      this.simulation.countLongTask()
       return true
     }
     // Never preempt the first operation after a resumption. Otherwise one yield leads to the next, and a `yield/2` run never ends.
@@ -99,7 +99,7 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
   /** Gives each new fiber a cause of its own. A Supervisor must not change a fiber, so the cause is set at the fiber's first step. */
   readonly causePerFiber: Supervisor.Supervisor = {
     onStart: (fiber) => {
-      const cause = causeOf(fiber).share(this.simulation.runningCause())
+      const cause = causeOf(fiber).fork(this.simulation.runningCause())
       this.#unstarted.set(fiber, { context: fiber.context, cause })
     },
     onEnd: (fiber) => void this.#unstarted.delete(fiber),

@@ -43,7 +43,7 @@ export class Timeline {
   }
 
   /** Sets a timer that fires before the ordinary ones of its time, in order of `rank`, an integer from 0 to 2^30 - 2. */
-  setAhead(at: number, rank: number, target: Callback, payload: unknown): Timer {
+  setWithPriority(at: number, rank: number, target: Callback, payload: unknown): Timer {
     return this.#set(at, firstRank + rank, undefined, target, payload)
   }
 

@@ -3,10 +3,10 @@ import { below, between, hashText, join, Kind, type Simulation, Stream } from "#
 import { endOf, type Fault, faultShape, nodesOf, plannedLength, strikesOneMessage } from "./fault.ts"
 import type { Transport } from "./network/transport.ts"
 import type { Directory, Node } from "./node/directory.ts"
-import type { Machines } from "./node/lifecycle.ts"
+import type { NodeLifecycle } from "./node/lifecycle.ts"
 
 /** An active fault, with its position in injection order and the function that ends it. */
-interface InForce {
+interface ActiveEntry {
   readonly id: string
   readonly rank: number
   readonly end: () => void
@@ -16,30 +16,36 @@ interface InForce {
  * The order of events at one time: faults begin in injection order, then the recovery phase begins, then faults end. A fault that
  * the user injects interactively is ordered as if it had been in the input from the start.
  */
-const calmRank = 0x1000_0000
-const endRank = calmRank + 1
+const recoveryRank = 0x1000_0000
+const endRank = recoveryRank + 1
 
 const swizzleShare = 0.4
 
-export class Faults {
+export class FaultInjector {
   readonly #simulation: Simulation
   readonly #directory: Directory
-  readonly #machines: Machines
+  readonly #lifecycle: NodeLifecycle
   readonly #transport: Transport
   readonly #calmAt: number
   /** The faults that have had an effect so far. */
   readonly fired = new Set<Fault>()
   /** The active faults, in order of their start. This is not a map, because two faults may share an id and end separately. */
-  readonly #inForce = new Set<InForce>()
+  readonly #active = new Set<ActiveEntry>()
   #injected = 0
   #begun = 0
-  #calm = false
+  #isRecovering = false
 
   /** `calmAt` is the start of the recovery phase in microseconds. Faults without a duration end then. */
-  constructor(simulation: Simulation, directory: Directory, machines: Machines, transport: Transport, calmAt: number) {
+  constructor(
+    simulation: Simulation,
+    directory: Directory,
+    lifecycle: NodeLifecycle,
+    transport: Transport,
+    calmAt: number,
+  ) {
     this.#simulation = simulation
     this.#directory = directory
-    this.#machines = machines
+    this.#lifecycle = lifecycle
     this.#transport = transport
     this.#calmAt = calmAt
   }
@@ -52,29 +58,29 @@ export class Faults {
 
   /** Ends the active faults with this id early, at `at` microseconds. Returns whether there are any. */
   heal(id: string, at: number): boolean {
-    const found = [...this.#inForce].filter((each) => each.id === id)
+    const found = [...this.#active].filter((each) => each.id === id)
     for (const { rank, end } of found) this.#simulation.ahead(at, endRank + rank, end)
     return found.length > 0
   }
 
   #begin(fault: Fault, rank: number): void {
-    if (this.#calm) return
+    if (this.#isRecovering) return
     const shape = faultShape(fault.kind)
     const simulation = this.#simulation
     const target = this.#directory.node(fault.target)
     const number = ++this.#begun
-    const told = begun(fault)
-    const entry = simulation.trace.append(simulation.now, Kind.fault, 0, target?.index ?? -1, -1, number, -1, told)
-    const ends = this.#apply(fault, target, entry)
+    const recorded = toTraceValue(fault)
+    const entry = simulation.trace.append(simulation.now, Kind.fault, 0, target?.index ?? -1, -1, number, -1, recorded)
+    const undo = this.#apply(fault, target, entry)
     const end = () => {
-      if (!this.#inForce.delete(force)) return
+      if (!this.#active.delete(active)) return
       if (!shape.instant) {
-        simulation.trace.append(simulation.now, Kind.heal, 0, target?.index ?? -1, -1, number, entry, told)
+        simulation.trace.append(simulation.now, Kind.heal, 0, target?.index ?? -1, -1, number, entry, recorded)
       }
-      ends()
+      undo()
     }
-    const force = { id: fault.id, rank, end }
-    this.#inForce.add(force)
+    const active = { id: fault.id, rank, end }
+    this.#active.add(active)
     if (strikesOneMessage(fault.kind)) {
       // If the target message is being held, the fault applies now. Otherwise it stays active until the message is sent.
       if (this.#transport.release(fault)) end()
@@ -96,9 +102,9 @@ export class Faults {
     if (fault.kind === "power") {
       const hit = this.#directory.nodes.filter((each) => !each.client && each.region === fault.target)
       if (hit.length > 0) this.fired.add(fault)
-      for (const each of hit) this.#machines.down(each, fault, entry)
+      for (const each of hit) this.#lifecycle.down(each, fault, entry)
       return () => {
-        for (const each of hit) this.#machines.up(each)
+        for (const each of hit) this.#lifecycle.up(each)
       }
     }
     if (fault.kind === "upgrade") return this.#upgrade(fault, entry)
@@ -107,26 +113,26 @@ export class Faults {
     const salt = join(join(simulation.seed, Stream.fault), hashText(fault.id))
     switch (fault.kind) {
       case "crash":
-        this.#machines.down(node, fault, entry)
-        return () => this.#machines.up(node)
+        this.#lifecycle.down(node, fault, entry)
+        return () => this.#lifecycle.up(node)
       case "bounce":
         if (node.incarnation === undefined) {
           this.fired.delete(fault)
           return nothing
         }
-        this.#machines.down(node, fault, entry)
-        return () => this.#machines.up(node)
+        this.#lifecycle.down(node, fault, entry)
+        return () => this.#lifecycle.up(node)
       case "wipe":
-        this.#machines.down(node, fault, entry)
+        this.#lifecycle.down(node, fault, entry)
         node.disk.wipe()
         node.replaced = true
-        return () => this.#machines.up(node)
+        return () => this.#lifecycle.up(node)
       case "stop":
-        this.#machines.stop(node, entry)
-        return () => this.#machines.up(node)
+        this.#lifecycle.stop(node, entry)
+        return () => this.#lifecycle.up(node)
       case "pause":
-        this.#machines.pause(node, entry)
-        return () => this.#machines.resume(node)
+        this.#lifecycle.pause(node, entry)
+        return () => this.#lifecycle.resume(node)
       case "lie":
         node.disk.lying = true
         return () => {
@@ -154,9 +160,9 @@ export class Faults {
           node.disk.full = false
         }
       case "slow":
-        return node.disk.slowness.add(value)
+        return node.disk.slowdown.add(value)
       case "slow-cpu":
-        return node.slowness.add(value)
+        return node.slowdown.add(value)
       case "stall":
         node.disk.stall()
         return () => node.disk.unstall()
@@ -177,9 +183,9 @@ export class Faults {
   }
 
   #activate(fault: Fault, clogged?: string): () => void {
-    const active = this.#transport.impose(fault, clogged)
+    const active = this.#transport.addFault(fault, clogged)
     return () => {
-      this.#transport.lift(active)
+      this.#transport.removeFault(active)
       if (active.hits > 0) this.fired.add(fault)
     }
   }
@@ -194,21 +200,21 @@ export class Faults {
     const releases: (() => void)[] = []
     let over = false
     for (const id of nodesOf(fault.target, servers)) {
-      const die = join(salt, hashText(id))
-      if (below(die, 2) === 0) continue
+      const bits = join(salt, hashText(id))
+      if (below(bits, 2) === 0) continue
       const share = Math.floor(length * swizzleShare)
-      const from = start + between(join(die, 1), 0, share)
-      const until = start + length - between(join(die, 2), 0, share)
+      const from = start + between(join(bits, 1), 0, share)
+      const until = start + length - between(join(bits, 2), 0, share)
       let release: (() => void) | undefined
       simulation.at(from, () => {
         if (!over) release = this.#activate(fault, id)
       })
-      const settle = () => {
+      const unclog = () => {
         release?.()
         release = undefined
       }
-      simulation.at(until, settle)
-      releases.push(settle)
+      simulation.at(until, unclog)
+      releases.push(unclog)
     }
     return () => {
       over = true
@@ -225,22 +231,22 @@ export class Faults {
     const slice = Math.floor(plannedLength(fault, this.#calmAt) / Math.max(1, nodes.length))
     let over = false
     let stopped: Node | undefined
-    const back = () => {
-      if (stopped !== undefined) this.#machines.up(stopped)
+    const restart = () => {
+      if (stopped !== undefined) this.#lifecycle.up(stopped)
       stopped = undefined
     }
     this.fired.add(fault)
     nodes.forEach((node, nth) => {
       simulation.at(start + nth * slice, () => {
-        back()
+        restart()
         if (over) return
         stopped = node
-        this.#machines.stop(node, entry)
+        this.#lifecycle.stop(node, entry)
       })
     })
     return () => {
       over = true
-      back()
+      restart()
     }
   }
 
@@ -249,18 +255,18 @@ export class Faults {
    * down for good. If it is scheduled twice, only the earlier one takes effect.
    */
   calm(at: number, core: readonly string[], then = () => {}): void {
-    this.#simulation.ahead(at, calmRank, () => {
-      if (this.#calm) return
+    this.#simulation.ahead(at, recoveryRank, () => {
+      if (this.#isRecovering) return
       then()
       const { trace, now } = this.#simulation
       const entry = trace.append(now, Kind.calm, 0, -1, -1, 0, -1, { core })
       for (const node of this.#directory.nodes) {
         if (!node.client && !core.includes(node.id)) node.gone = true
       }
-      for (const { end } of [...this.#inForce]) end()
-      this.#calm = true
+      for (const { end } of [...this.#active]) end()
+      this.#isRecovering = true
       for (const node of this.#directory.nodes) {
-        if (node.gone) this.#machines.crash(node, "lost", undefined, entry)
+        if (node.gone) this.#lifecycle.crash(node, "lost", undefined, entry)
       }
     })
   }
@@ -270,7 +276,7 @@ export class Faults {
  * A fault as the trace records it. The keys have a fixed order, so the digest does not depend on the fault's source. The duration
  * is omitted, so that ending a fault early does not change earlier entries.
  */
-const begun = ({ id, kind, target, at, value, mode }: Fault): Fault => ({
+const toTraceValue = ({ id, kind, target, at, value, mode }: Fault): Fault => ({
   id,
   kind,
   target,

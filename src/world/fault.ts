@@ -175,21 +175,21 @@ export const nodesOf = (target: string, all: readonly string[]): readonly string
   target === "*" ? all : target.split("+")
 
 /** The slowdown of a disk or a CPU. The worst active fault counts, because multiplying factors could make one sync take a minute. */
-export class Slowness {
+export class Slowdown {
   factor = 1
-  readonly #inForce: number[] = []
+  readonly #active: number[] = []
 
   /** Applies a slowdown factor until the returned function is called. */
   add(factor: number): () => void {
-    this.#inForce.push(factor)
-    this.#settle()
+    this.#active.push(factor)
+    this.#update()
     return () => {
-      this.#inForce.splice(this.#inForce.indexOf(factor), 1)
-      this.#settle()
+      this.#active.splice(this.#active.indexOf(factor), 1)
+      this.#update()
     }
   }
 
-  #settle(): void {
-    this.factor = Math.max(1, ...this.#inForce)
+  #update(): void {
+    this.factor = Math.max(1, ...this.#active)
   }
 }

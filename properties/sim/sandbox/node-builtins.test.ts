@@ -18,7 +18,7 @@ import { Worker } from "node:worker_threads"
 import { gzip } from "node:zlib"
 import { describe, expect, it } from "vitest"
 import { Kind, Simulation, traced, wrapPlatform } from "#sim"
-import { enough } from "../test-node.ts"
+import { eventBudget } from "../test-node.ts"
 
 const file = join(mkdtempSync(join(tmpdir(), "snowglobe-platform-")), "file")
 const madeBefore = createServer()
@@ -29,19 +29,19 @@ const clock = new Intl.DateTimeFormat("en", { dateStyle: "short", timeZone: "UTC
 /** Runs a call inside the sandbox at 1 ms, and returns its result, its output and any escape. */
 const inside = <A>(call: () => A, seed = 1) => {
   const simulation = new Simulation({ seed })
-  let answer: A | undefined
+  let result: A | undefined
   simulation.at(1000, () => {
     try {
-      answer = call()
+      result = call()
     } catch {}
   })
-  const outcome = simulation.advance(1_000_000, enough)
+  const outcome = simulation.advance(1_000_000, eventBudget)
   const printed = [...simulation.trace].flatMap(({ kind, value }) => (kind === Kind.log ? [value] : []))
-  return { answer, outcome, printed, refused: simulation.sandbox.firstEscape }
+  return { result, outcome, printed, refused: simulation.sandbox.firstEscape }
 }
 
 describe("Node's built-in API", () => {
-  it.each<readonly [what: string, ask: () => unknown, answer: unknown]>([
+  it.each<readonly [what: string, read: () => unknown, result: unknown]>([
     ["its clock", () => [hrtime(), hrtime([0, 400_000]), hrtime.bigint()], [[0, 1_000_000], [0, 600_000], 1_000_000n]],
     ["how long it runs", () => [process.uptime(), performance.mark("a").startTime], [0.001, 1]],
     ["how long that took", () => performance.measure("b", { start: 0.5 }).duration, 0.5],
@@ -55,32 +55,32 @@ describe("Node's built-in API", () => {
     ["its memory", () => [process.memoryUsage().heapUsed, process.memoryUsage.rss()], [0, 2 ** 30]],
     ["its heap", () => [getHeapStatistics().used_heap_size, process.resourceUsage().maxRSS], [0, 0]],
     ["a hash", () => createHash("sha1").update("a").digest("hex").slice(0, 4), "86f7"],
-  ])("returns simulated values for: %s", (_, ask, answer) => {
-    expect(inside(ask)).toMatchObject({ answer, outcome: "quiescent" })
-    if (answer !== "86f7" && answer !== "1/1/70") expect(ask()).not.toEqual(answer)
+  ])("returns simulated values for: %s", (_, read, result) => {
+    expect(inside(read)).toMatchObject({ result, outcome: "quiescent" })
+    if (result !== "86f7" && result !== "1/1/70") expect(read()).not.toEqual(result)
   })
 
   it("derives randomness from the seed", () => {
     const bytes = () => [...randomFillSync(new Uint8Array(4), 2)]
-    const throws = () => [randomUUID(), randomBytes(8).toString("hex"), randomInt(1000), randomInt(5, 7), bytes()]
-    const { answer } = inside(throws)
-    expect(answer).toEqual(inside(throws).answer)
-    expect(answer).not.toEqual(inside(throws, 2).answer)
-    expect([5, 6]).toContain(answer?.at(3))
-    expect(answer?.at(4)).toEqual([0, 0, expect.any(Number), expect.any(Number)])
-    expect(throws()).not.toEqual(throws())
+    const drawAll = () => [randomUUID(), randomBytes(8).toString("hex"), randomInt(1000), randomInt(5, 7), bytes()]
+    const { result } = inside(drawAll)
+    expect(result).toEqual(inside(drawAll).result)
+    expect(result).not.toEqual(inside(drawAll, 2).result)
+    expect([5, 6]).toContain(result?.at(3))
+    expect(result?.at(4)).toEqual([0, 0, expect.any(Number), expect.any(Number)])
+    expect(drawAll()).not.toEqual(drawAll())
   })
 
   it("runs callbacks on simulated timers", () => {
-    const told: (readonly [what: string, at: number])[] = []
-    const tell = (what: string) => () => void told.push([what, performance.now()])
+    const calls: (readonly [what: string, at: number])[] = []
+    const record = (what: string) => () => void calls.push([what, performance.now()])
     inside(() => {
-      later(tell("later"), 20)
-      soon(tell("soon"))
-      randomBytes(4, tell("bytes"))
-      AbortSignal.timeout(30).onabort = tell("abort")
+      later(record("later"), 20)
+      soon(record("soon"))
+      randomBytes(4, record("bytes"))
+      AbortSignal.timeout(30).onabort = record("abort")
     })
-    expect(told).toEqual([
+    expect(calls).toEqual([
       ["soon", 1],
       ["bytes", 1],
       ["later", 21],
@@ -98,8 +98,8 @@ describe("Node's built-in API", () => {
     })
     expect(times).toEqual([1, 21])
     const copies = { now: Date.now, random: Math.random }
-    expect(inside(() => [copies.now(), copies.random()]).answer).toEqual(
-      inside(() => [Date.now(), Math.random()]).answer,
+    expect(inside(() => [copies.now(), copies.random()]).result).toEqual(
+      inside(() => [Date.now(), Math.random()]).result,
     )
   })
 

@@ -8,7 +8,7 @@ import * as Random from "effect/Random"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { epochMillis, HardwareClock, inBatch, Kind, numberRequests, Process, Simulation } from "#sim"
-import { bare, enough } from "../test-node.ts"
+import { eventBudget, testNode } from "../test-node.ts"
 
 const swapped: readonly (readonly [on: object, name: string])[] = [
   [globalThis, "console"],
@@ -31,7 +31,7 @@ const present = () => swapped.map(([on, name]) => (on as Record<string, unknown>
 const own = () => swapped.map(([on, name]) => Object.getOwnPropertyDescriptor(on, name))
 
 /** Reads every source of time and randomness. */
-const look = () => ({
+const observe = () => ({
   date: Date.now(),
   made: new Date().toISOString(),
   text: Date(),
@@ -44,17 +44,17 @@ const look = () => ({
   uuid: crypto.randomUUID(),
 })
 
-const lookAt = (seed: number, micros: number) => {
+const observeAt = (seed: number, micros: number) => {
   const simulation = new Simulation({ seed })
   simulation.now = micros
-  return simulation.sandbox.enter(look)
+  return simulation.sandbox.enter(observe)
 }
 
 describe("inside the sandbox", () => {
   it("time is simulated to the microsecond, and randomness depends only on the seed", async () => {
     await fc.assert(
       fc.property(fc.nat(0xffff_ffff), fc.nat(2 ** 40), (seed, micros) => {
-        const seen = lookAt(seed, micros)
+        const seen = observeAt(seed, micros)
         expect(seen.date).toBe(epochMillis + Math.floor(micros / 1000))
         expect(seen.made).toBe(new Date(seen.date).toISOString())
         expect(seen.text).toBe(new Date(seen.date).toString())
@@ -65,8 +65,8 @@ describe("inside the sandbox", () => {
         expect(seen.random[0]).not.toBe(seen.random[1])
         expect(seen.uuid).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-a[0-9a-f]{3}-[0-9a-f]{12}$/)
         expect(seen.words.some((word) => word > 0xff)).toBe(true)
-        expect(lookAt(seed, micros)).toEqual(seen)
-        expect(lookAt(seed ^ 1, micros).random).not.toEqual(seen.random)
+        expect(observeAt(seed, micros)).toEqual(seen)
+        expect(observeAt(seed ^ 1, micros).random).not.toEqual(seen.random)
       }),
       { numRuns: 50 },
     )
@@ -84,21 +84,21 @@ describe("inside the sandbox", () => {
 
   it("timeouts fire in order of simulated time, unless they are cleared", () => {
     const simulation = new Simulation({ seed: 1 })
-    const { process: incarnation } = bare(simulation)
-    const told: unknown[] = []
+    const { process: incarnation } = testNode(simulation)
+    const emitted: unknown[] = []
     simulation.sandbox.enter(() =>
       simulation.runAs(incarnation, () => {
-        setTimeout((word: string) => told.push([word, Date.now() - epochMillis]), 20, "late")
-        setTimeout(() => told.push(["early", performance.now()]), 7.25)
-        setTimeout(() => told.push(["at once", performance.now()]))
-        const never = setTimeout(() => told.push("never"), 5)
+        setTimeout((word: string) => emitted.push([word, Date.now() - epochMillis]), 20, "late")
+        setTimeout(() => emitted.push(["early", performance.now()]), 7.25)
+        setTimeout(() => emitted.push(["at once", performance.now()]))
+        const never = setTimeout(() => emitted.push("never"), 5)
         clearTimeout(never)
         clearTimeout(undefined)
       }),
     )
-    expect(told).toEqual([])
-    expect(simulation.advance(1_000_000, enough)).toBe("quiescent")
-    expect(told).toEqual([
+    expect(emitted).toEqual([])
+    expect(simulation.advance(1_000_000, eventBudget)).toBe("quiescent")
+    expect(emitted).toEqual([
       ["at once", 0],
       ["early", 7.25],
       ["late", 20],
@@ -107,17 +107,17 @@ describe("inside the sandbox", () => {
 
   it("a timeout does not fire after its node has crashed", () => {
     const simulation = new Simulation({ seed: 1 })
-    const { process: incarnation, run } = bare(simulation)
-    let told = false
-    run(Effect.sync(() => setTimeout(() => (told = true), 5)))
+    const { process: incarnation, run } = testNode(simulation)
+    let emitted = false
+    run(Effect.sync(() => setTimeout(() => (emitted = true), 5)))
     incarnation.drop()
-    simulation.advance(1_000_000, enough)
-    expect(told).toBe(false)
+    simulation.advance(1_000_000, eventBudget)
+    expect(emitted).toBe(false)
   })
 
   it("a timer that is cleared never fires, even if it came due during a pause", () => {
     const simulation = new Simulation({ seed: 1 })
-    const { process: incarnation, run } = bare(simulation)
+    const { process: incarnation, run } = testNode(simulation)
     const fired: string[] = []
     run(
       Effect.sync(() => {
@@ -128,13 +128,13 @@ describe("inside the sandbox", () => {
     )
     incarnation.pause()
     simulation.at(100_000, () => incarnation.resume())
-    expect(simulation.advance(1_000_000, enough)).toBe("quiescent")
+    expect(simulation.advance(1_000_000, eventBudget)).toBe("quiescent")
     expect(fired).toEqual(["kept"])
   })
 
   it("randomness does not depend on earlier simulations, even in a nested Effect runtime", () => {
     const drawn = () => {
-      const { run } = bare(new Simulation({ seed: 1 }))
+      const { run } = testNode(new Simulation({ seed: 1 }))
       let number = 0
       run(Effect.sync(() => (number = Effect.runSync(Effect.sync(() => Math.random())))))
       return number
@@ -145,8 +145,8 @@ describe("inside the sandbox", () => {
   it("the draws of one node do not depend on those of another", () => {
     const draws = (others: number) => {
       const simulation = new Simulation({ seed: 1 })
-      const first = bare(simulation, "n1", "fifo", 0)
-      const second = bare(simulation, "n2", "fifo", 1)
+      const first = testNode(simulation, "n1", "fifo", 0)
+      const second = testNode(simulation, "n2", "fifo", 1)
       for (let i = 0; i < others; i++)
         first.run(
           Effect.sync(() => Math.random()),
@@ -226,18 +226,18 @@ describe("outside the sandbox", () => {
 
 describe("a node", () => {
   /** Runs a program on a node at 5 ms, and collects what it emits. */
-  const seen = (program: (tell: (what: unknown) => void) => void, clock?: HardwareClock) => {
+  const seen = (program: (emit: (what: unknown) => void) => void, clock?: HardwareClock) => {
     const simulation = new Simulation({ seed: 1 })
     const process = new Process(simulation, 2, 7, "fifo", clock)
-    const told: unknown[] = []
-    simulation.at(5000, () => simulation.runAs(process, () => program((what) => told.push(what))))
-    const outcome = simulation.advance(1_000_000, enough)
-    return { told, outcome, simulation }
+    const emitted: unknown[] = []
+    simulation.at(5000, () => simulation.runAs(process, () => program((what) => emitted.push(what))))
+    const outcome = simulation.advance(1_000_000, eventBudget)
+    return { emitted, outcome, simulation }
   }
 
   it("runs immediates, microtasks, ticks and intervals until they are cleared", () => {
-    const { told, outcome } = seen((tell) => {
-      const at = (what: string) => () => tell([what, performance.now()])
+    const { emitted, outcome } = seen((emit) => {
+      const at = (what: string) => () => emit([what, performance.now()])
       setImmediate(at("immediate"))
       queueMicrotask(at("microtask"))
       process.nextTick(at("tick"))
@@ -250,7 +250,7 @@ describe("a node", () => {
       interval.unref()
     })
     expect(outcome).toBe("quiescent")
-    expect(told).toEqual([
+    expect(emitted).toEqual([
       ["immediate", 5],
       ["microtask", 5],
       ["tick", 5],
@@ -264,11 +264,11 @@ describe("a node", () => {
     const clock = new HardwareClock()
     clock.offset = 300_000
     clock.setDrift(0, 1_000_000)
-    const { told } = seen((tell) => {
-      tell([Date.now() - epochMillis, new Date().toISOString(), performance.now(), process.hrtime.bigint()])
-      setTimeout(() => tell(performance.now()), 20)
+    const { emitted } = seen((emit) => {
+      emit([Date.now() - epochMillis, new Date().toISOString(), performance.now(), process.hrtime.bigint()])
+      setTimeout(() => emit(performance.now()), 20)
     }, clock)
-    expect(told).toEqual([[310, "2026-01-01T00:00:00.310Z", 10, 10_000_000n], 30])
+    expect(emitted).toEqual([[310, "2026-01-01T00:00:00.310Z", 10, 10_000_000n], 30])
   })
 
   it("logs to the trace, with its index and the time", () => {
@@ -287,29 +287,29 @@ describe("a node", () => {
   })
 
   it("can fork an Effect on the default scheduler", () => {
-    const { told } = seen((tell) => {
+    const { emitted } = seen((emit) => {
       Effect.runFork(
         Effect.andThen(
           Effect.yieldNow,
-          Effect.sync(() => tell(performance.now())),
+          Effect.sync(() => emit(performance.now())),
         ),
       )
     })
-    expect(told).toEqual([5])
+    expect(emitted).toEqual([5])
   })
 })
 
 describe("an escape from the sandbox", () => {
   it("is recorded with its node and its line", () => {
     const simulation = new Simulation({ seed: 1 })
-    const { run } = bare(simulation, "n3", "fifo", 2)
+    const { run } = testNode(simulation, "n3", "fifo", 2)
     const fiber = run(
       Effect.andThen(
         Effect.sleep(5),
         Effect.sync(() => process.exit(0)),
       ),
     )
-    expect(simulation.advance(1_000_000, enough)).toBe("escape")
+    expect(simulation.advance(1_000_000, eventBudget)).toBe("escape")
     expect(simulation.now).toBe(5000)
     expect(simulation.sandbox.escapes).toHaveLength(1)
     expect(simulation.sandbox.firstEscape).toMatchObject({ global: "process.exit", node: 2 })
@@ -325,7 +325,7 @@ describe("an escape from the sandbox", () => {
   ]
   it.each(waits)("is recorded for a refused wait on a promise, with its line: %s", (_, wait) => {
     const simulation = new Simulation({ seed: 1 })
-    const { run } = bare(simulation, "n3", "fifo", 2)
+    const { run } = testNode(simulation, "n3", "fifo", 2)
     let isOver = false
     run(
       Effect.andThen(
@@ -336,7 +336,7 @@ describe("an escape from the sandbox", () => {
         ),
       ),
     )
-    expect(simulation.advance(1_000_000, enough)).toBe("escape")
+    expect(simulation.advance(1_000_000, eventBudget)).toBe("escape")
     expect(simulation.sandbox.escapes).toMatchObject([{ global: "a promise", node: 2 }])
     expect(simulation.sandbox.firstEscape?.site).toContain("sandbox.test.ts")
     expect([simulation.now, isOver]).toEqual([5000, false])
@@ -344,7 +344,7 @@ describe("an escape from the sandbox", () => {
 
   it("is not recorded for a promise that is never awaited", () => {
     const simulation = new Simulation({ seed: 1 })
-    bare(simulation).run(Effect.sync(() => void made()))
-    expect(simulation.advance(1_000_000, enough)).toBe("quiescent")
+    testNode(simulation).run(Effect.sync(() => void made()))
+    expect(simulation.advance(1_000_000, eventBudget)).toBe("quiescent")
   })
 })

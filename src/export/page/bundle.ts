@@ -14,13 +14,13 @@ import type { Scenario } from "#run"
 import { folderOf } from "#scenarios"
 
 /** Resolves a `#…` import to its file, in the sources or in the build. */
-const behind = (door: string): string => fileURLToPath(import.meta.resolve(door))
+const resolveImport = (specifier: string): string => fileURLToPath(import.meta.resolve(specifier))
 
 /** The id of the virtual entry module. */
 const entry = "\0page"
 
 /** Bundles the source text `program` and its imports as one browser script. `page` is the path of the browser entry point. */
-const bundled = async (program: string, page: string): Promise<string> => {
+const bundle = async (program: string, page: string): Promise<string> => {
   const { build } = await import("rolldown")
   const node = page.replace(/index(\.\w+)$/, "node-shims$1")
   const { output } = await build({
@@ -56,37 +56,40 @@ const scripts = new Map<string, Promise<string>>()
 /** The script for a folder of built-in scenarios. A build caches it on disk. */
 const makeScript = async (folder: string, isMonitored: boolean, page: string): Promise<string> => {
   const isBuilt = page.endsWith(".js")
-  const kept = join(dirname(page), "scripts", `${folder}${isMonitored ? "+monitoring" : ""}.js`)
-  if (isBuilt && existsSync(kept)) return readFileSync(kept, "utf8")
+  const cached = join(dirname(page), "scripts", `${folder}${isMonitored ? "+monitoring" : ""}.js`)
+  if (isBuilt && existsSync(cached)) return readFileSync(cached, "utf8")
   // Import the lessons by name, so that the bundler can drop the others.
-  const taught = Object.entries(course).flatMap(([name, each]) =>
+  const lessonNames = Object.entries(course).flatMap(([name, each]) =>
     "scenario" in each && folderOf(each.scenario) === folder ? name : [],
   )
   const program = [
     `import { open, teach } from ${quoted(page)}`,
-    `import { scenarios } from ${quoted(behind(`#scenarios/${folder}`))}`,
+    `import { scenarios } from ${quoted(resolveImport(`#scenarios/${folder}`))}`,
     ...(isMonitored
-      ? [`import { monitored } from ${quoted(behind("#scenarios"))}`, "open(scenarios.map(monitored))"]
-      : taught.length === 0
+      ? [`import { monitored } from ${quoted(resolveImport("#scenarios"))}`, "open(scenarios.map(monitored))"]
+      : lessonNames.length === 0
         ? ["open(scenarios)"]
-        : [`import { ${taught} } from ${quoted(behind("#lessons/course"))}`, `teach(scenarios, [${taught}])`]),
+        : [
+            `import { ${lessonNames} } from ${quoted(resolveImport("#lessons/course"))}`,
+            `teach(scenarios, [${lessonNames}])`,
+          ]),
   ]
-  const script = await bundled(program.join("\n"), page)
+  const script = await bundle(program.join("\n"), page)
   if (isBuilt) {
-    mkdirSync(dirname(kept), { recursive: true })
+    mkdirSync(dirname(cached), { recursive: true })
     // Write and rename, because another process may read the file at the same time.
-    const whole = `${kept}.${process.pid}`
-    writeFileSync(whole, script)
-    renameSync(whole, kept)
+    const temporary = `${cached}.${process.pid}`
+    writeFileSync(temporary, script)
+    renameSync(temporary, cached)
   }
   return script
 }
 
 /** Matches test files, which only a test runner can load. */
-const ofTests = /\.(?:test|spec)\.\w+$/
+const testFile = /\.(?:test|spec)\.\w+$/
 
 /** Formats a bundler error as one line. */
-const whyNot = (error: unknown): string => {
+const formatBundlerError = (error: unknown): string => {
   const {
     code,
     errors: [first] = [],
@@ -99,33 +102,33 @@ const whyNot = (error: unknown): string => {
 }
 
 /** The script for the user's files, plus the built-in scenarios of `folder` if it is given. */
-const broughtScript = async (
+const userScript = async (
   files: readonly string[],
   folder: string | undefined,
   page: string,
 ): Promise<Result.Result<string, string>> => {
-  if (files.some((file) => ofTests.test(file)))
+  if (files.some((file) => testFile.test(file)))
     return Result.fail("the system is defined in a test file; move it to its own file")
   const program = [
     `import { teach } from ${quoted(page)}`,
-    `import { scenariosIn } from ${quoted(behind("#run"))}`,
-    `import { lessonsIn } from ${quoted(behind("#lessons"))}`,
+    `import { scenariosIn } from ${quoted(resolveImport("#run"))}`,
+    `import { lessonsIn } from ${quoted(resolveImport("#lessons"))}`,
     folder === undefined
       ? "const scenarios = []"
-      : `import { scenarios } from ${quoted(behind(`#scenarios/${folder}`))}`,
+      : `import { scenarios } from ${quoted(resolveImport(`#scenarios/${folder}`))}`,
     ...files.map((file, nth) => `import * as brought${nth} from ${quoted(resolve(file))}`),
     `const brought = [${files.map((_, nth) => `brought${nth}`)}]`,
     "teach([...scenarios, ...brought.flatMap(scenariosIn)], brought.flatMap(lessonsIn))",
   ]
   try {
-    return Result.succeed(await bundled(program.join("\n"), page))
+    return Result.succeed(await bundle(program.join("\n"), page))
   } catch (error) {
-    return Result.fail(whyNot(error))
+    return Result.fail(formatBundlerError(error))
   }
 }
 
 /** `makeScript`, memoized. */
-const ownScript = (folder: string, isMonitored: boolean, page: string): Promise<string> => {
+const builtInScript = (folder: string, isMonitored: boolean, page: string): Promise<string> => {
   const key = `${folder} ${isMonitored}`
   const script = scripts.get(key) ?? makeScript(folder, isMonitored, page)
   scripts.set(key, script)
@@ -135,12 +138,12 @@ const ownScript = (folder: string, isMonitored: boolean, page: string): Promise<
 /** The script for a scenario's page, or a one-line reason why it cannot be bundled. `lessonFiles` define a user's own lesson. */
 export const scriptFor = async (
   scenario: Scenario,
-  brought: readonly string[] = [],
+  lessonFiles: readonly string[] = [],
 ): Promise<Result.Result<string, string>> => {
-  const page = behind("#export/page")
+  const page = resolveImport("#export/page")
   const [name = "", added] = scenario.name.split("+")
   const folder = folderOf(name)
-  return folder === undefined || brought.length > 0
-    ? broughtScript(brought.length > 0 ? brought : [scenario.file ?? ""], folder, page)
-    : Result.succeed(await ownScript(folder, added !== undefined, page))
+  return folder === undefined || lessonFiles.length > 0
+    ? userScript(lessonFiles.length > 0 ? lessonFiles : [scenario.file ?? ""], folder, page)
+    : Result.succeed(await builtInScript(folder, added !== undefined, page))
 }

@@ -1,7 +1,7 @@
 /** The data that a page embeds about a run. It holds only the input, because the browser simulates the run again. */
 import type { Input, Scenario } from "#run"
 
-export interface Sent {
+export interface EmbeddedRun {
   /** The input. Its operations are omitted if the seed generates the same ones. */
   readonly input: Omit<Input, "operations"> & Partial<Pick<Input, "operations">>
   /** The time at which the film begins, in microseconds. */
@@ -11,10 +11,10 @@ export interface Sent {
   /** The files that the command line needs as `--load` to replay the run. */
   readonly load: readonly string[]
   /** The lesson about this run, if any. */
-  readonly lesson?: Taught
+  readonly lesson?: EmbeddedLesson
 }
 
-export interface Taught {
+export interface EmbeddedLesson {
   readonly title: string
   readonly number: number
   /** The link to the next lesson. */
@@ -22,16 +22,16 @@ export interface Taught {
 }
 
 /** Omits an input's operations if its seed generates the same ones, compared as JSON. */
-export const shortened = (scenario: Scenario, input: Input): Sent["input"] => {
+export const compactInput = (scenario: Scenario, input: Input): EmbeddedRun["input"] => {
   const { operations, ...rest } = input
-  const told = scenario.story(input.seed).operations
-  return JSON.stringify(told) === JSON.stringify(operations) ? rest : input
+  const generated = scenario.story(input.seed).operations
+  return JSON.stringify(generated) === JSON.stringify(operations) ? rest : input
 }
 
-export const inputOf = (scenario: Scenario, { input }: Sent): Input => ({
+export const expandInput = (scenario: Scenario, { input }: EmbeddedRun): Input => ({
   ...input,
   operations: input.operations ?? scenario.story(input.seed).operations,
 })
 
 /** JSON that is safe inside a `<script>` element. */
-export const inScript = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c")
+export const toScriptJson = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c")

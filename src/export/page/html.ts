@@ -4,10 +4,10 @@ import { gzipSync } from "node:zlib"
 import { type Lesson, lettersOf, nameOf, type Played, type Question, shared, tellLesson } from "#lessons"
 import { parseTime, replayCommand, withLoaded } from "#run"
 import { Film, type Shot } from "#ui/stage"
-import { designOf, lookOf, stepsOf, type Told, verdictMarks, verdictOf } from "../summary.ts"
-import { escaped } from "../svg/cells.ts"
-import { pictured, sizeOf, viewBox } from "../svg/film.ts"
-import { inScript, type Sent, shortened } from "./embedded-run.ts"
+import { type FilmedRun, formatDesign, formatVerdict, lookOf, renderSteps, verdictMarks } from "../summary.ts"
+import { escapeXml } from "../svg/cells.ts"
+import { renderLayers, sizeOf, viewBox } from "../svg/film.ts"
+import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
 import { pageStyle } from "./style.ts"
 
 const columns = 114
@@ -16,7 +16,7 @@ const columns = 114
 const policy = "default-src 'none';script-src 'unsafe-inline';style-src 'unsafe-inline'"
 
 /** The variable parts of a page. `title`, `command` and `home` are plain text, and the other displayed fields are HTML. */
-interface Contents {
+interface PageParts {
   readonly title: string
   readonly about: string
   readonly heading: string
@@ -29,17 +29,17 @@ interface Contents {
   readonly steps: string
   readonly command: string
   readonly more: string
-  readonly sent: Sent
+  readonly sent: EmbeddedRun
   readonly script: string
   readonly home?: string | undefined
 }
 
-const written = (page: Contents): string => `<!doctype html>
+const renderPage = (page: PageParts): string => `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}"><meta name="viewport" content="width=device-width,initial-scale=1">
-<title>${escaped(page.title)}</title>
+<title>${escapeXml(page.title)}</title>
 <meta name="description" content="${page.verdict}">
 <style>${pageStyle}</style></head><body><main>
-<p class="small">${page.home === undefined ? "" : `<a href="${escaped(page.home)}">All pages</a> · `}${page.about}</p>
+<p class="small">${page.home === undefined ? "" : `<a href="${escapeXml(page.home)}">All pages</a> · `}${page.about}</p>
 <h1>${page.heading}</h1>
 <p id="verdict" class="${page.look}" role="status">${page.verdict}</p>
 ${page.lesson === undefined ? "" : `<section id="lesson" aria-label="Lesson" tabindex="-1">${page.lesson}</section>`}
@@ -56,29 +56,29 @@ ${page.lesson === undefined ? "" : `<section id="lesson" aria-label="Lesson" tab
 <div class="bar" id="whole"><label><input type="checkbox" id="beside" checked> Compare with the original design</label><button id="save">Save as a file</button></div>
 </div>
 <h2 id="happened">What happened</h2><ol id="steps">${page.steps}</ol>
-<h2>Replay in a terminal</h2><pre id="replay" tabindex="0">${escaped(page.command)}</pre>
+<h2>Replay in a terminal</h2><pre id="replay" tabindex="0">${escapeXml(page.command)}</pre>
 ${page.more}
 <p class="small">This file runs a simulated cluster in your browser. It makes no network requests.</p>
 </main>
-<script type="application/json" id="story">${inScript(page.sent)}</script>
-${packed(page.script)}
+<script type="application/json" id="story">${toScriptJson(page.sent)}</script>
+${embedScript(page.script)}
 </body></html>
 `
 
-const drawing = (film: Film, shot: Shot, label: string): string => {
+const renderFigure = (film: Film, shot: Shot, label: string): string => {
   const size = sizeOf(film, columns)
-  const [standing, moving] = pictured(film, shot, size)
-  return `<svg role="img" aria-label="${label}" viewBox="${viewBox(size)}"><g>${standing}</g><g>${moving}</g></svg>`
+  const [cells, floats] = renderLayers(film, shot, size)
+  return `<svg role="img" aria-label="${label}" viewBox="${viewBox(size)}"><g>${cells}</g><g>${floats}</g></svg>`
 }
 
 /** A collapsed section of preformatted text. */
 const details = (summary: string, lines: readonly string[]): string =>
-  `<details class="sent"><summary>${summary}</summary><pre tabindex="0">${escaped(lines.join("\n"))}</pre></details>`
+  `<details class="sent"><summary>${summary}</summary><pre tabindex="0">${escapeXml(lines.join("\n"))}</pre></details>`
 
 /** A question as static HTML, for printing and for browsers without JavaScript. */
-const sheetOf = ({ asks, answers }: Question): string =>
-  `<h2>${nameOf("predict")}</h2><p class="strong">${escaped(asks)}</p><ol type="a">${lettersOf(answers)
-    .map((_, nth) => `<li>${escaped(answers[nth]?.says ?? "")}</li>`)
+const renderQuestion = ({ asks, answers }: Question): string =>
+  `<h2>${nameOf("predict")}</h2><p class="strong">${escapeXml(asks)}</p><ol type="a">${lettersOf(answers)
+    .map((_, nth) => `<li>${escapeXml(answers[nth]?.says ?? "")}</li>`)
     .join("")}</ol>`
 
 /** A lesson to export as a page. */
@@ -94,25 +94,25 @@ export interface Teaching {
 }
 
 /** The page of a lesson. It reveals nothing beyond the question until the student answers. */
-export const lessonPageOf = ({ lesson, number, played, load, home, next }: Teaching, script: string): string => {
+export const renderLessonPage = ({ lesson, number, played, load, home, next }: Teaching, script: string): string => {
   const { title, scene, invariant, questions } = lesson
   const { scenario, input } = played.input(lesson, {})
   const at = Math.max(0, (parseTime(questions[0]?.at ?? "") ?? 0) - 1)
   const film = new Film(scenario, input, { from: at, about: [invariant] })
   while (film.now < at && film.result === undefined) film.make(1000)
-  return written({
+  return renderPage({
     title: `${title} · a lesson`,
-    about: `Lesson ${number} · ${escaped(scenario.name)}`,
-    heading: escaped(title),
+    about: `Lesson ${number} · ${escapeXml(scenario.name)}`,
+    heading: escapeXml(title),
     look: "plain",
-    verdict: escaped(scene),
+    verdict: escapeXml(scene),
     caption: "",
-    picture: drawing(film, { at, rate: 1 }, "The run is paused just before the event that the question is about."),
-    lesson: questions.map(sheetOf).join(""),
+    picture: renderFigure(film, { at, rate: 1 }, "The run is paused just before the event that the question is about."),
+    lesson: questions.map(renderQuestion).join(""),
     steps: "",
     command: withLoaded(shared(number, {}), load),
     more: details("Full lesson text, with answers", [...tellLesson(played, number, lesson)].flat()),
-    sent: { input: shortened(scenario, input), from: at, about: [invariant], load, lesson: { title, number, next } },
+    sent: { input: compactInput(scenario, input), from: at, about: [invariant], load, lesson: { title, number, next } },
     script,
     home,
   })
@@ -129,7 +129,7 @@ const digits = (word: number): string =>
  * Returns an element with the gzipped script, and a script that unpacks and runs it. Base85 encodes 4 bytes as 5 characters, which
  * is 1/16 shorter than base64.
  */
-const packed = (script: string): string => {
+const embedScript = (script: string): string => {
   const bytes = gzipSync(script, { level: 9 })
   const padded = Buffer.concat([bytes, Buffer.alloc(3)])
   let text = ""
@@ -143,26 +143,26 @@ const start = `(async()=>{const e=document.getElementById("code"),t=e.textConten
 const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1).replace(/\.$/, "")}.`
 
 /** The page of a run: its verdict, the steps that led to it, and the simulator to replay and change it. */
-export const pageOf = ({ film, result, load, home, broken: shared }: Told, script: string): string => {
+export const renderRunPage = ({ film, result, load, home, broken: shared }: FilmedRun, script: string): string => {
   const { broken } = film
   const { scenario, input } = result
   const look = lookOf(film)
   const mark = verdictMarks[look]
-  const verdict = escaped(verdictOf(film) ?? "")
+  const verdict = escapeXml(formatVerdict(film) ?? "")
   const command = replayCommand(result)
-  return written({
+  return renderPage({
     title: `${mark} ${broken?.name ?? ""} · ${scenario.name}`,
-    about: escaped(broken === undefined ? scenario.name : `${scenario.name}: ${scenario.summary}`),
-    heading: escaped(broken?.description ?? sentence(scenario.summary)),
+    about: escapeXml(broken === undefined ? scenario.name : `${scenario.name}: ${scenario.summary}`),
+    heading: escapeXml(broken?.description ?? sentence(scenario.summary)),
     look,
     verdict,
-    caption: escaped(`${mark} ${designOf(scenario, input)}`),
-    picture: drawing(film, film.shot(film.frames.count - 1), verdict),
-    steps: stepsOf(film),
+    caption: escapeXml(`${mark} ${formatDesign(scenario, input)}`),
+    picture: renderFigure(film, film.shot(film.frames.count - 1), verdict),
+    steps: renderSteps(film),
     command: command === undefined ? "This run is too long for a replay command." : withLoaded(command, load),
     more: shared === undefined ? "" : details("Full report", shared.report),
     sent: {
-      input: shortened(scenario, input),
+      input: compactInput(scenario, input),
       from: film.opening,
       about: broken === undefined ? scenario.about : [broken.name],
       load,

@@ -17,33 +17,33 @@ import {
 } from "#lessons"
 import { withLoaded } from "#run"
 import type { Family } from "#world"
-import { escaped } from "../svg/cells.ts"
-import type { Taught } from "./embedded-run.ts"
-import { element, type Reader } from "./viewer.ts"
+import { escapeXml } from "../svg/cells.ts"
+import type { EmbeddedLesson } from "./embedded-run.ts"
+import { element, type Viewer } from "./viewer.ts"
 
-interface Given {
+interface LessonOptions {
   readonly lesson: Lesson
-  readonly taught: Taught
+  readonly taught: EmbeddedLesson
   readonly load: readonly string[]
   readonly played: Played
 }
 
 /** The tutor is updated every `tickMillis`, and may then simulate ahead for `workMillis`. */
-const every = 50
-const work = 15
+const tickMillis = 50
+const workMillis = 15
 
 /** Maps the browser's key names to the tutor's. */
 const names: Readonly<Record<string, string>> = { " ": "space", Enter: "enter" }
 
-export class Learner {
+export class LessonPanel {
   readonly #tutor: Tutor
   readonly #next: string | undefined
   readonly #drawn: Record<string, string> = {}
 
-  constructor(reader: Reader, { lesson, taught, load, played }: Given) {
+  constructor(viewer: Viewer, { lesson, taught, load, played }: LessonOptions) {
     this.#next = taught.next
     const share = (notes: Notes) => withLoaded(shared(taught.number, notes), load)
-    const display = new PageStage(reader, lesson.invariant, share(noNotes))
+    const display = new PageDisplay(viewer, lesson.invariant, share(noNotes))
     this.#tutor = new Tutor({ lesson, played, display, share, notes: noNotes, keep: () => {} })
     element("lesson").innerHTML = panel
     this.#listen()
@@ -53,9 +53,9 @@ export class Learner {
       const now = performance.now()
       this.#tutor.frame(now - last)
       last = now
-      while (performance.now() < now + work && this.#tutor.work());
+      while (performance.now() < now + workMillis && this.#tutor.work());
       this.#draw()
-    }, every)
+    }, tickMillis)
   }
 
   #draw(): void {
@@ -81,9 +81,9 @@ export class Learner {
   #press(key: string): boolean {
     const next = this.#tutor.step === "take away" && key === "space" ? this.#next : undefined
     if (next !== undefined) location.href = next
-    const isMeant = this.#tutor.press(key)
+    const isHandled = this.#tutor.press(key)
     this.#draw()
-    return isMeant || next !== undefined
+    return isHandled || next !== undefined
   }
 
   #listen(): void {
@@ -110,52 +110,52 @@ export class Learner {
 }
 
 /** Playback starts this many microseconds before the time of interest, to show what led to it. */
-const before = 250_000
+const leadInMicros = 250_000
 
 /** The instructions for injecting a fault of this family with the page's controls. */
-const strikes = (family: Family | undefined): string => {
+const faultInstructions = (family: Family | undefined): string => {
   if (family === "network") return "Isolate a node, or type a link fault such as latency:n1->n2=100ms@1s+2s."
   if (family === "node") return "Crash or pause a node, or type a fault such as crash:n1@1s+500."
   return "Crash, pause or isolate a node, or type a fault such as isolate:n1@1s+500."
 }
 
 /** Adapts the viewer to the display interface that the tutor drives. */
-class PageStage implements Display {
-  readonly #reader: Reader
+class PageDisplay implements Display {
+  readonly #viewer: Viewer
   readonly #invariant: string
   readonly #line: string
 
   /** `invariant` is the lesson's invariant. `line` is the terminal command that the page shows while a run is paused. */
-  constructor(reader: Reader, invariant: string, line: string) {
-    this.#reader = reader
+  constructor(viewer: Viewer, invariant: string, line: string) {
+    this.#viewer = viewer
     this.#invariant = invariant
     this.#line = line
   }
 
   show(playable: Playable, at: number, plays = false): void {
-    const from = Math.max(0, at - before)
+    const from = Math.max(0, at - leadInMicros)
     const held = plays ? {} : { until: at, line: this.#line }
-    this.#reader.show({ ...playable, from, about: [this.#invariant], isSecret: true, ...held })
+    this.#viewer.show({ ...playable, from, about: [this.#invariant], isSecret: true, ...held })
   }
 
   showBreak(playable: Playable, { invariant, at }: NonNullable<Fate["broken"]>): void {
-    this.#reader.show({ ...playable, from: Math.max(0, at - before), about: [invariant], isSecret: true })
+    this.#viewer.show({ ...playable, from: Math.max(0, at - leadInMicros), about: [invariant], isSecret: true })
   }
 
   turn(isPlaying: boolean): void {
-    this.#reader.turn(isPlaying)
+    this.#viewer.setPlaying(isPlaying)
   }
 
   get isBroken(): boolean {
-    return this.#reader.seen.broken !== undefined
+    return this.#viewer.displayed.broken !== undefined
   }
 
   get isOver(): boolean {
-    return this.#reader.seen.isOver
+    return this.#viewer.displayed.isOver
   }
 
   get head(): number {
-    return this.#reader.seen.at
+    return this.#viewer.displayed.at
   }
 
   get breaks(): number {
@@ -164,7 +164,7 @@ class PageStage implements Display {
 
   /** The faults as of the displayed time. Future faults and future end times are hidden, although the page knows them. */
   get faults() {
-    const { faults, at: now } = this.#reader.seen
+    const { faults, at: now } = this.#viewer.displayed
     return faults.flatMap(({ for: lasting, ...fault }) => {
       if (fault.at > now) return []
       return lasting === undefined || fault.at + lasting > now ? fault : { ...fault, for: lasting }
@@ -172,19 +172,19 @@ class PageStage implements Display {
   }
 
   strikes(family: Family | undefined) {
-    return { says: strikes(family), hints: [] }
+    return { says: faultInstructions(family), hints: [] }
   }
 }
 
 const button = (key: string, says: string, isChosen = false): string =>
-  `<button data-key="${key}" aria-keyshortcuts="${key}"${isChosen ? ' aria-pressed="true"' : ""}><kbd aria-hidden="true">${key}</kbd>${escaped(says)}</button>`
+  `<button data-key="${key}" aria-keyshortcuts="${key}"${isChosen ? ' aria-pressed="true"' : ""}><kbd aria-hidden="true">${key}</kbd>${escapeXml(says)}</button>`
 
 const isKey = (lead: string): boolean => /^[a-z]$/.test(lead)
 
 const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1)}`
 
 const paragraph = ({ lead, words, look = "plain" }: Line): string =>
-  `<p class="${look}">${lead === undefined ? "" : `<b${/^\w+$/.test(lead) ? ' class="dim"' : ""}>${escaped(lead)}</b> `}${escaped(words)}</p>`
+  `<p class="${look}">${lead === undefined ? "" : `<b${/^\w+$/.test(lead) ? ' class="dim"' : ""}>${escapeXml(lead)}</b> `}${escapeXml(words)}</p>`
 
 /** The panel's containers. They are never replaced, because a screen reader only announces changes to an existing live region. */
 const panel = `<h2 id="step"></h2><div id="says" role="status"></div><div id="options" class="bar"></div><div id="keys" class="bar"></div>`

@@ -18,7 +18,7 @@ export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => {
 }
 
 /** The default depth of Node's `inspect`. */
-const deepest = 2
+const maxDepth = 2
 
 /** Formats plain data on one line, as Node does. */
 export const inspect = (value: unknown, _options?: unknown, depth = 0): string => {
@@ -31,7 +31,7 @@ export const inspect = (value: unknown, _options?: unknown, depth = 0): string =
   const isList = Array.isArray(value)
   const { name } = value.constructor ?? {}
   const kind = isList || name === "Object" || name === undefined ? "" : `${name} `
-  if (depth > deepest) return isList ? "[Array]" : `[${name ?? "Object"}]`
+  if (depth > maxDepth) return isList ? "[Array]" : `[${name ?? "Object"}]`
   const inside = isList
     ? value.map((each) => inspect(each, undefined, depth + 1))
     : Object.entries(value).map(
@@ -59,18 +59,18 @@ export class Console {
   }
 }
 
-const told = (value: unknown): string => (typeof value === "string" ? value : inspect(value))
+const formatArgument = (value: unknown): string => (typeof value === "string" ? value : inspect(value))
 
 /** Like `util.format`: substitutes `%` placeholders, and appends the remaining arguments. */
 const formatted = ([first, ...rest]: readonly unknown[]): string => {
-  if (typeof first !== "string") return [first, ...rest].map(told).join(" ")
-  const filled = first.replace(/%([sdifjoOc%])/g, (place, kind) => {
+  if (typeof first !== "string") return [first, ...rest].map(formatArgument).join(" ")
+  const filled = first.replace(/%([sdifjoOc%])/g, (placeholder, kind) => {
     if (kind === "%") return "%"
-    if (rest.length === 0) return place
+    if (rest.length === 0) return placeholder
     const value = rest.shift()
-    return kind === "c" ? "" : told(value)
+    return kind === "c" ? "" : formatArgument(value)
   })
-  return [filled, ...rest.map(told)].join(" ")
+  return [filled, ...rest.map(formatArgument)].join(" ")
 }
 
 // Tokens
@@ -78,12 +78,19 @@ const formatted = ([first, ...rest]: readonly unknown[]): string => {
 /** Writes uncompressed DEFLATE blocks. The result is longer but valid, and the page needs no compressor. */
 export const deflateRawSync = (text: string): Uint8Array => {
   const bytes = bytesOf(text)
-  const most = 0xffff
+  const maxBlockBytes = 0xffff
   const out: number[] = []
-  for (let at = 0; at === 0 || at < bytes.length; at += most) {
-    const some = bytes.subarray(at, at + most)
+  for (let at = 0; at === 0 || at < bytes.length; at += maxBlockBytes) {
+    const some = bytes.subarray(at, at + maxBlockBytes)
     const { length } = some
-    out.push(at + most >= bytes.length ? 1 : 0, length & 255, length >> 8, ~length & 255, (~length >> 8) & 255, ...some)
+    out.push(
+      at + maxBlockBytes >= bytes.length ? 1 : 0,
+      length & 255,
+      length >> 8,
+      ~length & 255,
+      (~length >> 8) & 255,
+      ...some,
+    )
   }
   return Buffer.from(out)
 }
@@ -151,8 +158,8 @@ export class EventEmitter {
 
   removeAllListeners(): void {}
 }
-export const setImmediate = (play: () => void): void => {
-  setTimeout(play, 0)
+export const setImmediate = (task: () => void): void => {
+  setTimeout(task, 0)
 }
 export const syncBuiltinESMExports = (): void => {}
 

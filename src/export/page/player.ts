@@ -6,21 +6,21 @@
 import { type Film, frameMillis, type Shot } from "#ui/stage"
 
 /** The events in one slice, and the milliseconds of simulation per frame: during playback, and while the user is waiting. */
-const slice = 500
-const beside = 8
-const waiting = 40
+const eventsPerSlice = 500
+const playingBudgetMillis = 8
+const loadingBudgetMillis = 40
 /** Progress is shown once loading has taken this many milliseconds. */
-const patience = 300
+const progressDelayMillis = 300
 /** The number of buffered frames that is enough for smooth playback. */
-const ahead = 30
+const bufferedFrames = 30
 
 /** A position to seek to: a time in microseconds, the start of the violation's replay (`"story"`), or the end. */
-export type Where = number | "story" | "end"
+export type Position = number | "story" | "end"
 
 /** The films to show, and the position to start at. */
 interface Scene {
   readonly films: readonly Film[]
-  readonly at: Where
+  readonly at: Position
   /** Playback stops at this time, in microseconds. */
   readonly until?: number | undefined
 }
@@ -57,8 +57,8 @@ export class Player {
   }
 
   /** The loading progress, from 0 to 1. It is undefined unless loading has taken `progressDelayMillis`. */
-  get waits(): number | undefined {
-    if (this.#next === undefined || performance.now() < this.#next.since + patience) return undefined
+  get progress(): number | undefined {
+    if (this.#next === undefined || performance.now() < this.#next.since + progressDelayMillis) return undefined
     return Math.min(...this.#next.films.map(({ share }) => share))
   }
 
@@ -98,12 +98,12 @@ export class Player {
     this.#wake()
   }
 
-  go(frame: number): void {
+  seek(frame: number): void {
     this.#frame = Math.max(0, Math.min(this.last, frame))
     this.#draw()
   }
 
-  turn(isPlaying: boolean): void {
+  setPlaying(isPlaying: boolean): void {
     if (isPlaying && this.isAtEnd && this.#next === undefined) this.#frame = 0
     this.#isPlaying = isPlaying
     this.#since = performance.now()
@@ -132,11 +132,11 @@ export class Player {
 
   #work(): void {
     const { count = 0 } = this.lead?.frames ?? {}
-    const isEasy = this.#next === undefined && this.#isPlaying && count > this.#frame + ahead
-    const end = performance.now() + (isEasy ? beside : waiting)
+    const isBuffered = this.#next === undefined && this.#isPlaying && count > this.#frame + bufferedFrames
+    const end = performance.now() + (isBuffered ? playingBudgetMillis : loadingBudgetMillis)
     for (let left = this.#unfinished; left.length > 0 && performance.now() < end; left = this.#unfinished) {
       // Advance the film that is furthest behind.
-      left.reduce((last, each) => (each.share < last.share ? each : last)).make(slice)
+      left.reduce((last, each) => (each.share < last.share ? each : last)).make(eventsPerSlice)
     }
   }
 
@@ -175,7 +175,7 @@ const leadOf = (films: readonly Film[]): Film | undefined =>
   films.find(({ broken }) => broken !== undefined) ?? films[0]
 
 /** Whether the films are simulated far enough to start playback at `at`. */
-const isReady = (films: readonly Film[], lead: Film, at: Where): boolean => {
+const isReady = (films: readonly Film[], lead: Film, at: Position): boolean => {
   const { count, isWhole } = lead.frames
   return typeof at === "number"
     ? count > 0 && (isWhole || lead.shot(count - 1).at >= at)

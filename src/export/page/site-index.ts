@@ -1,5 +1,5 @@
 /** The index page of a site of exported pages, with a thumbnail for each page. */
-import { escaped } from "../svg/cells.ts"
+import { escapeXml } from "../svg/cells.ts"
 import { pageStyle } from "./style.ts"
 
 export interface Written {
@@ -29,15 +29,15 @@ section svg{height:170px}
 const pictureIn = (page: string): string => /<figure>.*?<\/figure>/s.exec(page)?.[0] ?? ""
 
 const card = ({ title, says, file, page }: Written): string =>
-  `<a href="${escaped(encodeURI(file))}"><b>${escaped(title)}</b><span class="small">${escaped(says)}</span>${pictureIn(page)}</a>`
+  `<a href="${escapeXml(encodeURI(file))}"><b>${escapeXml(title)}</b><span class="small">${escapeXml(says)}</span>${pictureIn(page)}</a>`
 
 /** The HTML of the index page. `abouts` has a description for each group. */
 export const contentsOf = (all: readonly Written[], abouts: Readonly<Record<string, string>>): string => {
   const groups = [...Map.groupBy(all, ({ group }) => group)]
-  const links = groups.map(([name]) => `<a href="#${escaped(name)}">${escaped(name)}</a>`)
+  const links = groups.map(([name]) => `<a href="#${escapeXml(name)}">${escapeXml(name)}</a>`)
   const sections = groups.map(
     ([name, some]) =>
-      `<section id="${escaped(name)}"><header><h2>${escaped(name)}</h2><p class="small">${escaped(abouts[name] ?? "")}</p></header>${some.map(card).join("")}</section>`,
+      `<section id="${escapeXml(name)}"><header><h2>${escapeXml(name)}</h2><p class="small">${escapeXml(abouts[name] ?? "")}</p></header>${some.map(card).join("")}</section>`,
   )
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">

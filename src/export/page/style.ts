@@ -1,5 +1,5 @@
 /** The style sheet of exported pages. */
-import { colours, drawing } from "../svg/style.ts"
+import { colours, svgRules } from "../svg/style.ts"
 
 const rules = `
 body{margin:0 auto;max-width:1080px;padding:1.2rem 1rem 3rem;background:var(--ground);color:var(--plain);font:16px/1.5 system-ui,sans-serif}
@@ -59,4 +59,4 @@ pre{overflow-x:auto;font:13px/1.45 ui-monospace,monospace;padding:.6rem .8rem;bo
 @media print{#desk,#change,#keys,details:not([open]){display:none!important}body{max-width:none;padding:0;font-size:11pt}figure,ol,pre{break-inside:avoid}*{print-color-adjust:exact}}
 `
 
-export const pageStyle = colours + drawing + rules.replaceAll("\n", "")
+export const pageStyle = colours + svgRules + rules.replaceAll("\n", "")

@@ -3,29 +3,29 @@
 import * as Result from "effect/Result"
 import { applyDesign, formatTime, type Input, inPart, replayCommand, type Scenario, withFaults, withLoaded } from "#run"
 import { Film } from "#ui/stage"
-import { designOf, lookOf, sayInstant, stepsOf, verdictMarks, verdictOf } from "../summary.ts"
-import { escaped } from "../svg/cells.ts"
-import { pictured, sizeOf, viewBox } from "../svg/film.ts"
-import { inScript, type Sent, shortened } from "./embedded-run.ts"
-import { Player, type Where } from "./player.ts"
+import { formatDesign, formatSeconds, formatVerdict, lookOf, renderSteps, verdictMarks } from "../summary.ts"
+import { escapeXml } from "../svg/cells.ts"
+import { renderLayers, sizeOf, viewBox } from "../svg/film.ts"
+import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
+import { Player, type Position } from "./player.ts"
 
 /** The minimum width of a column in pixels, and the limits on a figure's number of columns. */
-const leastColumn = 8.2
-const columns = { least: 44, most: 116 }
+const minColumnPixels = 8.2
+const columns = { min: 44, max: 116 }
 
 /** The maximum number of nodes in the target menu. */
-const mostNodes = 60
+const maxNodes = 60
 
 /** Playback resumes this many microseconds before a fault that the user typed. */
-const before = 250_000
+const leadInMicros = 250_000
 
 /** The duration of a pause or an isolation that a button injects. A crash lasts until the recovery phase. */
-const lasting = "1s"
+const faultDuration = "1s"
 
-const isStill = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
+const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
 
 /** The run to play, before any changes by the user. */
-export interface Shown extends Pick<Sent, "about" | "from"> {
+export interface ViewedRun extends Pick<EmbeddedRun, "about" | "from"> {
   readonly scenario: Scenario
   readonly input: Input
   /** Playback stops at this time, in microseconds, until it is resumed. */
@@ -36,20 +36,20 @@ export interface Shown extends Pick<Sent, "about" | "from"> {
   readonly line?: string | undefined
 }
 
-export class Reader {
-  readonly #load: Sent["load"]
+export class Viewer {
+  readonly #load: EmbeddedRun["load"]
   readonly #player = new Player(() => this.#draw())
-  #shown: Shown
+  #shown: ViewedRun
   /** The current input, with the user's changes. */
   #input: Input
   #faults = ""
   #design: Readonly<Record<string, string>> = {}
   /** The id of the node that the fault buttons target. Empty means the leader. */
-  #victim = ""
+  #target = ""
   #drawn: string[][] = []
-  #told = ""
+  #renderedVerdicts = ""
 
-  constructor(shown: Shown, load: Sent["load"]) {
+  constructor(shown: ViewedRun, load: EmbeddedRun["load"]) {
     this.#load = load
     this.#shown = shown
     this.#input = shown.input
@@ -59,34 +59,34 @@ export class Reader {
   }
 
   /** Plays another run. If the user prefers reduced motion, it jumps to the outcome. */
-  show(shown: Shown): void {
+  show(shown: ViewedRun): void {
     this.#shown = shown
     this.#faults = ""
     this.#design = {}
     this.#begin(shown.from)
   }
 
-  #begin(at: Where): void {
+  #begin(at: Position): void {
     const { until } = this.#shown
-    this.#play(isStill() ? (until ?? "end") : at)
-    this.#player.turn(!isStill())
+    this.#simulate(prefersReducedMotion() ? (until ?? "end") : at)
+    this.#player.setPlaying(!prefersReducedMotion())
   }
 
   /** Resumes playback past its stop time, or stops it at the current time. */
-  turn(isPlaying: boolean): void {
+  setPlaying(isPlaying: boolean): void {
     const { films, shot } = this.#player
     if (isPlaying && this.#shown.until === undefined) return
     const until = isPlaying ? undefined : shot.at
     this.#shown = { ...this.#shown, until }
-    this.#player.load({ films, at: isPlaying && isStill() ? "end" : shot.at, until })
-    this.#player.turn(isPlaying && !isStill())
+    this.#player.load({ films, at: isPlaying && prefersReducedMotion() ? "end" : shot.at, until })
+    this.#player.setPlaying(isPlaying && !prefersReducedMotion())
   }
 
   /** The displayed state: the run's faults, the violation if playback has reached it, the time, and whether playback is over. */
-  get seen() {
+  get displayed() {
     const { lead, frame, shot, isAtEnd, isChanging } = this.#player
-    const isTold = lead !== undefined && !isChanging && frame >= lead.frames.told
-    const broken = isTold ? lead.broken : undefined
+    const isReached = lead !== undefined && !isChanging && frame >= lead.frames.told
+    const broken = isReached ? lead.broken : undefined
     return {
       faults: this.#input.faults,
       broken,
@@ -113,30 +113,30 @@ export class Reader {
   }
 
   /** Simulates the run again with the current changes, and seeks to `at`. */
-  #play(at: Where): void {
+  #simulate(at: Position): void {
     const { scenario, from, about, until } = this.#shown
     this.#input = this.#inputUnder(this.#design)
     const film = (design: Readonly<Record<string, string>>) =>
       new Film(scenario, this.#inputUnder(design), { from, about, after: this.#own })
     const isBeside = Object.keys(this.#design).length > 0 && elementOf(HTMLInputElement, "beside").checked
     this.#player.load({ films: isBeside ? [film({}), film(this.#design)] : [film(this.#design)], at, until })
-    this.#choices()
+    this.#renderChoices()
   }
 
   /** Whether the verdict is still hidden. */
   get #isSecret(): boolean {
     const { isSecret = false, until } = this.#shown
-    const { broken, isOver } = this.seen
+    const { broken, isOver } = this.displayed
     return until !== undefined || (isSecret && broken === undefined && !isOver)
   }
 
   // Rendering
 
   #draw(): void {
-    const { films, shot, lead, waits } = this.#player
-    const getsReady = waits === undefined ? "" : `loading: ${Math.round(100 * waits)} %`
+    const { films, shot, lead, progress } = this.#player
+    const loading = progress === undefined ? "" : `loading: ${Math.round(100 * progress)} %`
     if (lead === undefined) {
-      element("time").textContent = getsReady
+      element("time").textContent = loading
       return
     }
     const stages = element("stages")
@@ -147,12 +147,12 @@ export class Reader {
       this.#drawn = films.map(() => [])
     }
     const across = films.length > 1 && stages.clientWidth > 700 ? 2 : 1
-    const room = Math.floor(stages.clientWidth / across / leastColumn)
-    const size = sizeOf(lead, Math.max(columns.least, Math.min(columns.most, room)))
+    const room = Math.floor(stages.clientWidth / across / minColumnPixels)
+    const size = sizeOf(lead, Math.max(columns.min, Math.min(columns.max, room)))
     for (const [nth, film] of films.entries()) {
       const svg = stages.querySelectorAll("svg")[nth]
       const seen = film === lead ? shot : { at: shot.at, rate: shot.rate }
-      const layers = [...pictured(film, seen, size), viewBox(size)]
+      const layers = [...renderLayers(film, seen, size), viewBox(size)]
       for (const [layer, now] of layers.entries()) {
         if (this.#drawn[nth]?.[layer] === now) continue
         if (layer === 2) svg?.setAttribute("viewBox", now)
@@ -160,12 +160,12 @@ export class Reader {
       }
       this.#drawn[nth] = layers
     }
-    this.#tellTime(lead)
-    if (getsReady !== "") element("time").textContent = getsReady
-    this.#tellVerdicts()
+    this.#renderTime(lead)
+    if (loading !== "") element("time").textContent = loading
+    this.#renderVerdicts()
   }
 
-  #tellTime(lead: Film): void {
+  #renderTime(lead: Film): void {
     const { frame, last, shot, isPlaying, isAtEnd } = this.#player
     const { count, told } = lead.frames
     const slider = elementOf(HTMLInputElement, "at")
@@ -173,7 +173,7 @@ export class Reader {
     slider.value = String(frame)
     const slowed = Math.round(1_000_000 / shot.rate)
     const how = shot.playing !== undefined ? " · replay" : slowed > 1 && !isAtEnd ? ` · ${slowed}× slower` : ""
-    element("time").textContent = `${sayInstant(shot.at)}${how}`
+    element("time").textContent = `${formatSeconds(shot.at)}${how}`
     if (!isPlaying) slider.setAttribute("aria-valuetext", element("time").textContent ?? "")
     element("play").textContent = isPlaying ? "❚❚ Pause" : isAtEnd ? "↺ Replay" : "▶ Play"
     const playing = shot.playing
@@ -190,16 +190,16 @@ export class Reader {
   }
 
   /** Updates the verdicts, captions, steps and replay command when they change. */
-  #tellVerdicts(): void {
+  #renderVerdicts(): void {
     const { films } = this.#player
     const { lead } = this.#player
     const own = this.#own
     if (lead === undefined || own === undefined) return
     const isSecret = this.#isSecret
-    const verdicts = films.map((film) => (isSecret ? "" : verdictOf(film)))
+    const verdicts = films.map((film) => (isSecret ? "" : formatVerdict(film)))
     const now = [isSecret, ...verdicts, own.result?.digest, films.length, this.#isChanged].join("\n")
-    if (now === this.#told) return
-    this.#told = now
+    if (now === this.#renderedVerdicts) return
+    this.#renderedVerdicts = now
     const looks = films.map((film) => (isSecret ? "dim" : lookOf(film)))
     for (const [nth, film] of films.entries()) {
       const figure = element("stages").children[nth]
@@ -213,8 +213,8 @@ export class Reader {
     }
     element("verdict").textContent = verdicts.at(-1) ?? "No invariant is violated so far."
     element("verdict").className = looks.at(-1) ?? ""
-    element("steps").innerHTML = isSecret ? "" : stepsOf(lead)
-    this.#tellNodes(own)
+    element("steps").innerHTML = isSecret ? "" : renderSteps(lead)
+    this.#renderTargets(own)
     element("happened").textContent = films.length > 1 ? `What happened with ${this.#designOf(lead)}` : "What happened"
     for (const each of document.querySelectorAll<HTMLElement>(".sent")) each.hidden = this.#isChanged
     element("replay").dataset.digest = own.result?.digest ?? ""
@@ -222,7 +222,7 @@ export class Reader {
   }
 
   #designOf(film: Film): string {
-    return designOf(this.#shown.scenario, this.#inputUnder(film === this.#own ? this.#design : {}))
+    return formatDesign(this.#shown.scenario, this.#inputUnder(film === this.#own ? this.#design : {}))
   }
 
   #commandFor({ result }: Film): string {
@@ -234,37 +234,37 @@ export class Reader {
   }
 
   /** Fills the menu of fault targets. */
-  #tellNodes(film: Film): void {
+  #renderTargets(film: Film): void {
     const nodes = film.nodesAt(this.#player.shot.at).filter(({ client }) => !client)
     const leads = nodes.some(({ picture }) => picture?.isLeader === true)
-    const names = [...(leads ? [""] : []), ...nodes.slice(0, mostNodes).map(({ id }) => id)]
+    const names = [...(leads ? [""] : []), ...nodes.slice(0, maxNodes).map(({ id }) => id)]
     elementOf(HTMLSelectElement, "victims").innerHTML = names
       .map((id) => {
-        const chosen = id === this.#victim ? " selected" : ""
-        return `<option value="${escaped(id)}"${chosen}>${id === "" ? "the leader" : escaped(id)}</option>`
+        const chosen = id === this.#target ? " selected" : ""
+        return `<option value="${escapeXml(id)}"${chosen}>${id === "" ? "the leader" : escapeXml(id)}</option>`
       })
       .join("")
   }
 
   // Changing the run
 
-  #choices(): void {
+  #renderChoices(): void {
     const focus = document.activeElement instanceof HTMLElement ? { ...document.activeElement.dataset } : {}
     const designs = element("designs")
     const { scenario, input } = this.#shown
     const rows = Object.entries(scenario.parts).flatMap(([as, part]) =>
-      Object.entries(part.system.designs).map(([name, { description, values, default: usual }]) => {
+      Object.entries(part.system.designs).map(([name, { description, values, default: defaultValue }]) => {
         const choice = inPart(as, name)
-        const sent = input.design[choice] ?? part.design[name] ?? usual
+        const sent = input.design[choice] ?? part.design[name] ?? defaultValue
         const now = this.#design[choice] ?? sent
         const buttons = Object.entries(values).map(
-          ([value, { description: says }]) =>
-            `<button data-choice="${escaped(choice)}" data-value="${escaped(value)}" aria-pressed="${value === now}" title="${escaped(says)}">${escaped(value)}</button>`,
+          ([value, { description: tooltip }]) =>
+            `<button data-choice="${escapeXml(choice)}" data-value="${escapeXml(value)}" aria-pressed="${value === now}" title="${escapeXml(tooltip)}">${escapeXml(value)}</button>`,
         )
-        const asks = escaped(description)
+        const question = escapeXml(description)
         return {
-          isChosen: sent !== usual || now !== usual,
-          html: `<div role="group" aria-label="${asks}"><span>${asks}</span> ${buttons.join("")}</div>`,
+          isChosen: sent !== defaultValue || now !== defaultValue,
+          html: `<div role="group" aria-label="${question}"><span>${question}</span> ${buttons.join("")}</div>`,
         }
       }),
     )
@@ -285,36 +285,36 @@ export class Reader {
   }
 
   /** Injects a fault into the target node at the displayed time. */
-  #strike(kind: "crash" | "pause" | "isolate"): void {
+  #inject(kind: "crash" | "pause" | "isolate"): void {
     const film = this.#own
     if (film === undefined || element("change").hidden) return
     const { at } = this.#player.shot
     const nodes = film.nodesAt(at).filter(({ client, health }) => !client && health === "up")
-    const struck =
-      nodes.find(({ id }) => id === this.#victim) ?? nodes.find(({ picture }) => picture?.isLeader === true) ?? nodes[0]
-    if (struck === undefined) return
+    const affected =
+      nodes.find(({ id }) => id === this.#target) ?? nodes.find(({ picture }) => picture?.isLeader === true) ?? nodes[0]
+    if (affected === undefined) return
     const instant = 1000 * Math.ceil(at / 1000)
-    const fault = `${kind}:${struck.id}@${formatTime(instant)}${kind === "crash" ? "" : `+${lasting}`}`
+    const fault = `${kind}:${affected.id}@${formatTime(instant)}${kind === "crash" ? "" : `+${faultDuration}`}`
     this.#faults = this.#faults === "" ? fault : `${this.#faults},${fault}`
-    this.#play(instant)
-    this.#player.turn(true)
+    this.#simulate(instant)
+    this.#player.setPlaying(true)
   }
 
   /** Replaces the user's faults with the typed ones, or shows why they cannot be parsed. */
-  #write(faults: string): void {
+  #setFaults(faults: string): void {
     const { scenario, input, from } = this.#shown
-    const struck = faults === "" ? Result.succeed(input) : withFaults(scenario, input, faults)
-    element("wrong").textContent = Result.match(struck, { onFailure: (line) => line, onSuccess: () => "" })
-    if (Result.isFailure(struck)) return
+    const affected = faults === "" ? Result.succeed(input) : withFaults(scenario, input, faults)
+    element("wrong").textContent = Result.match(affected, { onFailure: (line) => line, onSuccess: () => "" })
+    if (Result.isFailure(affected)) return
     this.#faults = faults
-    const added = struck.success.faults.slice(input.faults.length)
-    this.#begin(Math.max(from, Math.min(...added.map(({ at }) => at)) - before))
+    const added = affected.success.faults.slice(input.faults.length)
+    this.#begin(Math.max(from, Math.min(...added.map(({ at }) => at)) - leadInMicros))
   }
 
   #choose(choice: string, value: string): void {
     this.#design = { ...this.#design, [choice]: value }
-    this.#play("story")
-    this.#player.turn(true)
+    this.#simulate("story")
+    this.#player.setPlaying(true)
   }
 
   #undo(): void {
@@ -327,15 +327,15 @@ export class Reader {
   /** The HTML of this page with the user's changes. The copy includes the simulator, so it works alone. */
   saved(): string {
     const { frame } = this.#player
-    this.#player.go(Number.POSITIVE_INFINITY)
+    this.#player.seek(Number.POSITIVE_INFINITY)
     const copy = document.documentElement.cloneNode(true) as HTMLElement
-    this.#player.go(frame)
+    this.#player.seek(frame)
     copy.querySelector("body")?.classList.remove("alive")
     for (const each of copy.querySelectorAll("head script, .sent[hidden], #lesson")) each.remove()
     const story = copy.querySelector("#story")
     const { scenario, from, about } = this.#shown
-    const input = shortened(scenario, this.#inputUnder(this.#design))
-    if (story !== null) story.textContent = inScript({ input, from, about, load: this.#load } satisfies Sent)
+    const input = compactInput(scenario, this.#inputUnder(this.#design))
+    if (story !== null) story.textContent = toScriptJson({ input, from, about, load: this.#load } satisfies EmbeddedRun)
     return `<!doctype html>\n${copy.outerHTML}`
   }
 
@@ -351,26 +351,26 @@ export class Reader {
   #step(direction: 1 | -1): void {
     const { lead, frame } = this.#player
     if (lead === undefined) return
-    this.#player.turn(false)
+    this.#player.setPlaying(false)
     const { count, told } = lead.frames
     const steps = lead.playback?.sequence.captions.map((_, nth) => lead.frameOfStep(nth)) ?? []
     const stops = [0, ...lead.blows, ...(count > told ? steps : []), count - 1].sort((a, b) => a - b)
     const stop = direction === 1 ? stops.find((each) => each > frame) : stops.findLast((each) => each < frame)
-    if (stop !== undefined) this.#player.go(stop)
+    if (stop !== undefined) this.#player.seek(stop)
   }
 
-  readonly #acts: Readonly<Record<string, () => void>> = {
-    " ": () => this.#player.turn(!this.#player.isPlaying),
+  readonly #shortcuts: Readonly<Record<string, () => void>> = {
+    " ": () => this.#player.setPlaying(!this.#player.isPlaying),
     ArrowLeft: () => this.#step(-1),
     ArrowRight: () => this.#step(1),
-    Home: () => this.#player.go(0),
-    End: () => this.#player.go(Number.POSITIVE_INFINITY),
+    Home: () => this.#player.seek(0),
+    End: () => this.#player.seek(Number.POSITIVE_INFINITY),
     r: () => {
-      this.#player.go(this.#player.lead?.frames.told ?? 0)
-      this.#player.turn(true)
+      this.#player.seek(this.#player.lead?.frames.told ?? 0)
+      this.#player.setPlaying(true)
     },
-    x: () => this.#strike("crash"),
-    i: () => this.#strike("isolate"),
+    x: () => this.#inject("crash"),
+    i: () => this.#inject("isolate"),
   }
 
   #listen(): void {
@@ -380,36 +380,36 @@ export class Reader {
       const isTyping =
         target instanceof HTMLSelectElement || (target instanceof HTMLInputElement && target.type === "text")
       if (event.ctrlKey || event.metaKey || event.altKey || isTyping) return
-      const act = isOwn && key === " " ? undefined : this.#acts[key]
+      const act = isOwn && key === " " ? undefined : this.#shortcuts[key]
       if (act === undefined) return
       event.preventDefault()
       act()
     })
     const clicks: Readonly<Record<string, () => void>> = {
-      play: () => this.#acts[" "]?.(),
+      play: () => this.#shortcuts[" "]?.(),
       back: () => this.#step(-1),
       next: () => this.#step(1),
-      crash: () => this.#strike("crash"),
-      freeze: () => this.#strike("pause"),
-      isolate: () => this.#strike("isolate"),
+      crash: () => this.#inject("crash"),
+      freeze: () => this.#inject("pause"),
+      isolate: () => this.#inject("isolate"),
       undo: () => this.#undo(),
       save: () => this.#save(),
-      beside: () => this.#play(this.#player.shot.at),
+      beside: () => this.#simulate(this.#player.shot.at),
     }
     for (const [id, act] of Object.entries(clicks)) element(id).addEventListener("click", act)
     const at = elementOf(HTMLInputElement, "at")
     at.addEventListener("input", () => {
       const frame = Number(at.value)
-      this.#player.turn(false)
-      this.#player.go(frame)
+      this.#player.setPlaying(false)
+      this.#player.seek(frame)
     })
     element("written").addEventListener("submit", (event) => {
       event.preventDefault()
-      this.#write(elementOf(HTMLInputElement, "faults").value.trim())
+      this.#setFaults(elementOf(HTMLInputElement, "faults").value.trim())
     })
     const victims = elementOf(HTMLSelectElement, "victims")
     victims.addEventListener("change", () => {
-      this.#victim = victims.value
+      this.#target = victims.value
     })
     element("designs").addEventListener("click", ({ target }) => {
       const { choice, value } = target instanceof HTMLElement ? target.dataset : {}
@@ -420,17 +420,17 @@ export class Reader {
       const { lead } = this.#player
       if (step === null || lead === undefined) return
       event.preventDefault()
-      this.#player.turn(false)
-      this.#player.go(lead.frameOfStep(Number(step.dataset.step)))
+      this.#player.setPlaying(false)
+      this.#player.seek(lead.frameOfStep(Number(step.dataset.step)))
     })
     new ResizeObserver(() => this.#draw()).observe(element("stages"))
     let seen = 0
     addEventListener("beforeprint", () => {
       seen = this.#player.frame
-      this.#player.turn(false)
-      this.#player.go(Number.POSITIVE_INFINITY)
+      this.#player.setPlaying(false)
+      this.#player.seek(Number.POSITIVE_INFINITY)
     })
-    addEventListener("afterprint", () => this.#player.go(seen))
+    addEventListener("afterprint", () => this.#player.seek(seen))
   }
 }
 

@@ -13,8 +13,8 @@ export const layers = ["behind", "shapes", "words"] as const
 /** One drawn item: path data or a text element, with its CSS classes. Marks with the same classes are merged. */
 export interface Mark {
   readonly layer: (typeof layers)[number]
-  readonly look: string
-  readonly what: string
+  readonly classes: string
+  readonly content: string
 }
 
 const baseline = 13.5
@@ -24,7 +24,7 @@ const space = 0x20
 export const printable = (words: string): string => words.toWellFormed().replace(/[^\P{Cc}\n\t]/gu, "")
 
 /** Escapes text for an HTML or SVG element or attribute. */
-export const escaped = (words: string): string =>
+export const escapeXml = (words: string): string =>
   printable(words).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;")
 
 /** The CSS classes for text or a shape in a terminal style. */
@@ -41,7 +41,7 @@ const ground = (x: number, y: number, columns: number): string =>
   `M${x} ${y}h${columns * cellWidth}v${cellHeight}h${-columns * cellWidth}z`
 
 const text = (x: number, y: number, words: string): string =>
-  `<text x="${x}" y="${y + baseline}" textLength="${columnsOf(words) * cellWidth}">${escaped(words)}</text>`
+  `<text x="${x}" y="${y + baseline}" textLength="${columnsOf(words) * cellWidth}">${escapeXml(words)}</text>`
 
 /** The marks for all cells of a canvas, without its floating labels. */
 export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark[] => {
@@ -66,12 +66,12 @@ export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark
       while (joins(end) || (goesOver && end < width && isBlank(end) && joins(end + 1))) end++
       const { ink, weight, isInverse } = lookOf(style)
       const [x, y, columns] = [from * cellWidth, row * cellHeight, end - from]
-      if (isInverse) marks.push({ layer: "behind", look: `${tokenOf(style)} fill`, what: ground(x, y, columns) })
+      if (isInverse) marks.push({ layer: "behind", classes: `${tokenOf(style)} fill`, content: ground(x, y, columns) })
       if (shape !== undefined)
-        marks.push({ layer: "shapes", look: `${ink} ${shape.stroke}`, what: shape.path(x, y, columns) })
+        marks.push({ layer: "shapes", classes: `${ink} ${shape.stroke}`, content: shape.path(x, y, columns) })
       else {
         const words = String.fromCodePoint(...codes.subarray(first + from, first + end))
-        marks.push({ layer: "words", look: ink + weight, what: text(x, y, words) })
+        marks.push({ layer: "words", classes: ink + weight, content: text(x, y, words) })
       }
       from = end - 1
     }
@@ -80,7 +80,7 @@ export const marksOf = ({ width, height, codes, styles }: Canvas): readonly Mark
 }
 
 /** Renders marks from back to front, and merges those with the same classes. `group` can split a layer into its own groups. */
-export const drawn = (
+export const renderMarks = (
   marks: readonly Mark[],
   group = (alike: readonly Mark[], draw: (some: readonly Mark[]) => string): string => draw(alike),
 ): string =>
@@ -90,9 +90,9 @@ export const drawn = (
         marks.filter((mark) => mark.layer === layer),
         (some) =>
           Array.from(
-            Map.groupBy(some, ({ look }) => look),
+            Map.groupBy(some, ({ classes }) => classes),
             ([look, alike]) => {
-              const parts = alike.map(({ what }) => what).join("")
+              const parts = alike.map(({ content }) => content).join("")
               return layer === "words" ? `<g class="${look}">${parts}</g>` : `<path class="${look}" d="${parts}"/>`
             },
           ).join(""),
@@ -101,7 +101,7 @@ export const drawn = (
     .join("")
 
 /** Renders a floating label in a group that `attributes` position. */
-export const drawnFloat = ({ words, style, isTall }: Omit<Float, "x" | "y">, attributes: string): string => {
+export const renderFloat = ({ words, style, isTall }: Omit<Float, "x" | "y">, attributes: string): string => {
   const { ink, weight, isInverse } = lookOf(style)
   const shape = shapeOf(words)
   const extra = isTall ? cellHeight / 2 - 2 : 1
@@ -119,7 +119,7 @@ export const drawnFloat = ({ words, style, isTall }: Omit<Float, "x" | "y">, att
 const rounded = (value: number): number => Math.round(value * 10) / 10
 
 /** The position of a floating label, in SVG units. */
-export const placeOf = ({ x, y }: Pick<Float, "x" | "y">): readonly [x: number, y: number] => [
+export const positionOf = ({ x, y }: Pick<Float, "x" | "y">): readonly [x: number, y: number] => [
   rounded(x * cellWidth),
   rounded(y * cellHeight),
 ]

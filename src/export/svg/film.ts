@@ -1,36 +1,36 @@
 /** Draws the film of a run as SVG: as one animated file, or frame by frame for an HTML page. */
 import { type Film, frameMillis, type Shot } from "#ui/stage"
 import { Canvas } from "#ui/terminal"
-import { designOf, type Told } from "../summary.ts"
-import { drawn, drawnFloat, marksOf, placeOf } from "./cells.ts"
+import { type FilmedRun, formatDesign } from "../summary.ts"
+import { marksOf, positionOf, renderFloat, renderMarks } from "./cells.ts"
 import { cellHeight, cellWidth } from "./glyphs.ts"
 import { type Frame, pictureOf } from "./svg.ts"
 
 const columns = 112
-const mostRows = 30
+const maxRows = 30
 /** The animation keeps 1 in this many frames of the film. CSS interpolates the motion between them. */
-const every = 3
+const frameStep = 3
 /** The maximum number of film frames shown of a run without a violation. */
-const most = 240
+const maxFrames = 240
 /** How long the last frame is shown, in milliseconds. */
-const hold = 4000
+const lastFrameMillis = 4000
 
 /** An animated SVG of the violation, or of the start of the run if there is none. */
-export const movingPicture = ({ film, result: { scenario, input } }: Told): string => {
+export const renderAnimation = ({ film, result: { scenario, input } }: FilmedRun): string => {
   const { broken } = film
   const { count, told } = film.frames
-  const [from, to] = broken === undefined ? [0, Math.min(count, most) - 1] : [told, count - 1]
-  const rows = film.rowsIn(columns, mostRows)
+  const [from, to] = broken === undefined ? [0, Math.min(count, maxFrames) - 1] : [told, count - 1]
+  const rows = film.rowsIn(columns, maxRows)
   const frames: Frame[] = []
-  for (let nth = from; nth < to + every; nth += every) {
+  for (let nth = from; nth < to + frameStep; nth += frameStep) {
     const isLast = nth >= to
     const canvas = Canvas.floating(columns, rows + 2)
     if (broken === undefined) canvas.text(0, 0, `✔ ${scenario.summary}`, "ok")
     else canvas.text(0, 0, `✗ ${broken.description}`, "bad")
     film.paint(canvas.within({ x: 0, y: 2, width: columns, height: rows }), film.shot(Math.min(nth, to)))
-    frames.push({ canvas, millis: isLast ? hold : every * frameMillis })
+    frames.push({ canvas, millis: isLast ? lastFrameMillis : frameStep * frameMillis })
   }
-  return pictureOf(frames, `${scenario.name} · ${designOf(scenario, input)}`)
+  return pictureOf(frames, `${scenario.name} · ${formatDesign(scenario, input)}`)
 }
 
 /** A size in terminal cells. */
@@ -53,7 +53,7 @@ export const sizeOf = (film: Film, columns: number): Size => ({
 export const viewBox = ({ columns, rows }: Size): string => `0 0 ${columns * cellWidth} ${rows * cellHeight}`
 
 /** One frame as two layers of SVG: the cells, and the floating labels, which change more often. */
-export const pictured = (
+export const renderLayers = (
   film: Film,
   shot: Shot,
   { columns, rows }: Size,
@@ -62,7 +62,7 @@ export const pictured = (
   const canvas = Canvas.floating(columns, rows)
   film.paint(canvas, shot, selected)
   return [
-    drawn(marksOf(canvas)),
-    canvas.floats.map((float) => drawnFloat(float, `transform="translate(${placeOf(float).join(" ")})"`)).join(""),
+    renderMarks(marksOf(canvas)),
+    canvas.floats.map((float) => renderFloat(float, `transform="translate(${positionOf(float).join(" ")})"`)).join(""),
   ]
 }

@@ -18,7 +18,7 @@ const strokes = { thin: 1, heavy: 2.4, sign: 1.7, dot: 2.9, speck: 2 }
 export const colours = `:root{color-scheme:light dark;${variables(themes.light)}}@media screen and (prefers-color-scheme:dark){:root{${variables(themes.dark)}}}${classes}.on{color:var(--ground)}`
 
 /** The font and stroke rules for SVG marks. */
-export const drawing = `svg{font:15px ui-monospace,"JetBrains Mono","SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}svg text{fill:currentColor;white-space:pre}svg path{fill:none;stroke:currentColor;stroke-linecap:round;stroke-linejoin:round}svg .fill{fill:currentColor;stroke:none}${Object.entries(
+export const svgRules = `svg{font:15px ui-monospace,"JetBrains Mono","SF Mono",Menlo,Consolas,"DejaVu Sans Mono",monospace}svg text{fill:currentColor;white-space:pre}svg path{fill:none;stroke:currentColor;stroke-linecap:round;stroke-linejoin:round}svg .fill{fill:currentColor;stroke:none}${Object.entries(
   strokes,
 )
   .map(([name, width]) => `.${name}{stroke-width:${width}px}`)

@@ -5,9 +5,9 @@
  * viewer who prefers reduced motion sees the last frame.
  */
 import type { Canvas, Float } from "#ui/terminal"
-import { drawn, drawnFloat, escaped, type Mark, marksOf, placeOf } from "./cells.ts"
+import { escapeXml, type Mark, marksOf, positionOf, renderFloat, renderMarks } from "./cells.ts"
 import { cellHeight, cellWidth } from "./glyphs.ts"
-import { colours, drawing } from "./style.ts"
+import { colours, svgRules } from "./style.ts"
 
 export interface Frame {
   readonly canvas: Canvas
@@ -19,9 +19,9 @@ const padding = 12
 const barHeight = 34
 
 /** Collects the CSS rules of an animation. */
-class Sheet {
+class AnimationSheet {
   readonly #starts: readonly number[]
-  readonly #whole: number
+  readonly #duration: number
   readonly rules: string[] = []
   readonly #names = new Map<string, string>()
 
@@ -31,13 +31,13 @@ class Sheet {
       whole += millis
       return whole - millis
     })
-    this.#whole = whole
+    this.#duration = whole
   }
 
-  readonly startOf = (frame: number): number => this.#starts[frame] ?? this.#whole
+  readonly startOf = (frame: number): number => this.#starts[frame] ?? this.#duration
 
-  #share(frame: number): string {
-    return `${Number(((100 * this.startOf(frame)) / this.#whole).toFixed(2))}%`
+  #percent(frame: number): string {
+    return `${Number(((100 * this.startOf(frame)) / this.#duration).toFixed(2))}%`
   }
 
   /** The class that shows an element only in these frames. It is empty if they are all the frames. */
@@ -49,28 +49,28 @@ class Sheet {
     if (known !== undefined) return known
     const name = `v${this.#names.size}`
     this.#names.set(key, name)
-    const turns = shown.flatMap((is, frame) =>
-      is === shown[frame - 1] ? [] : `${this.#share(frame)}{visibility:${is ? "visible" : "hidden"}}`,
+    const keyframes = shown.flatMap((is, frame) =>
+      is === shown[frame - 1] ? [] : `${this.#percent(frame)}{visibility:${is ? "visible" : "hidden"}}`,
     )
     const last = shown.at(-1) === true ? "visible" : "hidden"
     this.rules.push(
-      `.${name}{visibility:${last};animation:${name} ${this.#whole}ms step-end infinite}@keyframes ${name}{${turns.join("")}}`,
+      `.${name}{visibility:${last};animation:${name} ${this.#duration}ms step-end infinite}@keyframes ${name}{${keyframes.join("")}}`,
     )
     return name
   }
 
   /** The attributes that move an element along a track. */
   moving(steps: readonly Step[]): string {
-    const bends = bendsOf(steps, this.startOf)
+    const bends = simplify(steps, this.startOf)
     const [first, last] = [bends[0], bends.at(-1)]
     if (first === undefined || last === undefined) return ""
     if (bends.every(({ x, y }) => x === first.x && y === first.y)) return `transform="translate(${first.x} ${first.y})"`
     const name = `m${this.rules.length}`
     const at = ({ x, y }: Step) => `transform:translate(${x}px,${y}px)`
     const all = [{ ...first, frame: 0 }, ...bends, { ...last, frame: this.#starts.length }]
-    const turns = all.map((step) => `${this.#share(step.frame)}{${at(step)}}`)
+    const keyframes = all.map((step) => `${this.#percent(step.frame)}{${at(step)}}`)
     this.rules.push(
-      `.${name}{${at(last)};animation:${name} ${this.#whole}ms linear infinite}@keyframes ${name}{${turns.join("")}}`,
+      `.${name}{${at(last)};animation:${name} ${this.#duration}ms linear infinite}@keyframes ${name}{${keyframes.join("")}}`,
     )
     return `class="${name}"`
   }
@@ -79,18 +79,18 @@ class Sheet {
 const shownBy = (name: string, what: string): string => (name === "" ? what : `<g class="${name}">${what}</g>`)
 
 /** Renders the cells of all frames. Each distinct mark is drawn once. */
-const standing = (canvases: readonly Canvas[], sheet: Sheet): string => {
+const renderCells = (canvases: readonly Canvas[], sheet: AnimationSheet): string => {
   const marks = new Map<string, { readonly mark: Mark; readonly frames: Set<number> }>()
   for (const [frame, canvas] of canvases.entries()) {
     for (const mark of marksOf(canvas)) {
-      const key = `${mark.layer} ${mark.look} ${mark.what}`
+      const key = `${mark.layer} ${mark.classes} ${mark.content}`
       const known = marks.get(key) ?? { mark, frames: new Set() }
       known.frames.add(frame)
       marks.set(key, known)
     }
   }
   const times = new Map([...marks.values()].map(({ mark, frames }) => [mark, sheet.shownIn(frames)]))
-  return drawn([...times.keys()], (alike, draw) =>
+  return renderMarks([...times.keys()], (alike, draw) =>
     Array.from(
       Map.groupBy(alike, (mark) => times.get(mark) ?? ""),
       ([name, some]) => shownBy(name, draw(some)),
@@ -101,10 +101,10 @@ const standing = (canvases: readonly Canvas[], sheet: Sheet): string => {
 /** Renders frames as an SVG of a terminal window with a title. A single frame gives a still image. */
 export const pictureOf = (frames: readonly Frame[], title: string): string => {
   const canvases = frames.map(({ canvas }) => canvas)
-  const sheet = new Sheet(frames)
-  const cells = standing(canvases, sheet)
-  const floats = waysOf(canvases).map(({ float, steps }) =>
-    shownBy(sheet.shownIn(new Set(steps.map(({ frame }) => frame))), drawnFloat(float, sheet.moving(steps))),
+  const sheet = new AnimationSheet(frames)
+  const cells = renderCells(canvases, sheet)
+  const floats = tracksOf(canvases).map(({ float, steps }) =>
+    shownBy(sheet.shownIn(new Set(steps.map(({ frame }) => frame))), renderFloat(float, sheet.moving(steps))),
   )
   const [columns, rows] = [canvases[0]?.width ?? 0, canvases[0]?.height ?? 0]
   const width = 2 * padding + cellWidth * columns
@@ -114,11 +114,11 @@ export const pictureOf = (frames: readonly Frame[], title: string): string => {
     .join("")
   const still = sheet.rules.length === 0 ? "" : "@media(prefers-reduced-motion:reduce){[class]{animation:none}}"
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">
-<title>${escaped(title)}</title>
-<style>${colours}${drawing}
+<title>${escapeXml(title)}</title>
+<style>${colours}${svgRules}
 ${sheet.rules.join("\n")}${still}</style>
 <rect class="border" width="${width}" height="${height}" rx="10" fill="var(--ground)" stroke="currentColor"/>
-${lights}<text class="dim" x="${width / 2}" y="23" text-anchor="middle">${escaped(title)}</text>
+${lights}<text class="dim" x="${width / 2}" y="23" text-anchor="middle">${escapeXml(title)}</text>
 <g transform="translate(${padding} ${barHeight})">
 ${cells}
 ${floats.join("\n")}
@@ -135,43 +135,43 @@ interface Step {
 }
 
 /** The positions of one floating label in consecutive frames. */
-interface Way {
+interface Track {
   readonly float: Float
   readonly steps: Step[]
 }
 
 /** The maximum distance that a label moves between two frames, in SVG units. */
-const leap = 300
+const maxDistance = 300
 
 const isAlike = (a: Float, b: Float): boolean => a.words === b.words && a.style === b.style && a.isTall === b.isTall
 
 /** Tracks floating labels across frames. The nearest identical label in the next frame is taken to be the same one. */
-const waysOf = (canvases: readonly Pick<Canvas, "floats">[]): readonly Way[] => {
-  const ways: Way[] = []
-  let open: readonly Way[] = []
+const tracksOf = (canvases: readonly Pick<Canvas, "floats">[]): readonly Track[] => {
+  const tracks: Track[] = []
+  let open: readonly Track[] = []
   for (const [frame, { floats }] of canvases.entries()) {
-    const now: Way[] = []
+    const now: Track[] = []
     for (const float of floats) {
-      const [x, y] = placeOf(float)
-      const far = ({ steps }: Way) => Math.hypot((steps.at(-1)?.x ?? 0) - x, (steps.at(-1)?.y ?? 0) - y)
+      const [x, y] = positionOf(float)
+      const far = ({ steps }: Track) => Math.hypot((steps.at(-1)?.x ?? 0) - x, (steps.at(-1)?.y ?? 0) - y)
       const [same] = open
-        .filter((way) => !now.includes(way) && isAlike(way.float, float) && far(way) < leap)
+        .filter((track) => !now.includes(track) && isAlike(track.float, float) && far(track) < maxDistance)
         .sort((a, b) => far(a) - far(b))
-      const way = same ?? { float, steps: [] }
-      if (same === undefined) ways.push(way)
-      way.steps.push({ frame, x, y })
-      now.push(way)
+      const track = same ?? { float, steps: [] }
+      if (same === undefined) tracks.push(track)
+      track.steps.push({ frame, x, y })
+      now.push(track)
     }
     open = now
   }
-  return ways
+  return tracks
 }
 
 /** The maximum deviation from a straight line that is ignored, in SVG units. */
-const slack = 1.5
+const tolerance = 1.5
 
 /** Simplifies a track to the points between which the motion is linear (Ramer-Douglas-Peucker). */
-const bendsOf = (steps: readonly Step[], startOf: (frame: number) => number): readonly Step[] => {
+const simplify = (steps: readonly Step[], startOf: (frame: number) => number): readonly Step[] => {
   const [first, last] = [steps[0], steps.at(-1)]
   if (first === undefined || last === undefined || steps.length < 3) return steps
   const whole = startOf(last.frame) - startOf(first.frame)
@@ -179,8 +179,8 @@ const bendsOf = (steps: readonly Step[], startOf: (frame: number) => number): re
     const share = (startOf(frame) - startOf(first.frame)) / whole
     return Math.hypot(first.x + (last.x - first.x) * share - x, first.y + (last.y - first.y) * share - y)
   })
-  const most = Math.max(...offs)
-  if (most < slack) return [first, last]
-  const bend = offs.indexOf(most)
-  return [...bendsOf(steps.slice(0, bend + 1), startOf).slice(0, -1), ...bendsOf(steps.slice(bend), startOf)]
+  const maxOffset = Math.max(...offs)
+  if (maxOffset < tolerance) return [first, last]
+  const bend = offs.indexOf(maxOffset)
+  return [...simplify(steps.slice(0, bend + 1), startOf).slice(0, -1), ...simplify(steps.slice(bend), startOf)]
 }

@@ -16,15 +16,15 @@ import * as SqlClient from "effect/sql/SqlClient"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
 import type { Network } from "#world"
 import { socket, socketServer } from "../socket.ts"
-import { connectionBy, type Database, dialect, failed, openDatabase } from "./database.ts"
-import type { Shape } from "./engine.ts"
+import { type Database, dialect, makeConnection, openDatabase, toSqlError } from "./database.ts"
+import type { ResultFormat } from "./engine.ts"
 import { fromJson, toJson } from "./engine.ts"
 
 /** A request of the wire protocol. Each request and each reply is one line of JSON. */
 interface Query {
   readonly sql: string
   readonly params: readonly unknown[]
-  readonly shape: Shape
+  readonly shape: ResultFormat
   /** Whether integers are returned as `bigint`. */
   readonly areBig: boolean
 }
@@ -55,28 +55,28 @@ const replyTo = (database: Database, { sql, params, shape, areBig }: Query): Eff
 /** Serves one client. It holds `lock` from the first statement of a transaction to the last. */
 const serve = Effect.fnUntraced(function* (
   database: Database,
-  turn: Semaphore.Semaphore,
+  lock: Semaphore.Semaphore,
   { reader, writer }: Socket.Socket,
 ) {
-  let isMine = false
-  const leave = Effect.suspend(() => {
-    if (!isMine) return Effect.void
-    isMine = false
-    return turn.release(1)
+  let holdsLock = false
+  const unlock = Effect.suspend(() => {
+    if (!holdsLock) return Effect.void
+    holdsLock = false
+    return lock.release(1)
   })
-  const undo = Effect.suspend(() =>
-    isMine && database.isTransaction ? database.run("ROLLBACK", [], "raw") : Effect.void,
+  const rollBack = Effect.suspend(() =>
+    holdsLock && database.isTransaction ? database.run("ROLLBACK", [], "raw") : Effect.void,
   )
-  yield* Effect.addFinalizer(() => Effect.andThen(Effect.ignore(undo), leave))
+  yield* Effect.addFinalizer(() => Effect.andThen(Effect.ignore(rollBack), unlock))
   const { pull } = yield* reader
   const { write } = yield* writer
   for (;;) {
-    const queries = yield* Effect.suspend(() => (isMine ? Effect.timeout(pull, patience) : pull))
+    const queries = yield* Effect.suspend(() => (holdsLock ? Effect.timeout(pull, idleTimeout) : pull))
     for (const query of linesOf(queries)) {
-      if (!isMine) yield* turn.take(1)
-      isMine = true
+      if (!holdsLock) yield* lock.take(1)
+      holdsLock = true
       const reply = yield* replyTo(database, query as Query)
-      if (!database.isTransaction) yield* leave
+      if (!database.isTransaction) yield* unlock
       yield* write(`${toJson(reply)}\n`)
     }
   }
@@ -86,7 +86,7 @@ const serve = Effect.fnUntraced(function* (
  * An idle transaction is rolled back after this time, and its connection is closed, like Postgres's
  * `idle_in_transaction_session_timeout`.
  */
-const patience = "10 seconds"
+const idleTimeout = "10 seconds"
 
 interface At {
   readonly port: number
@@ -104,9 +104,9 @@ export const sqliteServer = ({
   Layer.effectDiscard(
     Effect.gen(function* () {
       const database = yield* openDatabase(filename)
-      const turn = yield* Semaphore.make(1)
+      const lock = yield* Semaphore.make(1)
       const { run } = yield* SocketServer.SocketServer
-      yield* Effect.forkScoped(run((client) => Effect.scoped(Effect.ignore(serve(database, turn, client)))))
+      yield* Effect.forkScoped(run((client) => Effect.scoped(Effect.ignore(serve(database, lock, client)))))
     }),
   ).pipe(Layer.provide(socketServer({ port })))
 
@@ -120,27 +120,27 @@ const openSession = Effect.gen(function* () {
   const { reader, writer } = yield* Socket.Socket
   const { pull } = yield* reader
   const { write } = yield* writer
-  const asked: Deferred.Deferred<Reply, SqlError>[] = []
+  const pending: Deferred.Deferred<Reply, SqlError>[] = []
   let lost: SqlError | undefined
   const listen = Effect.map(pull, (replies) => {
     for (const reply of linesOf(replies))
-      Deferred.doneUnsafe(asked.shift() as (typeof asked)[0], Effect.succeed(reply as Reply))
+      Deferred.doneUnsafe(pending.shift() as (typeof pending)[0], Effect.succeed(reply as Reply))
   })
   const lose = (cause: Socket.SocketError) =>
     Effect.sync(() => {
       lost = unreachable(cause)
-      for (const each of asked) Deferred.doneUnsafe(each, Effect.fail(lost))
+      for (const each of pending) Deferred.doneUnsafe(each, Effect.fail(lost))
     })
   yield* Effect.forkScoped(Effect.catch(Effect.forever(listen), lose))
-  const connection = connectionBy((sql, params, shape) =>
+  const connection = makeConnection((sql, params, shape) =>
     Effect.gen(function* () {
       if (lost !== undefined) return yield* lost
       const areBig = yield* SqlClient.SafeIntegers
-      const answer = yield* Deferred.make<Reply, SqlError>()
-      asked.push(answer)
+      const response = yield* Deferred.make<Reply, SqlError>()
+      pending.push(response)
       yield* Effect.mapError(write(`${toJson({ sql, params, shape, areBig } satisfies Query)}\n`), unreachable)
-      const reply = yield* Deferred.await(answer)
-      return "rows" in reply ? reply.rows : yield* failed(Object.assign(new Error(reply.message), reply))
+      const reply = yield* Deferred.await(response)
+      return "rows" in reply ? reply.rows : yield* toSqlError(Object.assign(new Error(reply.message), reply))
     }),
   )
   return { connection, isLost: () => lost !== undefined }

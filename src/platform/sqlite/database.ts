@@ -15,7 +15,7 @@ import * as SqlClient from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
 import { classifySqliteError, SqlError } from "effect/sql/SqlError"
 import * as Statement from "effect/sql/Statement"
-import { type Done, Engine, type Shape } from "./engine.ts"
+import { Engine, type ExecutedStatement, type ResultFormat } from "./engine.ts"
 import { openLog, type TransactionLog } from "./transaction-log.ts"
 
 /** SQLite's result codes and messages for disk errors. */
@@ -24,11 +24,11 @@ const diskErrors = {
   damaged: { errcode: 11, message: "database disk image is malformed" },
   closed: { errcode: 14, message: "unable to open database file" },
 } as const
-const failedBy = (trouble: keyof typeof diskErrors, operation?: string): SqlError =>
-  failed(Object.assign(new Error(diskErrors[trouble].message), diskErrors[trouble]), operation)
+const diskError = (kind: keyof typeof diskErrors, operation?: string): SqlError =>
+  toSqlError(Object.assign(new Error(diskErrors[kind].message), diskErrors[kind]), operation)
 
-const attempt = <A>(does: () => A): Effect.Effect<A, SqlError> =>
-  Effect.try({ try: does, catch: (cause) => failed(cause) })
+const attempt = <A>(work: () => A): Effect.Effect<A, SqlError> =>
+  Effect.try({ try: work, catch: (cause) => toSqlError(cause) })
 
 const begins = /^\s*begin\b/i
 const commits = /^\s*(?:commit|end)\b/i
@@ -36,14 +36,14 @@ const rollsBack = /^\s*rollback\b(?!.*\bto\b)/i
 /** Statements that must be logged even if they change no rows. */
 const isStructural = /^\s*(?:create|drop|alter|pragma|savepoint|release|rollback)\b/i
 /** Statements that are not logged, because they cannot run in a transaction or do not affect the file. */
-const isAside = /^\s*(?:vacuum|attach|detach|pragma(?!\s+user_version\s*=))\b/i
+const isUnlogged = /^\s*(?:vacuum|attach|detach|pragma(?!\s+user_version\s*=))\b/i
 
 /** A database that one incarnation of a node has open. */
 export class Database {
   readonly #engine: Engine
   readonly #log: TransactionLog | undefined
   /** The statements of the current transaction that changed something. */
-  #done: Done[] = []
+  #uncommitted: ExecutedStatement[] = []
 
   constructor(engine: Engine, log: TransactionLog | undefined) {
     this.#engine = engine
@@ -59,41 +59,43 @@ export class Database {
     return Effect.suspend(() => {
       const engine = this.#engine
       const written =
-        this.#done.length === 0 || this.#log === undefined ? Effect.void : this.#log.append([...this.#done])
+        this.#uncommitted.length === 0 || this.#log === undefined
+          ? Effect.void
+          : this.#log.append([...this.#uncommitted])
       return Effect.matchEffect(written, {
         onFailure: () => {
           engine.exec("ROLLBACK")
-          return Effect.fail(failedBy("full"))
+          return Effect.fail(diskError("full"))
         },
         onSuccess: () => attempt(() => engine.exec("COMMIT")),
       })
     })
   }
 
-  run(sql: string, params: readonly unknown[], shape: Shape): Effect.Effect<readonly unknown[], SqlError> {
+  run(sql: string, params: readonly unknown[], shape: ResultFormat): Effect.Effect<readonly unknown[], SqlError> {
     return Effect.withFiber((fiber) => {
       const engine = this.#engine
-      const areBig = Context.get(fiber.context, SqlClient.SafeIntegers)
-      const execute = () => attempt(() => engine.run(sql, params as never, shape, areBig))
+      const useBigInts = Context.get(fiber.context, SqlClient.SafeIntegers)
+      const execute = () => attempt(() => engine.run(sql, params as never, shape, useBigInts))
       if (begins.test(sql) || rollsBack.test(sql)) {
         return Effect.map(execute(), ({ rows }) => {
-          this.#done = []
+          this.#uncommitted = []
           return rows
         })
       }
       if (commits.test(sql) && engine.isTransaction) return Effect.as(this.#commit, [])
-      if (isAside.test(sql)) return Effect.map(execute(), ({ rows }) => rows)
-      const isAlone = !engine.isTransaction
-      if (isAlone) {
-        this.#done = []
+      if (isUnlogged.test(sql)) return Effect.map(execute(), ({ rows }) => rows)
+      const isAutocommit = !engine.isTransaction
+      if (isAutocommit) {
+        this.#uncommitted = []
         engine.exec("BEGIN")
       }
       const before = engine.changes
       const executed = Effect.map(execute(), ({ rows, done }) => {
-        if (isStructural.test(sql) || engine.changes !== before) this.#done.push(done)
+        if (isStructural.test(sql) || engine.changes !== before) this.#uncommitted.push(done)
         return rows
       })
-      if (!isAlone) return executed
+      if (!isAutocommit) return executed
       return Effect.tapError(
         Effect.tap(executed, () => this.#commit),
         () => Effect.sync(() => engine.isTransaction && engine.exec("ROLLBACK")),
@@ -112,9 +114,9 @@ export const openDatabase = (
     )
     if (filename === ":memory:") return new Database(engine, undefined)
     const path = filename.startsWith("/") ? filename : `/${filename.replace(/^\.\//, "")}`
-    const log = yield* Effect.mapError(openLog(path), () => failedBy("closed", "connect"))
-    if (log.isDamaged) return yield* failedBy("damaged", "connect")
-    for (const transaction of log.transactions) engine.again(transaction)
+    const log = yield* Effect.mapError(openLog(path), () => diskError("closed", "connect"))
+    if (log.isDamaged) return yield* diskError("damaged", "connect")
+    for (const transaction of log.transactions) engine.replay(transaction)
     return new Database(engine, log)
   })
 
@@ -128,7 +130,7 @@ export const sqlite = ({
     SqlClient.SqlClient,
     Effect.gen(function* () {
       const database = yield* openDatabase(filename)
-      const connection = connectionBy((...query) => database.run(...query))
+      const connection = makeConnection((...query) => database.run(...query))
       return yield* SqlClient.make({
         ...dialect,
         ...SqlClient.makeSqliteAcquirers({
@@ -141,7 +143,7 @@ export const sqlite = ({
   ).pipe(Layer.provide(Reactivity.layer))
 
 /** Converts an SQLite error to an `SqlError`, classified by its result code. */
-export const failed = (cause: unknown, operation = "execute"): SqlError => {
+export const toSqlError = (cause: unknown, operation = "execute"): SqlError => {
   const { errcode } = cause as { readonly errcode?: number }
   const known = errcode === undefined ? cause : Object.assign(cause as object, { errno: errcode })
   return new SqlError({
@@ -158,8 +160,8 @@ export const dialect = {
 } as const
 
 /** Builds an Effect SQL connection from a function that runs one statement. */
-export const connectionBy = (
-  run: (sql: string, params: readonly unknown[], shape: Shape) => Effect.Effect<readonly unknown[], SqlError>,
+export const makeConnection = (
+  run: (sql: string, params: readonly unknown[], shape: ResultFormat) => Effect.Effect<readonly unknown[], SqlError>,
 ): Connection => {
   const objects: Connection["execute"] = (sql, params, transform) => {
     const rows = run(sql, params, "objects") as Effect.Effect<readonly object[], SqlError>

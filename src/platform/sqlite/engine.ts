@@ -4,10 +4,10 @@
  * Each statement records the times and random numbers that it read, so replaying it after a crash has the same effect.
  */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from "node:sqlite"
-import { outsideGlass } from "#world"
+import { outsideSandbox } from "#world"
 
 /** An executed statement, with everything that is needed to replay it. */
-export interface Done {
+export interface ExecutedStatement {
   readonly sql: string
   readonly params: readonly SQLInputValue[]
   /** The times and random numbers that the statement read, in order. */
@@ -17,7 +17,7 @@ export interface Done {
 const database = (): DatabaseSync => new (process.getBuiltinModule("node:sqlite").DatabaseSync)(":memory:")
 
 /** The sandbox forbids `node:sqlite`, so this call leaves it. */
-const prepare = (db: DatabaseSync, sql: string): StatementSync => outsideGlass(() => db.prepare(sql))
+const prepare = (db: DatabaseSync, sql: string): StatementSync => outsideSandbox(() => db.prepare(sql))
 
 /** SQLite's date functions and their argument counts. With fewer arguments, a function uses the current time. */
 const dates = { date: 1, time: 1, datetime: 1, julianday: 1, unixepoch: 1, strftime: 2, timediff: 2 } as const
@@ -25,48 +25,50 @@ const dates = { date: 1, time: 1, datetime: 1, julianday: 1, unixepoch: 1, strft
 /** A second database that evaluates the built-in date functions. It is always given an explicit time. */
 let calendar: DatabaseSync | undefined
 const calculations = new Map<string, StatementSync>()
-const calculated = (name: string, given: readonly SQLInputValue[]): SQLOutputValue => {
+const evaluateDateFunction = (name: string, given: readonly SQLInputValue[]): SQLOutputValue => {
   const sql = `SELECT ${name}(${given.map(() => "?")})`
   calendar ??= database()
   const calculation = calculations.get(sql) ?? prepare(calendar, sql)
   calculations.set(sql, calculation)
-  const [answer] = Object.values(calculation.get(...given) ?? {})
-  return answer ?? null
+  const [value] = Object.values(calculation.get(...given) ?? {})
+  return value ?? null
 }
 
 /** The result format: rows as objects, rows as arrays, or `raw`, which gives the change count for a statement without columns. */
-export type Shape = "objects" | "values" | "raw"
+export type ResultFormat = "objects" | "values" | "raw"
 
 export class Engine {
   readonly #db: DatabaseSync
   readonly #prepared = new Map<string, StatementSync>()
   /** The values that the current statement has read, or, during a replay, the recorded values that it has yet to read. */
   #read: (string | bigint)[] = []
-  #isAgain = false
+  #isReplaying = false
 
   constructor() {
     this.#db = database()
-    const now = () => this.#reads(() => new Date().toISOString().slice(0, -1))
-    for (const [name, least] of Object.entries(dates)) {
-      const ask = (...given: SQLInputValue[]) => {
-        const known = given.length < least ? [...given, "now"] : given
-        return calculated(
+    const now = () => this.#recordRead(() => new Date().toISOString().slice(0, -1))
+    for (const [name, arity] of Object.entries(dates)) {
+      const evaluate = (...given: SQLInputValue[]) => {
+        const known = given.length < arity ? [...given, "now"] : given
+        return evaluateDateFunction(
           name,
           known.map((each) => (each === "now" ? now() : each)),
         )
       }
-      this.#db.function(name, { varargs: true, deterministic: true }, ask)
+      this.#db.function(name, { varargs: true, deterministic: true }, evaluate)
     }
     for (const name of ["date", "time", "timestamp"] as const)
-      this.#db.function(`current_${name}`, () => calculated(name === "timestamp" ? "datetime" : name, [now()]))
+      this.#db.function(`current_${name}`, () =>
+        evaluateDateFunction(name === "timestamp" ? "datetime" : name, [now()]),
+      )
     this.#db.function("random", () =>
-      this.#reads(() => BigInt(Math.floor((Math.random() - 0.5) * 2 ** 53)) * 2n ** 10n),
+      this.#recordRead(() => BigInt(Math.floor((Math.random() - 0.5) * 2 ** 53)) * 2n ** 10n),
     )
   }
 
-  #reads<A extends string | bigint>(look: () => A): A {
-    if (this.#isAgain) return (this.#read.shift() as A | undefined) ?? look()
-    const seen = look()
+  #recordRead<A extends string | bigint>(read: () => A): A {
+    if (this.#isReplaying) return (this.#read.shift() as A | undefined) ?? read()
+    const seen = read()
     this.#read.push(seen)
     return seen
   }
@@ -89,22 +91,22 @@ export class Engine {
   }
 
   exec(sql: string): void {
-    outsideGlass(() => this.#db.exec(sql))
+    outsideSandbox(() => this.#db.exec(sql))
   }
 
-  run(sql: string, params: readonly SQLInputValue[], shape: Shape, areBig: boolean) {
+  run(sql: string, params: readonly SQLInputValue[], shape: ResultFormat, useBigInts: boolean) {
     this.#read = []
     const statement = this.#prepare(sql)
-    statement.setReadBigInts(areBig)
+    statement.setReadBigInts(useBigInts)
     statement.setReturnArrays(shape === "values")
     const rows: unknown =
       shape !== "raw" || statement.columns().length > 0 ? statement.all(...params) : { ...statement.run(...params) }
-    return { rows: rows as readonly unknown[], done: { sql, params, read: this.#read } satisfies Done }
+    return { rows: rows as readonly unknown[], done: { sql, params, read: this.#read } satisfies ExecutedStatement }
   }
 
   /** Replays a logged transaction. If its original commit failed, it fails again and is rolled back. */
-  again(transaction: readonly Done[]): void {
-    this.#isAgain = true
+  replay(transaction: readonly ExecutedStatement[]): void {
+    this.#isReplaying = true
     try {
       this.exec("BEGIN")
       for (const { sql, params, read } of transaction) {
@@ -118,7 +120,7 @@ export class Engine {
     } catch {
       if (this.#db.isTransaction) this.exec("ROLLBACK")
     } finally {
-      this.#isAgain = false
+      this.#isReplaying = false
     }
   }
 

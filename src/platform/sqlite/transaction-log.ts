@@ -4,14 +4,14 @@ import * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
 import type * as Scope from "effect/Scope"
 import { frame, syncDirectory, unframe } from "#kit"
-import type { Done } from "./engine.ts"
+import type { ExecutedStatement } from "./engine.ts"
 import { fromJson, toJson } from "./engine.ts"
 
 export interface TransactionLog {
-  readonly transactions: readonly (readonly Done[])[]
+  readonly transactions: readonly (readonly ExecutedStatement[])[]
   /** Whether a durable record is corrupt. */
   readonly isDamaged: boolean
-  readonly append: (transaction: readonly Done[]) => Effect.Effect<void, PlatformError>
+  readonly append: (transaction: readonly ExecutedStatement[]) => Effect.Effect<void, PlatformError>
 }
 
 const decoder = new TextDecoder()
@@ -25,7 +25,7 @@ export const openLog: (
     const file = yield* fs.open(path, { flag: "a+" })
     yield* syncDirectory(fs, directory)
     const bytes = yield* fs.readFile(path)
-    const transactions: (readonly Done[])[] = []
+    const transactions: (readonly ExecutedStatement[])[] = []
     let end = 0
     let isDamaged = false
     while (end < bytes.length) {
@@ -34,7 +34,7 @@ export const openLog: (
         isDamaged = next.kind === "damaged"
         break
       }
-      transactions.push(fromJson(decoder.decode(next.body)) as readonly Done[])
+      transactions.push(fromJson(decoder.decode(next.body)) as readonly ExecutedStatement[])
       end = next.end
     }
     // A torn last record was never acknowledged, so it is safe to drop.

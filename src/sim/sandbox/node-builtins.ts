@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto"
 
 /** The state of the active sandbox that the replacement functions use. */
-export interface Glass {
+export interface SandboxState {
   /** Records the use of a forbidden API with a hint on what to use instead, and throws. */
   readonly refuse: (name: string, instead: string) => never
   /** The host name of the running node. */
@@ -13,60 +13,60 @@ export interface Glass {
   /** The environment variables. There are none except those that nodes set. */
   readonly env: Record<string, string | undefined>
   /** The request id generator of the running process. */
-  readonly numbering: () => (() => number) | undefined
+  readonly requestIdGenerator: () => (() => number) | undefined
   /** Whether a program of this simulation uses Effect's RpcClient over the simulated network. */
   numbersRequests: boolean
 }
 
 export type AnyFunction = (...args: readonly never[]) => unknown
 /** A replacement for a function. It receives the real function and the arguments of the call. */
-export type Virtual = (real: AnyFunction, args: readonly unknown[], glass: Glass) => unknown
-type Virtuals = Readonly<Record<string, Virtual>>
+export type Replacement = (real: AnyFunction, args: readonly unknown[], sandbox: SandboxState) => unknown
+type Virtuals = Readonly<Record<string, Replacement>>
 
 // Forbidden APIs
 
-const network = "use the simulated network, through serve and client"
-const computer = "a simulated node is a single process; use a fiber or another node"
-const disk = "use Effect's FileSystem, which is the node's simulated disk"
-const loop = "use an Effect Queue: events from outside the simulation never arrive"
-const pack = "use gzipSync and gunzipSync of node:zlib: Node's I/O callbacks do not fire during a run"
+const networkHint = "use the simulated network, through serve and client"
+const singleProcessHint = "a simulated node is a single process; use a fiber or another node"
+const diskHint = "use Effect's FileSystem, which is the node's simulated disk"
+const eventLoopHint = "use an Effect Queue: events from outside the simulation never arrive"
+const compressionHint = "use gzipSync and gunzipSync of node:zlib: Node's I/O callbacks do not fire during a run"
 
 /** The modules whose functions are all forbidden, each with a hint on what to use instead. */
 export const closed: Readonly<Record<string, string>> = {
-  fs: disk,
-  "fs/promises": disk,
-  net: network,
-  tls: network,
-  dgram: network,
-  dns: network,
-  "dns/promises": network,
-  http: network,
-  https: network,
-  http2: network,
-  child_process: computer,
-  cluster: computer,
-  worker_threads: computer,
+  fs: diskHint,
+  "fs/promises": diskHint,
+  net: networkHint,
+  tls: networkHint,
+  dgram: networkHint,
+  dns: networkHint,
+  "dns/promises": networkHint,
+  http: networkHint,
+  https: networkHint,
+  http2: networkHint,
+  child_process: singleProcessHint,
+  cluster: singleProcessHint,
+  worker_threads: singleProcessHint,
   sqlite: "use sqlite({ filename }) from snowglobe, which stores its file on the node's simulated disk",
 }
 
 /** The I/O methods of classes, by module. They are wrapped too, because a program may hold a constructor from before the wrapping. */
-export const reaching: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+export const ioMethods: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   net: { Server: ["listen"], Socket: ["connect"] },
   dgram: { Socket: ["bind", "connect", "send"] },
   sqlite: { DatabaseSync: ["exec", "prepare"] },
 }
 
 /** The classes of forbidden modules that do I/O. The other classes only hold data, and are allowed. */
-export const doers = /^(Worker|BroadcastChannel|MessageChannel|Socket|Server|ReadStream|WriteStream|ClientRequest)$/
+export const ioClasses = /^(Worker|BroadcastChannel|MessageChannel|Socket|Server|ReadStream|WriteStream|ClientRequest)$/
 
 export const refusing =
-  (name: string, instead: string): Virtual =>
+  (name: string, instead: string): Replacement =>
   (_real, _args, { refuse }) =>
     refuse(name, instead)
 
 /** Refuses a function that returns a promise. The promise never settles, because a loop that retries on errors would never end. */
 export const refusingAsync =
-  (name: string, instead: string): Virtual =>
+  (name: string, instead: string): Replacement =>
   (_real, _args, { refuse }) =>
     new Promise(() => {
       try {
@@ -92,49 +92,49 @@ export const subtle = (methods: readonly string[]): Virtuals => ({
 })
 
 /** Modules whose callback functions use the thread pool, and would finish after the run. Each that has a `Sync` variant is forbidden. */
-export const besides = ["crypto", "zlib"] as const
-export const beside = (module: string, name: string): Virtual =>
+export const threadPoolModules = ["crypto", "zlib"] as const
+export const refusingCallback = (module: string, name: string): Replacement =>
   refusing(`${name} of node:${module}`, `use ${name}Sync: Node's I/O callbacks do not fire during a run`)
 
 /** The forbidden globals, each with a hint on what to use instead. */
 export const closedGlobals: Readonly<Record<string, string>> = {
   fetch: "call another node with httpClient from snowglobe or client(group, node)",
-  WebSocket: network,
-  EventSource: network,
-  MessageChannel: loop,
-  BroadcastChannel: loop,
-  CompressionStream: pack,
-  DecompressionStream: pack,
+  WebSocket: networkHint,
+  EventSource: networkHint,
+  MessageChannel: eventLoopHint,
+  BroadcastChannel: eventLoopHint,
+  CompressionStream: compressionHint,
+  DecompressionStream: compressionHint,
 }
 
 // Simulated APIs
 
 /** Returns the result, or, if the last argument is a Node-style callback, passes the result to it at the same simulated time. */
-const answering = (
+const returnOrCallBack = (
   args: readonly unknown[],
-  answer: (args: never[]) => unknown,
+  compute: (args: never[]) => unknown,
   ...more: readonly unknown[]
 ): unknown => {
   const then = args.at(-1)
-  if (typeof then !== "function") return answer(args as never[])
-  const answered = answer(args.slice(0, -1) as never[])
-  return void setImmediate(() => then(null, answered, ...more))
+  if (typeof then !== "function") return compute(args as never[])
+  const result = compute(args.slice(0, -1) as never[])
+  return void setImmediate(() => then(null, result, ...more))
 }
 
 /** A replacement that does not need the real function. */
-const by =
-  (call: AnyFunction): Virtual =>
+const standalone =
+  (call: AnyFunction): Replacement =>
   (_, args) =>
-    answering(args, (given) => call(...given))
+    returnOrCallBack(args, (given) => call(...given))
 
 /** A replacement that delegates to the simulated global of this name. */
-const byGlobal =
-  (name: string): Virtual =>
+const viaGlobal =
+  (name: string): Replacement =>
   (_, args) =>
     (globalThis as unknown as Readonly<Record<string, AnyFunction>>)[name]?.(...(args as never[]))
 
 /** A random integer in [from, to), or in [0, from) without `to`. */
-const whole = (from: number, to?: number): number =>
+const randomInteger = (from: number, to?: number): number =>
   to === undefined ? Math.floor(Math.random() * from) : from + Math.floor(Math.random() * (to - from))
 
 const fill = (into: Uint8Array<ArrayBuffer>, from = 0, size = into.byteLength - from) => {
@@ -150,7 +150,7 @@ const hrtime = ([seconds, rest] = [0, 0]) => {
   const since = nanos() - BigInt(seconds) * billion - BigInt(rest)
   return [Number(since / billion), Number(since % billion)]
 }
-const uptime = by(() => performance.now() / 1000)
+const uptime = standalone(() => performance.now() / 1000)
 const gigabyte = 2 ** 30
 
 /** Sends a write to stdout or stderr to the simulated console, as one log entry. */
@@ -161,22 +161,22 @@ const print = (level: "log" | "error", written: unknown): void =>
   )
 
 export const writing =
-  (level: "log" | "error"): Virtual =>
+  (level: "log" | "error"): Replacement =>
   (_, [written]) => {
     print(level, written)
     return true
   }
 
 /** Replaces `fs.write`. Loggers use it for stdout and stderr, with the file descriptors 1 and 2. */
-const writingTo: Virtual = (real, args) => {
+const writingTo: Replacement = (real, args) => {
   const [file, written] = args
   if (file !== 1 && file !== 2) return real(...(args as never[]))
   print(file === 1 ? "log" : "error", written)
-  return answering(args, () => Buffer.byteLength(written as string), written)
+  return returnOrCallBack(args, () => Buffer.byteLength(written as string), written)
 }
 
 const timerNames = ["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"]
-const timers: Virtuals = Object.fromEntries(timerNames.map((name) => [name, byGlobal(name)]))
+const timers: Virtuals = Object.fromEntries(timerNames.map((name) => [name, viaGlobal(name)]))
 
 /** The target of each `WeakRef` of a simulated program. It is never collected, because the collector's timing depends on the host. */
 const pinned = new WeakMap<object, unknown>()
@@ -190,7 +190,7 @@ export const globals: Virtuals = {
   ),
   // The sandbox replaces these globals. The wrappers are for modules that have copied them into variables.
   ...timers,
-  queueMicrotask: byGlobal("queueMicrotask"),
+  queueMicrotask: viaGlobal("queueMicrotask"),
   WeakRef: (real, [target]) => {
     const ref: object = Reflect.construct(real, [target])
     pinned.set(ref, target)
@@ -204,7 +204,7 @@ const constants = (values: Readonly<Record<string, unknown>>): Virtuals =>
 
 /** Returns the fields that the real function returns, with the given values, and 0 for the other fields. */
 const statistics =
-  (fixed: Readonly<Record<string, number>> = {}): Virtual =>
+  (fixed: Readonly<Record<string, number>> = {}): Replacement =>
   (real) =>
     Object.fromEntries(Object.keys(real() as object).map((field) => [field, fixed[field] ?? 0]))
 
@@ -222,11 +222,11 @@ const loopback = {
 export const modules: Readonly<Record<string, Virtuals>> = {
   fs: { write: writingTo, writeSync: writingTo },
   crypto: {
-    randomUUID: by(() => crypto.randomUUID()),
-    randomBytes: by((size: number) => Buffer.from(crypto.getRandomValues(new Uint8Array(size)))),
-    randomFill: by(fill),
-    randomFillSync: by(fill),
-    randomInt: by(whole),
+    randomUUID: standalone(() => crypto.randomUUID()),
+    randomBytes: standalone((size: number) => Buffer.from(crypto.getRandomValues(new Uint8Array(size)))),
+    randomFill: standalone(fill),
+    randomFillSync: standalone(fill),
+    randomInt: standalone(randomInteger),
     randomUUIDv7: refusing("randomUUIDv7", "use randomUUID, which the seed determines"),
     ...each(
       ["generateKeySync", "generateKeyPairSync", "generatePrimeSync"],
@@ -251,16 +251,16 @@ export const modules: Readonly<Record<string, Virtuals>> = {
         if (signal?.aborted === true) abort()
         else signal?.addEventListener("abort", abort, { once: true })
       }),
-    setImmediate: by((value: unknown) => new Promise((keep) => setImmediate(keep, value))),
+    setImmediate: standalone((value: unknown) => new Promise((resolve) => setImmediate(resolve, value))),
     setInterval: refusing("setInterval of node:timers/promises", "call setTimeout in a loop"),
   },
   process: {
     ...each(["exit", "abort"], "let the program fail instead, and the node restarts", "process."),
-    kill: refusing("process.kill", computer),
-    nextTick: byGlobal("setImmediate"),
-    hrtime: by(hrtime),
+    kill: refusing("process.kill", singleProcessHint),
+    nextTick: viaGlobal("setImmediate"),
+    hrtime: standalone(hrtime),
     uptime,
-    ...each(["chdir", "loadEnvFile"], disk, "process."),
+    ...each(["chdir", "loadEnvFile"], diskHint, "process."),
     ...constants({ cwd: "/", availableMemory: gigabyte, constrainedMemory: gigabyte, getActiveResourcesInfo: [] }),
     ...constants({ getuid: 0, geteuid: 0, getgid: 0, getegid: 0, getgroups: [0], umask: 0o22 }),
     memoryUsage: statistics({ rss: gigabyte, heapTotal: gigabyte }),
@@ -334,9 +334,9 @@ export const timing: Virtuals = {
 }
 
 /** Makes the date argument of a formatter default to the simulated time. */
-export const today: Virtual = (real, [date = Date.now()]) => real(date as never)
+export const defaultToNow: Replacement = (real, [date = Date.now()]) => real(date as never)
 
-export const abortAfter: Virtual = (_, [millis]) => {
+export const abortAfter: Replacement = (_, [millis]) => {
   const controller = new AbortController()
   const abort = () => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"))
   setTimeout(abort, Number(millis))

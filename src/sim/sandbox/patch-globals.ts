@@ -9,38 +9,38 @@ import { wrapLocale } from "./locale.ts"
 import {
   type AnyFunction,
   abortAfter,
-  beside,
-  besides,
   closed,
-  doers,
-  type Glass,
+  defaultToNow,
   globals,
+  ioClasses,
+  ioMethods,
   memoryUsage,
   modules,
   nanos,
   navigatorProperties,
   processProperties,
-  reaching,
+  type Replacement,
   refusing,
   refusingAsync,
+  refusingCallback,
+  type SandboxState,
   streamOfBlob,
   subtle,
+  threadPoolModules,
   timing,
-  today,
-  type Virtual,
   writing,
 } from "./node-builtins.ts"
 
 type Owner = Record<string, unknown>
 
 /** The sandbox of the running simulation, if any. */
-let glass: Glass | undefined
+let sandbox: SandboxState | undefined
 
 /** A stack frame in Node's module loader, or in the parts of `fs` that the loader calls. Other callers, such as `promisify`, act for the program. */
 const inNode = /(?:\(|\bat )node:(?:fs|internal\/(?:modules|source_map|bootstrap)\/[\w/]+):\d+:\d+\)?$/m
 
 /** Whether the caller is Node's module loader, which must read the real disk even when a simulated program imports a module. */
-const isByNode = (called: (...args: never[]) => unknown): boolean => {
+const isCalledByLoader = (called: (...args: never[]) => unknown): boolean => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 1
   const here = { stack: "" }
@@ -50,14 +50,15 @@ const isByNode = (called: (...args: never[]) => unknown): boolean => {
 }
 
 /** Replaces a function or class inside the sandbox. If `needed` is true, Node's module loader still gets the real one. */
-const wrap = (owner: Owner, name: string, virtual: Virtual, needed = false): void => {
+const wrap = (owner: Owner, name: string, virtual: Replacement, needed = false): void => {
   const real = owner[name] as AnyFunction
   if (real === undefined) return
-  const isReal = (called: (...args: never[]) => unknown) => glass === undefined || (needed && isByNode(called))
+  const isReal = (called: (...args: never[]) => unknown) =>
+    sandbox === undefined || (needed && isCalledByLoader(called))
   const apply = (_: AnyFunction, self: unknown, args: never[]) =>
-    isReal(apply) ? Reflect.apply(real, self, args) : virtual(real.bind(self), args, glass as Glass)
+    isReal(apply) ? Reflect.apply(real, self, args) : virtual(real.bind(self), args, sandbox as SandboxState)
   const construct = (_: AnyFunction, args: never[], made: AnyFunction) =>
-    isReal(construct) ? Reflect.construct(real, args, made) : (virtual(real, args, glass as Glass) as object)
+    isReal(construct) ? Reflect.construct(real, args, made) : (virtual(real, args, sandbox as SandboxState) as object)
   const enumerable = Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? false
   const value = new Proxy(real, { apply, construct })
   Object.defineProperty(owner, name, { value, configurable: true, enumerable, writable: true })
@@ -68,20 +69,20 @@ const traps = ["get", "set", "has", "deleteProperty", "ownKeys", "getOwnProperty
 /** A proxy for `process.env`, so that a saved reference also sees the sandbox's variables. */
 const virtualEnv = (real: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   const trap = (name: (typeof traps)[number]) => (_: object, key: never, value: never) =>
-    (Reflect[name] as (target: object, key: never, value: never) => unknown)(glass?.env ?? real, key, value)
+    (Reflect[name] as (target: object, key: never, value: never) => unknown)(sandbox?.env ?? real, key, value)
   return new Proxy(real, Object.fromEntries(traps.map((name) => [name, trap(name)])))
 }
 
 /** Gives a property another value inside a simulation. */
-const virtualise = (owner: Owner, name: string, virtual: (glass: Glass) => unknown): void => {
+const virtualise = (owner: Owner, name: string, virtual: (sandbox: SandboxState) => unknown): void => {
   const { get, enumerable = true } = Object.getOwnPropertyDescriptor(owner, name) ?? {}
   // An own getter may be lazy, like the one that opens `process.stdin`.
   const value = get === undefined ? owner[name] : undefined
   let real = () => (get === undefined ? value : get.call(owner))
   Object.defineProperty(owner, name, {
-    get: () => (glass === undefined ? real() : virtual(glass)),
+    get: () => (sandbox === undefined ? real() : virtual(sandbox)),
     set: (next) => {
-      if (glass === undefined) real = () => next
+      if (sandbox === undefined) real = () => next
     },
     configurable: true,
     enumerable,
@@ -89,7 +90,7 @@ const virtualise = (owner: Owner, name: string, virtual: (glass: Glass) => unkno
 }
 
 const isFunction = (name: string, value: unknown): boolean =>
-  typeof value === "function" && (/^[a-z]/.test(name) || doers.test(name))
+  typeof value === "function" && (/^[a-z]/.test(name) || ioClasses.test(name))
 
 /** Suppresses the warning of Node 22 that SQLite is experimental. */
 const withoutWarning = <A>(load: () => A): A => {
@@ -108,15 +109,15 @@ const wrapModules = (): void => {
     const module = withoutWarning(() => load(`node:${name}`))
     const refusal = name.endsWith("/promises") ? refusingAsync : refusing
     const close = (owner: Owner, key: string) => wrap(owner, key, refusal(`${key} of node:${name}`, instead), true)
-    for (const [made, keys] of Object.entries(reaching[name] ?? {})) {
+    for (const [made, keys] of Object.entries(ioMethods[name] ?? {})) {
       const { prototype } = (module[made] ?? {}) as { readonly prototype?: Owner }
       if (prototype !== undefined) for (const key of keys) close(prototype, key)
     }
     for (const [key, value] of Object.entries(module)) if (isFunction(key, value)) close(module, key)
   }
-  for (const name of besides) {
+  for (const name of threadPoolModules) {
     const module = load(`node:${name}`)
-    for (const key of Object.keys(module)) if (`${key}Sync` in module) wrap(module, key, beside(name, key))
+    for (const key of Object.keys(module)) if (`${key}Sync` in module) wrap(module, key, refusingCallback(name, key))
   }
   for (const [name, virtuals] of Object.entries(modules)) {
     const module = load(`node:${name}`)
@@ -151,13 +152,13 @@ const wrapGlobals = (): void => {
   // The host would call these callbacks after the run, outside the sandbox.
   wrap(owner(FinalizationRegistry.prototype), "register", () => {})
   wrap(owner(PerformanceObserver.prototype), "observe", () => {})
-  wrapLocale(() => glass !== undefined)
+  wrapLocale(() => sandbox !== undefined)
   process.env = virtualEnv(process.env)
 
   const { stream } = Blob.prototype
   Object.defineProperty(Blob.prototype, "stream", {
     value(this: Blob) {
-      return glass === undefined ? stream.call(this) : streamOfBlob(this)
+      return sandbox === undefined ? stream.call(this) : streamOfBlob(this)
     },
     configurable: true,
     enumerable: true,
@@ -166,11 +167,13 @@ const wrapGlobals = (): void => {
 
   const { prototype } = Intl.DateTimeFormat
   const format = Object.getOwnPropertyDescriptor(prototype, "format")?.get as () => AnyFunction
-  wrap(owner(prototype), "formatToParts", today)
+  wrap(owner(prototype), "formatToParts", defaultToNow)
   Object.defineProperty(prototype, "format", {
     get(this: Intl.DateTimeFormat) {
       const real = format.call(this)
-      return glass === undefined ? real : (date?: never) => today(real, [date as never], glass as Glass)
+      return sandbox === undefined
+        ? real
+        : (date?: never) => defaultToNow(real, [date as never], sandbox as SandboxState)
     },
     configurable: true,
   })
@@ -184,13 +187,13 @@ let batches = 0
 
 /** Defines the inherited option while the running simulation needs it, and removes it afterwards. */
 const updateRequestIds = (): void => {
-  const isNeeded = glass?.numbersRequests === true || (isInherited && batches > 0)
+  const isNeeded = sandbox?.numbersRequests === true || (isInherited && batches > 0)
   if (isNeeded === isInherited) return
   isInherited = isNeeded
   if (!isNeeded) Reflect.deleteProperty(Object.prototype, requestIds)
   else
     Object.defineProperty(Object.prototype, requestIds, {
-      get: () => (glass?.numbersRequests === true ? glass.numbering() : undefined),
+      get: () => (sandbox?.numbersRequests === true ? sandbox.requestIdGenerator() : undefined),
       set(this: object, value: unknown) {
         Object.defineProperty(this, requestIds, { value, configurable: true, enumerable: true, writable: true })
       },
@@ -206,8 +209,8 @@ const updateRequestIds = (): void => {
  * writes those options, so they inherit the function from `Object.prototype` while this simulation takes a step.
  */
 export const numberRequests = (): void => {
-  if (glass === undefined) return
-  glass.numbersRequests = true
+  if (sandbox === undefined) return
+  sandbox.numbersRequests = true
   updateRequestIds()
 }
 
@@ -229,13 +232,13 @@ export const inBatch = <A>(runs: () => A): A => {
 }
 
 /** Calls the real platform from inside a simulation, for adapters that are built on it. */
-export const outsideGlass = <A>(call: () => A): A => {
-  const inside = glass
-  glass = undefined
+export const outsideSandbox = <A>(call: () => A): A => {
+  const inside = sandbox
+  sandbox = undefined
   try {
     return call()
   } finally {
-    glass = inside
+    sandbox = inside
   }
 }
 
@@ -254,10 +257,10 @@ export const wrapPlatform = (): void => {
 }
 
 /** Sets or clears the active sandbox. Returns the previous one, because simulations can be nested. */
-export const putUnder = (next: Glass | undefined): Glass | undefined => {
+export const setActiveSandbox = (next: SandboxState | undefined): SandboxState | undefined => {
   wrapPlatform()
-  const previous = glass
-  glass = next
+  const previous = sandbox
+  sandbox = next
   updateRequestIds()
   return previous
 }

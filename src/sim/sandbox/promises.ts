@@ -88,7 +88,7 @@ const ignoreRejections = (promises: Iterable<Promise<unknown>>): void => {
 }
 
 /** What `Promises` needs from its sandbox. */
-export interface Enclosure {
+export interface PromiseSandbox {
   /** Ends the run: what the program used, what to use instead, and the line that used it. */
   readonly refuse: (what: string, instead: string, site: string) => void
   /** Installs the sandbox, and returns a function that removes it. */
@@ -98,29 +98,29 @@ export interface Enclosure {
 /** The promises of one simulation. */
 export class Promises {
   readonly #simulation: Kernel
-  readonly #sandbox: Enclosure
+  readonly #sandbox: PromiseSandbox
   /** The line that created each promise, for as long as the run has not been allowed to await one. */
-  readonly #made = new Map<Promise<unknown>, string>()
+  readonly #callSites = new Map<Promise<unknown>, string>()
   /** The cause of each continuation, by the promise that the continuation settles. */
-  readonly #accounts = new Map<Promise<unknown>, Cause>()
-  #account: Cause | undefined = undefined
+  readonly #causes = new Map<Promise<unknown>, Cause>()
+  #outerCause: Cause | undefined = undefined
   /** Whether Node can drain its queue during the current step. */
   #mayWait = false
   /** The host's listeners for unhandled rejections, while the simulation replaces them. */
   #hostListeners: readonly unknown[] | undefined = undefined
 
-  constructor(simulation: Kernel, sandbox: Enclosure) {
+  constructor(simulation: Kernel, sandbox: PromiseSandbox) {
     this.#simulation = simulation
     this.#sandbox = sandbox
   }
 
   /** Handles a new promise. `awaited` is the promise that it continues, if it comes from `await` or `then`. */
-  see(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
+  onCreate(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
     const simulation = this.#simulation
     if (this.#mayWait && awaited !== undefined && !isByOthersScheduler()) {
       simulation.awaitsPromises = true
       this.#catchRejections()
-      this.#accounts.set(promise, simulation.runningCause())
+      this.#causes.set(promise, simulation.runningCause())
     } else if (!simulation.awaitsPromises || awaited !== undefined) {
       this.#examine(promise, awaited)
       // A promise that is never awaited can still be rejected.
@@ -135,9 +135,9 @@ export class Promises {
   #examine(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
     const stack = traced(stackHere)
     const site = placeIn(stack)
-    this.#made.set(promise, site)
+    this.#callSites.set(promise, site)
     if (awaited === undefined) return
-    const at = site || (this.#made.get(awaited) ?? "")
+    const at = site || (this.#callSites.get(awaited) ?? "")
     if (othersScheduler.test(stack)) {
       this.#sandbox.refuse(
         "a queue from another Effect runtime",
@@ -157,14 +157,14 @@ export class Promises {
 
   /** A continuation starts. It runs under the cause of the code that awaited. */
   resume(promise: Promise<unknown>): void {
-    this.#account = this.#simulation.account
-    this.#simulation.account = this.#accounts.get(promise) ?? this.#account
-    this.#accounts.delete(promise)
+    this.#outerCause = this.#simulation.ambientCause
+    this.#simulation.ambientCause = this.#causes.get(promise) ?? this.#outerCause
+    this.#causes.delete(promise)
   }
 
   suspend(): void {
-    if (this.#account !== undefined) this.#simulation.account = this.#account
-    this.#account = undefined
+    if (this.#outerCause !== undefined) this.#simulation.ambientCause = this.#outerCause
+    this.#outerCause = undefined
   }
 
   /** Installs the sandbox for a stray continuation. If the run is only paused, it ends, because it would now depend on real time. */
@@ -193,11 +193,11 @@ export class Promises {
   leave(): void {
     if (this.#hostListeners === undefined) {
       // Node would report a rejection to the host. The run is refused instead, so that a second attempt reports it as a defect.
-      const [, site] = [...this.#made].find(([promise]) => isRejected(promise)) ?? []
+      const [, site] = [...this.#callSites].find(([promise]) => isRejected(promise)) ?? []
       if (site !== undefined) this.#refuseToWait(site)
       return
     }
-    keepPromises()
+    drainMicrotasks()
     removeAllListeners.call(process, rejection)
     for (const listener of this.#hostListeners) on.call(process, rejection, listener as () => void)
     this.#hostListeners = undefined
@@ -205,8 +205,8 @@ export class Promises {
 
   /** The run was refused, so the host must not see its rejections. */
   disown(): void {
-    ignoreRejections(this.#made.keys())
-    this.#made.clear()
+    ignoreRejections(this.#callSites.keys())
+    this.#callSites.clear()
   }
 }
 
@@ -224,7 +224,7 @@ const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined):
   if (watched === undefined) return
   mayStray = true
   owners.set(promise, watched)
-  if (stray === undefined) watched.see(promise, awaited)
+  if (stray === undefined) watched.onCreate(promise, awaited)
 }
 
 const before = (promise: Promise<unknown>): void => {
@@ -264,4 +264,4 @@ export const watchPromises = (next: Promises | undefined): Promises | undefined 
 }
 
 /** Runs every continuation whose promise has settled. */
-export const keepPromises = (): void => runMicrotasks?.()
+export const drainMicrotasks = (): void => runMicrotasks?.()

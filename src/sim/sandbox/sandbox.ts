@@ -8,14 +8,14 @@
 
 import { placeIn, traced } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
-import type { Glass } from "./node-builtins.ts"
-import { putUnder } from "./patch-globals.ts"
+import type { SandboxState } from "./node-builtins.ts"
+import { setActiveSandbox } from "./patch-globals.ts"
 import { mayWait, Promises, watchPromises } from "./promises.ts"
 import {
-  answerFrom,
   fill,
   performanceNow,
   random,
+  setActiveSimulation,
   timers,
   uuid,
   VirtualDate,
@@ -37,7 +37,7 @@ export interface Escape {
 }
 
 /** The line in user code that called a function, directly or through a library. It is empty if that line has left the stack. */
-const callSite = (called: Glass["refuse"]): string =>
+const callSite = (called: SandboxState["refuse"]): string =>
   traced(() => {
     const here = { stack: "" }
     Error.captureStackTrace(here, called)
@@ -80,7 +80,7 @@ const swaps = (): NonNullable<typeof made> => {
 export class Sandbox {
   readonly escapes: Escape[] = []
   readonly #simulation: Kernel
-  readonly #glass: Glass
+  readonly #state: SandboxState
   readonly #promises: Promises
   #inside = false
 
@@ -90,15 +90,15 @@ export class Sandbox {
       this.#escaped(name, instead, callSite(refuse))
       throw new Error(`${name} cannot be used in a simulation`)
     }
-    const numbering = () => {
+    const requestIdGenerator = () => {
       const process = simulation.runningProcess()
       return process && (() => process.requests++)
     }
-    this.#glass = {
+    this.#state = {
       refuse,
       hostname: () => simulation.hostname(simulation.runningNode()),
       env: {},
-      numbering,
+      requestIdGenerator,
       numbersRequests: false,
     }
     this.#promises = new Promises(simulation, {
@@ -137,16 +137,16 @@ export class Sandbox {
   /** Puts the simulated globals in place, and returns a function that restores the previous ones. */
   #install(): () => void {
     const virtuals = swaps()
-    const outerGlass = putUnder(this.#glass)
-    const outerKernel = answerFrom(this.#simulation)
+    const outerSandbox = setActiveSandbox(this.#state)
+    const outerKernel = setActiveSimulation(this.#simulation)
     const outerPromises = watchPromises(this.#promises)
     const real = virtuals.map(({ on, name }) => Object.getOwnPropertyDescriptor(on, name))
     for (const { on, name, virtual } of virtuals) Object.defineProperty(on, name, virtual)
     const wasInside = this.#inside
     this.#inside = true
     return () => {
-      answerFrom(outerKernel)
-      putUnder(outerGlass)
+      setActiveSimulation(outerKernel)
+      setActiveSandbox(outerSandbox)
       watchPromises(outerPromises)
       virtuals.forEach(({ on, name }, i) => {
         const descriptor = real[i]

@@ -4,7 +4,7 @@
  */
 import { Console } from "node:console"
 import { inspect } from "node:util"
-import { toldWithPlace } from "../call-site.ts"
+import { withCallSite } from "../call-site.ts"
 import { epochMillis } from "../hardware-clock.ts"
 import type { Kernel } from "../interfaces.ts"
 import { draw, Stream } from "../prng.ts"
@@ -24,7 +24,7 @@ let running: Kernel | undefined
 let last: Kernel
 
 /** Connects the virtual globals to a simulation. Returns the previous one, because simulations can be nested. */
-export const answerFrom = (simulation: Kernel | undefined): Kernel | undefined => {
+export const setActiveSimulation = (simulation: Kernel | undefined): Kernel | undefined => {
   const before = running
   running = simulation
   last = simulation ?? last
@@ -35,8 +35,8 @@ export const answerFrom = (simulation: Kernel | undefined): Kernel | undefined =
 
 /** The hardware clock of the running node. If no node is running, the globals use the simulation's time. */
 const clock = () => last.runningProcess()?.clock
-const steadyMicros = () => clock()?.elapsed(last.now) ?? last.now
-const nowMillis = () => epochMillis + Math.floor((steadyMicros() + (clock()?.offset ?? 0)) / 1000)
+const monotonicMicros = () => clock()?.elapsed(last.now) ?? last.now
+const nowMillis = () => epochMillis + Math.floor((monotonicMicros() + (clock()?.offset ?? 0)) / 1000)
 
 export const VirtualDate = new Proxy(Date, {
   construct: (target, args: unknown[], newTarget) =>
@@ -45,25 +45,25 @@ export const VirtualDate = new Proxy(Date, {
   get: (target, key) => (key === "now" ? nowMillis : key === "parse" ? parseDate : Reflect.get(target, key)),
 })
 
-export const performanceNow = () => steadyMicros() / 1000
+export const performanceNow = () => monotonicMicros() / 1000
 
 /** Converts milliseconds on the node's clock to microseconds of simulated time. */
-const micros = (millis: number) => clock()?.onTimeline(millis * 1000) ?? Math.max(0, Math.round(millis * 1000))
+const micros = (millis: number) => clock()?.toSimulatedMicros(millis * 1000) ?? Math.max(0, Math.round(millis * 1000))
 
 // Randomness
 
-const draws = () => draw(last.seed, Stream.global, last.runningCause().next()) >>> 0
+const nextBits = () => draw(last.seed, Stream.global, last.runningCause().next()) >>> 0
 
-export const random = () => draws() / 0x1_0000_0000
+export const random = () => nextBits() / 0x1_0000_0000
 
 export const fill = <A extends ArrayBufferView>(array: A): A => {
   const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength)
-  for (let i = 0; i < bytes.length; i++) bytes[i] = draws()
+  for (let i = 0; i < bytes.length; i++) bytes[i] = nextBits()
   return array
 }
 
 export const uuid = () => {
-  const hex = Array.from({ length: 4 }, () => draws().toString(16).padStart(8, "0")).join("")
+  const hex = Array.from({ length: 4 }, () => nextBits().toString(16).padStart(8, "0")).join("")
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20)}`
 }
 
@@ -112,18 +112,18 @@ class Timeout {
 }
 
 /** Wraps a callback so that it runs under the current cause, and its exceptions are reported as defects of its node. */
-const kept = (task: Task, args: readonly unknown[]) => {
+const bindCallback = (task: Task, args: readonly unknown[]) => {
   const simulation = last
   const cause = simulation.runningCause()
   return () => {
-    const before = simulation.account
-    simulation.account = cause
+    const before = simulation.ambientCause
+    simulation.ambientCause = cause
     try {
       task(...args)
     } catch (error) {
       simulation.uncaught(error)
     } finally {
-      simulation.account = before
+      simulation.ambientCause = before
     }
   }
 }
@@ -149,11 +149,11 @@ const clear = (given: Timeout | number | string | undefined): void => {
   last.timeline.cancel(timeout.timer, timeout.seq)
 }
 
-const soon = (task: Task, ...args: readonly unknown[]) => set(new Timeout(), 0, kept(task, args))
+const soon = (task: Task, ...args: readonly unknown[]) => set(new Timeout(), 0, bindCallback(task, args))
 
 export const timers = {
   setTimeout: Object.assign(
-    (task: Task, millis = 0, ...args: readonly unknown[]) => set(new Timeout(), millis, kept(task, args)),
+    (task: Task, millis = 0, ...args: readonly unknown[]) => set(new Timeout(), millis, bindCallback(task, args)),
     {
       [Symbol.for("nodejs.util.promisify.custom")]: (millis: number, value: unknown) =>
         new Promise((resolve) => setTimeout(resolve, millis, value)),
@@ -161,7 +161,7 @@ export const timers = {
   ),
   setInterval: (task: Task, millis = 1, ...args: readonly unknown[]) => {
     const interval = new Timeout()
-    const again = kept(task, args)
+    const again = bindCallback(task, args)
     const period = Math.max(1, Number(millis) || 1)
     const next = () => {
       const { seq } = interval
@@ -178,8 +178,8 @@ export const timers = {
 // Console
 
 /** Formats a logged value on one line. */
-export const sayValue = (value: unknown): string =>
-  typeof value === "string" ? value : toldWithPlace(inspect(value, { breakLength: Number.POSITIVE_INFINITY }))
+export const formatLogValue = (value: unknown): string =>
+  typeof value === "string" ? value : withCallSite(inspect(value, { breakLength: Number.POSITIVE_INFINITY }))
 
 /**
  * The output stream of the virtual console, which appends one trace entry per call. A library such as Effect may cache this console
@@ -189,8 +189,8 @@ const sink = (level: "Info" | "Error", real: NodeJS.WritableStream) => ({
   write: (text: string) => {
     if (running === undefined) return void real.write(text)
     const { trace, now } = running
-    const told = { level, words: [toldWithPlace(text.replace(/\n$/, ""))] }
-    trace.append(now, Kind.log, 0, running.runningNode(), -1, 0, running.runningCause().parent, told)
+    const logged = { level, words: [withCallSite(text.replace(/\n$/, ""))] }
+    trace.append(now, Kind.log, 0, running.runningNode(), -1, 0, running.runningCause().parent, logged)
   },
   once: () => {},
   removeListener: () => {},

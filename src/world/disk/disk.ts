@@ -7,7 +7,7 @@
  */
 import type * as FileSystem from "effect/FileSystem"
 import { below, between } from "#sim"
-import { Slowness } from "../fault.ts"
+import { Slowdown } from "../fault.ts"
 import type { Range } from "../network/topology.ts"
 import { fileSystemOf } from "./file-system.ts"
 import { Image } from "./image.ts"
@@ -36,7 +36,7 @@ export class Disk {
   /** While true, creating or growing a file fails. */
   full = false
   /** The slowdown of syncs. */
-  readonly slowness = new Slowness()
+  readonly slowdown = new Slowdown()
   /** If true, the next write at a nonzero offset of a non-empty file lands at a lower offset. That write resets the flag. */
   misdirecting = false
 
@@ -47,7 +47,7 @@ export class Disk {
 
   /** Creates the file system for a new incarnation. Earlier file systems and their open files stop working. */
   fileSystem(host: DiskHost): FileSystem.FileSystem {
-    this.#endLife()
+    this.#endIncarnation()
     const incarnation = this.#incarnation
     return fileSystemOf(
       {
@@ -56,23 +56,23 @@ export class Disk {
         alive: () => incarnation === this.#incarnation,
         stalled: () => this.#stalled,
         whenFree: (task) => this.#whenFree(task),
-        syncMicros: (die) => Math.round(between(die, ...this.#sync) * this.slowness.factor),
+        syncMicros: (random) => Math.round(between(random, ...this.#sync) * this.slowdown.factor),
       },
       host,
     )
   }
 
   /** Ends the current incarnation, and decides which unsynced changes survive. `random(n)` gives the bits for the n-th decision. */
-  powerLoss(mode: PowerLoss, die: (n: number) => number): Losses {
-    this.#endLife()
-    let asked = 0
-    const { lost, torn, kept, paths } = this.#image.powerLoss(mode, () => die(asked++))
+  powerLoss(mode: PowerLoss, random: (n: number) => number): Losses {
+    this.#endIncarnation()
+    let draws = 0
+    const { lost, torn, kept, paths } = this.#image.powerLoss(mode, () => random(draws++))
     return { lost, torn, kept, paths: [...paths] }
   }
 
   /** Erases the disk. Active faults remain. */
   wipe(): void {
-    this.#endLife()
+    this.#endIncarnation()
     this.#image = new Image()
   }
 
@@ -89,14 +89,14 @@ export class Disk {
   }
 
   /** Flips one bit of a durable byte, and of its cached copy. */
-  rot(die: (n: number) => number): { readonly path: string; readonly offset: number } | undefined {
+  rot(random: (n: number) => number): { readonly path: string; readonly offset: number } | undefined {
     const files = this.#image.files("durable")
     let bytes = 0
     for (const inode of files.values()) bytes += inode.durableLength
-    let offset = below(die(0), bytes)
+    let offset = below(random(0), bytes)
     for (const [path, inode] of files) {
       if (offset < inode.durableLength) {
-        inode.flip(offset, 1 << below(die(1), 8))
+        inode.flip(offset, 1 << below(random(1), 8))
         return { path, offset }
       }
       offset -= inode.durableLength
@@ -119,7 +119,7 @@ export class Disk {
     else task()
   }
 
-  #endLife(): void {
+  #endIncarnation(): void {
     this.#incarnation++
     this.#waiting = []
   }

@@ -5,7 +5,7 @@
  * its own changes durable, plus only those changes of other directories that they depend on.
  */
 import { below } from "#sim"
-import { type Ask, Attributes, Inode, LossReport, type PowerLoss } from "./page-cache.ts"
+import { Attributes, Inode, LossReport, type NextRandom, type PowerLoss } from "./page-cache.ts"
 
 /** A directory, which maps names to files and directories. */
 export class Directory extends Attributes {
@@ -90,11 +90,11 @@ export class Image {
    * Makes a directory's changes before `mark` durable, with the earlier changes that they depend on: those of the same names, those
    * that emptied a removed directory, and those that created the destination of a move. Returns the number of changes.
    */
-  settle(directory: Directory, mark: number): number {
+  flush(directory: Directory, mark: number): number {
     const touched = new Set([directory])
     const needed = new Set<Node>()
     const names = new Set<string>()
-    const settled: DirectoryChange[] = []
+    const flushed: DirectoryChange[] = []
     const left: DirectoryChange[] = []
     for (const step of this.#pending.toReversed()) {
       const taken =
@@ -105,15 +105,15 @@ export class Image {
             names.has(key(entry)) ||
             (entry.after !== undefined && needed.has(entry.after)),
         )
-      ;(taken ? settled : left).push(step)
+      ;(taken ? flushed : left).push(step)
       if (!taken) continue
       if (step.removed !== undefined) touched.add(step.removed)
       for (const directory of step.needs) needed.add(directory)
       for (const entry of step.entries) names.add(key(entry))
     }
-    for (const step of settled.toReversed()) keep(step)
+    for (const step of flushed.toReversed()) keep(step)
     this.#pending = left.reverse()
-    return settled.length
+    return flushed.length
   }
 
   /** The files of the cached or the durable tree, by path, in sorted order. */
@@ -130,12 +130,12 @@ export class Image {
   }
 
   /** Decides which unsynced changes survive. Afterwards the cached state equals the durable state. */
-  powerLoss(mode: PowerLoss, ask: Ask): LossReport {
+  powerLoss(mode: PowerLoss, random: NextRandom): LossReport {
     const report = new LossReport()
     const before = this.files("cached")
-    this.#decideSteps(mode, ask, report)
+    this.#decideSteps(mode, random, report)
     const after = this.files("durable")
-    for (const [path, inode] of after) inode.powerLoss(mode, ask, path, report)
+    for (const [path, inode] of after) inode.powerLoss(mode, random, path, report)
     // A file that still has pending changes is unreachable in the durable tree, so they are lost.
     for (const [path, inode] of before) for (let n = inode.pending; n > 0; n--) report.count("lost", path)
     const restore = (directory: Directory): void => {
@@ -150,13 +150,13 @@ export class Image {
     return report
   }
 
-  #decideSteps(mode: PowerLoss, ask: Ask, report: LossReport): void {
+  #decideSteps(mode: PowerLoss, random: NextRandom, report: LossReport): void {
     const steps = this.#pending
     this.#pending = []
-    const whole =
-      mode === "kept" ? steps.length : mode === "torn" && steps.length > 0 ? below(ask(), steps.length + 1) : 0
+    const keptCount =
+      mode === "kept" ? steps.length : mode === "torn" && steps.length > 0 ? below(random(), steps.length + 1) : 0
     steps.forEach((step, i) => {
-      const kept = mode === "scattered" ? below(ask(), 2) === 1 && this.#possible(step) : i < whole
+      const kept = mode === "scattered" ? below(random(), 2) === 1 && this.#possible(step) : i < keptCount
       if (kept) keep(step)
       report.count(kept ? "kept" : "lost", ...step.entries.map((entry) => entry.path))
     })

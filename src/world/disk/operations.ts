@@ -11,6 +11,7 @@ import { below } from "#sim"
 import {
   exists,
   IoError,
+  incarnationEnded,
   inItself,
   isDirectory,
   isRoot,
@@ -20,7 +21,6 @@ import {
   notEmpty,
   notFound,
   notWritable,
-  over,
   tooLarge,
 } from "./errors.ts"
 import { Directory, type DirectoryEntry, type Image, type Node, sorted } from "./image.ts"
@@ -51,10 +51,10 @@ export interface Device {
   /** Runs a task as soon as the device is not stalled. */
   readonly whenFree: (task: () => void) => void
   /** The duration in microseconds of a sync that starts now. */
-  readonly syncMicros: (die: number) => number
+  readonly syncMicros: (bits: number) => number
 }
 
-export type Answer<A> = Effect.Effect<A, PlatformError>
+export type IoEffect<A> = Effect.Effect<A, PlatformError>
 
 /** The meaning of an open flag such as `"a+"`. */
 export interface Access {
@@ -75,7 +75,7 @@ export const accessOf = (flag: FileSystem.OpenFlag): Access => ({
   truncates: flag.startsWith("w"),
 })
 
-const largest = 0x4000_0000
+const maxFileBytes = 0x4000_0000
 
 /** The operations behind both file handles and paths. They throw an `IoError`, which `attempt` converts to a `PlatformError`. */
 export class FileOperations {
@@ -87,14 +87,14 @@ export class FileOperations {
     this.host = host
   }
 
-  attempt<A>(method: string, path: string, body: () => A): Answer<A> {
+  attempt<A>(method: string, path: string, body: () => A): IoEffect<A> {
     return this.begin(method, path, () => Effect.succeed(body()))
   }
 
-  begin<A>(method: string, path: string, body: () => Answer<A>): Answer<A> {
+  begin<A>(method: string, path: string, body: () => IoEffect<A>): IoEffect<A> {
     return Effect.suspend(() => {
       try {
-        if (!this.device.alive()) throw over
+        if (!this.device.alive()) throw incarnationEnded
         return body()
       } catch (error) {
         if (error instanceof IoError) return Effect.fail(error.error(method, path))
@@ -104,7 +104,7 @@ export class FileOperations {
   }
 
   /** Like `attempt`, but waits while the device is stalled. */
-  read<A>(method: string, path: string, body: () => A): Answer<A> {
+  read<A>(method: string, path: string, body: () => A): IoEffect<A> {
     const attempt = this.attempt(method, path, body)
     return this.begin(method, path, () =>
       this.device.stalled()
@@ -123,13 +123,13 @@ export class FileOperations {
     const { device, host } = this
     const mark = node instanceof Inode ? node.changes : device.image.steps
     const honest = !device.faults.lying
-    const die = host.die()
+    const bits = host.die()
     return Effect.callback<void>((resume) =>
       this.work(
-        () => device.syncMicros(die),
+        () => device.syncMicros(bits),
         () => {
           if (honest) {
-            const bytes = node instanceof Inode ? node.settle(mark) : device.image.settle(node, mark)
+            const bytes = node instanceof Inode ? node.flush(mark) : device.image.flush(node, mark)
             host.note("sync", { path, bytes })
           } else host.note("sync", { path, bytes: 0, how: "lie" })
           resume(Effect.void)
@@ -152,12 +152,12 @@ export class FileOperations {
 
   locate(path: string): PathTarget {
     if (path === "") throw notFound
-    let place: PathTarget = { path: "/", parent: undefined, name: "", node: this.device.image.root }
+    let target: PathTarget = { path: "/", parent: undefined, name: "", node: this.device.image.root }
     for (const name of namesOf(path)) {
-      const parent = directoryAt(place)
-      place = within({ path: place.path, name, node: parent.cached.get(name) }, parent)
+      const parent = directoryAt(target)
+      target = within({ path: target.path, name, node: parent.cached.get(name) }, parent)
     }
-    return place
+    return target
   }
 
   /** The entries of a directory, sorted by name. */
@@ -178,37 +178,37 @@ export class FileOperations {
     host.note("write", { path, how })
   }
 
-  makeDirectory(place: PathTarget, mode = 0o755): Directory {
-    this.grow(place.path)
+  makeDirectory(target: PathTarget, mode = 0o755): Directory {
+    this.grow(target.path)
     const directory = this.device.image.directory(mode, this.host.now())
-    this.change("directory", place.path, entry(place, directory))
+    this.change("directory", target.path, entry(target, directory))
     return directory
   }
 
   makeDirectories(path: string, mode: number | undefined): void {
-    let place = this.locate("/")
+    let target = this.locate("/")
     for (const name of namesOf(path)) {
-      const parent = place.node instanceof Directory ? place.node : this.makeDirectory(place, mode)
-      place = within({ path: place.path, name, node: parent.cached.get(name) }, parent)
-      if (place.node instanceof Inode) throw exists
+      const parent = target.node instanceof Directory ? target.node : this.makeDirectory(target, mode)
+      target = within({ path: target.path, name, node: parent.cached.get(name) }, parent)
+      if (target.node instanceof Inode) throw exists
     }
-    if (place.node === undefined) this.makeDirectory(place, mode)
+    if (target.node === undefined) this.makeDirectory(target, mode)
   }
 
   /** Opens a file, and creates or truncates it as `access` says. `bytes` is its minimum final length, for the disk-full check. */
-  openFile(place: PathTarget, access: Access, bytes = 0, mode = 0o644): Inode {
-    if (place.node === undefined) {
+  openFile(target: PathTarget, access: Access, bytes = 0, mode = 0o644): Inode {
+    if (target.node === undefined) {
       if (!access.creates) throw notFound
-      this.grow(place.path)
+      this.grow(target.path)
       const inode = this.device.image.inode(mode, this.host.now())
-      this.change("create", place.path, entry(place, inode))
+      this.change("create", target.path, entry(target, inode))
       return inode
     }
     if (access.exclusive) throw exists
-    const inode = fileAt(place)
+    const inode = fileAt(target)
     if (access.truncates) {
-      if (bytes > inode.length) this.grow(place.path)
-      this.resize(inode, place.path, 0)
+      if (bytes > inode.length) this.grow(target.path)
+      this.resize(inode, target.path, 0)
     }
     return inode
   }
@@ -218,7 +218,7 @@ export class FileOperations {
     const { device, host } = this
     const end = offset + bytes.length
     if (end > room) this.grow(path)
-    if (end > largest) throw tooLarge
+    if (end > maxFileBytes) throw tooLarge
     inode.modified = host.now()
     const lower = Math.min(offset, inode.length)
     if (device.faults.misdirecting && lower > 0) {
@@ -236,16 +236,16 @@ export class FileOperations {
 
   writeFile(path: string, bytes: Uint8Array, access: Access, mode?: number): void {
     if (!access.writes) throw notWritable
-    const place = this.locate(path)
-    const room = place.node instanceof Inode ? place.node.length : 0
-    const inode = this.openFile(place, access, bytes.length, mode)
-    this.write(inode, place.path, access.appends ? inode.length : 0, bytes, room)
+    const target = this.locate(path)
+    const room = target.node instanceof Inode ? target.node.length : 0
+    const inode = this.openFile(target, access, bytes.length, mode)
+    this.write(inode, target.path, access.appends ? inode.length : 0, bytes, room)
   }
 
   resize(inode: Inode, path: string, length: number): void {
     if (!Number.isSafeInteger(length) || length < 0) throw notALength
     if (length > inode.length) this.grow(path)
-    if (length > largest) throw tooLarge
+    if (length > maxFileBytes) throw tooLarge
     if (length === inode.length) return
     inode.resize(length)
     inode.modified = this.host.now()
@@ -264,14 +264,14 @@ export class FileOperations {
     this.change(`rename from ${from.path}`, to.path, entry(from, undefined), entry(to, node))
   }
 
-  remove(place: PathTarget, recursive: boolean): void {
-    const node = found(place)
+  remove(target: PathTarget, recursive: boolean): void {
+    const node = found(target)
     if (node instanceof Directory) {
       if (!recursive) throw isDirectory
-      if (place.parent === undefined) throw isRoot
-      for (const inner of this.list(place.path, node)) this.remove(inner, true)
+      if (target.parent === undefined) throw isRoot
+      for (const inner of this.list(target.path, node)) this.remove(inner, true)
     }
-    this.change("remove", place.path, entry(place, undefined))
+    this.change("remove", target.path, entry(target, undefined))
   }
 
   copy(from: PathTarget, toPath: string, overwrite: boolean): void {
@@ -297,10 +297,10 @@ export class FileOperations {
   } = {}) {
     if (directory === "/tmp") this.makeDirectories(directory, undefined)
     for (let n = this.host.die(); ; n++) {
-      const place = this.locate(`${directory}/${prefix}${(n >>> 0).toString(16).padStart(8, "0")}`)
-      if (place.node !== undefined) continue
-      this.makeDirectory(place, 0o700)
-      return place.path
+      const target = this.locate(`${directory}/${prefix}${(n >>> 0).toString(16).padStart(8, "0")}`)
+      if (target.node !== undefined) continue
+      this.makeDirectory(target, 0o700)
+      return target.path
     }
   }
 }

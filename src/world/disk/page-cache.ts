@@ -13,7 +13,7 @@ export type PowerLoss = "lost" | "torn" | "scattered" | "kept"
 export const sectorBytes = 512
 
 /** Returns 32 random bits for the next decision in a power loss. */
-export type Ask = () => number
+export type NextRandom = () => number
 
 /** Counts the outcomes of unsynced changes in a power loss. */
 export class LossReport {
@@ -101,7 +101,7 @@ export class Inode extends Attributes {
   #cached = new Bytes()
   readonly #durable = new Bytes()
   #pending: Change[] = []
-  #settled = 0
+  #flushed = 0
 
   get length(): number {
     return this.#cached.length
@@ -117,7 +117,7 @@ export class Inode extends Attributes {
 
   /** The total number of changes so far. A sync records it when it starts, and passes it to `flush`. */
   get changes(): number {
-    return this.#settled + this.#pending.length
+    return this.#flushed + this.#pending.length
   }
 
   cached(from?: number, to?: number): Uint8Array {
@@ -143,11 +143,11 @@ export class Inode extends Attributes {
   }
 
   /** Makes the first `mark` changes durable. Returns the number of bytes written. */
-  settle(mark: number): number {
-    const settled = this.#pending.splice(0, Math.max(0, mark - this.#settled))
-    this.#settled += settled.length
+  flush(mark: number): number {
+    const flushed = this.#pending.splice(0, Math.max(0, mark - this.#flushed))
+    this.#flushed += flushed.length
     let bytes = 0
-    for (const change of settled) {
+    for (const change of flushed) {
       apply(this.#durable, change)
       bytes += change.bytes?.length ?? 0
     }
@@ -163,18 +163,18 @@ export class Inode extends Attributes {
     if (!changed) this.#cached.flip(offset, mask)
   }
 
-  powerLoss(mode: PowerLoss, ask: Ask, path: string, report: LossReport): void {
+  powerLoss(mode: PowerLoss, random: NextRandom, path: string, report: LossReport): void {
     const pending = this.#pending
     if (pending.length === 0) return
-    const whole = mode === "kept" ? pending.length : mode === "torn" ? below(ask(), pending.length + 1) : 0
+    const keptCount = mode === "kept" ? pending.length : mode === "torn" ? below(random(), pending.length + 1) : 0
     pending.forEach((change, i) => {
-      if (mode === "scattered") report.count(this.#scatter(change, ask), path)
-      else if (i < whole) report.count(this.#keep(change), path)
-      else if (i === whole && mode === "torn") report.count(this.#tear(change, ask), path)
+      if (mode === "scattered") report.count(this.#scatter(change, random), path)
+      else if (i < keptCount) report.count(this.#keep(change), path)
+      else if (i === keptCount && mode === "torn") report.count(this.#tear(change, random), path)
       else report.count("lost", path)
     })
     this.#pending = []
-    this.#settled += pending.length
+    this.#flushed += pending.length
     this.#cached = this.#durable.copy()
   }
 
@@ -183,19 +183,19 @@ export class Inode extends Attributes {
     return "kept"
   }
 
-  #tear({ at, bytes }: Change, ask: Ask): "lost" | "torn" {
-    const left = bytes === undefined ? 0 : below(ask(), bytes.length)
+  #tear({ at, bytes }: Change, random: NextRandom): "lost" | "torn" {
+    const left = bytes === undefined ? 0 : below(random(), bytes.length)
     if (bytes === undefined || left === 0) return "lost"
     this.#durable.write(at, bytes.subarray(0, left))
     return "torn"
   }
 
-  #scatter({ at, bytes }: Change, ask: Ask): "lost" | "torn" | "kept" {
-    if (bytes === undefined) return below(ask(), 2) === 0 ? "lost" : this.#keep({ at, bytes })
+  #scatter({ at, bytes }: Change, random: NextRandom): "lost" | "torn" | "kept" {
+    if (bytes === undefined) return below(random(), 2) === 0 ? "lost" : this.#keep({ at, bytes })
     let kept = 0
     for (let from = 0; from < bytes.length; ) {
       const to = Math.min(bytes.length, from + sectorBytes - ((at + from) % sectorBytes))
-      if (below(ask(), 2) === 1) {
+      if (below(random(), 2) === 1) {
         this.#durable.write(at + from, bytes.subarray(from, to))
         kept += to - from
       }

@@ -29,14 +29,14 @@ export const found = ({ node }: PathTarget): Node => {
   return node
 }
 
-export const fileAt = (place: PathTarget): Inode => {
-  const node = found(place)
+export const fileAt = (target: PathTarget): Inode => {
+  const node = found(target)
   if (node instanceof Directory) throw isDirectory
   return node
 }
 
-export const directoryAt = (place: PathTarget): Directory => {
-  const node = found(place)
+export const directoryAt = (target: PathTarget): Directory => {
+  const node = found(target)
   if (node instanceof Inode) throw notDirectory
   return node
 }

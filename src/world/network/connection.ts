@@ -13,15 +13,15 @@ export interface End {
 }
 
 /** One direction of a connection. */
-export class Way<Message> {
+export class Channel<Message> {
   readonly from: End | undefined
   readonly to: End | undefined
   /** Whether the sender closed the connection before any message arrived. If so, none ever will. */
-  isGivenUp = false
+  isAborted = false
   #sent = 0
   #arrived = 0
   /** Messages that arrived out of order, by sequence number. */
-  readonly #early = new Map<number, Message>()
+  readonly #outOfOrder = new Map<number, Message>()
 
   constructor(from: End | undefined, to: End | undefined) {
     this.from = from
@@ -29,7 +29,7 @@ export class Way<Message> {
   }
 
   /** Whether any message has been delivered. */
-  get isReached(): boolean {
+  get hasDelivered(): boolean {
     return this.#arrived > 0
   }
 
@@ -44,38 +44,42 @@ export class Way<Message> {
   }
 
   /** Accepts an arriving message, and returns the messages that can now be delivered, in order. */
-  take(place: number, message: Message): readonly Message[] {
-    this.#early.set(place, message)
+  take(sequence: number, message: Message): readonly Message[] {
+    this.#outOfOrder.set(sequence, message)
     const ready: Message[] = []
-    for (let next = this.#early.get(this.#arrived); next !== undefined; next = this.#early.get(this.#arrived)) {
+    for (
+      let next = this.#outOfOrder.get(this.#arrived);
+      next !== undefined;
+      next = this.#outOfOrder.get(this.#arrived)
+    ) {
       ready.push(next)
-      this.#early.delete(this.#arrived++)
+      this.#outOfOrder.delete(this.#arrived++)
     }
     return ready
   }
 }
 
 export class Connection<Message> {
-  readonly requests: Way<Message>
-  readonly answers: Way<Message>
+  readonly requests: Channel<Message>
+  readonly responses: Channel<Message>
   /** The number of requests that have neither a response nor a timeout yet. */
   open = 0
 
   /** `to` is undefined if the peer is down. */
   constructor(from: End, to: End | undefined) {
-    this.requests = new Way(from, to)
-    this.answers = new Way(to, from)
+    this.requests = new Channel(from, to)
+    this.responses = new Channel(to, from)
   }
 
   /** Whether the peer's incarnation is still alive. */
-  get isAnswered(): boolean {
+  get isPeerAlive(): boolean {
     return this.requests.to?.alive === true
   }
 }
 
 /** The first and the maximum retransmission delay, in microseconds. */
-const firstPause = 200_000
-const longestPause = 1_000_000
+const firstDelay = 200_000
+const maxDelay = 1_000_000
 
 /** The delay in microseconds before a lost message is retransmitted. It grows linearly with the number of earlier retries. */
-export const pauseAfter = (again: number): number => Math.min(firstPause * (again + 1), longestPause)
+export const retransmitDelay = (retries: number): number => Math.min(firstDelay * (retries + 1), maxDelay)

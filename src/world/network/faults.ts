@@ -3,7 +3,7 @@
  *
  * Each random draw is keyed by both the message and the fault, so removing a fault does not change the draws of the others.
  */
-import { between, chance, exponential, hashText, join, type Reason, Stream, tailed } from "#sim"
+import { between, chance, exponential, hashText, join, pareto, type Reason, Stream } from "#sim"
 import { type Fault, groupsOf, linkEnds, messageAim } from "../fault.ts"
 
 /** A node at one end of a link. */
@@ -39,7 +39,7 @@ export interface ActiveFault {
 /** Formats a message key as in the target of a `drop` fault. */
 export const formatMessageKey = (key: number): string => (key >>> 0).toString(16)
 
-const matches = (pattern: string, place: LinkEnd): boolean => pattern === "*" || pattern === place.id
+const matches = (pattern: string, end: LinkEnd): boolean => pattern === "*" || pattern === end.id
 
 /** A predicate for the links that a network or region fault affects. For a swizzle, these are the links of the node `clogged`. */
 export const linksOf = (fault: Fault, clogged: string | undefined): ((from: LinkEnd, to: LinkEnd) => boolean) => {
@@ -60,8 +60,8 @@ export const linksOf = (fault: Fault, clogged: string | undefined): ((from: Link
     case "drop":
     case "late":
     case "twice": {
-      const aim = messageAim(fault.target)
-      return (from, to) => aim !== undefined && matches(aim.from, from) && matches(aim.to, to)
+      const target = messageAim(fault.target)
+      return (from, to) => target !== undefined && matches(target.from, from) && matches(target.to, to)
     }
     default: {
       const ends = linkEnds(fault.target)
@@ -78,15 +78,15 @@ const severing: Partial<Record<Fault["kind"], Reason>> = {
 }
 
 /** The extra delay that a latency fault adds to a message, in microseconds. */
-const lateness = (fault: Fault, die: number, pair: number): number => {
+const extraLatency = (fault: Fault, bits: number, pair: number): number => {
   const value = fault.value ?? 0
   switch (fault.mode) {
     case "uniform":
-      return between(die, 0, value)
+      return between(bits, 0, value)
     case "exponential":
-      return exponential(die, value)
+      return exponential(bits, value)
     case "tailed":
-      return tailed(die, value)
+      return pareto(bits, value)
     case "pair":
       return between(pair, 0, value)
     default:
@@ -120,18 +120,18 @@ export class NetworkFaults {
   }
 
   /** Applies the active faults to the message with this key. `normalLatency` is its maximum latency without faults, in microseconds. */
-  deliveryOf(from: LinkEnd, to: LinkEnd, key: number, usual: number): Delivery {
+  deliveryOf(from: LinkEnd, to: LinkEnd, key: number, normalLatency: number): Delivery {
     const delivery: Delivery = { lostTo: "none", heldBy: undefined, delay: 0, twice: false, corrupt: false }
     /** A fault that targets this very message overrides any clog. */
     let isDecided = false
     for (const active of this.#active) {
       if (!active.affects(from, to)) continue
       const { fault } = active
-      const die = join(key, active.salt)
+      const bits = join(key, active.salt)
       const value = fault.value ?? 0
       switch (fault.kind) {
         case "loss":
-          if (!chance(join(die, Stream.loss), value)) continue
+          if (!chance(join(bits, Stream.loss), value)) continue
           delivery.lostTo = "lost"
           break
         case "drop":
@@ -146,19 +146,19 @@ export class NetworkFaults {
           else delivery.twice = true
           break
         case "corrupt":
-          if (!chance(join(die, Stream.corrupt), value)) continue
+          if (!chance(join(bits, Stream.corrupt), value)) continue
           delivery.corrupt = true
           break
         case "duplicate":
-          if (!chance(join(die, Stream.duplicate), value)) continue
+          if (!chance(join(bits, Stream.duplicate), value)) continue
           delivery.twice = true
           break
         case "reorder":
-          if (!chance(join(die, Stream.reorder), value)) continue
-          delivery.delay += between(join(die, Stream.latency), usual, usual * 10)
+          if (!chance(join(bits, Stream.reorder), value)) continue
+          delivery.delay += between(join(bits, Stream.latency), normalLatency, normalLatency * 10)
           break
         case "latency":
-          delivery.delay += lateness(fault, join(die, Stream.latency), this.#pair(from, to, active))
+          delivery.delay += extraLatency(fault, join(bits, Stream.latency), this.#pair(from, to, active))
           break
         case "degrade":
           delivery.delay += value

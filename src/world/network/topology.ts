@@ -64,13 +64,13 @@ export const kilometresBetween = (from: Coordinates, to: Coordinates): number =>
   const east = sine(((to.longitude - from.longitude) * radians) / 2)
   const haversine = north * north + cosine(from.latitude * radians) * cosine(to.latitude * radians) * east * east
   // A binary search for the arc avoids the need for an arcsine.
-  let least = 0
-  let most = halfTheEarth
-  while (least < most) {
-    const middle = (least + most) >> 1
+  let low = 0
+  let high = halfTheEarth
+  while (low < high) {
+    const middle = (low + high) >> 1
     const half = sine(middle / (2 * earthRadius))
-    if (half * half < haversine) least = middle + 1
-    else most = middle
+    if (half * half < haversine) low = middle + 1
+    else high = middle
   }
-  return least
+  return low
 }

@@ -19,21 +19,21 @@ import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { type Fault, messageAim } from "../fault.ts"
 import type { Directory, Node } from "../node/directory.ts"
 import type { Incarnation } from "../node/incarnation.ts"
-import { type Connection, pauseAfter, type Way } from "./connection.ts"
+import { type Channel, type Connection, retransmitDelay } from "./connection.ts"
 import { type ActiveFault, formatMessageKey, linksOf, NetworkFaults } from "./faults.ts"
 import type { Earth, Range } from "./topology.ts"
 import { kilometresBetween } from "./topology.ts"
 
 /** The kinds of messages. The number is the `detail` of a `send` entry. */
 export const MessageKind = { datagram: 0, request: 1, answer: 2 } as const
-type Manner = keyof typeof MessageKind
+type MessageKindName = keyof typeof MessageKind
 
 /** A message's connection, sequence number and number of retransmissions. */
 interface Segment {
   readonly connection: Connection<Envelope>
-  readonly way: Way<Envelope>
-  readonly place: number
-  readonly again: number
+  readonly channel: Channel<Envelope>
+  readonly sequence: number
+  readonly retries: number
 }
 
 /** A message in flight. */
@@ -41,7 +41,7 @@ class Envelope {
   readonly from: Node
   readonly to: Node
   readonly message: unknown
-  readonly kind: Manner
+  readonly kind: MessageKindName
   /** The message's number in the run. For a request or a response, `request` is the number of the request. */
   readonly number: number
   readonly request: number
@@ -59,7 +59,7 @@ class Envelope {
     from: Node,
     to: Node,
     message: unknown,
-    kind: Manner,
+    kind: MessageKindName,
     number: number,
     request: number,
     key: number,
@@ -105,13 +105,13 @@ export class Transport {
   readonly #arrivedWhilePaused = new Map<Incarnation, Set<Envelope>>()
   readonly #arrival: Callback
   readonly #arrivalCorrupt: Callback
-  readonly #repetition: Callback
+  readonly #retransmission: Callback
   readonly #keys: number[] = []
   /** The client operation and the arrival time of each message, by message number. */
   readonly #operations: string[] = []
   readonly #arrivals: number[] = []
   /** A cache of the geographic latency range for each pair of nodes. */
-  readonly #distant: Range[] = []
+  readonly #geographicRanges: Range[] = []
   #messages = 0
   /** The message whose `deliver` entry is being appended. */
   #arriving: Envelope | undefined = undefined
@@ -122,7 +122,7 @@ export class Transport {
     this.#options = options
     this.faults = new NetworkFaults(simulation.seed)
     this.#arrival = { run: (envelope) => this.#arrive(envelope as Envelope, false) }
-    this.#repetition = { run: (envelope) => this.#dispatch(envelope as Envelope) }
+    this.#retransmission = { run: (envelope) => this.#dispatch(envelope as Envelope) }
     this.#arrivalCorrupt = { run: (envelope) => this.#arrive(envelope as Envelope, true) }
   }
 
@@ -137,7 +137,7 @@ export class Transport {
     to: string,
     message: unknown,
     cause: Cause,
-    kind: Manner,
+    kind: MessageKindName,
     request: number,
     connection?: Connection<Envelope>,
   ): number {
@@ -147,32 +147,32 @@ export class Transport {
     const target = this.#directory.reached(from, to)
     const number = ++this.#messages
     const { part } = kind === "answer" || target === undefined ? from : target
-    const said = this.#options.copy === undefined ? message : this.#options.copy(part, message)
+    const payload = this.#options.copy === undefined ? message : this.#options.copy(part, message)
     const { trace, now } = simulation
     const detail = MessageKind[kind]
     // Store this first, because a trace watcher may read it during `append`.
     if (this.#options.keep === "everything") this.#operations[number] = cause.operation
-    const entry = trace.append(now, Kind.send, detail, from.index, target?.index ?? -1, number, cause.parent, said)
+    const entry = trace.append(now, Kind.send, detail, from.index, target?.index ?? -1, number, cause.parent, payload)
     if (target === undefined) {
       trace.append(now, Kind.drop, reasonCode("unknown node"), from.index, -1, number, entry, undefined)
       return 0
     }
-    const key = cause.nextOn(join(from.name, target.name))
-    const way = kind === "answer" ? connection?.answers : connection?.requests
+    const key = cause.nextMessageKey(join(from.name, target.name))
+    const channel = kind === "answer" ? connection?.responses : connection?.requests
     if (this.#options.keep === "everything") this.#keys[number] = key
     this.#dispatch(
       new Envelope(
         from,
         target,
-        said,
+        payload,
         kind,
         number,
         kind === "request" ? number : request,
         key,
         entry,
         cause.operation,
-        from.incarnation?.tracer?.sends(cause.whole, kind === "request"),
-        connection && way && { connection, way, place: way.next(), again: 0 },
+        from.incarnation?.tracer?.sends(cause.root, kind === "request"),
+        connection && channel && { connection, channel, sequence: channel.next(), retries: 0 },
       ),
     )
     return number
@@ -197,33 +197,33 @@ export class Transport {
   #range(from: Node, to: Node): Range {
     const { local, remote, earth } = from.topology
     if (from.region === to.region) return local
-    return earth === undefined ? remote : this.#overEarth(from, to, earth)
+    return earth === undefined ? remote : this.#geographicRange(from, to, earth)
   }
 
-  #overEarth(from: Node, to: Node, { places, microsPerKilometre }: Earth): Range {
+  #geographicRange(from: Node, to: Node, { places, microsPerKilometre }: Earth): Range {
     const pair = from.index * this.#directory.nodes.length + to.index
-    const known = this.#distant[pair]
+    const known = this.#geographicRanges[pair]
     if (known !== undefined) return known
     const { remote } = from.topology
     const [here, there] = [places[from.region], places[to.region]]
     const far = here && there ? Math.round(kilometresBetween(here, there) * microsPerKilometre) : 0
     const range: Range = [remote[0] + far, remote[1] + far]
-    this.#distant[pair] = range
+    this.#geographicRanges[pair] = range
     return range
   }
 
   #dispatch(envelope: Envelope): void {
     const { from, to, key, segment } = envelope
-    if (segment?.way.isGivenUp === true) {
+    if (segment?.channel.isAborted === true) {
       this.#drop(envelope, "given up", from)
       return
     }
     const simulation = this.#simulation
     const range = this.#range(from, to)
-    const die = join(simulation.seed ^ Stream.latency, key)
-    const usual = between(die, range[0], range[1])
+    const bits = join(simulation.seed ^ Stream.latency, key)
+    const latency = between(bits, range[0], range[1])
     if (this.faults.isEmpty) {
-      this.#fly(envelope, usual, this.#arrival)
+      this.#scheduleArrival(envelope, latency, this.#arrival)
       return
     }
     const delivery = this.faults.deliveryOf(from, to, join(simulation.seed, key), range[1])
@@ -235,20 +235,20 @@ export class Transport {
       const waiting = this.#held.get(delivery.heldBy)
       if (waiting === undefined) this.#held.set(delivery.heldBy, [envelope])
       else waiting.push(envelope)
-      this.#note(Kind.hold, envelope, "clogged", from)
+      this.#record(Kind.hold, envelope, "clogged", from)
       return
     }
-    this.#fly(envelope, usual + delivery.delay, delivery.corrupt ? this.#arrivalCorrupt : this.#arrival)
+    this.#scheduleArrival(envelope, latency + delivery.delay, delivery.corrupt ? this.#arrivalCorrupt : this.#arrival)
     if (delivery.twice && envelope.segment === undefined) {
-      const again = envelope.copy(join(key, Stream.duplicate), undefined)
-      this.#note(Kind.duplicate, envelope, "none", from)
-      const lag = between(join(die, Stream.duplicate), range[0], range[1] * 4)
-      simulation.timeline.set(simulation.now + usual + lag, undefined, this.#arrival, again)
+      const retries = envelope.copy(join(key, Stream.duplicate), undefined)
+      this.#record(Kind.duplicate, envelope, "none", from)
+      const lag = between(join(bits, Stream.duplicate), range[0], range[1] * 4)
+      simulation.timeline.set(simulation.now + latency + lag, undefined, this.#arrival, retries)
     }
   }
 
   /** Schedules a message to arrive after `micros` microseconds. */
-  #fly(envelope: Envelope, micros: number, target: Callback): void {
+  #scheduleArrival(envelope: Envelope, micros: number, target: Callback): void {
     const simulation = this.#simulation
     const at = simulation.now + micros
     simulation.timeline.set(at, undefined, target, envelope)
@@ -258,17 +258,17 @@ export class Transport {
   /** Handles a lost message: retransmits it if it was sent over a connection, and otherwise drops it. */
   #lose(envelope: Envelope, reason: Reason, where: Node): void {
     const { key, segment } = envelope
-    const sender = segment?.way.from
+    const sender = segment?.channel.from
     if (segment === undefined || sender?.alive !== true) {
       this.#drop(envelope, reason, where)
       return
     }
-    this.#note(Kind.hold, envelope, reason, where)
-    const again = segment.again + 1
+    this.#record(Kind.hold, envelope, reason, where)
+    const retries = segment.retries + 1
     sender.process.after(
-      pauseAfter(segment.again),
-      this.#repetition,
-      envelope.copy(join(key, again), { ...segment, again }),
+      retransmitDelay(segment.retries),
+      this.#retransmission,
+      envelope.copy(join(key, retries), { ...segment, retries }),
     )
   }
 
@@ -280,35 +280,35 @@ export class Transport {
       return
     }
     const { incarnation } = to
-    if (segment?.way.isGivenUp === true) {
+    if (segment?.channel.isAborted === true) {
       this.#drop(envelope, "given up", to)
       return
     }
-    if (incarnation === undefined || (segment !== undefined && segment.way.to !== incarnation)) {
+    if (incarnation === undefined || (segment !== undefined && segment.channel.to !== incarnation)) {
       this.#drop(envelope, "receiver down", to)
       return
     }
-    if (segment === undefined) this.#reach(envelope, incarnation)
-    else for (const next of segment.way.take(segment.place, envelope)) this.#reach(next, incarnation)
+    if (segment === undefined) this.#deliverOrHold(envelope, incarnation)
+    else for (const next of segment.channel.take(segment.sequence, envelope)) this.#deliverOrHold(next, incarnation)
   }
 
-  #reach(envelope: Envelope, incarnation: Incarnation): void {
+  #deliverOrHold(envelope: Envelope, incarnation: Incarnation): void {
     const { to } = envelope
     const { process } = incarnation
     if (process.paused) {
-      this.#note(Kind.hold, envelope, "receiver paused", to)
+      this.#record(Kind.hold, envelope, "receiver paused", to)
       const waiting = this.#arrivedWhilePaused.get(incarnation) ?? new Set()
       this.#arrivedWhilePaused.set(incarnation, waiting.add(envelope))
       process.hold(() => {
         waiting.delete(envelope)
-        this.#hand(envelope, incarnation)
+        this.#deliver(envelope, incarnation)
       })
       return
     }
-    this.#simulation.runAs(process, () => this.#hand(envelope, incarnation))
+    this.#simulation.runAs(process, () => this.#deliver(envelope, incarnation))
   }
 
-  #hand(envelope: Envelope, incarnation: Incarnation): void {
+  #deliver(envelope: Envelope, incarnation: Incarnation): void {
     const { from, to, message, kind, number, request, operation, header, segment } = envelope
     const { trace, now } = this.#simulation
     if (kind === "answer" ? !incarnation.waitsFor(request) : incarnation.handler === undefined) {
@@ -327,7 +327,7 @@ export class Transport {
       message,
     )
     this.#arriving = undefined
-    if (kind === "answer") incarnation.answer(request, message, header)
+    if (kind === "answer") incarnation.receiveResponse(request, message, header)
     else
       incarnation.receive(
         message,
@@ -342,17 +342,17 @@ export class Transport {
   }
 
   /** Drops the messages that were waiting for a paused incarnation that has now ended. */
-  turnAway(incarnation: Incarnation): void {
+  dropQueuedFor(incarnation: Incarnation): void {
     for (const envelope of this.#arrivedWhilePaused.get(incarnation) ?? [])
       this.#drop(envelope, "receiver down", incarnation.node)
     this.#arrivedWhilePaused.delete(incarnation)
   }
 
   #drop(envelope: Envelope, reason: Reason, where: Node): void {
-    this.#note(Kind.drop, envelope, reason, where)
+    this.#record(Kind.drop, envelope, reason, where)
   }
 
-  #note(kind: Kind, envelope: Envelope, reason: Reason, where: Node): void {
+  #record(kind: Kind, envelope: Envelope, reason: Reason, where: Node): void {
     const other = where === envelope.from ? envelope.to : envelope.from
     const { trace, now } = this.#simulation
     trace.append(now, kind, reasonCode(reason), where.index, other.index, envelope.number, envelope.entry, undefined)
@@ -364,12 +364,12 @@ export class Transport {
   }
 
   /** Activates a fault. For a swizzle, `clogged` is the node to clog. */
-  impose(fault: Fault, clogged?: string): ActiveFault {
+  addFault(fault: Fault, clogged?: string): ActiveFault {
     return this.faults.add(fault, clogged)
   }
 
   /** Ends a fault, and dispatches the messages that it was holding. */
-  lift(active: ActiveFault): void {
+  removeFault(active: ActiveFault): void {
     this.faults.remove(active)
     const waiting = this.#held.get(active) ?? []
     this.#held.delete(active)

@@ -24,6 +24,7 @@ import {
   Cause,
   CurrentCause,
   causeOf,
+  formatLogValue,
   join,
   Kind,
   NodeClock,
@@ -32,8 +33,7 @@ import {
   type Simulation,
   type Strategy,
   Stream,
-  sayValue,
-  toldWithPlace,
+  withCallSite,
 } from "#sim"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
 import { Connection } from "../network/connection.ts"
@@ -55,7 +55,7 @@ const runTask: Callback = { run: (task) => (task as () => void)() }
 const ignore = (): void => {}
 
 /** The parts of the world that an incarnation uses. */
-export interface Surroundings {
+export interface IncarnationHost {
   readonly simulation: Simulation
   readonly strategy: Strategy
   readonly unobserved: UnobservedFailures
@@ -72,7 +72,7 @@ export interface Surroundings {
       to: string,
       message: unknown,
       cause: Cause,
-      manner: "datagram" | "request" | "answer",
+      kind: "datagram" | "request" | "answer",
       request: number,
       connection?: Connection<unknown>,
     ): number
@@ -91,14 +91,14 @@ export class Incarnation {
   handler: Handler<unknown> | undefined = undefined
   tracer: Tracer | undefined = undefined
   #conclude: Conclude | undefined = undefined
-  readonly #world: Surroundings
+  readonly #world: IncarnationHost
   readonly #pending = new Map<number, Pending>()
   readonly #connections = new Map<Node, Connection<unknown>>()
   readonly #deadline: Callback
   /** Whether `run` is starting a fiber. A typed error that ends it immediately goes to the caller, and needs no tracking. */
   #isStarting = false
 
-  constructor(world: Surroundings, node: Node<Incarnation>) {
+  constructor(world: IncarnationHost, node: Node<Incarnation>) {
     this.#world = world
     this.node = node
     const { simulation } = world
@@ -116,7 +116,7 @@ export class Incarnation {
       [Network.key, this.#network()],
       [FileSystem.FileSystem.key, this.#disk()],
       [Facts.key, this.#facts()],
-      [Processor.key, { speed: () => 1 / node.slowness.factor, usage: [] }],
+      [Processor.key, { speed: () => 1 / node.slowdown.factor, usage: [] }],
     ])
     this.context = Context.makeUnsafe<Hardware>(services)
   }
@@ -151,15 +151,15 @@ export class Incarnation {
     const cause = new Cause(key, entry, operation)
     this.tracer?.begins(cause, message, operation, header)
     const { simulation } = this.#world
-    const before = simulation.account
-    simulation.account = cause
+    const before = simulation.ambientCause
+    simulation.ambientCause = cause
     let effect: Effect.Effect<unknown, unknown, Hardware>
     try {
       effect = handler(message, from.id, operation)
     } catch (error) {
       effect = Exit.die(error)
     } finally {
-      simulation.account = before
+      simulation.ambientCause = before
     }
     const end = (exit: Exit.Exit<unknown, unknown>) =>
       this.#reply(this.#conclude?.(exit, message) ?? (exit as Exit.Exit<unknown>), from, cause, request, connection)
@@ -182,7 +182,7 @@ export class Incarnation {
   }
 
   /** Delivers a response to the waiting caller. */
-  answer(request: number, message: unknown, header: unknown): void {
+  receiveResponse(request: number, message: unknown, header: unknown): void {
     const pending = this.#pending.get(request)
     if (pending === undefined) return
     this.#pending.delete(request)
@@ -229,7 +229,7 @@ export class Incarnation {
   }
 
   /** Sends a request. `resume` receives the response or a timeout, unless the incarnation ends first. */
-  #ask(
+  #request(
     to: string,
     message: unknown,
     timeout: number,
@@ -241,26 +241,26 @@ export class Incarnation {
     const { node } = this
     const request = this.#world.transport.send(node, to, message, cause, "request", 0, connection)
     if (request === 0) {
-      resume(Exit.die(this.#nobody(to)))
+      resume(Exit.die(this.#unknownNodeError(to)))
       return
     }
     // The timeout removes the pending entry, so the call needs no finalizer. Resuming an interrupted caller does nothing.
-    const { whole } = cause
-    whole.unanswered++
+    const { root } = cause
+    root.unanswered++
     if (connection !== undefined) connection.open++
-    this.#pending.set(request, { cause: whole, resume, to, millis: timeout, connection })
-    this.process.after(node.clock.onTimeline(timeout * 1000), this.#deadline, request)
+    this.#pending.set(request, { cause: root, resume, to, millis: timeout, connection })
+    this.process.after(node.clock.toSimulatedMicros(timeout * 1000), this.#deadline, request)
   }
 
   /** An unknown address is a bug in the program, not a network fault. */
-  #nobody(to: string): Error {
+  #unknownNodeError(to: string): Error {
     return new Error(`there is no node "${to}", only ${this.#world.directory.within(this.node.part).join(", ")}`)
   }
 
   /** The connection to a node. A dead connection is replaced only after all its requests have timed out. */
   #connected(to: Node): Connection<unknown> {
     const known = this.#connections.get(to)
-    if (known !== undefined && (known.isAnswered || known.open > 0)) return known
+    if (known !== undefined && (known.isPeerAlive || known.open > 0)) return known
     const fresh = new Connection<unknown>(this, to.incarnation)
     this.#connections.set(to, fresh)
     return fresh
@@ -272,7 +272,7 @@ export class Incarnation {
     const sendUnsafe = (to: string, message: unknown): void => {
       if (!this.process.alive) return
       if (world.transport.send(node, to, message, world.simulation.runningCause(), "datagram", 0) === 0)
-        throw this.#nobody(to)
+        throw this.#unknownNodeError(to)
     }
     return {
       self: node.id,
@@ -282,12 +282,12 @@ export class Incarnation {
       call: (to, message, { timeout }) =>
         Effect.withFiber((fiber) => {
           const cause = causeOf(fiber)
-          return Effect.callback<unknown, CallTimeout>((resume) => this.#ask(to, message, timeout, cause, resume))
+          return Effect.callback<unknown, CallTimeout>((resume) => this.#request(to, message, timeout, cause, resume))
         }),
       ask: (to, message, { timeout, ordered }, resume) => {
         const target = ordered ? world.directory.reached(node, to) : undefined
         const connection = target && this.#connected(target)
-        this.#ask(to, message, timeout, causeOf(Fiber.getCurrent()), resume, connection)
+        this.#request(to, message, timeout, causeOf(Fiber.getCurrent()), resume, connection)
       },
       open: (to) => {
         const connection = new Connection<unknown>(this, world.directory.reached(node, to)?.incarnation)
@@ -299,11 +299,11 @@ export class Incarnation {
           send,
           hasArrived: () => connection.requests.isEmpty,
           ask: (message, timeout, resume) =>
-            this.#ask(to, message, timeout, causeOf(Fiber.getCurrent()), resume, connection),
+            this.#request(to, message, timeout, causeOf(Fiber.getCurrent()), resume, connection),
           giveUp: (message) => {
             const { requests } = connection
-            if (requests.isReached) send(message)
-            else requests.isGivenUp = true
+            if (requests.hasDelivered) send(message)
+            else requests.isAborted = true
           },
         }
       },
@@ -372,11 +372,11 @@ export class Incarnation {
     const { simulation } = this.#world
     return Logger.make(({ message, logLevel, cause, fiber }) => {
       const words = [
-        ...(Array.isArray(message) ? message : [message]).map(sayValue),
+        ...(Array.isArray(message) ? message : [message]).map(formatLogValue),
         ...Object.entries(fiber.getRef(References.CurrentLogAnnotations)).map(
-          ([key, value]) => `${key}=${sayValue(value)}`,
+          ([key, value]) => `${key}=${formatLogValue(value)}`,
         ),
-        ...(cause.reasons.length === 0 ? [] : [toldWithPlace(EffectCause.pretty(cause))]),
+        ...(cause.reasons.length === 0 ? [] : [withCallSite(EffectCause.pretty(cause))]),
       ]
       simulation.trace.append(simulation.now, Kind.log, 0, this.node.index, -1, 0, causeOf(fiber).parent, {
         level: logLevel,

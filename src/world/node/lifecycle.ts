@@ -1,20 +1,20 @@
 /** The lifecycle of nodes: boot, crash, clean stop, pause, and restart after a failure. */
-import { Cause as Account, hashText, join, Kind, Stream } from "#sim"
+import { Cause, hashText, join, Kind, Stream } from "#sim"
 import { type Fault, faultShape } from "../fault.ts"
 import type { Transport } from "../network/transport.ts"
 import type { Node } from "./directory.ts"
-import { Incarnation, type Surroundings } from "./incarnation.ts"
+import { Incarnation, type IncarnationHost } from "./incarnation.ts"
 
 /** The grace period of a clean stop, in microseconds. After it, the process is killed. */
 const graceMicros = 1_000_000
 /** The delay before a failed program is restarted, in microseconds. */
 const restartMicros = 1_000_000
 
-export class Machines {
-  readonly #world: Surroundings
+export class NodeLifecycle {
+  readonly #world: IncarnationHost
   readonly #transport: Transport
 
-  constructor(world: Surroundings, transport: Transport) {
+  constructor(world: IncarnationHost, transport: Transport) {
     this.#world = world
     this.#transport = transport
   }
@@ -23,12 +23,12 @@ export class Machines {
   boot(node: Node): void {
     if (node.incarnation !== undefined || node.gone) return
     const { simulation } = this.#world
-    const entry = this.#note(Kind.boot, node, node.incarnations, -1)
+    const entry = this.#record(Kind.boot, node, node.incarnations, -1)
     const incarnation = new Incarnation(this.#world, node)
     node.incarnation = incarnation
     node.bootedAt = simulation.now
     const bootstrap = node.incarnations === 0
-    const cause = new Account(join(join(node.name, hashText("boot")), node.incarnations), entry)
+    const cause = new Cause(join(join(node.name, hashText("boot")), node.incarnations), entry)
     node.incarnations++
     if (node.pauses > 0) incarnation.process.pause()
     simulation.runAs(incarnation.process, () => {
@@ -50,8 +50,8 @@ export class Machines {
     node.main = undefined
     const salt = join(join(this.#world.simulation.seed, Stream.disk), join(hashText(fault?.id ?? "calm"), node.name))
     const loss = node.disk.powerLoss(mode as "lost", (n) => join(salt, n))
-    this.#note(Kind.crash, node, node.incarnations - 1, cause, loss)
-    this.#transport.turnAway(incarnation)
+    this.#record(Kind.crash, node, node.incarnations - 1, cause, loss)
+    this.#transport.dropQueuedFor(incarnation)
   }
 
   /** Crashes a node, and keeps it down until there is a matching call of `up`. */
@@ -71,7 +71,7 @@ export class Machines {
     const { incarnation, main } = node
     if (incarnation === undefined || main === undefined) return
     const { simulation } = this.#world
-    this.#note(Kind.stop, node, node.incarnations - 1, cause)
+    this.#record(Kind.stop, node, node.incarnations - 1, cause)
     const finish = () => {
       if (node.incarnation !== incarnation) return
       this.#exit(node, incarnation, cause)
@@ -90,30 +90,30 @@ export class Machines {
     node.incarnation = undefined
     node.main = undefined
     node.disk.powerLoss("kept", () => 0)
-    this.#note(Kind.stopped, node, node.incarnations - 1, cause)
-    this.#transport.turnAway(incarnation)
+    this.#record(Kind.stopped, node, node.incarnations - 1, cause)
+    this.#transport.dropQueuedFor(incarnation)
   }
 
   /** Pauses a node until there is a matching call of `resume`. */
   pause(node: Node, cause: number): void {
     if (node.pauses++ === 0 && node.incarnation !== undefined) {
       node.incarnation.process.pause()
-      this.#note(Kind.pause, node, 0, cause)
+      this.#record(Kind.pause, node, 0, cause)
     }
   }
 
   resume(node: Node): void {
     node.pauses--
     if (node.pauses === 0 && node.incarnation !== undefined) {
-      this.#note(Kind.resume, node, 0, -1)
+      this.#record(Kind.resume, node, 0, -1)
       node.incarnation.process.resume()
     }
   }
 
-  #note(kind: Kind, node: Node, life: number, cause: number, value?: unknown): number {
+  #record(kind: Kind, node: Node, incarnationNumber: number, cause: number, value?: unknown): number {
     const { trace, now } = this.#world.simulation
-    const detail = kind === Kind.boot ? Math.min(life, 0xffff) : 0
-    return trace.append(now, kind, detail, node.index, -1, life, cause, value)
+    const detail = kind === Kind.boot ? Math.min(incarnationNumber, 0xffff) : 0
+    return trace.append(now, kind, detail, node.index, -1, incarnationNumber, cause, value)
   }
 
   /** Ends a program that failed, and restarts it after a delay. `entry` is the trace entry that records the failure. */

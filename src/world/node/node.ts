@@ -7,7 +7,7 @@ import type * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
 import { HardwareClock, hashText } from "#sim"
 import type { Disk } from "../disk/disk.ts"
-import { Slowness } from "../fault.ts"
+import { Slowdown } from "../fault.ts"
 import type { End } from "../network/connection.ts"
 import type { Hardware } from "../network/service.ts"
 import type { Topology } from "../network/topology.ts"
@@ -56,7 +56,7 @@ export class Node<Running extends End = End> {
   /** Whether the disk has ever been wiped. */
   replaced = false
   /** The slowdown of the CPU. */
-  readonly slowness = new Slowness()
+  readonly slowdown = new Slowdown()
   /** Whether the node was shut down for good at the start of the recovery phase. */
   gone = false
 
