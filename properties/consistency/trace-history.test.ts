@@ -1,7 +1,8 @@
 /** The history in a trace: every call once, with what its client was told, in the order of the calls. */
 import { describe, expect, it } from "vitest"
-import { type Called, historyOf, type Outcome, ok, type Returned, refused, unknown } from "#consistency"
+import { type Called, type Outcome, ok, type Returned, refused, unknown } from "#consistency"
 import { Kind, Trace } from "#sim"
+import { historyOf } from "./trace-history.ts"
 
 interface Told {
   readonly at: number

@@ -45,4 +45,3 @@ export {
   readYourWrites,
   type Version,
 } from "./sessions.ts"
-export { historyOf, type Operated } from "./trace-history.ts"

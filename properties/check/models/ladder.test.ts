@@ -4,9 +4,10 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type AccessHistory, explainLadder, type LadderOptions, ladder, type RungName, rungNames } from "#check"
-// What the checkers find before anything is inferred from it is nobody else's business.
 import { findings, implied } from "../../../src/check/models/hierarchy.ts"
 import { accesses, histories, replicatedHistories } from "./histories.ts"
+
+// What the checkers find before anything is inferred from it is nobody else's business.
 
 const drawn = fc.oneof(
   histories({ operations: 12, processes: 3, keys: 2 }),

@@ -1,26 +1,45 @@
 /** Orders of versions: read off logs and lists, and then the checkers know as much as the judges that watch a run. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { checkCausalConvergence, checkMonotonicReads, checkReadYourWrites, checkSequential } from "#check"
 import {
-  accessesOfLists,
-  checkCausalConvergence,
-  checkMonotonicReads,
-  checkReadYourWrites,
-  checkSequential,
-  orderOfLists,
-  orderOfVersions,
-} from "#check"
-import {
-  type History,
+  isBefore,
   type Judge,
   type JudgeContext,
-  type ListAppendInput,
   monotonicReads,
   type Observation,
   readYourWrites,
+  type Value,
+  type Version,
 } from "#consistency"
 import { type Entry, Kind } from "#sim"
+import type { VersionOrder } from "../../../src/check/models/relations.ts"
 import { accesses, replicatedHistories } from "./histories.ts"
+
+/** Where a log holds a value that was written to a key. */
+interface Placed {
+  readonly key: string
+  readonly value: Value
+  readonly version: Version
+}
+
+/** The order in which a log holds the values of each key. */
+const orderOfVersions = (placed: Iterable<Placed>): VersionOrder => {
+  const ranks = new Map<string, Map<Value, number>>()
+  for (const [key, values] of Map.groupBy(placed, (each) => each.key)) {
+    const sorted = values.sort((a, b) => (isBefore(a.version, b.version) ? -1 : isBefore(b.version, a.version) ? 1 : 0))
+    let rank = 0
+    let before: Version | undefined
+    const ofKey = new Map<Value, number>()
+    for (const { value, version } of sorted) {
+      if (before !== undefined && isBefore(before, version)) rank++
+      ofKey.set(value, rank)
+      before = version
+    }
+    ranks.set(key, ofKey)
+  }
+  return (key, value) => ranks.get(key)?.get(value)
+}
 
 const stage: JudgeContext = { name: (node) => `p${node}`, core: [], parameters: {}, now: () => 0, operation: () => "" }
 
@@ -121,48 +140,5 @@ describe("the order that is given", () => {
       expect(check(history).verdict).toBe("holds")
       expect(check(history, { order }).evidence).toEqual(["w1", "w2", "r4"])
     }
-  })
-})
-
-/** `p a x 1, q r x 1+2`: appends and reads of lists. */
-const lists = (text: string): History<ListAppendInput> =>
-  text.split(",").map((line, nth) => {
-    const [process = "", what = "", key = "", value = ""] = line.trim().split(/\s+/)
-    const elements = value === "nil" ? [] : value.split("+").map(Number)
-    return {
-      id: `${what}${nth + 1}`,
-      process,
-      calledAt: nth * 10,
-      returnedAt: nth * 10 + 5,
-      input: what === "a" ? { _tag: "append", key, value: Number(value) } : { _tag: "read", key },
-      outcome: { _tag: "ok", value: what === "a" ? null : elements },
-    }
-  })
-
-describe("lists", () => {
-  const history = lists("p a x 1, q a x 2, r r x 2, s r x 2+1, q r y nil, p a y 3")
-
-  it("order what was appended by the longest that was read", () => {
-    const order = orderOfLists(history)
-    expect([2, 1, 3].map((value) => order("x", value))).toEqual([0, 1, undefined])
-    expect(order("y", 3)).toBe(undefined)
-  })
-
-  it("are judged as versions, each made by its last element", () => {
-    const order = orderOfLists(history)
-    const versions = accessesOfLists(history)
-    expect(versions.map(({ input, outcome }) => [input._tag, outcome._tag === "ok" ? outcome.value : "?"])).toEqual([
-      ["write", null],
-      ["write", null],
-      ["read", 2],
-      ["read", 1],
-      ["read", null],
-      ["write", null],
-    ])
-    const { witness = [] } = checkSequential(versions, { order })
-    expect(["a2", "r3", "a1", "r4"].map((id) => witness.indexOf(id))).toEqual([0, 2, 3, 5])
-    const back = lists("p a x 1, q a x 2, r r x 2, s r x 1+2, r r x 1")
-    expect(checkMonotonicReads(accessesOfLists(back)).verdict).toBe("holds")
-    expect(checkMonotonicReads(accessesOfLists(back), { order: orderOfLists(back) }).verdict).toBe("violated")
   })
 })

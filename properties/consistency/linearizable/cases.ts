@@ -1,5 +1,6 @@
 /** What random histories are drawn of: each model, with values that repeat and with values that don't. */
-import type { Model } from "../../../src/consistency/linearizable/index.ts"
+
+import type { Model } from "../../../src/consistency/linearizable/model.ts"
 import * as toys from "./histories.ts"
 
 export interface Case {

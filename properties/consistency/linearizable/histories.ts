@@ -4,23 +4,13 @@
  */
 import * as fc from "fast-check"
 import type { History, Outcome, Recorded } from "../../../src/consistency/history.ts"
-import {
-  type CasRegisterInput,
-  casRegister,
-  empty,
-  type KeyValueInput,
-  keyValue,
-  type ListAppendInput,
-  listAppend,
-  type Model,
-  type MutexInput,
-  mutex,
-  type QueueInput,
-  queue,
-  type RegisterInput,
-  register,
-  unorderedQueue,
-} from "../../../src/consistency/linearizable/index.ts"
+import type { Model } from "../../../src/consistency/linearizable/model.ts"
+import { type CasRegisterInput, casRegister } from "../../../src/consistency/linearizable/models/cas-register.ts"
+import { type KeyValueInput, keyValue } from "../../../src/consistency/linearizable/models/key-value.ts"
+import { type ListAppendInput, listAppend } from "../../../src/consistency/linearizable/models/list-append.ts"
+import { type MutexInput, mutex } from "../../../src/consistency/linearizable/models/mutex.ts"
+import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
+import { type RegisterInput, register } from "../../../src/consistency/linearizable/models/register.ts"
 
 /** A real object, and what may be asked of it. */
 export interface Toy<Input extends { readonly _tag: string } = { readonly _tag: string }> {

@@ -1,26 +1,14 @@
 /** The models, as truth tables; and how little a model needs. */
 import { describe, expect, it } from "vitest"
 import { type Outcome, ok, unknown } from "../../../src/consistency/history.ts"
-import {
-  type CasRegisterInput,
-  casRegister,
-  checkLinearizable,
-  empty,
-  illegal,
-  type KeyValueInput,
-  keyValue,
-  type ListAppendInput,
-  listAppend,
-  type Model,
-  type MutexInput,
-  mutex,
-  type NotLinearizable,
-  type QueueInput,
-  queue,
-  register,
-  unorderedQueue,
-  type Value,
-} from "../../../src/consistency/linearizable/index.ts"
+import { checkLinearizable, type NotLinearizable } from "../../../src/consistency/linearizable/check.ts"
+import { illegal, type Model, type Value } from "../../../src/consistency/linearizable/model.ts"
+import { type CasRegisterInput, casRegister } from "../../../src/consistency/linearizable/models/cas-register.ts"
+import { type KeyValueInput, keyValue } from "../../../src/consistency/linearizable/models/key-value.ts"
+import { type ListAppendInput, listAppend } from "../../../src/consistency/linearizable/models/list-append.ts"
+import { type MutexInput, mutex } from "../../../src/consistency/linearizable/models/mutex.ts"
+import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
+import { register } from "../../../src/consistency/linearizable/models/register.ts"
 import { told } from "./told.ts"
 
 /** In a state, an operation with an answer (or without) leads to a state, or nowhere. */

@@ -1,7 +1,7 @@
 /** Histories by hand. */
 import { below, draw } from "#sim"
 import { type History, ok, type Recorded, refused, unknown } from "../../../src/consistency/history.ts"
-import type { CasRegisterInput } from "../../../src/consistency/linearizable/index.ts"
+import type { CasRegisterInput } from "../../../src/consistency/linearizable/models/cas-register.ts"
 
 /**
  * Who asked for what from when to when, and the answer; `refused` instead of the return, and without one never

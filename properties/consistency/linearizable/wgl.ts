@@ -3,7 +3,7 @@
  * It shares nothing with the engines and knows nothing of a model but its steps.
  */
 import type { History } from "../../../src/consistency/history.ts"
-import { illegal, type Model } from "../../../src/consistency/linearizable/index.ts"
+import { illegal, type Model } from "../../../src/consistency/linearizable/model.ts"
 
 interface Event {
   readonly operation: number

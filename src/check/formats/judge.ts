@@ -1,45 +1,38 @@
 /** What the checkers have to say about a recording: the verdict, what proves it, and what else holds. */
 
-import type { History, Recorded, Verdict } from "#consistency"
 import {
   casRegister,
   checkLinearizable,
   explainLinearizability,
+  type History,
   keyValue,
   listAppend,
   type Model,
   mutex,
   queue,
+  type Recorded,
   type RegisterInput,
   register,
   unorderedQueue,
   type Value,
+  type Verdict,
 } from "#consistency"
-import {
-  checkRegisterTransactions,
-  checkTransactions,
-  explainRegisterTransactions,
-  explainTransactions,
-  type IsolationLevel,
-  type RegisterTransactionHistory,
-  type RegisterTransactionsResult,
-  type TransactionHistory,
-  type TransactionsResult,
-} from "../isolation/index.ts"
-import { explainLadder, ladder, rungNames } from "../models/index.ts"
-import {
-  type BankOptions,
-  banks,
-  checkTally,
-  counters,
-  echoes,
-  explainTally,
-  linearizableSets,
-  logs,
-  sets,
-  type Tally,
-  uniqueIds,
-} from "../workloads/index.ts"
+import { checkTransactions, type TransactionsResult } from "../isolation/check.ts"
+import { explainTransactions } from "../isolation/explain.ts"
+import type { IsolationLevel } from "../isolation/level.ts"
+import { checkRegisterTransactions, type RegisterTransactionsResult } from "../isolation/registers/check.ts"
+import { explainRegisterTransactions } from "../isolation/registers/explain.ts"
+import type { RegisterTransactionHistory } from "../isolation/registers/transaction.ts"
+import type { TransactionHistory } from "../isolation/transaction.ts"
+import { explainLadder } from "../models/explain.ts"
+import { ladder, rungNames } from "../models/hierarchy.ts"
+import { echoes, uniqueIds } from "../workloads/answers.ts"
+import { type BankOptions, banks } from "../workloads/banks.ts"
+import { counters } from "../workloads/counters.ts"
+import { explainTally } from "../workloads/explain.ts"
+import { logs } from "../workloads/logs.ts"
+import { linearizableSets, sets } from "../workloads/sets.ts"
+import { checkTally, type Tally } from "../workloads/tally.ts"
 import type { ModelName } from "./models.ts"
 import { drawPicture } from "./picture.ts"
 import type { Reading, Recording } from "./recording.ts"

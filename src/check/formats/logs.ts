@@ -3,7 +3,7 @@
  * `[[:poll {k [[offset v] …]}]]`; besides them `:assign` and `:subscribe`, after which a client polls from elsewhere.
  */
 import type { History, Recorded } from "#consistency"
-import type { LogInput, Message } from "../workloads/index.ts"
+import type { LogInput, Message } from "../workloads/logs.ts"
 import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, formatEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"

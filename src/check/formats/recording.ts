@@ -14,8 +14,13 @@ import type {
   RegisterInput,
   Value,
 } from "#consistency"
-import type { RegisterTransactionHistory, TransactionHistory } from "../isolation/index.ts"
-import type { BankInput, CounterInput, EchoInput, GenerateInput, LogInput, SetInput } from "../workloads/index.ts"
+import type { RegisterTransactionHistory } from "../isolation/registers/transaction.ts"
+import type { TransactionHistory } from "../isolation/transaction.ts"
+import type { EchoInput, GenerateInput } from "../workloads/answers.ts"
+import type { BankInput } from "../workloads/banks.ts"
+import type { CounterInput } from "../workloads/counters.ts"
+import type { LogInput } from "../workloads/logs.ts"
+import type { SetInput } from "../workloads/sets.ts"
 import * as dialects from "./dialect.ts"
 import type { Event } from "./events.ts"
 import { type Guess, guess, microNames, nameRegisters } from "./guess.ts"

@@ -1,8 +1,22 @@
 /** Any operation of a recording in a few words. */
-import type { Recorded } from "#consistency"
-import { casRegister, keyValue, listAppend, mutex, queue, sayValue, type Value } from "#consistency"
-import type { RegisterTransaction, Transaction } from "../isolation/index.ts"
-import { banks, counters, echoes, logs, sets, uniqueIds } from "../workloads/index.ts"
+import {
+  casRegister,
+  keyValue,
+  listAppend,
+  type Model,
+  mutex,
+  queue,
+  type Recorded,
+  sayValue,
+  type Value,
+} from "#consistency"
+import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
+import type { Transaction } from "../isolation/transaction.ts"
+import { echoes, uniqueIds } from "../workloads/answers.ts"
+import { banks } from "../workloads/banks.ts"
+import { counters } from "../workloads/counters.ts"
+import { logs } from "../workloads/logs.ts"
+import { sets } from "../workloads/sets.ts"
 import type { Recording } from "./recording.ts"
 
 const sayStep = (step: (Transaction | RegisterTransaction)[number]): string => {
@@ -30,9 +44,9 @@ export const sayOf = (recording: Recording): ((operation: Recorded) => string) =
 
 const plain = (recording: Recording) => {
   const by =
-    <Input>({ say }: { readonly say: (input: Input, outcome: Recorded["outcome"]) => string }) =>
+    <State, Input>(model: Model<State, Input, unknown>) =>
     ({ input, outcome }: Recorded<Input>): string =>
-      say(input, outcome)
+      model.say(input, outcome)
   switch (recording.model) {
     case "register":
     case "cas-register":

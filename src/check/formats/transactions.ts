@@ -4,13 +4,8 @@
  * is called does not matter.
  */
 import type { History, Outcome } from "#consistency"
-import type {
-  Element,
-  MicroOperation,
-  RegisterStep,
-  RegisterTransactionHistory,
-  TransactionHistory,
-} from "../isolation/index.ts"
+import type { RegisterStep, RegisterTransactionHistory } from "../isolation/registers/transaction.ts"
+import type { Element, MicroOperation, TransactionHistory } from "../isolation/transaction.ts"
 import type { Dialect } from "./dialect.ts"
 import { type Edn, formatEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"

@@ -2,17 +2,22 @@
  * From operations as they were written to the history that a model judges: what was asked, and what was answered. Whatever
  * could only be guessed is refused.
  */
-import type { History, Outcome, Recorded } from "#consistency"
 import {
   type CasRegisterInput,
   empty,
+  type History,
   type KeyValueInput,
   type ListAppendInput,
   type MutexInput,
+  type Outcome,
   type QueueInput,
+  type Recorded,
   type RegisterInput,
 } from "#consistency"
-import type { BankInput, CounterInput, EchoInput, GenerateInput, SetInput } from "../workloads/index.ts"
+import type { EchoInput, GenerateInput } from "../workloads/answers.ts"
+import type { BankInput } from "../workloads/banks.ts"
+import type { CounterInput } from "../workloads/counters.ts"
+import type { SetInput } from "../workloads/sets.ts"
 import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, EdnSet, formatEdn, isSameEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"

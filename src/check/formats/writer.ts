@@ -1,7 +1,8 @@
 /** From a history to our own notation (json-lines.ts): what this writes, `parseRecording` reads. */
 import type { Outcome, Recorded } from "#consistency"
-import type { RegisterTransaction, Transaction } from "../isolation/index.ts"
-import type { LogAnswer, Message } from "../workloads/index.ts"
+import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
+import type { Transaction } from "../isolation/transaction.ts"
+import type { LogAnswer, Message } from "../workloads/logs.ts"
 import type { EventType } from "./events.ts"
 import type { Recording } from "./recording.ts"
 

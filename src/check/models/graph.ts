@@ -1,6 +1,7 @@
 /**
  * A directed graph whose edges say why they are there; its cycles are contradictions, and a short one explains best.
  */
+import { Edges, strongComponents } from "../isolation/graph.ts"
 
 export interface Edge<Why> {
   readonly from: number
@@ -30,41 +31,12 @@ export class Graph<Why> {
 
   /** The strongly connected components of more than one node (Tarjan, 1972), without recursion. */
   components(): readonly (readonly number[])[] {
-    const found: number[][] = []
-    const order = new Int32Array(this.size).fill(-1)
-    const low = new Int32Array(this.size)
-    const tried = new Int32Array(this.size)
-    const isOpen = new Uint8Array(this.size)
-    const open: number[] = []
-    const path: number[] = []
-    let visited = 0
-    const enter = (node: number) => {
-      order[node] = low[node] = visited++
-      isOpen[node] = 1
-      open.push(node)
-      path.push(node)
-    }
-    for (let root = 0; root < this.size; root++) {
-      if (order[root] === -1) enter(root)
-      while (path.length > 0) {
-        const node = path.at(-1) as number
-        const edge = this.leaving(node)[tried[node] as number]
-        if (edge !== undefined) {
-          tried[node] = (tried[node] as number) + 1
-          if (order[edge.to] === -1) enter(edge.to)
-          else if (isOpen[edge.to] === 1) low[node] = Math.min(low[node] as number, order[edge.to] as number)
-          continue
-        }
-        path.pop()
-        const parent = path.at(-1)
-        if (parent !== undefined) low[parent] = Math.min(low[parent] as number, low[node] as number)
-        if (low[node] !== order[node]) continue
-        const component = open.splice(open.lastIndexOf(node))
-        for (const each of component) isOpen[each] = 0
-        if (component.length > 1) found.push(component)
-      }
-    }
-    return found
+    const edges = new Edges(
+      this.size,
+      this.#leaving.reduce((sum, { length }) => sum + length, 0),
+    )
+    for (const leaving of this.#leaving) for (const { from, to } of leaving) edges.edge(from, to, 1)
+    return strongComponents(edges.graph(), 1).members.map((component) => component.toReversed())
   }
 
   /** A shortest way from a node to another, or nothing. */

@@ -5,8 +5,7 @@
  * somebody read it; its session's earlier operations came before it, but nothing came after it, for it may have taken
  * effect at any time. The value a key holds at first is a write before all others.
  */
-import type { Recorded, Value } from "#consistency"
-import { sayValue } from "#consistency"
+import { type Recorded, sayValue, type Value } from "#consistency"
 import { type Access, type AccessHistory, type AccessOptions, keyOf } from "./access.ts"
 
 /** The place of a version among those of its key, from old to new, where something knows it. */

@@ -1,6 +1,5 @@
 /** Services of which each answer can be judged by itself or beside the others: unique ids, and echoes. */
-import type { Recorded, Value } from "#consistency"
-import { sayAnswer, sayValue } from "#consistency"
+import { type Recorded, sayAnswer, sayValue, type Value } from "#consistency"
 import { answerOf, type Breach, isOk, nameOf, type Tally } from "./tally.ts"
 
 export interface GenerateInput {

@@ -1,6 +1,5 @@
 /** Accounts between which money is moved: whoever reads them all finds as much as everybody else, and nobody in debt. */
-import type { History, Recorded } from "#consistency"
-import { sayAnswer } from "#consistency"
+import { type History, type Recorded, sayAnswer } from "#consistency"
 import { type Breach, isOk, nameOf, type Tally } from "./tally.ts"
 
 export type BankInput =

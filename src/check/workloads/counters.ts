@@ -2,8 +2,7 @@
  * Counters. A read is the sum of all that was added before it, and of some of what was being added meanwhile. Where some reads
  * are marked as final, as Maelstrom does, the others may be old, and only these count.
  */
-import type { History, Recorded } from "#consistency"
-import { sayAnswer } from "#consistency"
+import { type History, type Recorded, sayAnswer } from "#consistency"
 import { type Breach, byKey, isOk, isRefused, knownAt, nameOf, type Tally } from "./tally.ts"
 
 export type CounterInput =

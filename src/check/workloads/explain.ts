@@ -1,7 +1,6 @@
 /** A verdict on a promise, for people: what was broken, who shows it, drawn, and why. */
 
-import type { History, Recorded } from "#consistency"
-import { drawTimeline } from "#consistency"
+import { drawTimeline, type History, type Recorded } from "#consistency"
 import { cut, padEnd } from "#text"
 import { count, wrap } from "../isolation/explain.ts"
 import type { Tallied, Tally } from "./tally.ts"

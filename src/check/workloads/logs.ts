@@ -3,8 +3,7 @@
  * offsets, in order. The rules are those of Jepsen's kafka workload, but for its cycles of transactions.
  */
 
-import type { History, Recorded, Value } from "#consistency"
-import { sayAnswer, sayValue } from "#consistency"
+import { type History, type Recorded, sayAnswer, sayValue, type Value } from "#consistency"
 import { firstAt } from "../models/bisect.ts"
 import { type Breach, isOk, isRefused, nameOf, type Tally } from "./tally.ts"
 

@@ -3,8 +3,7 @@
  * Jepsen's set-full has it, an element is lost if it was there, for somebody knew of it, and the last read does not have it.
  * A linearizable set besides is read as it is: then all reads are beginnings of one order of the elements.
  */
-import type { History, Recorded, Value } from "#consistency"
-import { sayAnswer, sayValue } from "#consistency"
+import { type History, type Recorded, sayAnswer, sayValue, type Value } from "#consistency"
 import { type Breach, byKey, isOk, isRefused, knownAt, nameOf, type Tally } from "./tally.ts"
 
 export type SetInput =

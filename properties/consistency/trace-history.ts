@@ -2,8 +2,9 @@
  * The history in a trace: what clients called, and what they were answered. Times are the trace's, in microseconds;
  * what never returned is unknown.
  */
+
+import { type Called, type History, type Outcome, type Recorded, type Returned, unknown } from "#consistency"
 import { type Entry, Kind } from "#sim"
-import { type Called, type History, type Outcome, type Recorded, type Returned, unknown } from "./history.ts"
 
 /** An operation as a checker's vocabulary has it. */
 export interface Operated<Input, Output> {
