@@ -5,16 +5,16 @@ import {
   type BankInput,
   banks,
   type CounterInput,
-  checkTally,
+  checkWorkload,
   counters,
   echoes,
-  explainTally,
+  explainWorkload,
   type LogInput,
   linearizableSets,
   logs,
   type SetInput,
   sets,
-  type Tally,
+  type Workload,
   uniqueIds,
 } from "#check"
 import { type History, illegal, type Model, ok, refused, unknown, type Value } from "#consistency"
@@ -33,7 +33,7 @@ const setModel: Model<readonly Value[], SetInput, unknown> = {
     if (input._tag === "add") return sorted([...new Set([...state, input.value])])
     return JSON.stringify(sorted(output as Value[])) === JSON.stringify(state) ? state : illegal
   },
-  unseen: (state, input) => (input._tag === "add" ? sorted([...new Set([...state, input.value])]) : state),
+  stepUnknown: (state, input) => (input._tag === "add" ? sorted([...new Set([...state, input.value])]) : state),
   say: ({ _tag }) => _tag,
 }
 
@@ -60,7 +60,7 @@ describe("a set", () => {
     const seen = { holds: 0, violated: 0, unknown: 0 }
     await fc.assert(
       fc.property(histories(toySets, { operations: 9, processes: 4, lies: 4 }), (history) => {
-        const { verdict } = checkTally(linearizableSets, history)
+        const { verdict } = checkWorkload(linearizableSets, history)
         seen[verdict]++
         if (verdict === "unknown") return
         expect(verdict).toBe(isLinearizable(setModel, history) ? "holds" : "violated")
@@ -92,7 +92,7 @@ describe("a set", () => {
     let lost = 0
     await fc.assert(
       fc.property(histories(toySets, { operations: 12, processes: 4, lies: 4 }), (history) => {
-        const found = checkTally(sets, history).breaches.some(({ name }) => name === "lost element")
+        const found = checkWorkload(sets, history).violations.some(({ name }) => name === "lost element")
         expect(found).toBe(isLost(history))
         if (found) lost++
       }),
@@ -134,7 +134,7 @@ it("a counter is read as the sum of what was added before and of some of what wa
           meanwhile.reduce((all, { amount }, nth) => all + (some & (1 << nth) ? amount : 0), sum),
         ).includes(outcome.value as number)
       })
-      const { verdict } = checkTally(counters, history)
+      const { verdict } = checkWorkload(counters, history)
       seen[verdict]++
       if (verdict !== "unknown") expect(verdict).toBe(isRight ? "holds" : "violated")
     }),
@@ -144,7 +144,7 @@ it("a counter is read as the sum of what was added before and of some of what wa
 })
 
 /** One operation after the other, each with its answer; `undefined` is none, and an Error that it was refused. */
-const told = <Input>(
+const buildHistory = <Input>(
   ...steps: readonly (readonly [process: string, input: Input, answer: unknown])[]
 ): History<Input> =>
   steps.map(([process, input, answer], nth) => ({
@@ -158,10 +158,10 @@ const told = <Input>(
   }))
 
 /** What is wrong, and who shows it. */
-const wrong = <Input>(tally: Tally<Input>, history: History<Input>): readonly (readonly [string, ...string[]])[] => {
-  const result = checkTally(tally, history)
-  for (const line of explainTally(tally, history, result)) expect(line.length).toBeLessThanOrEqual(80)
-  return result.breaches.map(({ name, operations }) => [name, ...operations.map(({ id }) => id)])
+const violationsOf = <Input>(tally: Workload<Input>, history: History<Input>): readonly (readonly [string, ...string[]])[] => {
+  const result = checkWorkload(tally, history)
+  for (const line of explainWorkload(tally, history, result)) expect(line.length).toBeLessThanOrEqual(80)
+  return result.violations.map(({ name, operations }) => [name, ...operations.map(({ id }) => id)])
 }
 
 const no = new Error("busy")
@@ -170,44 +170,44 @@ describe("a promise", () => {
   it("of a set names who shows what is wrong", () => {
     const add = (value: number): SetInput => ({ _tag: "add", value })
     const read: SetInput = { _tag: "read" }
-    expect(wrong(sets, told(["a", add(1), true], ["b", read, []]))).toEqual([["lost element", "1", "2"]])
-    expect(wrong(sets, told(["a", add(1), true], ["b", read, []], ["b", read, [1]]))).toEqual([])
-    expect(wrong(sets, told(["a", add(1), no], ["b", read, [1]]))).toEqual([["aborted element", "1", "2"]])
-    expect(wrong(sets, told(["b", read, [1]], ["a", add(1), true]))).toContainEqual(["thin-air element", "1", "2"])
-    expect(wrong(sets, told(["a", add(1), true], ["b", read, [1, 1]]))).toEqual([["duplicated element", "2"]])
-    const reversed = told(["a", add(1), true], ["a", add(2), true], ["b", read, [2]])
-    expect(wrong(linearizableSets, reversed)).toEqual([["stale read", "1", "3"]])
+    expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([["lost element", "1", "2"]])
+    expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, []], ["b", read, [1]]))).toEqual([])
+    expect(violationsOf(sets, buildHistory(["a", add(1), no], ["b", read, [1]]))).toEqual([["aborted element", "1", "2"]])
+    expect(violationsOf(sets, buildHistory(["b", read, [1]], ["a", add(1), true]))).toContainEqual(["thin-air element", "1", "2"])
+    expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, [1, 1]]))).toEqual([["duplicated element", "2"]])
+    const reversed = buildHistory(["a", add(1), true], ["a", add(2), true], ["b", read, [2]])
+    expect(violationsOf(linearizableSets, reversed)).toEqual([["stale read", "1", "3"]])
     const longer = reversed.map((each) => (each.process === "b" ? { ...each, calledAt: 0 } : each))
-    expect(wrong(linearizableSets, longer)).toEqual([["causal reverse", "1", "2", "3"]])
-    expect(wrong(linearizableSets, told(["a", add(1), true], ["b", read, []]))).toEqual([["stale read", "1", "2"]])
+    expect(violationsOf(linearizableSets, longer)).toEqual([["causal reverse", "1", "2", "3"]])
+    expect(violationsOf(linearizableSets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([["stale read", "1", "2"]])
   })
 
   it("of a counter that is read at its end counts nothing that was read before", () => {
     const add = (value: number): CounterInput => ({ _tag: "add", value })
     const last: CounterInput = { _tag: "read", isFinal: true }
-    expect(wrong(counters, told(["a", add(2), true], ["b", { _tag: "read" }, 0], ["b", last, 2]))).toEqual([])
-    expect(wrong(counters, told(["a", add(2), true], ["a", add(-5), undefined], ["b", last, -3]))).toEqual([])
-    expect(wrong(counters, told(["a", add(2), true], ["b", last, 0]))).toEqual([["wrong count", "1", "2"]])
+    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", { _tag: "read" }, 0], ["b", last, 2]))).toEqual([])
+    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["a", add(-5), undefined], ["b", last, -3]))).toEqual([])
+    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", last, 0]))).toEqual([["wrong count", "1", "2"]])
   })
 
   it("of a bank is that of one sum, and of no debts unless they are allowed", () => {
     const read: BankInput = { _tag: "read" }
-    const reads = (...balances: readonly object[]) => told(...balances.map((each) => ["a", read, each] as const))
-    expect(wrong(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }))).toEqual([])
-    expect(wrong(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }, { x: 4, y: 5 }))).toEqual([["wrong total", "1", "3"]])
-    expect(wrong(banks({ total: 10 }), reads({ x: 4, y: 5 }))).toEqual([["wrong total", "1"]])
-    expect(wrong(banks(), reads({ x: -1, y: 11 }))).toEqual([["negative balance", "1"]])
-    expect(wrong(banks({ mayOwe: true }), reads({ x: -1, y: 11 }))).toEqual([])
-    expect(wrong(banks(), reads({ x: null, y: 11 }))).toEqual([["missing balance", "1"]])
+    const reads = (...balances: readonly object[]) => buildHistory(...balances.map((each) => ["a", read, each] as const))
+    expect(violationsOf(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }))).toEqual([])
+    expect(violationsOf(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }, { x: 4, y: 5 }))).toEqual([["wrong total", "1", "3"]])
+    expect(violationsOf(banks({ total: 10 }), reads({ x: 4, y: 5 }))).toEqual([["wrong total", "1"]])
+    expect(violationsOf(banks(), reads({ x: -1, y: 11 }))).toEqual([["negative balance", "1"]])
+    expect(violationsOf(banks({ mayOwe: true }), reads({ x: -1, y: 11 }))).toEqual([])
+    expect(violationsOf(banks(), reads({ x: null, y: 11 }))).toEqual([["missing balance", "1"]])
   })
 
   it("of ids is that none comes twice, and of echoes that they are what was said", () => {
     const ids = (...given: readonly unknown[]) =>
-      told(...given.map((id) => ["a", { _tag: "generate" } as const, id] as const))
-    expect(wrong(uniqueIds, ids(1, 2, undefined, "1"))).toEqual([])
-    expect(wrong(uniqueIds, ids(1, 2, 1))).toEqual([["duplicate id", "1", "3"]])
+      buildHistory(...given.map((id) => ["a", { _tag: "generate" } as const, id] as const))
+    expect(violationsOf(uniqueIds, ids(1, 2, undefined, "1"))).toEqual([])
+    expect(violationsOf(uniqueIds, ids(1, 2, 1))).toEqual([["duplicate id", "1", "3"]])
     expect(
-      wrong(echoes, told(["a", { _tag: "echo", value: "x" }, "x"], ["a", { _tag: "echo", value: "x" }, "y"])),
+      violationsOf(echoes, buildHistory(["a", { _tag: "echo", value: "x" }, "x"], ["a", { _tag: "echo", value: "x" }, "y"])),
     ).toEqual([["wrong echo", "2"]])
   })
 
@@ -219,7 +219,7 @@ describe("a promise", () => {
       [process, { _tag: "log", sent: [] }, { sent: [], polled }] as const
     const one = send("a", 1, 0)
     const two = send("a", 2, 1)
-    const judge = (...steps: readonly (readonly [string, LogInput, unknown])[]) => wrong(logs, told(...steps))
+    const judge = (...steps: readonly (readonly [string, LogInput, unknown])[]) => violationsOf(logs, buildHistory(...steps))
     expect(judge(one, two, poll("b", message(1, 0)), poll("b", message(2, 1)))).toEqual([])
     expect(judge(one, two, poll("b", message(2, 1)))).toEqual([["lost write", "1", "3"]])
     expect(judge(one, poll("b", message(2, 0)))).toEqual(

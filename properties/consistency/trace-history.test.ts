@@ -4,14 +4,14 @@ import { type Called, type Outcome, ok, type Returned, refused, unknown } from "
 import { Kind, Trace } from "#sim"
 import { historyOf } from "./trace-history.ts"
 
-interface Told {
+interface ClientEvent {
   readonly at: number
   readonly node: number
   readonly id: string
   readonly outcome?: Outcome
 }
 
-const traceOf = (told: readonly Told[]): Trace => {
+const traceOf = (told: readonly ClientEvent[]): Trace => {
   const trace = new Trace()
   for (const { at, node, id, outcome } of told) {
     const call = { words: id }

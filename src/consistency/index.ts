@@ -31,7 +31,7 @@ export { type ListAppendInput, listAppend } from "./linearizable/models/list-app
 export { type MutexInput, mutex } from "./linearizable/models/mutex.ts"
 export { empty, type QueueInput, queue, unorderedQueue } from "./linearizable/models/queue.ts"
 export { type RegisterInput, register } from "./linearizable/models/register.ts"
-export { sayAnswer, sayValue } from "./linearizable/models/words.ts"
+export { formatOutcome, formatValue } from "./linearizable/models/words.ts"
 export { LinearizabilityMonitor } from "./linearizable/monitor.ts"
 export { drawTimeline } from "./linearizable/timeline.ts"
 export { replays } from "./linearizable/verify.ts"

@@ -12,7 +12,7 @@ const folder = process.env.SNOWGLOBE_HISTORIES
 const where =
   folder === undefined ? "skipped, for SNOWGLOBE_HISTORIES names no folder" : "in the folder of SNOWGLOBE_HISTORIES"
 
-const judge = (file: string) => {
+const checkFile = (file: string) => {
   const reading = Result.getOrThrow(parseRecording(readFileSync(join(folder ?? "", "made", file), "utf8")))
   const judgement = judgeRecording(reading.recording, { unit: reading.unit })
   return { ...judgement, notes: otherwise(reading, judgement) }
@@ -50,6 +50,6 @@ describe.skipIf(folder === undefined)(`the right answer (${where})`, () => {
       { model: "list-append", verdict: "holds", level: "strict-serializable" },
     ],
   ])("on %s", (file, answer) => {
-    expect(judge(file)).toMatchObject(answer)
+    expect(checkFile(file)).toMatchObject(answer)
   })
 })

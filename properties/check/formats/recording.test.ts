@@ -20,7 +20,7 @@ const refusal = (text: string, choice?: ModelChoice): string => {
 }
 
 /** The operations, as short as they can be told: the line for the id. */
-const told = (text: string, choice?: ModelChoice) =>
+const summarize = (text: string, choice?: ModelChoice) =>
   read(text, choice).history.map(({ id, process, input, outcome }) => [
     id.replace("line ", ""),
     process,
@@ -51,13 +51,13 @@ describe("Jepsen's EDN", () => {
       op(1, "ok", "read", "3"),
     ]
     const text = lines.join("")
-    expect(told(text)).toEqual(expected)
-    expect(told(`[${text}]`)).toEqual(expected)
-    expect(told(`(${text})`)).toEqual(expected)
-    expect(told(text.replaceAll("{:", "#jepsen.history.Op{:index 1, :").replaceAll(",", ""))).toEqual(expected)
-    expect(told(`\uFEFF${text.replaceAll("\n", "\r\n")}`)).toEqual(expected)
+    expect(summarize(text)).toEqual(expected)
+    expect(summarize(`[${text}]`)).toEqual(expected)
+    expect(summarize(`(${text})`)).toEqual(expected)
+    expect(summarize(text.replaceAll("{:", "#jepsen.history.Op{:index 1, :").replaceAll(",", ""))).toEqual(expected)
+    expect(summarize(`\uFEFF${text.replaceAll("\n", "\r\n")}`)).toEqual(expected)
     expect(
-      told(
+      summarize(
         text.replaceAll("}", ', :error [:x nil] :node "n1" #_#_:a 1}; said\n').replaceAll("}; said\n\n", "}; said\n"),
       ),
     ).toEqual(expected)
@@ -75,7 +75,7 @@ describe("Jepsen's EDN", () => {
 
   it("a failed compare-and-set did not happen, and a read of nil says that nothing was there", () => {
     const text = `${op(0, "invoke", "cas", "[1 2]")}${op(0, "fail", "cas", "[1 2]")}${op(0, "invoke", "read")}${op(0, "ok", "read")}${op(0, "invoke", "cas", "[0 2]")}${op(0, "ok", "cas", "[0 2]")}`
-    expect(told(text)).toEqual([
+    expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "cas", expected: 1, value: 2 }, "refused"],
       ["3", "p0", { _tag: "read" }, "ok", null],
       ["5", "p0", { _tag: "cas", expected: 0, value: 2 }, "ok", true],
@@ -91,14 +91,14 @@ describe("Jepsen's EDN", () => {
 
   it("the nemesis and remarks are passed over", () => {
     const text = `${op(":nemesis", "info", "start")}${op(0, "invoke", "read")}${op(":nemesis", "info", "stop")}${op(7, "info", "log")}${op(0, "ok", "read", "0")}`
-    expect(told(text)).toEqual([["2", "p0", { _tag: "read" }, "ok", 0]])
-    expect(told(op(":nemesis", "info", "start"))).toEqual([])
-    expect(told(`${op(":nemesis", "invoke", "start")}${op(":nemesis", "ok", "start")}`)).toEqual([])
-    expect(told("[]")).toEqual([])
+    expect(summarize(text)).toEqual([["2", "p0", { _tag: "read" }, "ok", 0]])
+    expect(summarize(op(":nemesis", "info", "start"))).toEqual([])
+    expect(summarize(`${op(":nemesis", "invoke", "start")}${op(":nemesis", "ok", "start")}`)).toEqual([])
+    expect(summarize("[]")).toEqual([])
   })
 
   it("a process may go on after an operation of which nobody knows how it ended", () => {
-    expect(told(`${op(0, "invoke", "write", "1")}${op(0, "info", "write")}${op(0, "invoke", "read")}`)).toHaveLength(2)
+    expect(summarize(`${op(0, "invoke", "write", "1")}${op(0, "info", "write")}${op(0, "invoke", "read")}`)).toHaveLength(2)
   })
 
   it("the lines say what came first, and times are used only where they say the same", () => {
@@ -153,7 +153,7 @@ describe("Jepsen's EDN", () => {
     const text = [op(0, "invoke", "read"), op(1, "invoke", "read"), op(2, "invoke", "read")]
       .join(" ")
       .replaceAll("\n", "")
-    expect(told(`\n${text}\n${op(3, "invoke", "read")}`).map(([id]) => id)).toEqual(["2", "2.2", "2.3", "3"])
+    expect(summarize(`\n${text}\n${op(3, "invoke", "read")}`).map(([id]) => id)).toEqual(["2", "2.2", "2.3", "3"])
   })
 
   it("keeps values apart that are not the same", () => {
@@ -191,30 +191,30 @@ describe("Jepsen's EDN", () => {
 
   it("independent objects have their key beside the value", () => {
     const text = `${op(0, "invoke", "write", "[x 3]")}${op(0, "ok", "write", "[x 3]")}${op(1, "invoke", "read", "[1 nil]")}${op(1, "ok", "read", "[1 4]")}${op(2, "invoke", "cas", "[:k [1 2]]")}${op(2, "fail", "cas", ":why")}${op(3, "invoke", "read", "[1 nil]")}${op(3, "ok", "read", "[1 nil]")}`
-    expect(told(text)).toEqual([
+    expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "write", key: "x", value: 3 }, "ok", true],
       ["3", "p1", { _tag: "read", key: "1" }, "ok", 4],
       ["5", "p2", { _tag: "cas", key: ":k", expected: 1, value: 2 }, "refused"],
       ["7", "p3", { _tag: "read", key: "1" }, "ok", null],
     ])
-    expect(told(`${op(0, "invoke", "acquire", "[x nil]")}${op(0, "ok", "acquire", "[x nil]")}`)).toEqual([
+    expect(summarize(`${op(0, "invoke", "acquire", "[x nil]")}${op(0, "ok", "acquire", "[x nil]")}`)).toEqual([
       ["1", "p0", { _tag: "acquire", key: "x" }, "ok", true],
     ])
   })
 
   it("a compare-and-set of a pair has a key, and what names its key apart from its value has no other", () => {
-    expect(told(op(0, "invoke", "cas", "[x [1 2]]"))[0]?.[2]).toEqual({ _tag: "cas", key: "x", expected: 1, value: 2 })
-    expect(told(op(0, "invoke", "acquire", "[x nil]", " :key 5"))[0]?.[2]).toEqual({ _tag: "acquire", key: "5" })
+    expect(summarize(op(0, "invoke", "cas", "[x [1 2]]"))[0]?.[2]).toEqual({ _tag: "cas", key: "x", expected: 1, value: 2 })
+    expect(summarize(op(0, "invoke", "acquire", "[x nil]", " :key 5"))[0]?.[2]).toEqual({ _tag: "acquire", key: "5" })
   })
 
   it("a register may hold pairs: where nothing is read of a key, there are none", () => {
     expect(
-      told(`${op(0, "invoke", "write", "[1 2]")}${op(1, "invoke", "read")}${op(1, "ok", "read", "[1 2]")}`),
+      summarize(`${op(0, "invoke", "write", "[1 2]")}${op(1, "invoke", "read")}${op(1, "ok", "read", "[1 2]")}`),
     ).toEqual([
       ["1", "p0", { _tag: "write", value: "[1 2]" }, "unknown"],
       ["2", "p1", { _tag: "read" }, "ok", "[1 2]"],
     ])
-    expect(told(op(0, "invoke", "cas", "[1 2]"))).toEqual([
+    expect(summarize(op(0, "invoke", "cas", "[1 2]"))).toEqual([
       ["1", "p0", { _tag: "cas", expected: 1, value: 2 }, "unknown"],
     ])
   })
@@ -222,20 +222,20 @@ describe("Jepsen's EDN", () => {
   it("knows locks, queues, lists and texts by their operations", () => {
     const locks = `${op(0, "invoke", "acquire")}${op(0, "ok", "acquire", ":held")}${op(0, "invoke", "release")}${op(0, "fail", "release")}`
     expect(read(locks).model).toBe("mutex")
-    expect(told(locks)).toEqual([
+    expect(summarize(locks)).toEqual([
       ["1", "p0", { _tag: "acquire" }, "ok", true],
       ["3", "p0", { _tag: "release" }, "refused"],
     ])
     const queue = `${op(0, "invoke", "enqueue", ":a")}${op(0, "ok", "enqueue", ":a")}${op(0, "invoke", "dequeue")}${op(0, "ok", "dequeue", ":a")}${op(0, "invoke", "dequeue")}${op(0, "ok", "dequeue")}`
     expect(read(queue).model).toBe("unordered-queue")
-    expect(told(queue)).toEqual([
+    expect(summarize(queue)).toEqual([
       ["1", "p0", { _tag: "enqueue", value: ":a" }, "ok", true],
       ["3", "p0", { _tag: "dequeue" }, "ok", ":a"],
       ["5", "p0", { _tag: "dequeue" }, "ok", empty],
     ])
     const list = `${op(0, "invoke", "append", "1")}${op(0, "ok", "append", "1")}${op(0, "invoke", "read")}${op(0, "ok", "read", "[1 2]")}${op(0, "invoke", "read")}${op(0, "ok", "read")}`
     expect(read(list).model).toBe("list-append")
-    expect(told(list)).toEqual([
+    expect(summarize(list)).toEqual([
       ["1", "p0", { _tag: "append", value: 1 }, "ok", true],
       ["3", "p0", { _tag: "read" }, "ok", [1, 2]],
       ["5", "p0", { _tag: "read" }, "ok", []],
@@ -243,7 +243,7 @@ describe("Jepsen's EDN", () => {
     const at = ' :key "x"'
     const texts = `${op(0, "invoke", "put", '"a"', at)}${op(0, "ok", "put", '"a"', at)}${op(0, "invoke", "append", '"b"', at)}${op(0, "ok", "append", '"b"')}${op(0, "invoke", "get", "nil", at)}${op(0, "ok", "get", '"ab"', at)}`
     expect(read(texts).model).toBe("key-value")
-    expect(told(texts)).toEqual([
+    expect(summarize(texts)).toEqual([
       ["1", "p0", { _tag: "put", key: "x", value: "a" }, "ok", true],
       ["3", "p0", { _tag: "append", key: "x", value: "b" }, "ok", true],
       ["5", "p0", { _tag: "get", key: "x" }, "ok", "ab"],
@@ -263,11 +263,11 @@ describe("Jepsen's EDN", () => {
       ["7", "p3", [{ _tag: "read", key: "y" }], "unknown"],
     ]
     expect(read(text).model).toBe("transactions")
-    expect(told(text)).toEqual(expected)
-    expect(told(text, { name: "list-append" })).toEqual(expected)
-    expect(told(text.replaceAll(" :f :txn,", ""))).toEqual(expected)
+    expect(summarize(text)).toEqual(expected)
+    expect(summarize(text, { name: "list-append" })).toEqual(expected)
+    expect(summarize(text.replaceAll(" :f :txn,", ""))).toEqual(expected)
     const onlyEnd = `${op(0, "invoke", "txn")}${op(0, "ok", "txn", "[[:append 1 2]]")}`
-    expect(told(onlyEnd)[0]?.slice(2)).toEqual([asked.slice(0, 1), "ok", asked.slice(0, 1)])
+    expect(summarize(onlyEnd)[0]?.slice(2)).toEqual([asked.slice(0, 1), "ok", asked.slice(0, 1)])
   })
 
   it.each([
@@ -383,10 +383,10 @@ describe("Porcupine's logs", () => {
     ]
     expect(read(text)).toMatchObject({ model: "cas-register", initial: null })
     expect(reading(text).notation).toBe("Porcupine log")
-    expect(told(text)).toEqual(expected)
-    expect(told(text.replaceAll("\n", "\r\n"))).toEqual(expected)
+    expect(summarize(text)).toEqual(expected)
+    expect(summarize(text.replaceAll("\n", "\r\n"))).toEqual(expected)
     const others = `WARN etcd is slow\nINFO  jepsen.core - Running test\n${text}`
-    expect(told(others).map(([id]) => id)).toEqual(["3", "4", "7"])
+    expect(summarize(others).map(([id]) => id)).toEqual(["3", "4", "7"])
   })
 
   it("a failed compare-and-set saw another value; where it failed otherwise nobody knows; a failed read says nothing", () => {
@@ -400,7 +400,7 @@ describe("Porcupine's logs", () => {
       "0 :invoke :cas [0 2]",
       "0 :ok :cas [0 2]",
     )
-    expect(told(text).map(([, , , ...answer]) => answer)).toEqual([
+    expect(summarize(text).map(([, , , ...answer]) => answer)).toEqual([
       ["ok", false],
       ["unknown"],
       ["refused"],
@@ -435,30 +435,30 @@ describe("JSON Lines", () => {
     ]
     expect(read(text)).toMatchObject({ model: "register", initial: null })
     expect(reading(text).notation).toBe("JSON Lines")
-    expect(told(text)).toEqual(expected)
-    expect(told(`\uFEFF${text.replaceAll("\n", "\r\n\r\n")}`).map(([, ...rest]) => rest)).toEqual(
+    expect(summarize(text)).toEqual(expected)
+    expect(summarize(`\uFEFF${text.replaceAll("\n", "\r\n\r\n")}`).map(([, ...rest]) => rest)).toEqual(
       expected.map(([, ...rest]) => rest),
     )
     const header = lines({ model: "cas-register", initial: 0 })
     expect(read(header + text)).toMatchObject({ model: "cas-register", initial: 0 })
-    expect(told(header + text).map(([id]) => id)).toEqual(["2", "4"])
+    expect(summarize(header + text).map(([id]) => id)).toEqual(["2", "4"])
     expect(read(header + text, { name: "register", initial: "a" })).toMatchObject({ model: "register", initial: "a" })
     expect(read(header + text, { name: "register" })).toMatchObject({ model: "register", initial: null })
   })
 
   it("a read of null saw nothing, a compare-and-set says whether it set, a queue may be empty", () => {
-    expect(told(lines({ ...begin, f: "read" }, { ...end, value: null }))).toEqual([
+    expect(summarize(lines({ ...begin, f: "read" }, { ...end, value: null }))).toEqual([
       ["1", "c1", { _tag: "read" }, "ok", null],
     ])
     const cas = (answer: object) =>
-      told(lines({ ...begin, f: "cas", value: [1, 2], key: 7 }, { ...end, ...answer }))[0]?.slice(2)
+      summarize(lines({ ...begin, f: "cas", value: [1, 2], key: 7 }, { ...end, ...answer }))[0]?.slice(2)
     const input = { _tag: "cas", key: "7", expected: 1, value: 2 }
     expect(cas({ value: true })).toEqual([input, "ok", true])
     expect(cas({})).toEqual([input, "ok", true])
     expect(cas({ value: [1, 2] })).toEqual([input, "ok", true])
     expect(cas({ value: false })).toEqual([input, "ok", false])
     expect(cas({ type: "fail" })).toEqual([input, "refused"])
-    expect(told(lines({ ...begin, f: "dequeue" }, { ...end, value: null }))).toEqual([
+    expect(summarize(lines({ ...begin, f: "dequeue" }, { ...end, value: null }))).toEqual([
       ["1", "c1", { _tag: "dequeue" }, "ok", empty],
     ])
   })
@@ -585,12 +585,12 @@ describe("what others write", () => {
       operation(1, { Op: "put", Key: "a", Value: "1" }, 10, {}, 20),
       operation(2, { op: 2, key: "a", value: "2" }, 15, { Error: "timeout" }, 50),
     ].join("\n")
-    expect(told(text)).toEqual([
+    expect(summarize(text)).toEqual([
       ["2", "p1", { _tag: "put", key: "a", value: "1" }, "ok", true],
       ["3", "p2", { _tag: "append", key: "a", value: "2" }, "unknown"],
       ["1", "p1", { _tag: "get", key: "a" }, "ok", "1"],
     ])
-    expect(told(`[${text.replaceAll("\n", ",")}]`)).toHaveLength(3)
+    expect(summarize(`[${text.replaceAll("\n", ",")}]`)).toHaveLength(3)
     expect(refusal(operation(1, { Op: "txn", Key: "a" }, 1, {}, 2))).toContain("line 1: the operation 'txn' is none of")
   })
 
@@ -615,7 +615,7 @@ describe("what others write", () => {
       [put("a", { Hash: 77 }), { Error: "timeout" }],
       [step("delete-operation", { Delete: { Key: "a" } }), { Txn: {} }],
     )
-    expect(told(text).map(([, ...rest]) => rest)).toEqual([
+    expect(summarize(text).map(([, ...rest]) => rest)).toEqual([
       ["p0", { _tag: "read", key: "a" }, "ok", null],
       ["p1", { _tag: "write", key: "a", value: "3" }, "ok", true],
       ["p2", { _tag: "read", key: "a" }, "ok", "3"],
@@ -628,7 +628,7 @@ describe("what others write", () => {
 
   it("is transactions of which only the ends were written, all at once", () => {
     const ends = "[{:type :ok, :value [[:append x 1]]}\n{:type :ok, :value [[:r x [1]]]}]"
-    expect(told(ends).map(([id, process]) => [id, process])).toEqual([
+    expect(summarize(ends).map(([id, process]) => [id, process])).toEqual([
       ["1", "line 1"],
       ["2", "line 2"],
     ])
@@ -647,20 +647,20 @@ describe("what others write", () => {
       {"process":1,"type":"invoke","f":"get","k":"x"}
       {"process":1,"type":"ok","f":"get","value":1}`
     expect(read(text).model).toBe("register")
-    expect(told(text)).toEqual([
+    expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "write", key: "x", value: 1 }, "ok", true],
       ["3", "p0", { _tag: "write", key: "y", value: 2 }, "ok", true],
       ["5", "p1", { _tag: "read", key: "x" }, "ok", 1],
     ])
     const edn = text.replace(/"(\w+)":/g, ":$1 ").replace(/"(invoke|ok|get|put)"/g, ":$1")
-    expect(told(edn)).toEqual(told(text))
+    expect(summarize(edn)).toEqual(summarize(text))
     expect(refusal(text, { name: "key-value" })).toBe("line 1: 'put' has the value '1'; it must be text")
   })
 
   it("is a compare-and-set with its key before what is expected and what is set", () => {
     const text = `{:process 0 :type :invoke :f :cas :value [x 1 2]}{:process 0 :type :ok :f :cas :value [x 1 2]}
       {:process 0 :type :invoke :f :read :value [x nil]}{:process 0 :type :ok :f :read :value [x 2]}`
-    expect(told(text)).toEqual([
+    expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "cas", key: "x", expected: 1, value: 2 }, "ok", true],
       ["2", "p0", { _tag: "read", key: "x" }, "ok", 2],
     ])
@@ -683,19 +683,19 @@ describe("what others write", () => {
     const text = `{:process 0 :type :invoke :f :enqueue :value 1}{:process 0 :type :ok :f :enqueue}
       {:process 1 :type :invoke :f :dequeue}{:process 1 :type :ok :f :dequeue :value [1 2]}
       {:process 1 :type :invoke :f :dequeue}{:process 1 :type :ok :f :dequeue :value []}`
-    expect(told(text)).toEqual([
+    expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "enqueue", value: 1 }, "ok", true],
       ["2", "p1", { _tag: "dequeue" }, "ok", 1],
       ["2.2", "p1", { _tag: "dequeue" }, "ok", 2],
       ["3", "p1", { _tag: "dequeue" }, "ok", empty],
     ])
-    expect(told(text.replace(":value 1}", ":value [1 2]}"))[1]).toEqual(["2", "p1", { _tag: "dequeue" }, "ok", "[1 2]"])
+    expect(summarize(text.replace(":value 1}", ":value [1 2]}"))[1]).toEqual(["2", "p1", { _tag: "dequeue" }, "ok", "[1 2]"])
   })
 
   it("is a queue that is drained in the end", () => {
     const text = `{:process 0 :type :invoke :f :enqueue :value 1}\n{:process 0 :type :ok :f :enqueue :value 1}
 {:process 0 :type :invoke :f :drain}\n{:process 0 :type :ok :f :drain :value [1]}`
-    expect(told(text).slice(1)).toEqual([
+    expect(summarize(text).slice(1)).toEqual([
       ["3", "p0", { _tag: "dequeue" }, "ok", 1],
       ["3.2", "p0", { _tag: "dequeue" }, "ok", empty],
     ])

@@ -13,13 +13,13 @@ const key = fc.constantFrom("x", "y", "0", ":k", "\ud800")
 const silent = fc.constant(true)
 
 /** An input and what it may be answered. */
-type Asked = fc.Arbitrary<{ readonly input: unknown; readonly answer: unknown }>
+type OperationArbitrary = fc.Arbitrary<{ readonly input: unknown; readonly answer: unknown }>
 
 const asked = (
   tag: string,
   fields: Readonly<Record<string, fc.Arbitrary<unknown>>>,
   answer: fc.Arbitrary<unknown>,
-): Asked => fc.record({ input: fc.record({ _tag: fc.constant(tag), ...fields }, { noNullPrototype: true }), answer })
+): OperationArbitrary => fc.record({ input: fc.record({ _tag: fc.constant(tag), ...fields }, { noNullPrototype: true }), answer })
 
 const element = fc.oneof(fc.integer(), text)
 const micro: fc.Arbitrary<MicroOperation> = fc.oneof(
@@ -29,7 +29,7 @@ const micro: fc.Arbitrary<MicroOperation> = fc.oneof(
     { noNullPrototype: true },
   ),
 )
-const transaction: Asked = fc.array(micro, { maxLength: 3 }).map((answer) => ({
+const transaction: OperationArbitrary = fc.array(micro, { maxLength: 3 }).map((answer) => ({
   input: answer.map((each) => (each._tag === "read" ? { _tag: "read", key: each.key } : each)),
   answer,
 }))
@@ -37,7 +37,7 @@ const transaction: Asked = fc.array(micro, { maxLength: 3 }).map((answer) => ({
 /** Of each model an operation, with a key or without. */
 const vocabularies = (
   keyed: Readonly<Record<string, fc.Arbitrary<unknown>>>,
-): Readonly<Record<Recording["model"], Asked>> => {
+): Readonly<Record<Recording["model"], OperationArbitrary>> => {
   const read = asked("read", keyed, value)
   const write = asked("write", { ...keyed, value }, silent)
   return {
@@ -83,12 +83,12 @@ const registerStep: fc.Arbitrary<RegisterStep> = fc.oneof(
   fc.record({ _tag: fc.constant("write" as const), key, value }, { noNullPrototype: true }),
   fc.record({ _tag: fc.constant("read" as const), key, saw: value }, { noNullPrototype: true }),
 )
-const registerTransaction: Asked = fc.array(registerStep, { minLength: 1, maxLength: 3 }).map((answer) => ({
+const registerTransaction: OperationArbitrary = fc.array(registerStep, { minLength: 1, maxLength: 3 }).map((answer) => ({
   input: answer.map((each) => (each._tag === "read" ? { _tag: "read", key: each.key } : each)),
   answer,
 }))
 const message = fc.record({ key, value: fc.integer(), offset: fc.nat() }, { noNullPrototype: true })
-const log: Asked = fc
+const log: OperationArbitrary = fc
   .tuple(fc.array(message, { maxLength: 2 }), fc.array(message, { maxLength: 3 }))
   .map(([sent, polled]) => ({
     input: { _tag: "log", sent: sent.map((each) => ({ ...each, offset: null })) },
@@ -99,7 +99,7 @@ const log: Asked = fc
 const duration = fc.oneof(fc.constant(0), fc.nat(5), fc.double({ min: 0, max: 5, noNaN: true }))
 
 /** Histories of a few processes on one clock, with many equal instants. */
-const historyOf = (operation: Asked): fc.Arbitrary<readonly Recorded[]> =>
+const historyOf = (operation: OperationArbitrary): fc.Arbitrary<readonly Recorded[]> =>
   fc
     .array(
       fc.record({

@@ -22,7 +22,7 @@ const isThere = folder !== undefined && existsSync(file)
 const cases: readonly Case[] = isThere ? JSON.parse(readFileSync(file, "utf8")).cases : []
 
 /** What a case contains besides, which Elle's test did not ask for: see its comments. */
-const besides: Readonly<Record<string, readonly AnomalyName[]>> = {
+const extraAnomalies: Readonly<Record<string, readonly AnomalyName[]>> = {
   // Whoever reads the update reads what was aborted, too.
   "dirty update indirect": ["G1a"],
   // "There's a G0 here too, but we don't care."
@@ -30,7 +30,7 @@ const besides: Readonly<Record<string, readonly AnomalyName[]>> = {
 }
 
 /** The same transactions, without the anomaly. */
-const mended: Readonly<Record<string, readonly string[]>> = {
+const fixed: Readonly<Record<string, readonly string[]>> = {
   "G0 write cycle": ["0:ok:ax1ay1", "1:ok:ax2ay2", "2:ok:rx12ry12"],
   "G1b intermediate read": ["0:ok:ax1ax2", "1:ok:rx12"],
   "G-single read skew": ["0:ok:ax1ay1", "1:ok:ax2ry1", "2:ok:rx12"],
@@ -54,12 +54,12 @@ describe.skipIf(!isThere)(title, () => {
   it.each(cases)("$name: has at $level the anomalies that it should have", ({ name, txns, conc, level, ...known }) => {
     const result = checkTransactions((conc === true ? atOnce : inTurn)(txns), { level })
     const names = new Set(result.violations.map((violation) => violation.name))
-    expect([...names].sort()).toEqual([...known.expect, ...(besides[name] ?? [])].sort())
+    expect([...names].sort()).toEqual([...known.expect, ...(extraAnomalies[name] ?? [])].sort())
     expect(result.verdict).toBe(known.valid ? "holds" : "violated")
   })
 
   it.each(cases)("$name: has nothing of the kind when it is mended", ({ name, conc, level }) => {
-    const { verdict, violations } = checkTransactions((conc === true ? atOnce : inTurn)(mended[name] ?? []), { level })
+    const { verdict, violations } = checkTransactions((conc === true ? atOnce : inTurn)(fixed[name] ?? []), { level })
     expect({ verdict, violations }).toEqual({ verdict: "holds", violations: [] })
   })
 })

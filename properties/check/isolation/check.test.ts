@@ -12,7 +12,7 @@ import {
 import { forbiddenAt, impliedBy } from "../../../src/check/isolation/level.ts"
 import { explains, readsAtomically } from "./oracle.ts"
 import { waysOf } from "./phenomena.ts"
-import { type Isolation, play, type Weakness, weaknesses } from "./store.ts"
+import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 import { atOnce, inTurn } from "./story.ts"
 
 const namesOf = ({ anomalies }: TransactionsResult): readonly AnomalyName[] =>
@@ -45,7 +45,7 @@ const small: fc.Arbitrary<TransactionHistory> = fc
     clients: fc.integer({ min: 1, max: 4 }),
     keys: fc.integer({ min: 1, max: 3 }),
   })
-  .map(play)
+  .map(simulate)
 
 describe("the verdict on a history", () => {
   const orders: readonly [IsolationLevel, Parameters<typeof explains>[1]][] = [
@@ -124,7 +124,7 @@ describe("the verdict on a history", () => {
     await fc.assert(
       fc.property(fc.nat(), fc.nat(), (seed, turn) => {
         const isolation = "snapshot"
-        const history = play({ seed, isolation, weaknesses: ["no conflicts"], transactions: 20, clients: 5, keys: 3 })
+        const history = simulate({ seed, isolation, weaknesses: ["no conflicts"], transactions: 20, clients: 5, keys: 3 })
         // Calls at one instant keep the order in which they are told.
         const apart = history.map((each, nth) => ({ ...each, calledAt: each.calledAt + nth / 1000 }))
         const cut = turn % apart.length
@@ -233,7 +233,7 @@ describe("a long history", () => {
     expect(cycle?.operations).toHaveLength(many)
     const setting = { seed: 1, isolation: "serializable", weaknesses: [], clients: 5, keys: 26 } as const
     // The store copies lists, so a long history is made of short ones on other keys, one after the other.
-    const part = play({ ...setting, transactions: 500 })
+    const part = simulate({ ...setting, transactions: 500 })
     const span = Math.max(...part.map(({ returnedAt }) => returnedAt)) + 1
     const long = Array.from({ length: 40 }, (_, round) => part.map((each) => moved(each, round, span))).flat()
     expect(checkTransactions(long)).toMatchObject({ verdict: "holds", anomalies: [] })
@@ -244,7 +244,7 @@ describe("a store", () => {
   const results = (isolation: Isolation, weakness?: Weakness): readonly TransactionsResult[] =>
     Array.from({ length: 25 }, (_, seed) =>
       checkTransactions(
-        play({
+        simulate({
           seed,
           isolation,
           weaknesses: weakness === undefined ? [] : [weakness],

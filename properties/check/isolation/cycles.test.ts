@@ -3,11 +3,11 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type AnomalyName, type Cycle, checkTransactions, type TransactionHistory } from "#check"
 import { anomalyNames } from "../../../src/check/isolation/anomaly.ts"
-import { type DependencyGraph, dependenciesOf, Kind } from "../../../src/check/isolation/dependencies.ts"
-import { ledgerOf } from "../../../src/check/isolation/version-order.ts"
-import { type Isolation, play, type Weakness } from "./store.ts"
+import { type DependencyGraph, dependenciesOf, EdgeKind } from "../../../src/check/isolation/dependencies.ts"
+import { versionOrdersOf } from "../../../src/check/isolation/version-order.ts"
+import { type Isolation, simulate, type Weakness } from "./store.ts"
 
-type Name = keyof typeof Kind
+type Name = keyof typeof EdgeKind
 
 /** The dependencies between transactions, without relays. */
 const directOf = (graph: DependencyGraph): readonly { from: number; to: number; kind: Name }[] => {
@@ -18,7 +18,7 @@ const directOf = (graph: DependencyGraph): readonly { from: number; to: number; 
   return Array.from({ length: graph.transactions }, (_, from) =>
     Array.from(graph.targets.slice(graph.starts[from], graph.starts[from + 1])).flatMap((target, nth) => {
       const bit = graph.kinds[(graph.starts[from] as number) + nth]
-      const kind = (Object.keys(Kind) as Name[]).find((name) => Kind[name] === bit) as Name
+      const kind = (Object.keys(EdgeKind) as Name[]).find((name) => EdgeKind[name] === bit) as Name
       return behind(target).map((to) => ({ from, to, kind }))
     }),
   ).flat()
@@ -37,7 +37,7 @@ const nameOf = (kinds: readonly Name[]): AnomalyName | undefined => {
 
 /** The length of the shortest cycle of each kind. */
 const shortestOf = (history: TransactionHistory): ReadonlyMap<AnomalyName, number> => {
-  const edges = directOf(dependenciesOf(ledgerOf(history))).filter(({ kind }) => kind !== "update")
+  const edges = directOf(dependenciesOf(versionOrdersOf(history))).filter(({ kind }) => kind !== "update")
   const shortest = new Map<AnomalyName, number>()
   const extend = (path: readonly number[], kinds: readonly Name[]): void => {
     for (const { from, to, kind } of edges) {
@@ -62,7 +62,7 @@ const histories = fc
     clients: fc.integer({ min: 2, max: 4 }),
     keys: fc.integer({ min: 1, max: 3 }),
   })
-  .map(play)
+  .map(simulate)
 
 const cyclesOf = (history: TransactionHistory): readonly Cycle[] =>
   checkTransactions(history).anomalies.filter((anomaly): anomaly is Cycle => "steps" in anomaly)

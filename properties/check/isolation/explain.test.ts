@@ -7,10 +7,10 @@ import {
   isolationLevels,
   type TransactionHistory,
 } from "#check"
-import { type Isolation, play, type Weakness, weaknesses } from "./store.ts"
+import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 import { atOnce, inTurn } from "./story.ts"
 
-const told = (history: TransactionHistory, level: IsolationLevel): string =>
+const explain = (history: TransactionHistory, level: IsolationLevel): string =>
   explainTransactions(history, checkTransactions(history, { level })).join("\n")
 
 const names = [
@@ -38,7 +38,7 @@ const renamed = (history: TransactionHistory, name: string): TransactionHistory 
 
 describe("an explanation", () => {
   it("tells what is wrong as a chain that ends in a contradiction, and what is left", () => {
-    expect(told(inTurn(["a:ok:ax1", "b:ok:ax2", "c:ok:rx1", "d:ok:rx12"]), "strict-serializable")).toBe(`\
+    expect(explain(inTurn(["a:ok:ax1", "b:ok:ax2", "c:ok:rx1", "d:ok:rx12"]), "strict-serializable")).toBe(`\
  NOT STRICT-SERIALIZABLE   G-single-realtime: read skew, against real time
    2 of 4 transactions are enough
 
@@ -55,7 +55,7 @@ describe("an explanation", () => {
   })
 
   it("tells why a level holds, and what does not hold besides", () => {
-    expect(told(atOnce(["a:ok:ax1ry", "b:ok:ay1rx"]), "snapshot-isolation")).toBe(`\
+    expect(explain(atOnce(["a:ok:ax1ry", "b:ok:ay1rx"]), "snapshot-isolation")).toBe(`\
  SNAPSHOT-ISOLATION   2 transactions
 
    In an order of begins and commits that was found and played, 2 transactions
@@ -64,20 +64,20 @@ describe("an explanation", () => {
    ruled out   repeatable-read, and all stronger
    holds       strong-snapshot-isolation, and all weaker
    found       1 G2`)
-    expect(told(inTurn(["a:ok:ax1", "b:info:ax2", "c:ok:rx1"]), "serializable")).toBe(`\
+    expect(explain(inTurn(["a:ok:ax1", "b:info:ax2", "c:ok:rx1"]), "serializable")).toBe(`\
  SERIALIZABLE   3 transactions
 
    One after the other, in an order that was found and played, 2 transactions
    read what they did read.
 
    holds       strict-serializable, and all weaker`)
-    expect(told(inTurn(["a:ok:ax1ax2", "b:ok:rx1"]), "read-uncommitted")).toContain(
+    expect(explain(inTurn(["a:ok:ax1ax2", "b:ok:rx1"]), "read-uncommitted")).toContain(
       "\n   Nothing that read-uncommitted forbids shows in what was read.\n",
     )
   })
 
   it("says what is missing where nobody can say", () => {
-    expect(told(inTurn(["a:ok:ax1"]), "serializable")).toBe(`\
+    expect(explain(inTurn(["a:ok:ax1"]), "serializable")).toBe(`\
  SERIALIZABLE?   nobody can say, of 1 transaction
 
    Unknown: no transaction read what another appended, or missed it.
@@ -214,7 +214,7 @@ describe("an explanation", () => {
   it("leaves out the middle of a long cycle", () => {
     const letters = Array.from({ length: 26 }, (_, nth) => String.fromCharCode(97 + nth))
     const texts = letters.map((key, nth) => `p${nth}:ok:a${key}1r${letters[(nth + 1) % 26]}`)
-    const lines = told(atOnce(texts), "serializable").split("\n")
+    const lines = explain(atOnce(texts), "serializable").split("\n")
     expect(lines).toContain("        7  And so on, 19 steps more.")
     expect(lines).toContain("        8  T26 read a without T1's append of 1. So T26 < T1.")
     expect(lines.filter((line) => / = t\d+ of /.test(line))).toHaveLength(8)
@@ -233,7 +233,7 @@ describe("an explanation", () => {
         return { ...writer(40 + nth), input: value, outcome: { _tag: "ok", value } as const }
       }),
     ]
-    expect(told(history, "read-uncommitted")).toContain("1  T1 read x = … 19 99 21 … 39.")
+    expect(explain(history, "read-uncommitted")).toContain("1  T1 read x = … 19 99 21 … 39.")
   })
 
   it("has at most 30 lines of at most 80 columns, says the same of the same, and shows nothing that a terminal obeys", {
@@ -252,7 +252,7 @@ describe("an explanation", () => {
         fc.constantFrom(...isolationLevels),
         fc.constantFrom(...names),
         (setting, level, name) => {
-          const history = renamed(play(setting), name)
+          const history = renamed(simulate(setting), name)
           const result = checkTransactions(history, { level })
           const lines = explainTransactions(history, result)
           expect(lines.length).toBeLessThanOrEqual(30)

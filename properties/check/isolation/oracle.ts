@@ -11,7 +11,7 @@ export const permutations = <A>(list: readonly A[]): readonly (readonly A[])[] =
 
 type Lists = Readonly<Record<string, readonly (number | string)[]>>
 
-export interface Demand {
+export interface Requirements {
   /** Each transaction commits before another begins. */
   readonly serial: boolean
   readonly sessions: boolean
@@ -19,7 +19,7 @@ export interface Demand {
 }
 
 /** What a transaction leaves of a snapshot, or nothing if it read something else. */
-const play = ({ input, outcome }: RecordedTransaction, snapshot: Lists): Lists | undefined => {
+const applyTransaction = ({ input, outcome }: RecordedTransaction, snapshot: Lists): Lists | undefined => {
   let lists = snapshot
   for (const step of outcome._tag === "ok" ? outcome.value : input) {
     const list = lists[step.key] ?? []
@@ -30,7 +30,7 @@ const play = ({ input, outcome }: RecordedTransaction, snapshot: Lists): Lists |
 }
 
 /** Whether some order explains the answers. */
-export const explains = (history: TransactionHistory, { serial, sessions, realtime }: Demand): boolean => {
+export const explains = (history: TransactionHistory, { serial, sessions, realtime }: Requirements): boolean => {
   const all = history.filter(({ outcome }) => outcome._tag !== "refused")
   const precedes = (a: RecordedTransaction, b: RecordedTransaction): boolean =>
     a.outcome._tag === "ok" &&
@@ -54,7 +54,7 @@ export const explains = (history: TransactionHistory, { serial, sessions, realti
     for (const [nth, transaction] of waiting.entries()) {
       const earlier = [...waiting, ...underWay.map((begun) => begun.transaction)]
       if (earlier.some((other) => other !== transaction && precedes(other, transaction))) continue
-      const result = play(transaction, lists)
+      const result = applyTransaction(transaction, lists)
       if (result === undefined) continue
       if (search(waiting.toSpliced(nth, 1), [...underWay, { transaction, result, since: lists }], lists)) return true
     }

@@ -58,7 +58,7 @@ type Ended = "ok" | "refused" | "unknown"
 const endings = { ok, refused: () => refused("aborted"), unknown: () => unknown("timed out") }
 
 /** Transactions one after the other, or all at once: `r x 1` read 1 of x, `r x` nil, `w x 2` wrote. */
-const told = (isConcurrent: boolean, ...texts: readonly (readonly [steps: string, ended?: Ended])[]) =>
+const buildHistory = (isConcurrent: boolean, ...texts: readonly (readonly [steps: string, ended?: Ended])[]) =>
   texts.map(([text, ended = "ok"], nth): RecordedRegisterTransaction => {
     const steps = text.split(", ").map((step): RegisterStep => {
       const [f, key = "", value] = step.split(" ")
@@ -78,24 +78,24 @@ const told = (isConcurrent: boolean, ...texts: readonly (readonly [steps: string
 describe("an anomaly", () => {
   it.each<readonly [name: string, weakest: IsolationLevel, operations: string, history: RecordedRegisterTransaction[]]>(
     [
-      ["garbage-read", "read-uncommitted", "1", told(true, ["r x 7"])],
-      ["garbage-read", "read-uncommitted", "1 2", told(false, ["r x 7"], ["w x 7", "refused"])],
-      ["G1a", "read-committed", "2 1", told(true, ["w x 7", "refused"], ["r x 7"])],
-      ["G1b", "read-committed", "2 1", told(true, ["w x 7, w x 8"], ["r x 7"])],
-      ["internal", "read-atomic", "1", told(true, ["w x 7, r x"])],
-      ["future-read", "read-committed", "1", told(true, ["r x 7, w x 7"])],
-      ["G1c", "read-committed", "1 2", told(true, ["w x 1, r y 2"], ["w y 2, r x 1"])],
-      ["lost-update", "cursor-stability", "1 2 3", told(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"])],
-      ["lost-update", "cursor-stability", "1 2", told(true, ["r x, w x 2"], ["r x, w x 3"])],
-      ["G-single", "snapshot-isolation", "1 2", told(true, ["w x 1, w y 1"], ["r x 1, r y"])],
-      ["G2", "serializable", "1 2", told(true, ["r x, w y 1"], ["r y, w x 1"])],
+      ["garbage-read", "read-uncommitted", "1", buildHistory(true, ["r x 7"])],
+      ["garbage-read", "read-uncommitted", "1 2", buildHistory(false, ["r x 7"], ["w x 7", "refused"])],
+      ["G1a", "read-committed", "2 1", buildHistory(true, ["w x 7", "refused"], ["r x 7"])],
+      ["G1b", "read-committed", "2 1", buildHistory(true, ["w x 7, w x 8"], ["r x 7"])],
+      ["internal", "read-atomic", "1", buildHistory(true, ["w x 7, r x"])],
+      ["future-read", "read-committed", "1", buildHistory(true, ["r x 7, w x 7"])],
+      ["G1c", "read-committed", "1 2", buildHistory(true, ["w x 1, r y 2"], ["w y 2, r x 1"])],
+      ["lost-update", "cursor-stability", "1 2 3", buildHistory(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"])],
+      ["lost-update", "cursor-stability", "1 2", buildHistory(true, ["r x, w x 2"], ["r x, w x 3"])],
+      ["G-single", "snapshot-isolation", "1 2", buildHistory(true, ["w x 1, w y 1"], ["r x 1, r y"])],
+      ["G2", "serializable", "1 2", buildHistory(true, ["r x, w y 1"], ["r y, w x 1"])],
       [
         "G-nonadjacent",
         "snapshot-isolation",
         "1 2 3 4",
-        told(true, ["w x 1"], ["w y 1"], ["r x 1, r y"], ["r x, r y 1"]),
+        buildHistory(true, ["w x 1"], ["w y 1"], ["r x 1, r y"], ["r x, r y 1"]),
       ],
-      ["G-single-realtime", "strong-snapshot-isolation", "1 2", told(false, ["w x 1"], ["r x"])],
+      ["G-single-realtime", "strong-snapshot-isolation", "1 2", buildHistory(false, ["w x 1"], ["r x"])],
     ],
   )("%s is none at %s, as %s show", (name, weakest, operations, history) => {
     const { verdict, violations, ladder } = checkRegisterTransactions(history)
@@ -105,7 +105,7 @@ describe("an anomaly", () => {
   })
 
   it("is told in steps", () => {
-    const history = told(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"], ["w y 1"])
+    const history = buildHistory(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"], ["w y 1"])
     expect(explainRegisterTransactions(history, checkRegisterTransactions(history))).toEqual([
       " NOT STRICT-SERIALIZABLE   lost-update: two read one version, and both wrote",
       "                           over it",
@@ -128,12 +128,12 @@ describe("an anomaly", () => {
 })
 
 it("a transaction of unknown outcome counts if somebody read what it wrote", () => {
-  const judged = (...texts: Parameters<typeof told>[1][]) => checkRegisterTransactions(told(false, ...texts)).verdict
+  const judged = (...texts: Parameters<typeof buildHistory>[1][]) => checkRegisterTransactions(buildHistory(false, ...texts)).verdict
   expect(judged(["w x 1", "unknown"], ["r x"], ["r x 1"])).toBe("holds")
   expect(judged(["w x 1", "unknown"], ["r x 1"], ["r x"])).toBe("violated")
 })
 
 it("what was written twice may have been written by either", () => {
-  const twice = told(false, ["w x 1"], ["w x 2"], ["w x 1"], ["r x 1"])
+  const twice = buildHistory(false, ["w x 1"], ["w x 2"], ["w x 1"], ["r x 1"])
   expect(checkRegisterTransactions(twice)).toMatchObject({ verdict: "unknown" })
 })

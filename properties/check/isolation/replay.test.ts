@@ -2,9 +2,9 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { checkTransactions, type TransactionHistory } from "#check"
-import { plays } from "../../../src/check/isolation/replay.ts"
+import { isValidWitness } from "../../../src/check/isolation/replay.ts"
 import { explains } from "./oracle.ts"
-import { type Isolation, play } from "./store.ts"
+import { type Isolation, simulate } from "./store.ts"
 
 const loosely = { sessions: false, realtime: false }
 const strictly = { sessions: true, realtime: true }
@@ -18,9 +18,9 @@ const histories = fc
     clients: fc.integer({ min: 1, max: 3 }),
     keys: fc.integer({ min: 1, max: 2 }),
   })
-  .map(play)
+  .map(simulate)
 
-type Event = Parameters<typeof plays>[1][number]
+type Event = Parameters<typeof isValidWitness>[1][number]
 
 /** Every order of the begins and commits of some transactions. */
 const ordersOf = (waiting: readonly string[], begun: readonly string[] = []): readonly (readonly Event[])[] =>
@@ -54,8 +54,8 @@ describe("a witness", () => {
           const told = history.filter(({ outcome }) => outcome._tag !== "unknown")
           const orders = ordersOf(told.filter(({ outcome }) => outcome._tag === "ok").map(({ id }) => id))
           for (const keeps of [loosely, { sessions: true, realtime: false }, strictly]) {
-            const inSnapshots = orders.some((events) => plays(told, events, keeps))
-            const inTurn = orders.some((events) => isSerial(events) && plays(told, events, keeps))
+            const inSnapshots = orders.some((events) => isValidWitness(told, events, keeps))
+            const inTurn = orders.some((events) => isSerial(events) && isValidWitness(told, events, keeps))
             expect([inSnapshots, inTurn]).toEqual([
               explains(told, { serial: false, ...keeps }),
               explains(told, { serial: true, ...keeps }),
@@ -73,24 +73,24 @@ describe("a witness", () => {
   it("has all that was answered, once, nothing that was refused, and no end before its beginning", () => {
     const setting = { isolation: "serializable", weaknesses: [], transactions: 12, clients: 3, keys: 2 } as const
     for (let seed = 0; seed < 20; seed++) {
-      const history = play({ ...setting, seed })
+      const history = simulate({ ...setting, seed })
       const events = witnessOf(history)
       const [first] = history.filter(({ outcome }) => outcome._tag === "ok")
       const [aborted] = history.filter(({ outcome }) => outcome._tag === "refused")
-      expect(plays(history, events, strictly)).toBe(true)
+      expect(isValidWitness(history, events, strictly)).toBe(true)
       expect(
-        plays(
+        isValidWitness(
           history,
           events.filter(({ id }) => id !== first?.id),
           strictly,
         ),
       ).toBe(false)
-      expect(plays(history, [...events, ...events], loosely)).toBe(false)
-      expect(plays(history, events.toReversed(), loosely)).toBe(false)
-      expect(plays(history, [...events, { event: "begin", id: "nobody" }], loosely)).toBe(false)
+      expect(isValidWitness(history, [...events, ...events], loosely)).toBe(false)
+      expect(isValidWitness(history, events.toReversed(), loosely)).toBe(false)
+      expect(isValidWitness(history, [...events, { event: "begin", id: "nobody" }], loosely)).toBe(false)
       if (aborted === undefined) continue
       const { id } = aborted
-      expect(plays(history, [...events, { event: "begin", id }, { event: "commit", id }], loosely)).toBe(false)
+      expect(isValidWitness(history, [...events, { event: "begin", id }, { event: "commit", id }], loosely)).toBe(false)
     }
   })
 })

@@ -51,7 +51,7 @@ interface Run {
 /** Every so many chances a planted weakness shows. */
 const rarely = 4
 
-export const play = ({ seed, isolation, weaknesses, transactions, clients, keys }: Setting): TransactionHistory => {
+export const simulate = ({ seed, isolation, weaknesses, transactions, clients, keys }: Setting): TransactionHistory => {
   let draws = 0
   const stream = hashText(isolation)
   const pick = (bound: number): number => below(draw(seed, stream, draws++), bound)

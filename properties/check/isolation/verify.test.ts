@@ -6,11 +6,11 @@ import {
   type Cycle,
   checkTransactions,
   type Dependency,
-  type Observed,
+  type DirectAnomaly,
   type TransactionHistory,
 } from "#check"
 import { verifier } from "../../../src/check/isolation/verify.ts"
-import { type Isolation, play, type Weakness, weaknesses } from "./store.ts"
+import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 import { inTurn, recorded } from "./story.ts"
 
 const histories = fc
@@ -22,10 +22,10 @@ const histories = fc
     clients: fc.integer({ min: 2, max: 4 }),
     keys: fc.integer({ min: 1, max: 3 }),
   })
-  .map(play)
+  .map(simulate)
 
 /** Whether evidence is let through; that it names nobody is as good as no. */
-const isBelieved = (history: TransactionHistory, anomaly: Anomaly): boolean => {
+const isVerified = (history: TransactionHistory, anomaly: Anomaly): boolean => {
   try {
     return verifier(history)(anomaly)
   } catch {
@@ -65,7 +65,7 @@ const cyclesLike = (cycle: Cycle): readonly Cycle[] => [
   ),
 ]
 
-const observedLike = (anomaly: Observed): readonly Observed[] => {
+const observedLike = (anomaly: DirectAnomaly): readonly DirectAnomaly[] => {
   const elsewhere = { ...anomaly, key: "elsewhere" }
   const others = anomaly.operations.length > 1 ? [{ ...anomaly, operations: [...anomaly.operations].reverse() }] : []
   switch (anomaly.name) {
@@ -98,9 +98,9 @@ describe("evidence", () => {
       fc.property(histories, (history) => {
         for (const anomaly of checkTransactions(history).anomalies) {
           names.add(anomaly.name)
-          expect(isBelieved(history, anomaly)).toBe(true)
+          expect(isVerified(history, anomaly)).toBe(true)
           for (const other of "steps" in anomaly ? cyclesLike(anomaly) : observedLike(anomaly)) {
-            expect([other, isBelieved(history, other)]).toEqual([other, false])
+            expect([other, isVerified(history, other)]).toEqual([other, false])
           }
         }
       }),
@@ -109,7 +109,7 @@ describe("evidence", () => {
     expect(names.size).toBeGreaterThan(12)
   })
 
-  const isBelievedOf = (texts: readonly string[], anomaly: Anomaly) => isBelieved(inTurn(texts), anomaly)
+  const isBelievedOf = (texts: readonly string[], anomaly: Anomaly) => isVerified(inTurn(texts), anomaly)
 
   it("of a cycle is not believed of what need not have happened", () => {
     const cycle: Cycle = {
@@ -160,8 +160,8 @@ describe("evidence", () => {
   })
 
   it("of what was observed is believed where the operations did just that, and nowhere else", () => {
-    const observed = (texts: readonly string[], anomaly: Omit<Observed, "key">) =>
-      isBelievedOf(texts, { ...anomaly, key: "x" } as Observed)
+    const observed = (texts: readonly string[], anomaly: Omit<DirectAnomaly, "key">) =>
+      isBelievedOf(texts, { ...anomaly, key: "x" } as DirectAnomaly)
     const aborted = { name: "G1a", operations: ["t1", "t0"], element: 1 } as const
     expect(observed(["0:fail:ax1", "1:ok:rx1"], aborted)).toBe(true)
     expect(observed(["0:ok:ax1", "1:ok:rx1"], aborted)).toBe(false)
@@ -215,7 +215,7 @@ describe("evidence", () => {
   it("of time needs the one to have returned before the other was called", () => {
     const [first, second] = inTurn(["0:ok:ax1", "1:ok:rx"])
     const stale = (returnedAt: number, name: "process" | "realtime", process = "1") =>
-      isBelieved([{ ...first, returnedAt, process }, second] as TransactionHistory, {
+      isVerified([{ ...first, returnedAt, process }, second] as TransactionHistory, {
         name: `G-single-${name}`,
         steps: [
           { kind: name, from: "t0", to: "t1" },
@@ -238,7 +238,7 @@ describe("evidence", () => {
       ],
       operations: ["t0", "t1"],
     }
-    expect(isBelieved([other, one] as TransactionHistory, turned)).toBe(true)
-    expect(isBelieved([one, other] as TransactionHistory, turned)).toBe(false)
+    expect(isVerified([other, one] as TransactionHistory, turned)).toBe(true)
+    expect(isVerified([one, other] as TransactionHistory, turned)).toBe(false)
   })
 })

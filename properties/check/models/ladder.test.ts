@@ -3,7 +3,7 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type AccessHistory, explainLadder, type LadderOptions, ladder, type RungName, rungNames } from "#check"
+import { type AccessHistory, explainLadder, type HierarchyOptions, ladder, type RungName, rungNames } from "#check"
 import { findings, implied } from "../../../src/check/models/hierarchy.ts"
 import { accesses, histories, replicatedHistories } from "./histories.ts"
 
@@ -15,7 +15,7 @@ const drawn = fc.oneof(
   replicatedHistories({ operations: 14, processes: 4, keys: 2 }),
 )
 
-const verdictOf = (name: RungName, history: AccessHistory, options: LadderOptions = {}) =>
+const verdictOf = (name: RungName, history: AccessHistory, options: HierarchyOptions = {}) =>
   ladder(history, options).rungs.find((rung) => rung.name === name)?.verdict
 
 describe("the rungs", () => {
@@ -105,10 +105,10 @@ describe("the ladder for people", () => {
   })
 
   it("tells times as it is told to", () => {
-    const sayInstant = (instant: number) => `line ${instant}`
-    const saySpan = (span: number) => `${span} lines`
-    const told = ladder(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, sayInstant, saySpan })
-    const lines = explainLadder(told, saySpan)
+    const formatTime = (instant: number) => `line ${instant}`
+    const formatDuration = (span: number) => `${span} lines`
+    const told = ladder(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, formatTime, formatDuration })
+    const lines = explainLadder(told, formatDuration)
     expect(lines).toContain("monotonic reads ? · read your writes ? · bounded staleness ✗ (5 lines)")
     expect(lines).toContain(" 1  p wrote x=1 (w1), from line 0 to line 5.")
     expect(told.rungs.at(-1)?.because).toEqual([

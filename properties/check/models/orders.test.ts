@@ -41,7 +41,7 @@ const orderOfVersions = (placed: Iterable<Placed>): VersionOrder => {
   return (key, value) => ranks.get(key)?.get(value)
 }
 
-const stage: JudgeContext = { name: (node) => `p${node}`, core: [], parameters: {}, now: () => 0, operation: () => "" }
+const context: JudgeContext = { name: (node) => `p${node}`, core: [], parameters: {}, now: () => 0, operation: () => "" }
 
 /** Whether a judge that is told these observations, one call each, finds a violation. */
 const isViolated = (
@@ -84,7 +84,7 @@ describe("the order of a log", () => {
           [readYourWrites(observe), checkReadYourWrites],
           [monotonicReads(observe), checkMonotonicReads],
         ] as const) {
-          const judge = invariant.judge(stage)
+          const judge = invariant.judge(context)
           const expected = isViolated(judge, told)
           const { verdict, exercised } = check(history, { order })
           expect(verdict === "violated").toBe(expected)

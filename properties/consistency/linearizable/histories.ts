@@ -230,7 +230,7 @@ export const unorderedQueues = anyOrder(queues)
 export const uniqueUnorderedQueues = anyOrder(uniqueQueues)
 
 /** What happens to an operation. */
-interface Fate {
+interface OperationPlan {
   readonly process: number
   /**
    * From the process's last return to the call, from there to the return, and to the effect if that is before the
@@ -256,7 +256,7 @@ export interface Shape {
   readonly lies?: number
 }
 
-const fates = (shape: Shape): fc.Arbitrary<readonly Fate[]> => {
+const plans = (shape: Shape): fc.Arbitrary<readonly OperationPlan[]> => {
   const { operations, least = 0, processes, takes = 5, unanswered = 5, lies = 3 } = shape
   const end = fc.record({ unanswered: fc.nat(unanswered - 1), lied: fc.nat(lies - 1), other: fc.nat(19) })
   return fc.array(
@@ -266,7 +266,7 @@ const fates = (shape: Shape): fc.Arbitrary<readonly Fate[]> => {
       takes: fc.nat(takes),
       effect: fc.nat(takes),
       pick: fc.nat(255),
-      end: end.map(({ unanswered, lied, other }): Fate["end"] => {
+      end: end.map(({ unanswered, lied, other }): OperationPlan["end"] => {
         if (other === 19) return "refused"
         if (unanswered === 1) return other % 2 === 0 ? "effective" : "lost"
         return lied === 1 ? "lied" : "answered"
@@ -276,9 +276,9 @@ const fates = (shape: Shape): fc.Arbitrary<readonly Fate[]> => {
   )
 }
 
-const happened = <Input extends { readonly _tag: string }>(
+const simulate = <Input extends { readonly _tag: string }>(
   toy: Toy<Input>,
-  plan: readonly Fate[],
+  plan: readonly OperationPlan[],
 ): History<Input, unknown> => {
   const clocks = new Map<number, number>()
   const planned = plan.map((fate, nth) => {
@@ -310,7 +310,7 @@ const happened = <Input extends { readonly _tag: string }>(
     .sort((a, b) => a.calledAt - b.calledAt)
 }
 
-const outcomeOf = (end: Fate["end"], value: unknown): Outcome => {
+const outcomeOf = (end: OperationPlan["end"], value: unknown): Outcome => {
   if (end === "refused" || value === refusal) return { _tag: "refused", reason: "busy" }
   return end === "answered" || end === "lied" ? { _tag: "ok", value } : { _tag: "unknown", reason: "timed out" }
 }
@@ -318,4 +318,4 @@ const outcomeOf = (end: Fate["end"], value: unknown): Outcome => {
 export const histories = <Input extends { readonly _tag: string }>(
   toy: Toy<Input>,
   shape: Shape,
-): fc.Arbitrary<History<Input, unknown>> => fates(shape).map((plan) => happened(toy, plan))
+): fc.Arbitrary<History<Input, unknown>> => plans(shape).map((plan) => simulate(toy, plan))

@@ -9,7 +9,7 @@ import { type ListAppendInput, listAppend } from "../../../src/consistency/linea
 import { type MutexInput, mutex } from "../../../src/consistency/linearizable/models/mutex.ts"
 import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
 import { register } from "../../../src/consistency/linearizable/models/register.ts"
-import { told } from "./told.ts"
+import { buildHistory } from "./told.ts"
 
 /** In a state, an operation with an answer (or without) leads to a state, or nowhere. */
 type Line<State, Input> = readonly [state: State, input: Input, answer: Outcome, after: State | "illegal"]
@@ -19,7 +19,7 @@ const lost = unknown("timed out")
 const check = <State, Input>(model: Model<State, Input, unknown>, table: readonly Line<State, Input>[]): void => {
   for (const [state, input, answer, after] of table) {
     const line = `${JSON.stringify(state)} ${model.say(input, answer)}`
-    const reached = answer._tag === "ok" ? model.step(state, input, answer.value) : model.unseen(state, input)
+    const reached = answer._tag === "ok" ? model.step(state, input, answer.value) : model.stepUnknown(state, input)
     expect([line, reached]).toEqual([line, after === "illegal" ? illegal : after])
   }
 }
@@ -113,7 +113,7 @@ describe("the model of", () => {
   })
 
   it("several objects judges each by itself", () => {
-    const history = told<CasRegisterInput>([
+    const history = buildHistory<CasRegisterInput>([
       ["a", { _tag: "write", key: "x", value: 1 }, 0, 10],
       ["b", { _tag: "read", key: "y" }, 11, 20, 1],
       ["c", { _tag: "read", key: "x" }, 12, 20, 1],
@@ -135,12 +135,12 @@ describe("a model of one's own", () => {
     name: "counter",
     initial: { sum: 0 },
     step: ({ sum }, more, answer) => (answer === sum + more ? { sum: answer } : illegal),
-    unseen: ({ sum }, more) => ({ sum: sum + more }),
+    stepUnknown: ({ sum }, more) => ({ sum: sum + more }),
     say: (more, outcome) => `add ${more} → ${outcome._tag === "ok" ? outcome.value : "?"}`,
   }
 
   it("needs no more than its steps", () => {
-    const history = told<number>([
+    const history = buildHistory<number>([
       ["a", 1, 0, 10, 3],
       ["b", 2, 5, 15, 2],
       ["c", 5, 12],
@@ -162,10 +162,10 @@ describe("a model of one's own", () => {
       initial: new Map(),
       step: (state, item, answer) =>
         (state.get(item) ?? 0) + 1 === answer ? new Map(state).set(item, answer) : illegal,
-      unseen: (state, item) => new Map(state).set(item, (state.get(item) ?? 0) + 1),
+      stepUnknown: (state, item) => new Map(state).set(item, (state.get(item) ?? 0) + 1),
       say: (item) => `add ${item}`,
     }
-    const history = told<string>([
+    const history = buildHistory<string>([
       ["a", "x", 0, 10, 1],
       ["b", "x", 5, 15, 2],
     ]) as never

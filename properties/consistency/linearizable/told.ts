@@ -7,7 +7,7 @@ import type { CasRegisterInput } from "../../../src/consistency/linearizable/mod
  * Who asked for what from when to when, and the answer; `refused` instead of the return, and without one never
  * answered.
  */
-export type Told<Input> = readonly [
+export type OperationSpec<Input> = readonly [
   who: string,
   input: Input,
   calledAt: number,
@@ -15,7 +15,7 @@ export type Told<Input> = readonly [
   answer?: unknown,
 ]
 
-export const told = <Input>(operations: readonly Told<Input>[]): History<Input> =>
+export const buildHistory = <Input>(operations: readonly OperationSpec<Input>[]): History<Input> =>
   operations
     .map(([process, input, calledAt, returnedAt, answer = null], nth): Recorded<Input> => {
       const common = { id: `${process}${nth}`, process, calledAt, input }
@@ -27,14 +27,14 @@ export const told = <Input>(operations: readonly Told<Input>[]): History<Input> 
     })
     .sort((a, b) => a.calledAt - b.calledAt)
 
-export const times = <Input>(count: number, one: (i: number) => Told<Input>): Told<Input>[] =>
+export const times = <Input>(count: number, one: (i: number) => OperationSpec<Input>): OperationSpec<Input>[] =>
   Array.from({ length: count }, (_, i) => one(i))
 
 /**
  * Forty times cas from one of eight values to another, all open at once: whether they follow each other in some order
  * is hard to see.
  */
-export const hard = (key: string): readonly Told<CasRegisterInput>[] =>
+export const hardCasHistory = (key: string): readonly OperationSpec<CasRegisterInput>[] =>
   times(40, (i) => [
     `p${i}`,
     { _tag: "cas", key, expected: below(draw(1, 1, i), 8), value: below(draw(1, 2, i), 8) },

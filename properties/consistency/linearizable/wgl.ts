@@ -42,7 +42,7 @@ export const isLinearizable = <State, Input, Output>(
     if (event === undefined || (!event.isCall && !isAnswered(history, event.operation))) return true
     if (event.isCall) {
       const { input, outcome } = history[event.operation] as History<Input, Output>[number]
-      const after = outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.unseen(state, input)
+      const after = outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
       if (after !== illegal) {
         const done = [...lifted, event.operation].sort((a, b) => a - b)
         const configuration = JSON.stringify([done, after])

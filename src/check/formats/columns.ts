@@ -2,14 +2,14 @@
 import type { Edn } from "./edn.ts"
 import { isList } from "./micros.ts"
 
-type Kind = typeof Float64Array | typeof Uint32Array | typeof Uint8Array
+type ArrayType = typeof Float64Array | typeof Uint32Array | typeof Uint8Array
 
 /** Numbers, each in as few bytes as its kind takes. */
-export class Numbers {
-  readonly #kind: Kind
-  #numbers: InstanceType<Kind>
+export class NumberColumn {
+  readonly #kind: ArrayType
+  #numbers: InstanceType<ArrayType>
 
-  constructor(kind: Kind) {
+  constructor(kind: ArrayType) {
     this.#kind = kind
     this.#numbers = new kind(256)
   }
@@ -29,44 +29,44 @@ export class Numbers {
 }
 
 /** So many things are in a block, as a power of two. */
-const bits = 16
-const size = 2 ** bits
+const blockBits = 16
+const blockSize = 2 ** blockBits
 
 /** Anything, in blocks: one list of all would be copied each time it is full. */
 export class Column<A> {
   readonly #blocks: A[][] = [[]]
 
   set(place: number, value: A): void {
-    let block = this.#blocks[place >>> bits]
+    let block = this.#blocks[place >>> blockBits]
     if (block === undefined) {
-      block = new Array(size)
-      this.#blocks[place >>> bits] = block
+      block = new Array(blockSize)
+      this.#blocks[place >>> blockBits] = block
     }
-    block[place & (size - 1)] = value
+    block[place & (blockSize - 1)] = value
   }
 
   at(place: number): A | undefined {
-    return this.#blocks[place >>> bits]?.[place & (size - 1)]
+    return this.#blocks[place >>> blockBits]?.[place & (blockSize - 1)]
   }
 }
 
 /** In place of what would be second in a pair. */
-const alone = Symbol("alone")
+const notAPair = Symbol("alone")
 
 /** Values, which in many histories are pairs, `[key value]`: what is in them is kept, and a pair made where one is asked for. */
-export class Values {
+export class ValueColumn {
   readonly #first = new Column<Edn | undefined>()
-  readonly #second = new Column<Edn | typeof alone>()
+  readonly #second = new Column<Edn | typeof notAPair>()
 
   set(place: number, value: Edn | undefined): void {
     const isPair = isList(value) && value.length === 2
     this.#first.set(place, isPair ? value[0] : value)
-    this.#second.set(place, isPair ? (value[1] as Edn) : alone)
+    this.#second.set(place, isPair ? (value[1] as Edn) : notAPair)
   }
 
   at(place: number): Edn | undefined {
     const second = this.#second.at(place)
-    return second === undefined || second === alone ? this.#first.at(place) : [this.#first.at(place) ?? null, second]
+    return second === undefined || second === notAPair ? this.#first.at(place) : [this.#first.at(place) ?? null, second]
   }
 
   /** The first of a pair. */
@@ -77,6 +77,6 @@ export class Values {
   /** The second of a pair; undefined where there is none. */
   valueAt(place: number): Edn | undefined {
     const second = this.#second.at(place)
-    return second === alone ? undefined : second
+    return second === notAPair ? undefined : second
   }
 }

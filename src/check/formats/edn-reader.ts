@@ -17,7 +17,7 @@ export class Row {
 }
 
 /** A keyword whose value has a cell in a row. */
-class Wanted extends Word {
+class WantedKeyword extends Word {
   readonly cell: number
   constructor(text: string, cell: number) {
     super(text)
@@ -34,20 +34,20 @@ export interface Element {
 }
 
 /** Deeper than any history, and shallow enough for functions that call themselves. */
-const deepest = 500
+const maxDepth = 500
 
 /** So long a text is held at most for the sake of one element, in bytes. */
-const longest = 128 * 1024 * 1024
+const maxElementBytes = 128 * 1024 * 1024
 
 /** So many tokens are found without making a text of them, a power of two; each has at most so many bytes. */
-const remembered = 4096
-const longestRemembered = 64
+const tokenCacheSize = 4096
+const maxCachedTokenBytes = 64
 
 /** Thrown where a piece ends and more may follow. */
-const cutOff = Symbol("cut off")
+const needsMoreInput = Symbol("cut off")
 
 /** Where a text ends; no byte is this. */
-const ending = -1
+const endOfInput = -1
 
 // Characters by their codes.
 const lineFeed = 10
@@ -71,13 +71,13 @@ const brace = 123
 const closing = (opened: string): string => (opened === "[" ? "]" : opened === "(" ? ")" : "}")
 
 /** Of each byte, whether it is one of these characters. */
-const among = (chars: string): Uint8Array =>
+const byteTable = (chars: string): Uint8Array =>
   Uint8Array.from({ length: 256 }, (_, code) => (chars.includes(String.fromCharCode(code)) ? 1 : 0))
 
-const closes = among(")]}")
+const closes = byteTable(")]}")
 /** Whether a token ends before it, as it does before blanks and controls. */
-const isEnd = among(',";()[]{}').fill(1, 0, space + 1)
-const maySayNothing = among(";#^\xc2\xef").fill(1, 0, space)
+const isEnd = byteTable(',";()[]{}').fill(1, 0, space + 1)
+const mayStartIgnored = byteTable(";#^\xc2\xef").fill(1, 0, space)
 
 const neverClosed = (opened: string, line: number): Malformed =>
   new Malformed(
@@ -85,14 +85,14 @@ const neverClosed = (opened: string, line: number): Malformed =>
     `${quote(opened)} is never closed: the file is cut short, or ${quote(closing(opened))} is missing`,
   )
 
-const twice = (key: string, line: number): Malformed => new Malformed(line, `this map has the key ${quote(key)} twice`)
+const duplicateKey = (key: string, line: number): Malformed => new Malformed(line, `this map has the key ${quote(key)} twice`)
 
 const mapOf = (items: readonly Edn[], line: number): EdnMap => {
   const entries = new Map<string, Edn>()
   if (items.length % 2 === 1) throw new Malformed(line, "this map has a key without a value")
   for (let index = 0; index < items.length; index += 2) {
     const written = formatEdn(items[index] as Edn)
-    if (entries.has(written)) throw twice(written, line)
+    if (entries.has(written)) throw duplicateKey(written, line)
     entries.set(written, items[index + 1] as Edn)
   }
   return new EdnMap(entries)
@@ -122,9 +122,9 @@ export class EdnReader {
 
   /** @param wanted the keys of the maps that are elements, of which only the values for these are kept. */
   constructor(wanted: readonly string[] = []) {
-    for (const [cell, key] of wanted.entries()) this.#keywords.set(key, new Wanted(key, cell))
+    for (const [cell, key] of wanted.entries()) this.#keywords.set(key, new WantedKeyword(key, cell))
     // Without rows it is a single value, in which little recurs.
-    this.#recent = new Array(wanted.length === 0 ? 1 : remembered)
+    this.#recent = new Array(wanted.length === 0 ? 1 : tokenCacheSize)
     this.#forms = new Array(this.#recent.length)
     this.#latest = new Row(wanted.map(() => undefined))
   }
@@ -133,7 +133,7 @@ export class EdnReader {
   push(piece: Uint8Array): void {
     const left = this.#until - this.#at
     const length = left + piece.length
-    if (length > longest) throw new Malformed(this.#line, `something here has more than ${longest} characters`)
+    if (length > maxElementBytes) throw new Malformed(this.#line, `something here has more than ${maxElementBytes} characters`)
     if (length > this.#bytes.length) {
       const larger = new Uint8Array(2 * length)
       larger.set(this.#bytes.subarray(this.#at, this.#until))
@@ -158,10 +158,10 @@ export class EdnReader {
       const line = this.#line
       try {
         const code = this.#skip()
-        if (code === ending) return this.#end()
+        if (code === endOfInput) return this.#end()
         if (!this.#isAround(code)) return this.#element()
       } catch (error) {
-        if (error !== cutOff) throw error
+        if (error !== needsMoreInput) throw error
         this.#at = at
         this.#line = line
         this.#depth = 0
@@ -210,9 +210,9 @@ export class EdnReader {
       const key = this.#bytes[this.#at] === colon ? this.#known() : this.#form()
       if (this.#isClosed("{", line)) throw new Malformed(line, "this map has a key without a value")
       const value = this.#form()
-      const cell = key instanceof Wanted ? key.cell : -1
+      const cell = key instanceof WantedKeyword ? key.cell : -1
       if (cell === -1) continue
-      if (cells[cell] !== undefined) throw twice(formatEdn(key), line)
+      if (cells[cell] !== undefined) throw duplicateKey(formatEdn(key), line)
       cells[cell] = value
     }
     return this.#latest
@@ -240,7 +240,7 @@ export class EdnReader {
   }
 
   #open(length: number): void {
-    if (this.#depth === deepest) throw new Malformed(this.#line, `more than ${deepest} forms are nested here`)
+    if (this.#depth === maxDepth) throw new Malformed(this.#line, `more than ${maxDepth} forms are nested here`)
     this.#depth++
     this.#at += length
   }
@@ -248,13 +248,13 @@ export class EdnReader {
   /** Passes the bracket that closes a collection, if it is here. */
   #isClosed(opened: string, line: number): boolean {
     const code = this.#skip()
-    if (code !== ending && closes[code] === 0) return false
+    if (code !== endOfInput && closes[code] === 0) return false
     this.#close(code, opened, line)
     return true
   }
 
   #close(code: number, opened: string, line: number): void {
-    if (code === ending) throw neverClosed(opened, line)
+    if (code === endOfInput) throw neverClosed(opened, line)
     const right = closing(opened)
     if (code !== right.charCodeAt(0)) {
       throw new Malformed(
@@ -284,7 +284,7 @@ export class EdnReader {
     const line = this.#line
     this.#open(length)
     const code = this.#skip()
-    if (code === ending || closes[code] === 1) throw new Malformed(line, `nothing follows ${quote(prefix)}`)
+    if (code === endOfInput || closes[code] === 1) throw new Malformed(line, `nothing follows ${quote(prefix)}`)
     const form = this.#form()
     this.#depth--
     return form
@@ -343,7 +343,7 @@ export class EdnReader {
     }
     const token = this.#take(1)
     const form = token.startsWith(":") ? this.#keyword(token) : formOf(token, this.#line)
-    if (at - begin <= longestRemembered) {
+    if (at - begin <= maxCachedTokenBytes) {
       this.#recent[slot] = bytes.slice(begin, at)
       this.#forms[slot] = form
     }
@@ -371,7 +371,7 @@ export class EdnReader {
     const begin = this.#at
     let at = begin + whatever
     while (at < this.#until && isEnd[this.#bytes[at] as number] === 0) at++
-    if (at >= this.#until && !this.#isOver) throw cutOff
+    if (at >= this.#until && !this.#isOver) throw needsMoreInput
     this.#at = Math.min(at, this.#until)
     return textOf(this.#bytes.subarray(begin, this.#at), this.#line)
   }
@@ -395,7 +395,7 @@ export class EdnReader {
       }
     }
     if (this.#isOver) throw new Malformed(line, "a string begins here and never ends")
-    throw cutOff
+    throw needsMoreInput
   }
 
   /** The byte so many places from here. */
@@ -403,7 +403,7 @@ export class EdnReader {
     const at = this.#at + places
     if (at < this.#until) return this.#bytes[at]
     if (this.#isOver) return undefined
-    throw cutOff
+    throw needsMoreInput
   }
 
   /** Passes all that says nothing: blanks, commas, comments, metadata, and forms that are left out. Says what comes then. */
@@ -413,7 +413,7 @@ export class EdnReader {
       const code = bytes[at] as number
       if (code === space || code === comma) continue
       this.#at = at
-      if (maySayNothing[code] === 0) return code
+      if (mayStartIgnored[code] === 0) return code
       break
     }
     return this.#skipAll()
@@ -435,13 +435,13 @@ export class EdnReader {
       else if (code === 0xef && this.#peek(1) === 0xbb && this.#peek(2) === 0xbf) this.#at += 3
       else return code
     }
-    if (this.#isOver) return ending
-    throw cutOff
+    if (this.#isOver) return endOfInput
+    throw needsMoreInput
   }
 
   #comment(): void {
     const end = this.#bytes.subarray(0, this.#until).indexOf(lineFeed, this.#at)
-    if (end === -1 && !this.#isOver) throw cutOff
+    if (end === -1 && !this.#isOver) throw needsMoreInput
     this.#at = end === -1 ? this.#until : end
   }
 }

@@ -5,7 +5,7 @@
 import { Malformed, quote } from "./malformed.ts"
 
 /** Any field of anything; undefined where there is none. */
-const at = (json: unknown, ...names: readonly (string | number)[]): unknown =>
+const fieldAt = (json: unknown, ...names: readonly (string | number)[]): unknown =>
   names.reduce<unknown>(
     (inner, name) =>
       typeof inner === "object" && inner !== null ? (inner as Record<string, unknown>)[name] : undefined,
@@ -13,23 +13,23 @@ const at = (json: unknown, ...names: readonly (string | number)[]): unknown =>
   )
 
 const listAt = (json: unknown, ...names: readonly (string | number)[]): readonly unknown[] => {
-  const list = at(json, ...names)
+  const list = fieldAt(json, ...names)
   return Array.isArray(list) ? list : []
 }
 
-export const isEtcdRequest = (input: unknown): boolean => typeof at(input, "Type") === "string"
+export const isEtcdRequest = (input: unknown): boolean => typeof fieldAt(input, "Type") === "string"
 
 /** Long values are known by a hash. */
-const textOf = (holder: unknown): string => {
-  const hash = at(holder, "Value", "Hash")
-  return typeof hash === "number" && hash !== 0 ? `#${hash}` : String(at(holder, "Value", "Value") ?? "")
+const etcdValueOf = (holder: unknown): string => {
+  const hash = fieldAt(holder, "Value", "Hash")
+  return typeof hash === "number" && hash !== 0 ? `#${hash}` : String(fieldAt(holder, "Value", "Value") ?? "")
 }
 
 /** What the first of some keys holds; nothing where there is none. */
-const held = (keys: readonly unknown[]): string | null => (keys.length === 0 ? null : textOf(keys[0]))
+const firstValue = (keys: readonly unknown[]): string | null => (keys.length === 0 ? null : etcdValueOf(keys[0]))
 
 /** What a request does to one key. */
-export interface Access {
+export interface KeyAccess {
   readonly f: string
   readonly key: string
   readonly asked: string | null
@@ -38,10 +38,10 @@ export interface Access {
 }
 
 /** What a request does, or nothing where it is about no key, or about the past; throws `Malformed` where it is about several. */
-export const accessOf = (input: unknown, output: unknown, line: number): Access | undefined => {
-  const type = String(at(input, "Type"))
-  const isAnswered = (at(output, "Error") ?? "") === "" && at(output, "Persisted") !== true
-  const access = (f: string, key: unknown, asked: string | null, answer: string | null): Access => {
+export const etcdAccessOf = (input: unknown, output: unknown, line: number): KeyAccess | undefined => {
+  const type = String(fieldAt(input, "Type"))
+  const isAnswered = (fieldAt(output, "Error") ?? "") === "" && fieldAt(output, "Persisted") !== true
+  const access = (f: string, key: unknown, asked: string | null, answer: string | null): KeyAccess => {
     return { f, key: String(key), asked, answered: isAnswered ? answer : undefined }
   }
   const refuse = (what: string): never => {
@@ -49,25 +49,25 @@ export const accessOf = (input: unknown, output: unknown, line: number): Access 
   }
   if (type === "leaseGrant" || type === "defragment" || type === "compact") return undefined
   if (type === "range") {
-    if (at(input, "Range", "End")) return refuse("a range of keys")
-    if (at(input, "Range", "Revision")) return undefined
-    return access("read", at(input, "Range", "Start"), null, held(listAt(output, "Range", "KVs")))
+    if (fieldAt(input, "Range", "End")) return refuse("a range of keys")
+    if (fieldAt(input, "Range", "Revision")) return undefined
+    return access("read", fieldAt(input, "Range", "Start"), null, firstValue(listAt(output, "Range", "KVs")))
   }
   if (type !== "txn") return refuse(quote(type))
   const [step, ...more] = listAt(input, "Txn", "OperationsOnSuccess")
   if (listAt(input, "Txn", "Conditions").length > 0) return refuse("a transaction with conditions")
   if (more.length > 0) return refuse("a transaction of several steps")
-  if (at(step, "Put", "LeaseID")) return refuse("a key with a lease")
-  switch (at(step, "Type")) {
+  if (fieldAt(step, "Put", "LeaseID")) return refuse("a key with a lease")
+  switch (fieldAt(step, "Type")) {
     case "put-operation": {
-      const value = textOf(at(step, "Put"))
-      return access("write", at(step, "Put", "Key"), value, value)
+      const value = etcdValueOf(fieldAt(step, "Put"))
+      return access("write", fieldAt(step, "Put", "Key"), value, value)
     }
     case "delete-operation":
-      return access("write", at(step, "Delete", "Key"), null, null)
+      return access("write", fieldAt(step, "Delete", "Key"), null, null)
     case "range-operation":
-      if (at(step, "Range", "End")) return refuse("a range of keys")
-      return access("read", at(step, "Range", "Start"), null, held(listAt(output, "Txn", "Results", 0, "KVs")))
+      if (fieldAt(step, "Range", "End")) return refuse("a range of keys")
+      return access("read", fieldAt(step, "Range", "Start"), null, firstValue(listAt(output, "Txn", "Results", 0, "KVs")))
     default:
       return undefined
   }

@@ -6,11 +6,11 @@
 import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, EdnSet, formatEdn } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
-import { around, isList, isTransaction, microName } from "./micros.ts"
-import { everyOperation, has, type ModelChoice, type ModelName, modelNames } from "./models.ts"
+import { kafkaControlOperations, isList, isTransaction, microName } from "./micros.ts"
+import { everyOperation, hasOperation, type ModelChoice, type ModelName, modelNames } from "./models.ts"
 import type { Operation, Operations } from "./operations.ts"
 
-export interface Guess {
+export interface InferredModel {
   readonly choice: ModelChoice
   /** Other models that these may as well be operations of. */
   readonly others: readonly ModelChoice[]
@@ -32,10 +32,10 @@ export const microNames = (operations: Operations): ReadonlyMap<string, number> 
     }
     return true
   }
-  for (const { f, asked, answered, ended, line, endLine } of operations) {
-    if (around.includes(f ?? "")) continue
+  for (const { f, argument, result, ended, line, endLine } of operations) {
+    if (kafkaControlOperations.includes(f ?? "")) continue
     // What failed may say why in place of the value.
-    if (!areMicros(asked, line) || (ended === "ok" && !areMicros(answered, endLine))) return undefined
+    if (!areMicros(argument, line) || (ended === "ok" && !areMicros(result, endLine))) return undefined
   }
   return names.size > 0 ? names : undefined
 }
@@ -54,7 +54,7 @@ const ofTransactions = (operations: Operations): ModelName | undefined => {
 }
 
 /** What reads were answered with. */
-interface Answers {
+interface ReadResponses {
   /** The first collection that nobody had written as it is, so that no register held it. */
   readonly strange: { readonly form: Edn; readonly line: number } | undefined
   readonly areLists: boolean
@@ -65,21 +65,21 @@ interface Answers {
 const isCollection = (form: Edn | undefined): boolean =>
   Array.isArray(form) || form instanceof EdnSet || form instanceof EdnMap
 
-const answersOf = (operations: Operations): Answers => {
+const readResponsesOf = (operations: Operations): ReadResponses => {
   let written: Set<string> | undefined
   const isWritten = (form: Edn): boolean => {
     if (written === undefined) {
       written = new Set()
-      for (const { f, asked } of operations) {
-        if (f === "write" && isCollection(asked)) written.add(formatEdn(asked ?? null))
-        else if (f === "cas" && isList(asked)) for (const each of asked) written.add(formatEdn(each))
+      for (const { f, argument } of operations) {
+        if (f === "write" && isCollection(argument)) written.add(formatEdn(argument ?? null))
+        else if (f === "cas" && isList(argument)) for (const each of argument) written.add(formatEdn(each))
       }
     }
     return written.has(formatEdn(form))
   }
-  let strange: Answers["strange"]
+  let strange: ReadResponses["strange"]
   let [areLists, areMaps, areNumbers] = [true, true, true]
-  for (const { f, answered: form, ended, endLine } of operations) {
+  for (const { f, result: form, ended, endLine } of operations) {
     if (f !== "read" || ended !== "ok" || form == null) continue
     areLists &&= Array.isArray(form) || form instanceof EdnSet
     areMaps &&= form instanceof EdnMap
@@ -90,7 +90,7 @@ const answersOf = (operations: Operations): Answers => {
 }
 
 /** Whether answers like these are any that a model gives. */
-const gives = (model: ModelName, { strange, areLists, areMaps, areNumbers }: Answers): boolean => {
+const fitsResponses = (model: ModelName, { strange, areLists, areMaps, areNumbers }: ReadResponses): boolean => {
   switch (model) {
     case "register":
     case "cas-register":
@@ -113,8 +113,8 @@ const gives = (model: ModelName, { strange, areLists, areMaps, areNumbers }: Ans
  * Renames its operations, if so.
  */
 export const nameRegisters = (operations: Operations): void => {
-  const isText = ({ f, asked, answered, ended }: Operation): boolean =>
-    typeof (f === "put" ? asked : f === "get" && ended === "ok" ? answered : "") === "string"
+  const isText = ({ f, argument, result, ended }: Operation): boolean =>
+    typeof (f === "put" ? argument : f === "get" && ended === "ok" ? result : "") === "string"
   if (operations.find(({ f }) => f === "append") !== undefined) return
   if (operations.find((operation) => operation.f === "cas" || !isText(operation)) === undefined) return
   for (const operation of operations) {
@@ -124,7 +124,7 @@ export const nameRegisters = (operations: Operations): void => {
 }
 
 /** The model of some operations; throws `Malformed` where there is none. */
-export const guess = (operations: Operations, dialect: Dialect): Guess => {
+export const inferModel = (operations: Operations, dialect: Dialect): InferredModel => {
   const transactional = ofTransactions(operations)
   if (transactional !== undefined) return { choice: { name: transactional }, others: [] }
   let fitting = modelNames
@@ -133,7 +133,7 @@ export const guess = (operations: Operations, dialect: Dialect): Guess => {
   for (const { f = "", line } of operations) {
     if (seen.has(f)) continue
     seen.add(f)
-    const still = fitting.filter((model) => has(model, f))
+    const still = fitting.filter((model) => hasOperation(model, f))
     if (still.length === 0) {
       throw new Malformed(
         line,
@@ -144,9 +144,9 @@ export const guess = (operations: Operations, dialect: Dialect): Guess => {
     }
     fitting = still
   }
-  const answers = answersOf(operations)
+  const answers = readResponsesOf(operations)
   // Where there is one model, what is wrong with an answer is for it to say.
-  const possible = fitting.length === 1 ? fitting : fitting.filter((model) => gives(model, answers))
+  const possible = fitting.length === 1 ? fitting : fitting.filter((model) => fitsResponses(model, answers))
   const [first] = possible
   if (first === undefined) {
     const { form, line } = answers.strange ?? { form: null, line: 0 }
@@ -155,7 +155,7 @@ export const guess = (operations: Operations, dialect: Dialect): Guess => {
       `'read' was answered ${quote(formatEdn(form))}, which is nothing that ${fitting.join(" or ")} holds; a set answers lists, a bank maps of numbers, a register what was written`,
     )
   }
-  const choose = (name: ModelName, ...others: readonly ModelName[]): Guess => ({
+  const choose = (name: ModelName, ...others: readonly ModelName[]): InferredModel => ({
     choice: { name },
     others: others.map((other) => ({ name: other })),
   })

@@ -12,20 +12,20 @@ const isPair = (form: Edn | undefined): form is readonly [Edn, Edn] => Array.isA
 const isFlat = (form: Edn | undefined): form is readonly [Edn, Edn, Edn] => Array.isArray(form) && form.length === 3
 
 /** What is called with a value, which may be a pair itself; and what has no key. */
-const given = ["write", "append", "enqueue", "add", "broadcast"]
+const valueOperations = ["write", "append", "enqueue", "add", "broadcast"]
 const unkeyed = ["txn", "echo", "send", "poll", "assign", "subscribe"]
 
 /** Whether what was invoked has a key, or undefined where it could be either. */
-const hasKey = ({ f, key, asked: value }: Operation): boolean | undefined => {
+const hasKey = ({ f, key, argument: value }: Operation): boolean | undefined => {
   if (key !== undefined) return false
   if (f === "cas") return isFlat(value) || (isPair(value) && isPair(value[1]))
   if (!isPair(value)) return false
   if (f === undefined || unkeyed.includes(f)) return false
-  return given.includes(f) ? undefined : true
+  return valueOperations.includes(f) ? undefined : true
 }
 
 /** Refuses an answer that has another key than what was asked, or none. */
-const demandKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: boolean): void => {
+const requireKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: boolean): void => {
   if (isPair(value)) {
     if (isSameEdn(value[0], key)) return
     throw new Malformed(
@@ -39,24 +39,24 @@ const demandKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: boo
 }
 
 const nest = (operation: Operation): void => {
-  const { asked, answered } = operation
-  if (isFlat(asked)) operation.asked = [asked[0], asked.slice(1)]
-  if (isFlat(answered)) operation.answered = [answered[0], answered.slice(1)]
+  const { argument, result } = operation
+  if (isFlat(argument)) operation.argument = [argument[0], argument.slice(1)]
+  if (isFlat(result)) operation.result = [result[0], result.slice(1)]
 }
 
 /** Takes the keys of operations apart from their values, where they have some; throws `Malformed`. */
 export const splitKeys = (operations: Operations): void => {
   const keyed = operations.find((operation) => hasKey(operation) === true)
   if (keyed === undefined) return
-  const example = quote(formatEdn(keyed.asked ?? null))
+  const example = quote(formatEdn(keyed.argument ?? null))
   for (const operation of operations) {
     if (operation.f === "cas") nest(operation)
-    const { asked, answered, line, endLine, ended } = operation
-    if (hasKey(operation) === false || !isPair(asked)) {
-      const what = quote(formatEdn(asked ?? null))
+    const { argument, result, line, endLine, ended } = operation
+    if (hasKey(operation) === false || !isPair(argument)) {
+      const what = quote(formatEdn(argument ?? null))
       throw new Malformed(line, `${what} has no key, but ${example} of line ${keyed.line} has`)
     }
-    if (ended !== undefined) demandKey(asked[0], answered, endLine, ended === "ok")
+    if (ended !== undefined) requireKey(argument[0], result, endLine, ended === "ok")
   }
-  operations.takeKeysApart()
+  operations.markKeyed()
 }

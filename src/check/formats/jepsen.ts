@@ -41,7 +41,7 @@ const functionOf = (form: Edn | undefined, line: number): string | undefined => 
 }
 
 /** What a form means; few are told apart in a history, so each is looked at once. */
-const remembering = <Meaning>(mean: (form: Edn | undefined, line: number) => Meaning) => {
+const memoize = <Meaning>(mean: (form: Edn | undefined, line: number) => Meaning) => {
   const known = new Map<Edn | undefined, Meaning>()
   return (form: Edn | undefined, line: number): Meaning => {
     const before = known.get(form)
@@ -57,9 +57,9 @@ const wanted = [":process", ":type", ":f", ":value", ":time", ":error", ":key", 
 /** Reads events from a text in EDN, piece by piece; throws `Malformed`. */
 export class JepsenReader {
   readonly #reader = new EdnReader(wanted)
-  readonly #processOf = remembering(processOf)
-  readonly #typeOf = remembering(typeOf)
-  readonly #functionOf = remembering(functionOf)
+  readonly #processOf = memoize(processOf)
+  readonly #typeOf = memoize(typeOf)
+  readonly #functionOf = memoize(functionOf)
 
   push(piece: Uint8Array): void {
     this.#reader.push(piece)

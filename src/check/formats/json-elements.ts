@@ -10,7 +10,7 @@ interface JsonElement {
 }
 
 /** No element is longer, in characters. */
-const longest = 64 * 1024 * 1024
+const maxElementLength = 64 * 1024 * 1024
 
 const isBlank = (code: number): boolean => code <= 32 || code === 44
 
@@ -41,7 +41,7 @@ export class JsonElements {
     this.#text = this.#text.slice(from) + piece
     this.#at -= from
     if (this.#begin !== -1) this.#begin = 0
-    if (this.#at > longest) throw new Malformed(this.#beginLine, `this event has more than ${longest} characters`)
+    if (this.#at > maxElementLength) throw new Malformed(this.#beginLine, `this event has more than ${maxElementLength} characters`)
   }
 
   end(): void {

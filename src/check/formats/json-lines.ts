@@ -36,8 +36,8 @@ import { JsonElements } from "./json-elements.ts"
 import { Lines } from "./lines.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { hasInitial, type ModelChoice, modelNames } from "./models.ts"
-import { isWhole, wholeEvents } from "./porcupine-operations.ts"
-import { TextPieces } from "./utf8.ts"
+import { isPorcupineOperation, porcupineEvents } from "./porcupine-operations.ts"
+import { ChunkDecoder } from "./utf8.ts"
 
 const Header = Schema.Struct({
   model: Schema.Literals(modelNames),
@@ -56,11 +56,11 @@ const decodeLine = Schema.decodeUnknownResult(Line)
 const formatIssue = SchemaIssue.makeFormatterStandardSchemaV1()
 
 /** Deeper than any history, and shallow enough for functions that call themselves. */
-const deepest = 500
+const maxDepth = 500
 
 /** What was parsed, as a form; throws `Malformed`. */
 const formOf = (json: unknown, line: number, depth = 0): Edn => {
-  if (depth > deepest) throw new Malformed(line, `more than ${deepest} lists and objects are nested here`)
+  if (depth > maxDepth) throw new Malformed(line, `more than ${maxDepth} lists and objects are nested here`)
   if (json === null || typeof json === "boolean" || typeof json === "string") return json
   if (typeof json === "number") {
     if (Number.isInteger(json) ? Number.isSafeInteger(json) : Number.isFinite(json)) return json + 0
@@ -77,7 +77,7 @@ const describe = (json: unknown): string => {
 }
 
 /** What a line does not have or should not have, in our words. */
-const complaint = (issue: SchemaIssue.Issue, json: unknown): string => {
+const formatSchemaError = (issue: SchemaIssue.Issue, json: unknown): string => {
   const [first] = formatIssue(issue).issues
   const [key] = first?.path ?? []
   const expected = first?.message.replace(/^Expected/, "expected")
@@ -103,7 +103,7 @@ const isEventType = (type: unknown): type is EventType => eventTypes.some((each)
 /** The model that a line names; throws `Malformed`. */
 const headerOf = (json: Json, line: number): ModelChoice => {
   const header = decodeHeader(json)
-  if (Result.isFailure(header)) throw new Malformed(line, complaint(header.failure.issue, json))
+  if (Result.isFailure(header)) throw new Malformed(line, formatSchemaError(header.failure.issue, json))
   const { model: name, ...rest } = header.success
   if (rest.initial !== undefined && !hasInitial(name)) {
     throw new Malformed(line, `${name} takes no initial value; only register and cas-register do`)
@@ -135,7 +135,7 @@ const eventOf = (json: unknown, line: number): Event => {
   const isEvent = isEventType(type) && (isNamed || (process == null && type !== "invoke" && Array.isArray(value)))
   if (!isEvent || !isTimed || !(f == null || typeof f === "string")) {
     const decoded = decodeLine(json)
-    throw new Malformed(line, Result.isFailure(decoded) ? complaint(decoded.failure.issue, json) : "this is no event")
+    throw new Malformed(line, Result.isFailure(decoded) ? formatSchemaError(decoded.failure.issue, json) : "this is no event")
   }
   const form = (each: unknown) => (each === undefined ? undefined : formOf(each, line))
   return {
@@ -156,7 +156,7 @@ export type Layout = "lines" | "array" | "objects"
 
 /** Reads events from a text in our own notation, piece by piece; throws `Malformed`. */
 export class JsonReader {
-  readonly #pieces = new TextPieces()
+  readonly #pieces = new ChunkDecoder()
   readonly #texts: Lines | JsonElements
   readonly layout: Layout
   readonly #pending: Event[] = []
@@ -194,9 +194,9 @@ export class JsonReader {
         this.header = headerOf(json, line)
         continue
       }
-      if (isFirst) this.areWhole = isWhole(json)
+      if (isFirst) this.areWhole = isPorcupineOperation(json)
       if (!this.areWhole) return eventOf(json, line)
-      const [called, ...rest] = wholeEvents(json, line)
+      const [called, ...rest] = porcupineEvents(json, line)
       this.#pending.push(...rest)
       if (called !== undefined) return called
     }

@@ -29,17 +29,17 @@ import { ladder, rungNames } from "../models/hierarchy.ts"
 import { echoes, uniqueIds } from "../workloads/answers.ts"
 import { type BankOptions, banks } from "../workloads/banks.ts"
 import { counters } from "../workloads/counters.ts"
-import { explainTally } from "../workloads/explain.ts"
+import { explainWorkload } from "../workloads/explain.ts"
 import { logs } from "../workloads/logs.ts"
 import { linearizableSets, sets } from "../workloads/sets.ts"
-import { checkTally, type Tally } from "../workloads/tally.ts"
+import { checkWorkload, type Workload } from "../workloads/tally.ts"
 import type { ModelName } from "./models.ts"
-import { drawPicture } from "./picture.ts"
+import { drawDiagram } from "./picture.ts"
 import type { Reading, Recording } from "./recording.ts"
-import { sayOf } from "./say.ts"
+import { operationFormatter } from "./say.ts"
 
 /** An invariant weaker than the one that was judged, or stronger. */
-export interface Rung {
+export interface GuaranteeVerdict {
   readonly name: string
   readonly verdict: Verdict
 }
@@ -57,12 +57,12 @@ export interface Judgement {
   /** The operations that prove it. */
   readonly evidence: readonly Recorded[]
   /** What else is known to hold or not: what follows from the verdict. `judgeLadder` says more of reads and writes. */
-  readonly ladder: readonly Rung[]
+  readonly ladder: readonly GuaranteeVerdict[]
   /** All of this for people. */
   readonly explanation: readonly string[]
 }
 
-export interface JudgeOptions {
+export interface RecordingCheckOptions {
   /** For transactions: what they should have been; by default strictly serializable. */
   readonly level?: IsolationLevel
   /** What the history's instants are; by default nobody knows. */
@@ -71,18 +71,18 @@ export interface JudgeOptions {
   readonly ladder?: boolean
 }
 
-type Found = Pick<Judgement, "level" | "verdict" | "anomaly" | "evidence" | "ladder" | "explanation">
+type CheckerResult = Pick<Judgement, "level" | "verdict" | "anomaly" | "evidence" | "ladder" | "explanation">
 
 const millis = (nanos: number): string => `${Math.round(nanos / 1e3) / 1e3} ms`
 
 /** An instant for people. */
-const sayInstant =
+const timeFormatter =
   (unit: Reading["unit"]) =>
   (instant: number): string =>
     unit === "ns" ? millis(instant) : unit === "lines" ? `line ${instant}` : String(instant)
 
 /** What lies between two instants, for people. */
-const saySpan =
+const durationFormatter =
   (unit: Reading["unit"]) =>
   (span: number): string =>
     unit === "ns"
@@ -91,11 +91,11 @@ const saySpan =
         ? String(span)
         : `${span} ${span === 1 ? unit.slice(0, -1) : unit}`
 
-const judgeObject = <State, Input>(
+const checkObject = <State, Input>(
   model: Model<State, Input, unknown>,
   history: History<Input>,
-  { unit }: JudgeOptions,
-): Found => {
+  { unit }: RecordingCheckOptions,
+): CheckerResult => {
   const result = checkLinearizable(model, history)
   const violated = result.verdict === "violated"
   // What was refused was answered, too: it did not happen, and that may well be right.
@@ -106,22 +106,22 @@ const judgeObject = <State, Input>(
     anomaly: violated ? result.anomaly : undefined,
     evidence: violated ? [...result.evidence, ...result.written] : [],
     ladder: [{ name: "linearizable", verdict }],
-    explanation: explainLinearizability(model, history, result, sayInstant(unit)),
+    explanation: explainLinearizability(model, history, result, timeFormatter(unit)),
   }
 }
 
 /** So large a history is judged whole without being asked: beyond, that takes longer than people wait. */
-const mostAccesses = 50_000
+const maxAccesses = 50_000
 /** What causality has to remember: for each access, of each session. */
-const mostRemembered = 20_000_000
+const maxClockEntries = 20_000_000
 
-const isLadderable = (history: History<RegisterInput>): boolean =>
-  history.length <= mostAccesses &&
-  history.length * new Set(history.map(({ process }) => process)).size <= mostRemembered
+const isSmallEnough = (history: History<RegisterInput>): boolean =>
+  history.length <= maxAccesses &&
+  history.length * new Set(history.map(({ process }) => process)).size <= maxClockEntries
 
 /** Reads and writes have a whole ladder, and all of it holds where the first rung does. */
-const judgeRegister = (history: History<RegisterInput>, initial: Value, options: JudgeOptions): Found => {
-  const found = judgeObject(register(initial), history, options)
+const checkRegister = (history: History<RegisterInput>, initial: Value, options: RecordingCheckOptions): CheckerResult => {
+  const found = checkObject(register(initial), history, options)
   if (found.verdict !== "holds") return found
   return {
     ...found,
@@ -136,7 +136,7 @@ const judgeRegister = (history: History<RegisterInput>, initial: Value, options:
 
 export interface JudgedLadder {
   /** From the strongest down. */
-  readonly ladder: readonly Rung[]
+  readonly ladder: readonly GuaranteeVerdict[]
   readonly explanation: readonly string[]
 }
 
@@ -147,11 +147,11 @@ export interface JudgedLadder {
 export const judgeLadder = (
   recording: Recording,
   { verdict, ladder: known }: Judgement,
-  { unit, ladder: isAsked = false }: JudgeOptions = {},
+  { unit, ladder: isAsked = false }: RecordingCheckOptions = {},
 ): JudgedLadder | undefined => {
   if (recording.model !== "register") return undefined
   const { history, initial } = recording
-  if (!isAsked && (verdict !== "violated" || !isLadderable(history))) return undefined
+  if (!isAsked && (verdict !== "violated" || !isSmallEnough(history))) return undefined
   const whole = ladder(history, { initial })
   // What is wrong with the first rung is explained already.
   const below = whole.rungs.filter(({ name }) => name !== "linearizable")
@@ -160,16 +160,16 @@ export const judgeLadder = (
       ...known.filter(({ name }) => name === "linearizable"),
       ...below.map(({ name, verdict }) => ({ name, verdict })),
     ],
-    explanation: explainLadder({ ...whole, rungs: below }, saySpan(unit)),
+    explanation: explainLadder({ ...whole, rungs: below }, durationFormatter(unit)),
   }
 }
 
 /** What both checks of transactions say, with the operations of the gravest violation as evidence. */
-const foundIn = (
+const fromTransactionsResult = (
   history: TransactionHistory | RegisterTransactionHistory,
   { level, verdict, violations, ladder }: TransactionsResult | RegisterTransactionsResult,
   explanation: readonly string[],
-): Found => {
+): CheckerResult => {
   const [gravest] = violations
   return {
     level,
@@ -181,65 +181,65 @@ const foundIn = (
   }
 }
 
-const judgeTransactions = (history: TransactionHistory, level: IsolationLevel | undefined): Found => {
+const checkListHistory = (history: TransactionHistory, level: IsolationLevel | undefined): CheckerResult => {
   const result = checkTransactions(history, level === undefined ? {} : { level })
-  return foundIn(history, result, explainTransactions(history, result))
+  return fromTransactionsResult(history, result, explainTransactions(history, result))
 }
 
-const judgeRegisterTransactions = (
+const checkRegisterHistory = (
   history: RegisterTransactionHistory,
-  { level, ladder = false }: JudgeOptions,
-): Found => {
+  { level, ladder = false }: RecordingCheckOptions,
+): CheckerResult => {
   const result = checkRegisterTransactions(history, { ladder, ...(level === undefined ? {} : { level }) })
-  return foundIn(history, result, explainRegisterTransactions(history, result))
+  return fromTransactionsResult(history, result, explainRegisterTransactions(history, result))
 }
 
-const judgePromise = <Input>(tally: Tally<Input>, history: History<Input>, { unit }: JudgeOptions): Found => {
-  const result = checkTally(tally, history)
-  const [gravest] = result.breaches
+const checkWorkloadHistory = <Input>(tally: Workload<Input>, history: History<Input>, { unit }: RecordingCheckOptions): CheckerResult => {
+  const result = checkWorkload(tally, history)
+  const [gravest] = result.violations
   return {
     verdict: result.verdict,
     anomaly: gravest?.name,
     evidence: gravest?.operations ?? [],
     ladder: [],
-    explanation: explainTally(tally, history, result, sayInstant(unit)),
+    explanation: explainWorkload(tally, history, result, timeFormatter(unit)),
   }
 }
 
-const found = (recording: Recording, options: JudgeOptions): Found => {
+const runChecker = (recording: Recording, options: RecordingCheckOptions): CheckerResult => {
   switch (recording.model) {
     case "register":
-      return judgeRegister(recording.history, recording.initial, options)
+      return checkRegister(recording.history, recording.initial, options)
     case "cas-register":
-      return judgeObject(casRegister(recording.initial), recording.history, options)
+      return checkObject(casRegister(recording.initial), recording.history, options)
     case "mutex":
-      return judgeObject(mutex(), recording.history, options)
+      return checkObject(mutex(), recording.history, options)
     case "queue":
-      return judgeObject(queue(), recording.history, options)
+      return checkObject(queue(), recording.history, options)
     case "unordered-queue":
-      return judgeObject(unorderedQueue(), recording.history, options)
+      return checkObject(unorderedQueue(), recording.history, options)
     case "list-append":
-      return judgeObject(listAppend(), recording.history, options)
+      return checkObject(listAppend(), recording.history, options)
     case "key-value":
-      return judgeObject(keyValue(), recording.history, options)
+      return checkObject(keyValue(), recording.history, options)
     case "transactions":
-      return judgeTransactions(recording.history, options.level)
+      return checkListHistory(recording.history, options.level)
     case "rw-register":
-      return judgeRegisterTransactions(recording.history, options)
+      return checkRegisterHistory(recording.history, options)
     case "set":
-      return judgePromise(sets, recording.history, options)
+      return checkWorkloadHistory(sets, recording.history, options)
     case "linearizable-set":
-      return judgePromise(linearizableSets, recording.history, options)
+      return checkWorkloadHistory(linearizableSets, recording.history, options)
     case "counter":
-      return judgePromise(counters, recording.history, options)
+      return checkWorkloadHistory(counters, recording.history, options)
     case "bank":
-      return judgePromise(banks(bankOptions(recording.initial)), recording.history, options)
+      return checkWorkloadHistory(banks(bankOptions(recording.initial)), recording.history, options)
     case "unique-ids":
-      return judgePromise(uniqueIds, recording.history, options)
+      return checkWorkloadHistory(uniqueIds, recording.history, options)
     case "echo":
-      return judgePromise(echoes, recording.history, options)
+      return checkWorkloadHistory(echoes, recording.history, options)
     case "kafka":
-      return judgePromise(logs, recording.history, options)
+      return checkWorkloadHistory(logs, recording.history, options)
   }
 }
 
@@ -261,14 +261,14 @@ const engineOf = ({ model }: Recording): Judgement["engine"] => {
 }
 
 /** Judges a recording by its own model. */
-export const judgeRecording = (recording: Recording, options: JudgeOptions = {}): Judgement => ({
+export const judgeRecording = (recording: Recording, options: RecordingCheckOptions = {}): Judgement => ({
   model: recording.model === "transactions" ? "list-append" : recording.model,
   engine: engineOf(recording),
   operations: recording.history.length,
-  ...found(recording, options),
+  ...runChecker(recording, options),
 })
 
-const said: Readonly<Record<Verdict, string>> = {
+const conditionalVerdicts: Readonly<Record<Verdict, string>> = {
   holds: "it would hold",
   violated: "it would be violated",
   unknown: "nobody could say",
@@ -281,7 +281,7 @@ export const otherwise = ({ others, unit }: Reading, { verdict, evidence }: Judg
     // What does not even excuse the evidence need not be tried on a million operations.
     if (isExcuse && judgeRecording(recording(new Set(evidence))).verdict === "violated") return []
     const other = judgeRecording(recording(), { unit })
-    return isExcuse && other.verdict !== "holds" ? [] : [`If ${what}, ${said[other.verdict]}.`]
+    return isExcuse && other.verdict !== "holds" ? [] : [`If ${what}, ${conditionalVerdicts[other.verdict]}.`]
   })
 
 /** The verdict as a picture, in SVG. */
@@ -290,11 +290,11 @@ export const pictureOf = (
   { evidence, anomaly, verdict, model, explanation }: Judgement,
   title: string,
 ): string =>
-  drawPicture({
+  drawDiagram({
     history: recording.history,
     evidence,
-    say: sayOf(recording),
-    sayTime: sayInstant(unit),
+    format: operationFormatter(recording),
+    formatTime: timeFormatter(unit),
     title: `${title}: ${model}, ${verdict}${anomaly === undefined ? "" : `, ${anomaly}`}`,
     // The picture has the timeline: what is left are the reasons.
     text: explanation.slice(

@@ -7,7 +7,7 @@ export interface TextLine {
 }
 
 /** No line is longer, in characters. */
-const longest = 64 * 1024 * 1024
+const maxLineLength = 64 * 1024 * 1024
 
 export class Lines {
   #text = ""
@@ -33,10 +33,10 @@ export class Lines {
     const begin = this.#at
     if (begin === text.length || text.length - begin < this.#needed) return undefined
     const found = text.indexOf("\n", begin)
-    if ((found === -1 ? text.length : found) - begin > longest) {
-      throw new Malformed(this.#line + 1, `this line has more than ${longest} characters, and no more are read`)
+    if ((found === -1 ? text.length : found) - begin > maxLineLength) {
+      throw new Malformed(this.#line + 1, `this line has more than ${maxLineLength} characters, and no more are read`)
     }
-    this.#needed = found === -1 ? Math.min(longest + 1, 2 * (text.length - begin)) : 0
+    this.#needed = found === -1 ? Math.min(maxLineLength + 1, 2 * (text.length - begin)) : 0
     if (found === -1 && !this.#isOver) return undefined
     const end = found === -1 ? text.length : found
     this.#at = found === -1 ? end : end + 1

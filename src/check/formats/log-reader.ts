@@ -8,9 +8,9 @@ import { EdnReader } from "./edn-reader.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
 import { Lines } from "./lines.ts"
 import { Malformed } from "./malformed.ts"
-import { TextPieces } from "./utf8.ts"
+import { ChunkDecoder } from "./utf8.ts"
 
-const logged = new RegExp(
+const eventLine = new RegExp(
   `^(?:\\s*|.*\\bjepsen\\.util(:| -)\\s+):?([\\w.-]+)\\s+:(${eventTypes.join("|")})\\s+:(\\S+)(.*)$`,
 )
 
@@ -36,7 +36,7 @@ const formsOf = (text: string): readonly [value: Edn | undefined, error: Edn | u
 
 /** Reads events from a log, piece by piece; throws `Malformed` where it has none. */
 export class LogReader {
-  readonly #pieces = new TextPieces()
+  readonly #pieces = new ChunkDecoder()
   readonly #lines = new Lines()
   readonly #known = new Map<string, ReturnType<typeof formsOf>>()
   #isEmpty = true
@@ -60,7 +60,7 @@ export class LogReader {
   next(): Event | undefined {
     for (let text = this.#lines.next(); text !== undefined; text = this.#lines.next()) {
       const { line, content } = text
-      const [, printed, process, type, f, rest = ""] = logged.exec(content) ?? []
+      const [, printed, process, type, f, rest = ""] = eventLine.exec(content) ?? []
       if (process === undefined) continue
       if (this.#isEmpty) this.isPorcupine = printed === " -"
       this.#isEmpty = false

@@ -8,7 +8,7 @@ import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, formatEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
-import { around, isList, microName } from "./micros.ts"
+import { kafkaControlOperations, isList, microName } from "./micros.ts"
 import type { Operations } from "./operations.ts"
 import { keyOf, scalarOf } from "./value.ts"
 
@@ -51,7 +51,7 @@ const messagesOf = ({ value, line }: Event, isAnswered: boolean, dialect: Dialec
 /** Throws `Malformed`. */
 export const logHistory = (operations: Operations, dialect: Dialect): History<LogInput> =>
   operations.map(({ id, process, invoked, completed, calledAt, returnedAt }): Recorded<LogInput> => {
-    const isAround = around.includes(invoked.f ?? "")
+    const isAround = kafkaControlOperations.includes(invoked.f ?? "")
     const input: LogInput = isAround
       ? { _tag: "assign" }
       : { _tag: "log", sent: messagesOf({ ...invoked, value: invoked.value ?? [] }, false, dialect).sent }

@@ -4,11 +4,11 @@
  */
 
 /** So much of a stranger's text fits into a sentence. */
-const longest = 60
+const maxQuoteLength = 60
 
 /** Text of a stranger, fit for one line: blanks are one blank, what cannot be seen is spelled. */
 export const quote = (text: string): string => {
-  const head = text.length > longest ? `${text.slice(0, longest - 1)}…` : text
+  const head = text.length > maxQuoteLength ? `${text.slice(0, maxQuoteLength - 1)}…` : text
   const seen = head
     .replace(/[\p{Z}\t\n\r]+/gu, " ")
     .replace(/\p{C}/gu, (char) => `\\u{${(char.codePointAt(0) as number).toString(16)}}`)

@@ -6,7 +6,7 @@ export const isList = (form: Edn | undefined): form is readonly Edn[] => Array.i
 const micros = ["append", "r", "w", "send", "poll"]
 
 /** By how they may be written. */
-const known = new Map(
+const shortNames = new Map(
   [...micros, "read", "write"].flatMap((name) => {
     const short = { read: "r", write: "w" }[name] ?? name
     return [
@@ -19,7 +19,7 @@ const known = new Map(
 /** What one thing is called: `r` for `:r`, `:read` and `"read"`. */
 export const microName = (form: Edn | undefined): string => {
   const name = form instanceof Word ? form.text : typeof form === "string" ? form : ""
-  return known.get(name) ?? name
+  return shortNames.get(name) ?? name
 }
 
 /** Whether a value is that of a transaction. */
@@ -27,4 +27,4 @@ export const isTransaction = (value: Edn | undefined): boolean =>
   isList(value) && value.length > 0 && value.every((each) => isList(each) && micros.includes(microName(each[0])))
 
 /** What clients of a log do besides sending and polling. */
-export const around: readonly string[] = ["assign", "subscribe", "crash"]
+export const kafkaControlOperations: readonly string[] = ["assign", "subscribe", "crash"]

@@ -8,7 +8,7 @@ import { Malformed, quote } from "./malformed.ts"
 import type { Operations } from "./operations.ts"
 
 /** Operations by model. */
-const operations = {
+const operationsByModel = {
   register: ["read", "write"],
   "cas-register": ["read", "write", "cas"],
   mutex: ["acquire", "release"],
@@ -26,19 +26,19 @@ const operations = {
   kafka: ["send", "poll", "txn", "assign", "subscribe", "crash"],
 } as const
 
-export type ModelName = keyof typeof operations
+export type ModelName = keyof typeof operationsByModel
 
-export const modelNames = Object.keys(operations) as readonly ModelName[]
+export const modelNames = Object.keys(operationsByModel) as readonly ModelName[]
 
-const isModelName = (name: string): name is ModelName => Object.hasOwn(operations, name)
+const isModelName = (name: string): name is ModelName => Object.hasOwn(operationsByModel, name)
 
-export const has = (model: ModelName, f: string): boolean => (operations[model] as readonly string[]).includes(f)
+export const hasOperation = (model: ModelName, f: string): boolean => (operationsByModel[model] as readonly string[]).includes(f)
 
 /** All operations that any model has. */
-export const everyOperation: readonly string[] = [...new Set(Object.values(operations).flat())]
+export const everyOperation: readonly string[] = [...new Set(Object.values(operationsByModel).flat())]
 
 /** Models whose operations are transactions, whatever their names. */
-export const isTransactional = (model: ModelName): boolean => has(model, "txn")
+export const isTransactional = (model: ModelName): boolean => hasOperation(model, "txn")
 
 /** A model, and what a register holds at first, or a bank in all, where somebody said so. */
 export interface ModelChoice {
@@ -74,10 +74,10 @@ export const parseModel = (text: string): Result.Result<ModelChoice, string> => 
 }
 
 /** Throws `Malformed` at the first operation that the model does not have. */
-export const demand = (model: ModelName, recorded: Operations): void => {
+export const requireOperations = (model: ModelName, recorded: Operations): void => {
   if (isTransactional(model) && model !== "kafka" && recorded.find(({ f }) => f !== "txn") === undefined) return
-  const stranger = recorded.find(({ f }) => !has(model, f ?? ""))
+  const stranger = recorded.find(({ f }) => !hasOperation(model, f ?? ""))
   if (stranger === undefined) return
   const { f, line } = stranger
-  throw new Malformed(line, `${model} has no operation ${quote(f ?? "")}; it has ${operations[model].join(", ")}`)
+  throw new Malformed(line, `${model} has no operation ${quote(f ?? "")}; it has ${operationsByModel[model].join(", ")}`)
 }

@@ -2,7 +2,7 @@
  * Operations as they were written. There may be millions, so that there is no object for each, but a column for everything that
  * is known of them; what is handed out are views, to be looked at and forgotten.
  */
-import { Column, Numbers, Values } from "./columns.ts"
+import { Column, NumberColumn, ValueColumn } from "./columns.ts"
 import type { Edn } from "./edn.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
 
@@ -10,27 +10,27 @@ import { type Event, type EventType, eventTypes } from "./events.ts"
 export type Clock = "times" | "lines" | "events"
 
 /** A number of each call, and of each return. */
-type Instants = readonly [called: Numbers, returned: Numbers]
+type Instants = readonly [called: NumberColumn, returned: NumberColumn]
 
 class Columns {
   count = 0
   readonly process = new Column<string>()
   readonly f = new Column<string | undefined>()
   readonly key = new Column<Edn | undefined>()
-  readonly asked = new Values()
-  readonly answered = new Values()
+  readonly argument = new ValueColumn()
+  readonly result = new ValueColumn()
   /** Whether values are pairs of a key and a value. */
   areKeyed = false
   /** From 1 the type of the event that ended it. */
-  readonly ended = new Numbers(Uint8Array)
+  readonly ended = new NumberColumn(Uint8Array)
   /** Of few: why they failed, and that they come after all else. */
   readonly error = new Map<number, Edn>()
   readonly isFinal = new Set<number>()
   /** Of several that were called on one line, which it is. */
-  readonly ofLine = new Numbers(Uint32Array)
-  readonly times: Instants = [new Numbers(Float64Array), new Numbers(Float64Array)]
-  readonly lines: Instants = [new Numbers(Uint32Array), new Numbers(Uint32Array)]
-  readonly events: Instants = [new Numbers(Uint32Array), new Numbers(Uint32Array)]
+  readonly ofLine = new NumberColumn(Uint32Array)
+  readonly times: Instants = [new NumberColumn(Float64Array), new NumberColumn(Float64Array)]
+  readonly lines: Instants = [new NumberColumn(Uint32Array), new NumberColumn(Uint32Array)]
+  readonly events: Instants = [new NumberColumn(Uint32Array), new NumberColumn(Uint32Array)]
   /** Those of the clock. */
   instants = this.events
 }
@@ -58,27 +58,27 @@ export class Operation {
   }
 
   get key(): Edn | undefined {
-    return this.#columns.areKeyed ? this.#columns.asked.keyAt(this.#place) : this.#columns.key.at(this.#place)
+    return this.#columns.areKeyed ? this.#columns.argument.keyAt(this.#place) : this.#columns.key.at(this.#place)
   }
 
   /** What it was invoked with. */
-  get asked(): Edn | undefined {
-    const { asked, areKeyed } = this.#columns
-    return areKeyed ? asked.valueAt(this.#place) : asked.at(this.#place)
+  get argument(): Edn | undefined {
+    const { argument, areKeyed } = this.#columns
+    return areKeyed ? argument.valueAt(this.#place) : argument.at(this.#place)
   }
 
-  set asked(value: Edn | undefined) {
-    this.#columns.asked.set(this.#place, value)
+  set argument(value: Edn | undefined) {
+    this.#columns.argument.set(this.#place, value)
   }
 
   /** What it completed with. */
-  get answered(): Edn | undefined {
-    const { answered, areKeyed } = this.#columns
-    return areKeyed ? answered.valueAt(this.#place) : answered.at(this.#place)
+  get result(): Edn | undefined {
+    const { result, areKeyed } = this.#columns
+    return areKeyed ? result.valueAt(this.#place) : result.at(this.#place)
   }
 
-  set answered(value: Edn | undefined) {
-    this.#columns.answered.set(this.#place, value)
+  set result(value: Edn | undefined) {
+    this.#columns.result.set(this.#place, value)
   }
 
   /** How it ended; undefined where the recording ends before it does. */
@@ -113,13 +113,13 @@ export class Operation {
   }
 
   get invoked(): Event {
-    const { process, f, key, line, asked: value } = this
+    const { process, f, key, line, argument: value } = this
     const isFinal = this.#columns.isFinal.has(this.#place)
     return { line, process, type: "invoke", f, key, value, time: undefined, error: undefined, isFinal }
   }
 
   get completed(): Event | undefined {
-    const { process, f, key, endLine: line, answered: value, ended: type } = this
+    const { process, f, key, endLine: line, result: value, ended: type } = this
     if (type === undefined) return undefined
     const error = this.#columns.error.get(this.#place)
     return { line, process, type, f, key, value, time: undefined, error, isFinal: false }
@@ -144,8 +144,8 @@ export class Operations {
     columns.process.set(place, process)
     columns.f.set(place, f)
     if (key !== undefined || place === 0) columns.key.set(place, key)
-    columns.asked.set(place, value)
-    columns.answered.set(place, undefined)
+    columns.argument.set(place, value)
+    columns.result.set(place, undefined)
     if (isFinal) columns.isFinal.add(place)
     times[0].set(place, time)
     lines[0].set(place, line)
@@ -158,7 +158,7 @@ export class Operations {
     const columns = this.#columns
     const { times, lines, events } = columns
     columns.ended.set(place, eventTypes.indexOf(type) + 1)
-    columns.answered.set(place, value)
+    columns.result.set(place, value)
     if (error != null) columns.error.set(place, error)
     times[1].set(place, time)
     lines[1].set(place, line)
@@ -166,7 +166,7 @@ export class Operations {
   }
 
   /** Says that all values are pairs, each of a key and the value itself. */
-  takeKeysApart(): void {
+  markKeyed(): void {
     this.#columns.areKeyed = true
   }
 

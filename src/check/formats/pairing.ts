@@ -13,7 +13,7 @@ import { type Clock, type Operation, Operations } from "./operations.ts"
 const isNemesis = (process: string): boolean => /^nemesis/i.test(process)
 
 /** Refuses a completion of something else than what its process invoked. */
-const agree = (begun: Operation, ended: Event): void => {
+const requireSameOperation = (begun: Operation, ended: Event): void => {
   const { line } = ended
   const { process } = begun
   if (ended.f !== undefined && begun.f !== undefined && ended.f !== begun.f) {
@@ -36,7 +36,7 @@ const agree = (begun: Operation, ended: Event): void => {
  * Whether times tell of the very order of the lines: they never run backwards, and nothing is called at the instant of an
  * earlier return, for that would make the two concurrent.
  */
-class Timekeeper {
+class TimeOrderTracker {
   agrees = true
   #latest = Number.NEGATIVE_INFINITY
   #latestReturn = Number.NEGATIVE_INFINITY
@@ -53,7 +53,7 @@ class Timekeeper {
 }
 
 /** Refuses times that not every event has, or that run backwards for one process. */
-class Calendar {
+class TimestampValidator {
   #first: Event | undefined
   readonly #latest = new Map<string | undefined, number>()
 
@@ -85,8 +85,8 @@ export class Pairing {
   /** Where the open calls of processes are. Not deleted from: where many are open, V8 takes long over each that comes and goes. */
   readonly #open = new Map<string, number | undefined>()
   readonly #operations = new Operations()
-  readonly #keeper = new Timekeeper()
-  readonly #calendar = new Calendar()
+  readonly #keeper = new TimeOrderTracker()
+  readonly #calendar = new TimestampValidator()
   /** The first completion of what was never invoked: nothing may be then. */
   #alone: Event | undefined
   #number = 0
@@ -112,7 +112,7 @@ export class Pairing {
     }
     if (type === "invoke") this.#call(event, call)
     else if (process !== undefined && call !== undefined) {
-      agree(this.#operations.at(call), event)
+      requireSameOperation(this.#operations.at(call), event)
       this.#operations.complete(call, event, this.#number)
       this.#open.set(process, undefined)
     } else if (type !== "info") this.#end(event)

@@ -2,7 +2,7 @@
  * Operations as Porcupine has them, `{"ClientId":1,"Input":{"Op":"put","Key":"a","Value":"1"},"Call":10,"Output":{},"Return":20}`;
  * of etcd's robustness tests, with its requests as their input.
  */
-import { type Access, accessOf, isEtcdRequest } from "./etcd.ts"
+import { type KeyAccess, etcdAccessOf, isEtcdRequest } from "./etcd.ts"
 import type { Event } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
 
@@ -11,7 +11,7 @@ type Json = Readonly<Record<string, unknown>>
 const isObject = (json: unknown): json is Json => typeof json === "object" && json !== null && !Array.isArray(json)
 
 /** Whether something is an operation with its call and its return. */
-export const isWhole = (json: unknown): boolean => isObject(json) && "Input" in json && "Call" in json
+export const isPorcupineOperation = (json: unknown): boolean => isObject(json) && "Input" in json && "Call" in json
 
 /** The names of operations, and the numbers that Porcupine's example gives them. */
 const names: Readonly<Record<string, string>> = {
@@ -33,7 +33,7 @@ const field = (json: unknown, name: string): unknown => {
 }
 
 /** What an operation of Porcupine's key-value example does. */
-const accessOfText = (input: unknown, output: unknown, refuse: (what: string) => never): Access => {
+const accessOfText = (input: unknown, output: unknown, refuse: (what: string) => never): KeyAccess => {
   const op = field(input, "Op")
   const f = names[String(op).toLowerCase()]
   if (f === undefined) return refuse(`the operation ${quote(String(op))} is none of get, put and append`)
@@ -46,17 +46,17 @@ const accessOfText = (input: unknown, output: unknown, refuse: (what: string) =>
 }
 
 /** The call of an operation and its return, if it has one; none where it says nothing of any key. Throws `Malformed`. */
-export const wholeEvents = (json: unknown, line: number): readonly Event[] => {
+export const porcupineEvents = (json: unknown, line: number): readonly Event[] => {
   const refuse = (what: string): never => {
     throw new Malformed(
       line,
       `${what}; one is written {"ClientId":1,"Input":{"Op":"get","Key":"a"},"Call":1,"Output":{"Value":""},"Return":2}`,
     )
   }
-  if (!isObject(json) || !isWhole(json)) return refuse("this is no operation")
+  if (!isObject(json) || !isPorcupineOperation(json)) return refuse("this is no operation")
   const { ClientId: client, Input: input, Output: output, Call: called, Return: returned } = json
   if (typeof called !== "number") return refuse("Call is no number")
-  const access = isEtcdRequest(input) ? accessOf(input, output, line) : accessOfText(input, output, refuse)
+  const access = isEtcdRequest(input) ? etcdAccessOf(input, output, line) : accessOfText(input, output, refuse)
   if (access === undefined) return []
   const { f, key, asked, answered } = access
   const event = { line, process: `p${client ?? 0}`, f, key, error: undefined, isFinal: false }

@@ -23,7 +23,7 @@ import type { LogInput } from "../workloads/logs.ts"
 import type { SetInput } from "../workloads/sets.ts"
 import * as dialects from "./dialect.ts"
 import type { Event } from "./events.ts"
-import { type Guess, guess, microNames, nameRegisters } from "./guess.ts"
+import { type InferredModel, inferModel, microNames, nameRegisters } from "./guess.ts"
 import { splitKeys } from "./independent.ts"
 import { JepsenReader } from "./jepsen.ts"
 import { JsonReader } from "./json-lines.ts"
@@ -31,11 +31,11 @@ import { LogReader } from "./log-reader.ts"
 import { logHistory } from "./logs.ts"
 import { Malformed } from "./malformed.ts"
 import { isTransaction } from "./micros.ts"
-import { demand, has, isTransactional, type ModelChoice } from "./models.ts"
+import { requireOperations, hasOperation, isTransactional, type ModelChoice } from "./models.ts"
 import type { Operation, Operations } from "./operations.ts"
 import { Pairing } from "./pairing.ts"
 import { registerTransactionHistory, transactionHistory } from "./transactions.ts"
-import { joined } from "./utf8.ts"
+import { concatBytes } from "./utf8.ts"
 import * as vocabulary from "./vocabulary.ts"
 
 /** A history and the model that it is one of. */
@@ -57,7 +57,7 @@ export type Recording =
   | { readonly model: "kafka"; readonly history: History<LogInput> }
 
 /** The same operations, understood in another way. */
-interface OtherReading {
+interface AlternativeReading {
   /** What is taken for granted, to follow "if". */
   readonly what: string
   /** Of all operations, or of some. */
@@ -74,7 +74,7 @@ export interface Reading {
   readonly unit: "ns" | "lines" | "events" | undefined
   readonly recording: Recording
   /** Where the recording does not say what it is of: how else it may have been meant. */
-  readonly others: readonly OtherReading[]
+  readonly others: readonly AlternativeReading[]
 }
 
 /** Reads events from pieces of a text. */
@@ -90,13 +90,13 @@ const noHistory = new Malformed(
 )
 
 /** So many bytes of a text, from its first character on, tell in which notation it is. */
-const telling = 400
+const sniffBytes = 400
 
 /** Elle's histories may leave `:f` out, and call a transaction as they like. Returns all names that there are. */
-const name = (operations: Operations, areTransactions: boolean): ReadonlySet<string> => {
+const nameOperations = (operations: Operations, areTransactions: boolean): ReadonlySet<string> => {
   const names = new Set<string>()
   for (const operation of operations) {
-    if (areTransactions && isTransaction(operation.asked ?? operation.answered)) operation.f = "txn"
+    if (areTransactions && isTransaction(operation.argument ?? operation.result)) operation.f = "txn"
     const { f, line } = operation
     if (f === undefined) throw new Malformed(line, "this operation does not say what it is (f)")
     names.add(f)
@@ -158,7 +158,7 @@ const historyOf = (operations: Operations, choice: ModelChoice, dialect: dialect
 type Registers = Extract<Recording, { readonly model: "cas-register" }>
 
 /** A register in which a read of nil tells nothing, as Knossos has it. */
-const withoutNil = (registers: Registers): Registers => ({
+const ignoringNilReads = (registers: Registers): Registers => ({
   ...registers,
   history: registers.history.map((operation) =>
     operation.input._tag === "read" && operation.outcome._tag === "ok" && operation.outcome.value === null
@@ -168,7 +168,7 @@ const withoutNil = (registers: Registers): Registers => ({
 })
 
 /** As if whatever was read though nobody had written it had been there before: a store that was not empty. */
-const withPast = (registers: Registers): Registers => {
+const withInitialValues = (registers: Registers): Registers => {
   const { history, initial } = registers
   const start = Math.min(0, history[0]?.calledAt ?? 0)
   const written = new Map<string | undefined, Set<Value>>()
@@ -202,18 +202,18 @@ const described: Partial<Readonly<Record<ModelChoice["name"], string>>> = {
 }
 
 /** How else a recording may have been meant that does not say what it is of. */
-const othersOf = (recording: Recording, { others }: Guess): readonly OtherReading[] => {
+const alternativesOf = (recording: Recording, { others }: InferredModel): readonly AlternativeReading[] => {
   if (recording.model === "register" || recording.model === "cas-register") {
     const all: Registers = { ...recording, model: "cas-register" }
-    const excuse = (what: string, reread: (registers: Registers) => Registers): OtherReading => ({
+    const excuse = (what: string, reread: (registers: Registers) => Registers): AlternativeReading => ({
       what,
       isExcuse: true,
       recording: (some) => reread(some ? { ...all, history: all.history.filter((each) => some.has(each)) } : all),
     })
     return [
       excuse(`the register holds 0 at first (--model ${recording.model}:0)`, (each) => ({ ...each, initial: 0 })),
-      excuse("a read of nil says nothing", withoutNil),
-      excuse("there were values before the recording began", withPast),
+      excuse("a read of nil says nothing", ignoringNilReads),
+      excuse("there were values before the recording began", withInitialValues),
     ]
   }
   return others.map((choice) => ({
@@ -225,13 +225,13 @@ const othersOf = (recording: Recording, { others }: Guess): readonly OtherReadin
 }
 
 /** Blanks, commas, and the mark that a text is in UTF-8. */
-const saysNothing = (byte: number): boolean =>
+const isBlankByte = (byte: number): boolean =>
   byte === 32 || byte === 44 || (byte > 8 && byte < 14) || byte === 0xef || byte === 0xbb || byte === 0xbf
 
 /** How many bytes say nothing before one that does. */
-const blanksOf = (bytes: Uint8Array): number => {
+const countLeadingBlanks = (bytes: Uint8Array): number => {
   let at = 0
-  while (at < bytes.length && saysNothing(bytes[at] as number)) at++
+  while (at < bytes.length && isBlankByte(bytes[at] as number)) at++
   return at
 }
 
@@ -284,9 +284,9 @@ export class RecordingReader {
   #push(piece: Uint8Array): void {
     if (this.#reader === undefined) {
       this.#head.push(piece)
-      const told = piece.subarray(this.#start.length > 0 ? 0 : blanksOf(piece))
-      this.#start = joined(this.#start, told.subarray(0, telling))
-      if (this.#start.length >= telling) this.#begin()
+      const told = piece.subarray(this.#start.length > 0 ? 0 : countLeadingBlanks(piece))
+      this.#start = concatBytes(this.#start, told.subarray(0, sniffBytes))
+      if (this.#start.length >= sniffBytes) this.#begin()
     } else this.#reader.push(piece)
     this.#pairUp()
   }
@@ -327,23 +327,23 @@ export class RecordingReader {
     const chosen = choice ?? header
     const mayBe = chosen === undefined || isTransactional(chosen.name)
     const areTransactions = mayBe && microNames(operations) !== undefined
-    const names = chosen?.name === "kafka" ? undefined : name(operations, areTransactions)
+    const names = chosen?.name === "kafka" ? undefined : nameOperations(operations, areTransactions)
     if (dialect.pairs && !areTransactions) splitKeys(operations)
     if (chosen?.name !== "key-value" && (names?.has("put") || names?.has("get"))) nameRegisters(operations)
-    const isLikely = likely !== undefined && operations.find(({ f }) => !has(likely.name, f ?? "")) === undefined
+    const isLikely = likely !== undefined && operations.find(({ f }) => !hasOperation(likely.name, f ?? "")) === undefined
     const guessed =
       chosen !== undefined || isLikely
         ? { choice: chosen ?? (likely as ModelChoice), others: [] }
-        : guess(operations, dialect)
+        : inferModel(operations, dialect)
     const { choice: taken } = guessed
-    if (taken.name !== "kafka") demand(taken.name, operations)
+    if (taken.name !== "kafka") requireOperations(taken.name, operations)
     allOrNone(operations, ({ key }) => key !== undefined, "names a key")
     const recording = historyOf(operations, taken, dialect)
     return {
       notation: dialect.name,
       unit: clock === "times" ? dialect.unit : clock,
       recording,
-      others: chosen === undefined ? othersOf(recording, guessed) : [],
+      others: chosen === undefined ? alternativesOf(recording, guessed) : [],
     }
   }
 }

@@ -7,7 +7,7 @@ import {
   mutex,
   queue,
   type Recorded,
-  sayValue,
+  formatValue,
   type Value,
 } from "#consistency"
 import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
@@ -19,22 +19,22 @@ import { logs } from "../workloads/logs.ts"
 import { sets } from "../workloads/sets.ts"
 import type { Recording } from "./recording.ts"
 
-const sayStep = (step: (Transaction | RegisterTransaction)[number]): string => {
-  if (step._tag === "append") return `${step.key} += ${sayValue(step.element)}`
-  if (step._tag === "write") return `${step.key} := ${sayValue(step.value)}`
+const formatStep = (step: (Transaction | RegisterTransaction)[number]): string => {
+  if (step._tag === "append") return `${step.key} += ${formatValue(step.element)}`
+  if (step._tag === "write") return `${step.key} := ${formatValue(step.value)}`
   const saw: readonly Value[] | Value | undefined = "saw" in step ? step.saw : "seen" in step ? step.seen : undefined
-  return saw === undefined ? `${step.key}?` : `${step.key} = ${sayValue(saw)}`
+  return saw === undefined ? `${step.key}?` : `${step.key} = ${formatValue(saw)}`
 }
 
-const sayTransaction = ({ input, outcome }: Recorded): string => {
+const formatTransaction = ({ input, outcome }: Recorded): string => {
   const steps = (outcome._tag === "ok" ? outcome.value : input) as Transaction | RegisterTransaction
   const ending = { ok: "", refused: " (refused)", unknown: " (unknown)" }[outcome._tag]
-  return `${steps.map(sayStep).join(", ")}${ending}`
+  return `${steps.map(formatStep).join(", ")}${ending}`
 }
 
 /** How the operations of a recording are told; with their key, where there are several. */
-export const sayOf = (recording: Recording): ((operation: Recorded) => string) => {
-  const say = plain(recording) as (operation: Recorded) => string
+export const operationFormatter = (recording: Recording): ((operation: Recorded) => string) => {
+  const say = unkeyedFormatter(recording) as (operation: Recorded) => string
   return (operation) => {
     const { input } = operation
     const isKeyed = typeof input === "object" && input !== null && "key" in input
@@ -42,7 +42,7 @@ export const sayOf = (recording: Recording): ((operation: Recorded) => string) =
   }
 }
 
-const plain = (recording: Recording) => {
+const unkeyedFormatter = (recording: Recording) => {
   const by =
     <State, Input>(model: Model<State, Input, unknown>) =>
     ({ input, outcome }: Recorded<Input>): string =>
@@ -62,19 +62,19 @@ const plain = (recording: Recording) => {
       return by(keyValue())
     case "transactions":
     case "rw-register":
-      return sayTransaction
+      return formatTransaction
     case "set":
     case "linearizable-set":
-      return sets.say
+      return sets.format
     case "counter":
-      return counters.say
+      return counters.format
     case "bank":
-      return banks().say
+      return banks().format
     case "unique-ids":
-      return uniqueIds.say
+      return uniqueIds.format
     case "echo":
-      return echoes.say
+      return echoes.format
     case "kafka":
-      return logs.say
+      return logs.format
   }
 }

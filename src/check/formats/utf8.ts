@@ -11,13 +11,13 @@ const decode = (decoder: Decoder, bytes: Uint8Array, line: number, stream: boole
   }
 }
 
-const whole = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
+const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
 
 /** The text that bytes are; throws `Malformed`. */
-export const textOf = (bytes: Uint8Array, line: number): string => decode(whole, bytes, line, false)
+export const textOf = (bytes: Uint8Array, line: number): string => decode(strictDecoder, bytes, line, false)
 
 /** Bytes one after the other. */
-export const joined = (one: Uint8Array, other: Uint8Array): Uint8Array => {
+export const concatBytes = (one: Uint8Array, other: Uint8Array): Uint8Array => {
   if (one.length === 0) return other
   const both = new Uint8Array(one.length + other.length)
   both.set(one)
@@ -28,21 +28,21 @@ export const joined = (one: Uint8Array, other: Uint8Array): Uint8Array => {
 const lineFeed = 10
 
 /** So long a line is waited for, in bytes. */
-const longestRest = 4 * 1024 * 1024
+const maxPendingBytes = 4 * 1024 * 1024
 
 /**
  * The text of bytes that come in pieces. Where its lines are of any ordinary length they are never cut in two: a text that is put
  * together again is slow to look through.
  */
-export class TextPieces {
+export class ChunkDecoder {
   readonly #decoder = new TextDecoder("utf-8", { fatal: true })
   #rest: Uint8Array = new Uint8Array()
 
   /** The text as far as it can be told; throws `Malformed`. */
   push(piece: Uint8Array): string {
-    const bytes = joined(this.#rest, piece)
+    const bytes = concatBytes(this.#rest, piece)
     const end = bytes.lastIndexOf(lineFeed) + 1
-    const cut = end > 0 || bytes.length < longestRest ? end : bytes.length
+    const cut = end > 0 || bytes.length < maxPendingBytes ? end : bytes.length
     this.#rest = bytes.subarray(cut)
     return decode(this.#decoder, bytes.subarray(0, cut), 0, true)
   }

@@ -29,7 +29,7 @@ import { keyOf, scalarOf } from "./value.ts"
 interface Term<Input> {
   readonly input: (invoked: Event, dialect: Dialect) => Input
   /** What it was answered where it returned ok; by default that it did. */
-  readonly answer?: (operation: Operation, completed: Event, dialect: Dialect) => unknown
+  readonly response?: (operation: Operation, completed: Event, dialect: Dialect) => unknown
   /** What became of it where it failed; by default it did not happen. */
   readonly failed?: (operation: Operation, completed: Event, dialect: Dialect) => Outcome
 }
@@ -39,23 +39,23 @@ type Vocabulary<Input> = Readonly<Record<string, Term<Input>>>
 const keyed = ({ key }: Event): { readonly key?: string } => (key === undefined ? {} : { key: keyOf(key) })
 
 /** The value that something was called with, or that a read was answered. */
-const given = ({ line, type, value }: Event): Edn => {
+const requireValue = ({ line, type, value }: Event): Edn => {
   if (value !== undefined) return value
   throw new Malformed(line, type === "invoke" ? "this is invoked without a value" : "this returned ok without a value")
 }
 
 /** Refuses an answer that names another value than was asked for. */
-const repeats = ({ asked = null, line: begun }: Operation, { line, value }: Event): true => {
-  if (value == null || isSameEdn(value, asked)) return true
+const requireSameValue = ({ argument: argument = null, line: begun }: Operation, { line, value }: Event): true => {
+  if (value == null || isSameEdn(value, argument)) return true
   throw new Malformed(
     line,
-    `this returned ok with ${quote(formatEdn(value))}, but on line ${begun} it was invoked with ${quote(formatEdn(asked))}`,
+    `this returned ok with ${quote(formatEdn(value))}, but on line ${begun} it was invoked with ${quote(formatEdn(argument))}`,
   )
 }
 
 const read: Term<{ readonly _tag: "read"; readonly key?: string }> = {
   input: (invoked) => ({ _tag: "read", ...keyed(invoked) }),
-  answer: (_, completed, dialect) => scalarOf(given(completed), dialect, completed.line),
+  response: (_, completed, dialect) => scalarOf(requireValue(completed), dialect, completed.line),
 }
 
 const registerTerms: Vocabulary<RegisterInput> = {
@@ -63,11 +63,11 @@ const registerTerms: Vocabulary<RegisterInput> = {
   write: {
     input: (invoked, dialect) => {
       const { key, line } = invoked
-      const value = scalarOf(given(invoked), dialect, line)
+      const value = scalarOf(requireValue(invoked), dialect, line)
       // Of these there are the most, and spread together they would take twice as much room.
       return key === undefined ? { _tag: "write", value } : { _tag: "write", key: keyOf(key), value }
     },
-    answer: repeats,
+    response: requireSameValue,
   },
 }
 
@@ -75,7 +75,7 @@ const casRegisterTerms: Vocabulary<CasRegisterInput> = {
   ...registerTerms,
   cas: {
     input: (invoked, dialect) => {
-      const form = given(invoked)
+      const form = requireValue(invoked)
       if (!Array.isArray(form) || form.length !== 2) {
         throw new Malformed(
           invoked.line,
@@ -87,9 +87,9 @@ const casRegisterTerms: Vocabulary<CasRegisterInput> = {
       const value = scalarOf(form[1], dialect, line)
       return key === undefined ? { _tag: "cas", expected, value } : { _tag: "cas", key: keyOf(key), expected, value }
     },
-    answer: (operation, completed) => {
+    response: (operation, completed) => {
       if (typeof completed.value === "boolean") return completed.value
-      return repeats(operation, completed)
+      return requireSameValue(operation, completed)
     },
     failed: (_, completed, dialect) => {
       if (dialect.failedCas === "did not happen") return { _tag: "refused", reason: reasonOf(completed, "it failed") }
@@ -108,16 +108,16 @@ const mutexTerms: Vocabulary<MutexInput> = {
 const queueTerms: Vocabulary<QueueInput> = {
   enqueue: {
     input: (invoked, dialect) => {
-      const value = scalarOf(given(invoked), dialect, invoked.line)
+      const value = scalarOf(requireValue(invoked), dialect, invoked.line)
       if (value !== null) return { _tag: "enqueue", ...keyed(invoked), value }
       throw new Malformed(invoked.line, "'enqueue' has no value: nil is what an empty queue answers")
     },
-    answer: repeats,
+    response: requireSameValue,
   },
   drain: { input: (invoked) => ({ _tag: "dequeue", ...keyed(invoked) }) },
   dequeue: {
     input: (invoked) => ({ _tag: "dequeue", ...keyed(invoked) }),
-    answer: (_, { line, value }, dialect) => (value == null ? empty : scalarOf(value, dialect, line)),
+    response: (_, { line, value }, dialect) => (value == null ? empty : scalarOf(value, dialect, line)),
   },
 }
 
@@ -133,7 +133,7 @@ const add: Term<SetInput> = {
   input: (invoked, dialect) => ({
     _tag: "add",
     ...keyed(invoked),
-    value: scalarOf(given(invoked), dialect, invoked.line),
+    value: scalarOf(requireValue(invoked), dialect, invoked.line),
   }),
 }
 
@@ -143,7 +143,7 @@ const setTerms: Vocabulary<SetInput> = {
   write: add,
   read: {
     input: read.input,
-    answer: (_, completed, dialect) => collectionOf(completed).map((each) => scalarOf(each, dialect, completed.line)),
+    response: (_, completed, dialect) => collectionOf(completed).map((each) => scalarOf(each, dialect, completed.line)),
   },
 }
 
@@ -159,7 +159,7 @@ const counterTerms: Vocabulary<CounterInput> = {
       ...read.input(invoked, dialect),
       ...(invoked.isFinal === true && { isFinal: true }),
     }),
-    answer: ({ invoked }, completed) => numberIn({ ...completed, f: invoked.f }),
+    response: ({ invoked }, completed) => numberIn({ ...completed, f: invoked.f }),
   },
 }
 
@@ -184,7 +184,7 @@ const bankTerms: Vocabulary<BankInput> = {
   },
   read: {
     input: () => ({ _tag: "read" }),
-    answer: (_, completed) =>
+    response: (_, completed) =>
       Object.fromEntries(
         Array.from(entriesOf(completed), ([account, balance]) => {
           if (balance === null || typeof balance === "number") return [account, balance]
@@ -197,7 +197,7 @@ const bankTerms: Vocabulary<BankInput> = {
 const generateTerms: Vocabulary<GenerateInput> = {
   generate: {
     input: () => ({ _tag: "generate" }),
-    answer: (_, completed, dialect) => scalarOf(given(completed), { ...dialect, anyValue: true }, completed.line),
+    response: (_, completed, dialect) => scalarOf(requireValue(completed), { ...dialect, anyValue: true }, completed.line),
   },
 }
 
@@ -205,11 +205,11 @@ const echoTerms: Vocabulary<EchoInput> = {
   echo: {
     input: (invoked, dialect) => ({
       _tag: "echo",
-      value: scalarOf(given(invoked), { ...dialect, anyValue: true }, invoked.line),
+      value: scalarOf(requireValue(invoked), { ...dialect, anyValue: true }, invoked.line),
     }),
     // Maelstrom logs the whole message.
-    answer: (_, completed, dialect) => {
-      const value = given(completed)
+    response: (_, completed, dialect) => {
+      const value = requireValue(completed)
       const message =
         value instanceof EdnMap ? (value.entries.get(":echo") ?? value.entries.get('"echo"') ?? value) : value
       return scalarOf(message, { ...dialect, anyValue: true }, completed.line)
@@ -222,21 +222,21 @@ const listAppendTerms: Vocabulary<ListAppendInput> = {
     input: (invoked, dialect) => ({
       _tag: "append",
       ...keyed(invoked),
-      value: scalarOf(given(invoked), dialect, invoked.line),
+      value: scalarOf(requireValue(invoked), dialect, invoked.line),
     }),
-    answer: repeats,
+    response: requireSameValue,
   },
   read: {
     input: read.input,
-    answer: (_, completed, dialect) =>
-      collectionOf({ ...completed, value: given(completed) }).map((each) => scalarOf(each, dialect, completed.line)),
+    response: (_, completed, dialect) =>
+      collectionOf({ ...completed, value: requireValue(completed) }).map((each) => scalarOf(each, dialect, completed.line)),
   },
 }
 
 /** In a map of texts every operation names a key, and values are texts. */
 const textAt = (event: Event): { readonly key: string; readonly value: string } => {
   const { f, key, line } = event
-  const value = given(event)
+  const value = requireValue(event)
   if (key === undefined) throw new Malformed(line, `${quote(f ?? "")} names no key`)
   if (typeof value === "string") return { key: keyOf(key), value }
   throw new Malformed(line, `${quote(f ?? "")} has the value ${quote(formatEdn(value))}; it must be text`)
@@ -245,10 +245,10 @@ const textAt = (event: Event): { readonly key: string; readonly value: string } 
 const keyValueTerms: Vocabulary<KeyValueInput> = {
   get: {
     input: (invoked) => ({ _tag: "get", key: textAt({ ...invoked, value: "" }).key }),
-    answer: ({ invoked }, completed) => textAt({ ...completed, key: invoked.key }).value,
+    response: ({ invoked }, completed) => textAt({ ...completed, key: invoked.key }).value,
   },
-  put: { input: (invoked) => ({ _tag: "put", ...textAt(invoked) }), answer: repeats },
-  append: { input: (invoked) => ({ _tag: "append", ...textAt(invoked) }), answer: repeats },
+  put: { input: (invoked) => ({ _tag: "put", ...textAt(invoked) }), response: requireSameValue },
+  append: { input: (invoked) => ({ _tag: "append", ...textAt(invoked) }), response: requireSameValue },
 }
 
 /** What most operations are answered: one object for millions. */
@@ -263,7 +263,7 @@ const outcomeOf = <Input>(term: Term<Input>, operation: Operation, dialect: Dial
         term.failed?.(operation, completed, dialect) ?? { _tag: "refused", reason: reasonOf(completed, "it failed") }
       )
     case "ok": {
-      const value = term.answer === undefined ? true : term.answer(operation, completed, dialect)
+      const value = term.response === undefined ? true : term.response(operation, completed, dialect)
       return value === true ? done : { _tag: "ok", value }
     }
     default:
@@ -299,7 +299,7 @@ export const casRegisterHistory = historyIn(casRegisterTerms)
 export const mutexHistory = historyIn(mutexTerms)
 
 /** What took several at once, as as many dequeues, and a drain also as one that found nothing; throws `Malformed`. */
-const takenApart = (operation: Operation, dialect: Dialect): readonly Recorded<QueueInput>[] => {
+const splitDequeues = (operation: Operation, dialect: Dialect): readonly Recorded<QueueInput>[] => {
   const { id, process, f, invoked, completed, calledAt, returnedAt } = operation
   if (completed?.type !== "ok") {
     throw new Malformed(invoked.line, "nobody knows what this 'drain' took, so nothing can be said of what is left")
@@ -314,14 +314,14 @@ const takenApart = (operation: Operation, dialect: Dialect): readonly Recorded<Q
 
 export const queueHistory = (operations: Operations, dialect: Dialect): History<QueueInput> => {
   const record = recordIn(queueTerms, dialect)
-  const areLists = operations.find(({ f, asked }) => f === "enqueue" && Array.isArray(asked)) !== undefined
+  const areLists = operations.find(({ f, argument }) => f === "enqueue" && Array.isArray(argument)) !== undefined
   const history: Recorded<QueueInput>[] = []
   for (const operation of operations) {
-    const { f, ended, answered } = operation
+    const { f, ended, result } = operation
     // Where no list was enqueued, one that was dequeued is several at once.
-    const areSeveral = f === "dequeue" && ended === "ok" && !areLists && Array.isArray(answered)
+    const areSeveral = f === "dequeue" && ended === "ok" && !areLists && Array.isArray(result)
     if (areSeveral || (f === "drain" && ended !== "fail")) {
-      for (const dequeue of takenApart(operation, dialect)) history.push(dequeue)
+      for (const dequeue of splitDequeues(operation, dialect)) history.push(dequeue)
     } else history.push(record(operation))
   }
   return history

@@ -28,7 +28,7 @@ const polled = (messages: readonly Message[]): Json =>
     ),
   )
 
-const called = (input: Input): Json => {
+const invocationFields = (input: Input): Json => {
   if (isTransaction(input)) return { f: "txn", value: microOperations(input) }
   const { _tag: f, ...rest } = input
   if ("sent" in rest) return { f: "txn", value: [...rest.sent.map(({ key, value }) => ["send", key, value]), ["poll"]] }
@@ -38,15 +38,15 @@ const called = (input: Input): Json => {
 }
 
 /** The answers of all others say nothing. */
-const answering: readonly string[] = ["read", "get", "cas", "dequeue", "generate", "echo"]
+const operationsWithResponse: readonly string[] = ["read", "get", "cas", "dequeue", "generate", "echo"]
 
-const answered = (input: Input, value: unknown): Json => {
+const responseFields = (input: Input, value: unknown): Json => {
   if (isTransaction(input)) return { value: microOperations(value as AnyTransaction) }
   if (input._tag === "log") {
     const { sent, polled: some } = value as LogAnswer
     return { value: [...sent.map((each) => ["send", each.key, [each.offset, each.value]]), ["poll", polled(some)]] }
   }
-  if (!answering.includes(input._tag)) return {}
+  if (!operationsWithResponse.includes(input._tag)) return {}
   // A queue that was empty has an answer of its own.
   return { value: typeof value === "object" && value !== null && "_tag" in value ? null : value }
 }
@@ -72,11 +72,11 @@ export const writeRecording = (recording: Recording): string => {
     const said = pending.get(process)
     if (said !== undefined) lines.push({ at: calledAt, json: said })
     pending.delete(process)
-    lines.push({ at: calledAt, json: { process, type: "invoke", ...called(input), time: calledAt } })
+    lines.push({ at: calledAt, json: { process, type: "invoke", ...invocationFields(input), time: calledAt } })
     const ended = { process, type: types[outcome._tag] }
     if (outcome._tag === "unknown") pending.set(process, { ...ended, error: outcome.reason })
     else {
-      const rest = outcome._tag === "ok" ? answered(input, outcome.value) : { error: outcome.reason }
+      const rest = outcome._tag === "ok" ? responseFields(input, outcome.value) : { error: outcome.reason }
       lines.push({ at: returnedAt, json: { ...ended, ...rest, time: returnedAt } })
     }
   }

@@ -47,7 +47,7 @@ export interface Cycle {
 }
 
 /** What a few reads show by themselves; `operations` are the ids of all that it rests on. */
-export type Observed = { readonly operations: readonly string[]; readonly key: string } & (
+export type DirectAnomaly = { readonly operations: readonly string[]; readonly key: string } & (
   | {
       /** A transaction read a key otherwise than it had itself read or left it: not `expected`, or not ending in it. */
       readonly name: "internal"
@@ -97,7 +97,7 @@ export type Observed = { readonly operations: readonly string[]; readonly key: s
     }
 )
 
-export type Anomaly = Observed | Cycle
+export type Anomaly = DirectAnomaly | Cycle
 
 export type AnomalyName = Anomaly["name"]
 

@@ -15,21 +15,21 @@
 import type { Verdict } from "#consistency"
 import { type Anomaly, type AnomalyName, anomalyNames } from "./anomaly.ts"
 import { findCycles } from "./cycles.ts"
-import { type DependencyGraph, dependenciesOf, Kind } from "./dependencies.ts"
+import { type DependencyGraph, dependenciesOf, EdgeKind } from "./dependencies.ts"
 import { cycleOf } from "./evidence.ts"
 import { strongComponents } from "./graph.ts"
-import { anomaliesOfPrograms } from "./internal-anomalies.ts"
+import { anomaliesOfTransactions } from "./internal-anomalies.ts"
 import { forbiddenAt, type IsolationLevel, impliedBy, isolationLevels } from "./level.ts"
 import { anomaliesOfReads } from "./read-anomalies.ts"
-import { plays, type WitnessEvent } from "./replay.ts"
-import { shown } from "./sentences.ts"
+import { isValidWitness, type WitnessEvent } from "./replay.ts"
+import { formatName } from "./sentences.ts"
 import type { TransactionHistory } from "./transaction.ts"
 import { verifier } from "./verify.ts"
-import { type Ledger, ledgerOf } from "./version-order.ts"
+import { type VersionOrders, versionOrdersOf } from "./version-order.ts"
 import { serialOrder, snapshotOrder } from "./witness.ts"
 
 /** What is known of one level. */
-export interface IsolationRung {
+export interface IsolationVerdict {
   readonly level: IsolationLevel
   readonly verdict: Verdict
   /** What rules it out, the gravest. */
@@ -52,7 +52,7 @@ export interface TransactionsResult {
   /** Those of them that the level forbids. */
   readonly violations: readonly Anomaly[]
   /** Every level, each after all that it implies. */
-  readonly ladder: readonly IsolationRung[]
+  readonly ladder: readonly IsolationVerdict[]
   /** Why levels are unknown, as one sentence; absent where none is. */
   readonly unknown?: string
   readonly witnesses: readonly IsolationWitness[]
@@ -66,13 +66,13 @@ export interface TransactionsOptions {
 /** The levels of which there are witnesses, by what they keep besides data; the strictest first. */
 const families = [
   {
-    others: Kind.process | Kind.realtime,
+    others: EdgeKind.process | EdgeKind.realtime,
     keeps: { sessions: true, realtime: true },
     serializable: "strict-serializable",
     snapshot: "strong-snapshot-isolation",
   },
   {
-    others: Kind.process,
+    others: EdgeKind.process,
     keeps: { sessions: true, realtime: false },
     serializable: "strong-session-serializable",
     snapshot: "strong-session-snapshot-isolation",
@@ -96,10 +96,10 @@ const inOrderOfCalls = (history: TransactionHistory): TransactionHistory =>
     ? history
     : [...history].sort((a, b) => a.calledAt - b.calledAt)
 
-const anomaliesOf = (ledger: Ledger, graph: DependencyGraph): readonly Anomaly[] => {
+const anomaliesOf = (ledger: VersionOrders, graph: DependencyGraph): readonly Anomaly[] => {
   const anomalies: Anomaly[] = [
     ...anomaliesOfReads(ledger),
-    ...anomaliesOfPrograms(ledger),
+    ...anomaliesOfTransactions(ledger),
     ...findCycles(graph).map((steps) => cycleOf(ledger, steps)),
   ]
   if (anomalies.length > 0) {
@@ -114,7 +114,7 @@ const anomaliesOf = (ledger: Ledger, graph: DependencyGraph): readonly Anomaly[]
 
 /** Orders that show the strictest levels of each family to hold, played before they are believed. */
 const witnessesOf = (
-  ledger: Ledger,
+  ledger: VersionOrders,
   graph: DependencyGraph,
   isPossible: (level: IsolationLevel) => boolean,
 ): readonly IsolationWitness[] => {
@@ -127,14 +127,14 @@ const witnessesOf = (
       { event: "begin", id },
       { event: "commit", id },
     ])
-    if (!plays(history, events, serial.keeps)) defect(`${serial.serializable}, but its witness does not play`)
+    if (!isValidWitness(history, events, serial.keeps)) defect(`${serial.serializable}, but its witness does not play`)
     witnesses.push({ level: serial.serializable, events })
   }
   for (const family of families) {
     if (family === serial) break
     if (!isPossible(family.snapshot)) continue
     const events = snapshotOrder(ledger, graph, family.others)
-    if (events === undefined || !plays(history, events, family.keeps)) continue
+    if (events === undefined || !isValidWitness(history, events, family.keeps)) continue
     witnesses.push({ level: family.snapshot, events })
     break
   }
@@ -151,7 +151,7 @@ export const checkTransactions = (
 ): TransactionsResult => {
   const history = inOrderOfCalls(recorded)
   if (new Set(history.map(({ id }) => id)).size < history.length) throw new Error("two operations have the same id")
-  const ledger = ledgerOf(history)
+  const ledger = versionOrdersOf(history)
   const graph = dependenciesOf(ledger)
   const anomalies = anomaliesOf(ledger, graph)
   const ruledOutBy = new Map<IsolationLevel, AnomalyName>()
@@ -164,7 +164,7 @@ export const checkTransactions = (
 
   const { ambiguous } = ledger
   const untold = ambiguous
-    ? `${shown(ambiguous.element)} was appended to ${shown(ambiguous.key)} more than once, so a read of it does not tell whose append it saw`
+    ? `${formatName(ambiguous.element)} was appended to ${formatName(ambiguous.key)} more than once, so a read of it does not tell whose append it saw`
     : graph.dependencies === 0
       ? "no transaction read what another appended, or missed it"
       : undefined
@@ -174,8 +174,8 @@ export const checkTransactions = (
     families.flatMap(({ serializable, snapshot }) => [serializable, snapshot]),
   )
   // Else appends that nobody read can be put in an order in which no update is of an old version.
-  if (hasCycle(graph, Kind.ww | Kind.wr | Kind.update | Kind.relay)) needWitness.add("cursor-stability")
-  const ladder = isolationLevels.map((each): IsolationRung => {
+  if (hasCycle(graph, EdgeKind.ww | EdgeKind.wr | EdgeKind.update | EdgeKind.relay)) needWitness.add("cursor-stability")
+  const ladder = isolationLevels.map((each): IsolationVerdict => {
     const anomaly = ruledOutBy.get(each)
     if (anomaly !== undefined) return { level: each, verdict: "violated", anomaly }
     const isKnown = untold === undefined && (proved.has(each) || !needWitness.has(each))

@@ -9,9 +9,9 @@
  * which each transaction begins and then commits: who appended first or was read committed before the other began, and who
  * missed an append began before the other committed.
  */
-import { type DependencyGraph, Kind } from "./dependencies.ts"
+import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
 import { type Components, Edges, type Graph, strongComponents } from "./graph.ts"
-import { type Bounds, type Edge, type Effort, Search } from "./shortest.ts"
+import { type Bounds, type Edge, type SearchBudget, PathSearch } from "./shortest.ts"
 
 /** A dependency in a cycle; transactions are places in the history, and the label is a key's. */
 export interface CycleStep {
@@ -21,31 +21,31 @@ export interface CycleStep {
   readonly label: number
 }
 
-const data = Kind.ww | Kind.wr | Kind.rw
+const data = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw
 
 /** The data dependencies of the four graphs; the third has begins and commits for nodes. */
-const graphs = [Kind.ww, Kind.ww | Kind.wr, data, data] as const
-const ofSnapshots = 2
+const graphs = [EdgeKind.ww, EdgeKind.ww | EdgeKind.wr, data, data] as const
+const snapshotGraph = 2
 
 /** What may link transactions besides data. */
-const variants = [0, Kind.process, Kind.process | Kind.realtime] as const
+const variants = [0, EdgeKind.process, EdgeKind.process | EdgeKind.realtime] as const
 
 /** How many edges are looked at in search of shorter cycles, in all: a fraction of a second. */
-const patience = 4_000_000
+const maxEdgeVisits = 4_000_000
 
 /** Node 2n is the begin of n, and 2n + 1 its commit; of a relay, one passes on what led to a begin, one what led to a commit. */
 export const eventsOf = ({ nodes, transactions, starts, targets, kinds, labels }: DependencyGraph): Graph => {
-  const relays = kinds.filter((kind) => kind === Kind.relay).length
+  const relays = kinds.filter((kind) => kind === EdgeKind.relay).length
   const edges = new Edges(nodes * 2, transactions + targets.length + relays)
   for (let node = 0; node < nodes; node++) {
-    if (node < transactions) edges.edge(2 * node, 2 * node + 1, Kind.relay)
+    if (node < transactions) edges.edge(2 * node, 2 * node + 1, EdgeKind.relay)
     for (let edge = starts[node] as number; edge < (starts[node + 1] as number); edge++) {
       const target = targets[edge] as number
       const kind = kinds[edge] as number
       const label = labels[edge] as number
-      if (kind !== Kind.rw) edges.edge(2 * node + (kind === Kind.relay ? 0 : 1), 2 * target, kind, label)
-      if (kind === Kind.rw) edges.edge(2 * node, 2 * target + 1, kind, label)
-      if (kind === Kind.relay) edges.edge(2 * node + 1, 2 * target + 1, kind, label)
+      if (kind !== EdgeKind.rw) edges.edge(2 * node + (kind === EdgeKind.relay ? 0 : 1), 2 * target, kind, label)
+      if (kind === EdgeKind.rw) edges.edge(2 * node, 2 * target + 1, kind, label)
+      if (kind === EdgeKind.relay) edges.edge(2 * node + 1, 2 * target + 1, kind, label)
     }
   }
   return edges.graph()
@@ -80,7 +80,7 @@ const cyclicPart = (
  * The edges of data in bounds that lead back in an order of the nodes, or to a relay (nothing is known of its place): each
  * cycle has one. What leads back a little makes short cycles, and comes first; then what is early in the history.
  */
-const backward = (
+const backEdges = (
   graph: Graph,
   nodes: readonly number[],
   { mask, enter }: Bounds,
@@ -103,16 +103,16 @@ const backward = (
 const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => {
   const { transactions } = graph
   const events = eventsOf(graph)
-  const effort: Effort = { left: patience }
-  const search = new Search(graph, effort)
-  const eventSearch = new Search(events, effort)
+  const effort: SearchBudget = { left: maxEdgeVisits }
+  const search = new PathSearch(graph, effort)
+  const eventSearch = new PathSearch(events, effort)
 
   const stepsOf = (
     of: Graph,
     edges: readonly Edge[],
     transactionOf: (node: number) => number,
   ): readonly CycleStep[] => {
-    const direct = edges.filter(({ edge }) => of.kinds[edge] !== Kind.relay)
+    const direct = edges.filter(({ edge }) => of.kinds[edge] !== EdgeKind.relay)
     return direct.map(({ from, edge }, nth) => ({
       from: transactionOf(from),
       to: transactionOf((direct[(nth + 1) % direct.length] as Edge).from),
@@ -123,7 +123,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
 
   const any = (members: readonly number[], bounds: Bounds): readonly CycleStep[] | undefined => {
     const own = members.filter((node) => node < transactions)
-    const candidates = backward(graph, own, bounds, (node) => (node < transactions ? node : undefined))
+    const candidates = backEdges(graph, own, bounds, (node) => (node < transactions ? node : undefined))
     const cycle = search.cycle(candidates, () => bounds)
     return cycle && stepsOf(graph, cycle, (node) => node)
   }
@@ -131,7 +131,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
   /** A cycle of events without two rw in a row. */
   const nonadjacent = (members: readonly number[], bounds: Bounds): readonly CycleStep[] | undefined => {
     const own = members.filter((event) => event >> 1 < transactions)
-    const candidates = backward(events, own, bounds, (event) => (event >> 1 < transactions ? event >> 1 : undefined))
+    const candidates = backEdges(events, own, bounds, (event) => (event >> 1 < transactions ? event >> 1 : undefined))
     const cycle = eventSearch.cycle(candidates, () => bounds)
     return cycle && stepsOf(events, cycle, (event) => event >> 1)
   }
@@ -141,10 +141,10 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
     const place = (node: number) => places[node] as number
     const enter = (node: number) => bounds.enter(2 * node) || bounds.enter(2 * node + 1)
     const own = [...new Set(members.map((event) => event >> 1))].filter((node) => node < transactions)
-    const candidates = backward(graph, own, { mask: Kind.rw, enter }, (node) =>
+    const candidates = backEdges(graph, own, { mask: EdgeKind.rw, enter }, (node) =>
       node < transactions ? place(node) : undefined,
     )
-    const mask = bounds.mask & ~Kind.rw
+    const mask = bounds.mask & ~EdgeKind.rw
     const cycle = search.cycle(candidates, ({ from }) => ({
       mask,
       enter: (node) => enter(node) && place(node) <= place(from),
@@ -156,23 +156,23 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
   for (const others of variants) {
     let places = new Int32Array()
     for (const [nth, dependencies] of graphs.entries()) {
-      const mask = dependencies | others | Kind.relay
-      const components = strongComponents(nth === ofSnapshots ? events : graph, mask)
-      if (nth === ofSnapshots - 1) {
+      const mask = dependencies | others | EdgeKind.relay
+      const components = strongComponents(nth === snapshotGraph ? events : graph, mask)
+      if (nth === snapshotGraph - 1) {
         places = new Int32Array(graph.nodes)
         for (const [place, node] of components.order.entries()) places[node] = place
       }
       const graver = new Set<number>()
       for (const known of found) {
         // Of a step that is not rw, the transaction's begin and what it begins with are both in the cycle.
-        const { to } = known.steps.find((step) => step.kind !== Kind.rw) ?? (known.steps[0] as CycleStep)
-        if (known.graph <= nth) graver.add(components.of[nth === ofSnapshots ? 2 * to : to] as number)
+        const { to } = known.steps.find((step) => step.kind !== EdgeKind.rw) ?? (known.steps[0] as CycleStep)
+        if (known.graph <= nth) graver.add(components.of[nth === snapshotGraph ? 2 * to : to] as number)
       }
       for (const [component, members] of components.members.entries()) {
         if (graver.has(component)) continue
         const bounds: Bounds = { mask, enter: (node) => components.of[node] === component }
         const steps =
-          nth === ofSnapshots ? (single(members, bounds, places) ?? nonadjacent(members, bounds)) : any(members, bounds)
+          nth === snapshotGraph ? (single(members, bounds, places) ?? nonadjacent(members, bounds)) : any(members, bounds)
         if (steps !== undefined) found.push({ steps, graph: nth })
       }
     }
@@ -182,7 +182,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
 
 /** Cycles that show how grave each knot of a graph is; none if it has no cycle. */
 export const findCycles = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => {
-  const components = strongComponents(graph, data | Kind.process | Kind.realtime | Kind.relay)
+  const components = strongComponents(graph, data | EdgeKind.process | EdgeKind.realtime | EdgeKind.relay)
   if (components.members.length === 0) return []
   const { part, names } = cyclicPart(graph, components)
   const name = (node: number) => names[node] as number

@@ -8,16 +8,16 @@ import { cut, widthOf } from "#text"
 import type { Anomaly } from "./anomaly.ts"
 import type { TransactionsResult } from "./check.ts"
 import { impliedBy, strongestOf, weakestOf } from "./level.ts"
-import { type Argument, argumentOf, argumentOfCycle, type Cast, describe, listed, shown } from "./sentences.ts"
+import { type Argument, argumentOf, argumentOfCycle, type Aliases, describe, formatList, formatName } from "./sentences.ts"
 import type { RecordedTransaction, TransactionHistory } from "./transaction.ts"
 
 const width = 80
 const height = 30
 
 /** How many steps of a cycle are told, and at least. */
-const stepsTold = { most: 8, least: 3 }
+const shownSteps = { most: 8, least: 3 }
 
-export const count = (many: number): string => String(many).replace(/\B(?=(\d{3})+$)/g, ",")
+export const formatCount = (many: number): string => String(many).replace(/\B(?=(\d{3})+$)/g, ",")
 
 /** Words in lines, the first after `start` and the others as far to the right. */
 export const wrap = (start: string, text: string): readonly string[] => {
@@ -37,12 +37,12 @@ export const wrap = (start: string, text: string): readonly string[] => {
 export const cutLine = (line: string): string => cut(line, width)
 
 /** What a transaction did with the keys that matter. */
-const doing = ({ input, outcome }: RecordedTransaction, keys: ReadonlySet<string>): string => {
+const formatSteps = ({ input, outcome }: RecordedTransaction, keys: ReadonlySet<string>): string => {
   const steps = outcome._tag === "ok" ? outcome.value : input
   const told = steps.flatMap((step) => {
     if (!keys.has(step.key)) return []
-    if (step._tag === "append") return [`append ${shown(step.element)} to ${shown(step.key)}`]
-    return [step.seen === undefined ? `read ${shown(step.key)}` : `read ${shown(step.key)} = ${listed(step.seen)}`]
+    if (step._tag === "append") return [`append ${formatName(step.element)} to ${formatName(step.key)}`]
+    return [step.seen === undefined ? `read ${formatName(step.key)}` : `read ${formatName(step.key)} = ${formatList(step.seen)}`]
   })
   return [...told, ...(told.length < steps.length ? ["…"] : [])].join(", ")
 }
@@ -59,7 +59,7 @@ const keysOf = (anomaly: Anomaly): ReadonlySet<string> =>
   )
 
 /** Short names for some operations, in order: T1, T2, … */
-const castOf = (history: TransactionHistory, ids: readonly string[]): Cast => {
+const aliasesOf = (history: TransactionHistory, ids: readonly string[]): Aliases => {
   const wanted = new Map([...new Set(ids)].map((id, nth) => [id, `T${nth + 1}`]))
   const operations = new Map(history.filter(({ id }) => wanted.has(id)).map((operation) => [operation.id, operation]))
   return {
@@ -73,15 +73,15 @@ const castOf = (history: TransactionHistory, ids: readonly string[]): Cast => {
 }
 
 /** The transactions that an argument speaks of, and its numbered steps. */
-const told = (anomaly: Anomaly, cast: Cast, { steps, contradiction }: Argument): readonly string[] => {
+const formatArgument = (anomaly: Anomaly, cast: Aliases, { steps, contradiction }: Argument): readonly string[] => {
   const keys = keysOf(anomaly)
   const spoken = [...steps, contradiction].join(" ")
   const mentioned = [...new Set(anomaly.operations)].filter((id) => new RegExp(`\\b${cast.name(id)}\\b`).test(spoken))
   return [
     ...mentioned.map((id) => {
       const operation = cast.operation(id)
-      const who = `${shown(id)} of ${shown(operation.process)}${endings[operation.outcome._tag]}`
-      return cutLine(`   ${cast.name(id)} = ${who}: ${doing(operation, keys)}`)
+      const who = `${formatName(id)} of ${formatName(operation.process)}${endings[operation.outcome._tag]}`
+      return cutLine(`   ${cast.name(id)} = ${who}: ${formatSteps(operation, keys)}`)
     }),
     "",
     ...steps.flatMap((step, nth) => wrap(`   ${nth === 0 ? "why" : "   "} ${String(nth + 1).padStart(2)}  `, step)),
@@ -90,12 +90,12 @@ const told = (anomaly: Anomaly, cast: Cast, { steps, contradiction }: Argument):
 }
 
 /** The evidence for an anomaly in so few lines that the rest has room. */
-const evidence = (history: TransactionHistory, anomaly: Anomaly, room: number): readonly string[] => {
-  const cast = castOf(history, anomaly.operations)
-  if (!("steps" in anomaly)) return told(anomaly, cast, argumentOf(cast, anomaly))
+const formatEvidence = (history: TransactionHistory, anomaly: Anomaly, room: number): readonly string[] => {
+  const cast = aliasesOf(history, anomaly.operations)
+  if (!("steps" in anomaly)) return formatArgument(anomaly, cast, argumentOf(cast, anomaly))
   let lines: readonly string[] = []
-  for (let { most } = stepsTold; most >= stepsTold.least; most--) {
-    lines = told(anomaly, cast, argumentOfCycle(cast, anomaly, most))
+  for (let { most } = shownSteps; most >= shownSteps.least; most--) {
+    lines = formatArgument(anomaly, cast, argumentOfCycle(cast, anomaly, most))
     if (lines.length <= room) break
   }
   return lines
@@ -104,7 +104,7 @@ const evidence = (history: TransactionHistory, anomaly: Anomaly, room: number): 
 const labelled = (label: string, text: string): readonly string[] => wrap(`   ${label}`.padEnd(15), text)
 
 /** Where the line runs between the levels: the weakest that are ruled out, and the strongest that hold. */
-export const boundary = (ladder: TransactionsResult["ladder"]): readonly string[] => {
+export const formatBoundary = (ladder: TransactionsResult["ladder"]): readonly string[] => {
   const of = (verdict: Verdict) => ladder.filter((rung) => rung.verdict === verdict).map(({ level }) => level)
   const [weakest, strongest, unknown] = [weakestOf(of("violated")), strongestOf(of("holds")), weakestOf(of("unknown"))]
   return [
@@ -115,30 +115,30 @@ export const boundary = (ladder: TransactionsResult["ladder"]): readonly string[
 }
 
 /** How often each anomaly was found. */
-export const tally = (label: string, anomalies: readonly { readonly name: string }[]): readonly string[] => {
+export const formatAnomalyCounts = (label: string, anomalies: readonly { readonly name: string }[]): readonly string[] => {
   const counts = new Map<string, number>()
   for (const { name } of anomalies) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const list = Array.from(counts, ([name, many]) => `${count(many)} ${name}`)
+  const list = Array.from(counts, ([name, many]) => `${formatCount(many)} ${name}`)
   return list.length === 0 ? [] : labelled(label, list.join(", "))
 }
 
 /** What shows that a level holds. */
-const proof = ({ level, witnesses }: TransactionsResult): string => {
+const formatProof = ({ level, witnesses }: TransactionsResult): string => {
   const witness = witnesses.find((each) => impliedBy(each.level).has(level))
   if (witness === undefined) return `Nothing that ${level} forbids shows in what was read.`
-  const many = count(witness.events.length / 2)
+  const many = formatCount(witness.events.length / 2)
   const isSerial = witness.level.endsWith("serializable")
   const order = isSerial ? "One after the other, in an order" : "In an order of begins and commits"
   return `${order} that was found and played, ${many} transactions read what they did read.`
 }
 
-export const transactions = (many: number): string => `${count(many)} transaction${many === 1 ? "" : "s"}`
+export const formatTransactionCount = (many: number): string => `${formatCount(many)} transaction${many === 1 ? "" : "s"}`
 
 /** A verdict in lines for people; the history is the one that was checked. */
 export const explainTransactions = (history: TransactionHistory, result: TransactionsResult): readonly string[] => {
   const { level, verdict, anomalies, violations, unknown } = result
   const title = level.toUpperCase()
-  const all = transactions(history.length)
+  const all = formatTransactionCount(history.length)
   const [gravest] = violations
   if (gravest === undefined) {
     return [
@@ -147,25 +147,25 @@ export const explainTransactions = (history: TransactionHistory, result: Transac
         verdict === "holds" ? all : `nobody can say, of ${all}`,
       ),
       "",
-      ...wrap("   ", verdict === "holds" ? proof(result) : `Unknown: ${unknown}.`),
+      ...wrap("   ", verdict === "holds" ? formatProof(result) : `Unknown: ${unknown}.`),
       "",
-      ...boundary(result.ladder),
-      ...tally("found", anomalies),
+      ...formatBoundary(result.ladder),
+      ...formatAnomalyCounts("found", anomalies),
     ]
   }
   const few = new Set(gravest.operations).size
   const after = [
     "",
-    ...boundary(result.ladder),
-    ...tally(
+    ...formatBoundary(result.ladder),
+    ...formatAnomalyCounts(
       "found too",
       anomalies.filter((each) => each !== gravest),
     ),
   ]
   const before = [
     ...wrap(` NOT ${title}   `, `${gravest.name}: ${describe(gravest.name)}`),
-    ...wrap("   ", `${count(few)} of ${all} ${few === 1 ? "is" : "are"} enough`),
+    ...wrap("   ", `${formatCount(few)} of ${all} ${few === 1 ? "is" : "are"} enough`),
     "",
   ]
-  return [...before, ...evidence(history, gravest, height - before.length - after.length), ...after]
+  return [...before, ...formatEvidence(history, gravest, height - before.length - after.length), ...after]
 }

@@ -4,12 +4,12 @@
  * had appended in between (Berenson et al., 1995; Adya's G-cursor); it saw one append of a transaction and missed another
  * (Bailis et al., 2014).
  */
-import type { Observed } from "./anomaly.ts"
+import type { DirectAnomaly } from "./anomaly.ts"
 import type { Element } from "./transaction.ts"
-import { doneBy, Fate, idOf, type Key, type Ledger, type Sighting, type Written } from "./version-order.ts"
+import { microOperationsOf, Status, idOf, type Key, type VersionOrders, type Read, type Append } from "./version-order.ts"
 
 type ProgramStep =
-  | { readonly key: Key; readonly read: Sighting }
+  | { readonly key: Key; readonly read: Read }
   | { readonly key: Key; readonly read?: undefined; readonly appended: Element }
 
 interface Program {
@@ -18,29 +18,29 @@ interface Program {
 }
 
 /** What each answered transaction did, with what is known of its reads. */
-function* programsOf({ history, fates, key, keys }: Ledger): Generator<Program> {
+function* programsOf({ history, statuses, key, keys }: VersionOrders): Generator<Program> {
   // A key's sightings are in the order of the history, and so are we.
   const cursors = new Int32Array(keys.length)
   for (const by of history.keys()) {
-    if (fates[by] !== Fate.committed || history[by]?.outcome._tag !== "ok") continue
-    const steps = doneBy(history, by).flatMap((operation): readonly ProgramStep[] => {
+    if (statuses[by] !== Status.committed || history[by]?.outcome._tag !== "ok") continue
+    const steps = microOperationsOf(history, by).flatMap((operation): readonly ProgramStep[] => {
       const of = key(operation.key)
       if (operation._tag === "append") return [{ key: of, appended: operation.element }]
       if (operation.seen === undefined) return []
-      return [{ key: of, read: of.sightings[(cursors[of.index] as number)++] as Sighting }]
+      return [{ key: of, read: of.reads[(cursors[of.index] as number)++] as Read }]
     })
     yield { by, steps }
   }
 }
 
-const contains = ({ seen, fits }: Sighting, { place, element }: Written): boolean =>
-  fits ? place >= 0 && place < seen.length : seen.includes(element)
+const contains = ({ seen, isPrefix }: Read, { place, element }: Append): boolean =>
+  isPrefix ? place >= 0 && place < seen.length : seen.includes(element)
 
 const endsIn = (list: readonly Element[], end: readonly Element[]): boolean =>
   list.length >= end.length && end.every((element, nth) => list[list.length - end.length + nth] === element)
 
 /** The first read that disagrees with what the transaction itself had read and appended before. */
-const internal = (ledger: Ledger, { by, steps }: Program): Observed | undefined => {
+const internal = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const known = new Map<Key, { read: readonly Element[] | undefined; readonly own: Element[] }>()
   for (const step of steps) {
     const { key } = step
@@ -67,8 +67,8 @@ const internal = (ledger: Ledger, { by, steps }: Program): Observed | undefined 
 }
 
 /** The first append that the transaction had read already. */
-const futureRead = (ledger: Ledger, { by, steps }: Program): Observed | undefined => {
-  const reads = new Map<Key, Sighting[]>()
+const futureRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
+  const reads = new Map<Key, Read[]>()
   for (const step of steps) {
     const { key, read } = step
     const before = reads.get(key)
@@ -85,8 +85,8 @@ const futureRead = (ledger: Ledger, { by, steps }: Program): Observed | undefine
 }
 
 /** A transaction of which this one read an append to one key and missed its last append to another. */
-const fracturedRead = (ledger: Ledger, { by, steps }: Program): Observed | undefined => {
-  const reads = new Map<Key, Sighting>()
+const fracturedRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
+  const reads = new Map<Key, Read>()
   for (const { key, read } of steps) if (read !== undefined && !reads.has(key)) reads.set(key, read)
   const others = new Set<number>()
   for (const { key: seenKey, read } of steps) {
@@ -94,9 +94,9 @@ const fracturedRead = (ledger: Ledger, { by, steps }: Program): Observed | undef
     const written = seen === undefined ? undefined : seenKey.appends.get(seen)
     if (seen === undefined || written === undefined || written.shared) continue
     const other = written.by
-    if (other === by || ledger.fates[other] !== Fate.committed || others.has(other)) continue
+    if (other === by || ledger.statuses[other] !== Status.committed || others.has(other)) continue
     others.add(other)
-    const appends = doneBy(ledger.history, other)
+    const appends = microOperationsOf(ledger.history, other)
     const both = appends.length < reads.size ? appends.map(({ key }) => ledger.key(key)) : reads.keys()
     for (const key of both) {
       const missed = key.finals.get(other)
@@ -116,12 +116,12 @@ interface Update {
   readonly by: number
   /** How long the list was that it read. */
   readonly length: number
-  readonly written: Written
+  readonly written: Append
 }
 
 /** The first append of the transaction to each key, if it had read the key before. */
 function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
-  const first = new Map<Key, Sighting | undefined>()
+  const first = new Map<Key, Read | undefined>()
   for (const step of steps) {
     const { key } = step
     if (step.read !== undefined) {
@@ -131,24 +131,24 @@ function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
     const read = first.get(key)
     first.set(key, undefined)
     const written = key.appends.get(step.appended)
-    if (read?.fits && written !== undefined && !written.shared) yield [key, { by, length: read.seen.length, written }]
+    if (read?.isPrefix && written !== undefined && !written.shared) yield [key, { by, length: read.seen.length, written }]
   }
 }
 
 /** Updates of one version of a key by more than one transaction; one piece of evidence for each version. */
-function* lostUpdates(ledger: Ledger, key: Key, updates: readonly Update[]): Generator<Observed> {
+function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[]): Generator<DirectAnomaly> {
   const reported = new Set<number>()
   /** For each length of a read, an append by a reader of it that nobody read. */
-  const unread = new Map<number, Written>()
+  const unread = new Map<number, Append>()
   for (const { by, length, written } of updates) {
     if (reported.has(length)) continue
     const next = key.chain[key.next[length] as number]
-    let other: Written | undefined
+    let other: Append | undefined
     let seenBy: number | undefined
     if (next !== undefined) {
       if (next.by === by || (written.place >= 0 && written.place < next.place)) continue
       other = next
-      seenBy = (key.seenBy[Math.max(written.place, next.place)] as Sighting).by
+      seenBy = (key.seenBy[Math.max(written.place, next.place)] as Read).by
     } else if (written.place < 0) {
       // Both come after all that was read, and one of them before the other.
       other = unread.get(length)
@@ -168,7 +168,7 @@ function* lostUpdates(ledger: Ledger, key: Key, updates: readonly Update[]): Gen
 }
 
 /** What the steps of each transaction show. */
-export function* anomaliesOfPrograms(ledger: Ledger): Generator<Observed> {
+export function* anomaliesOfTransactions(ledger: VersionOrders): Generator<DirectAnomaly> {
   const updates = ledger.keys.map((): Update[] => [])
   for (const program of programsOf(ledger)) {
     // Each of them takes a read, and something else.

@@ -39,7 +39,7 @@ const lengthAt = ({ committedAt }: List, instant: number): number => {
  * Whether begins and commits of all transactions that committed, and perhaps of some that nobody can say of, give the very
  * answers: no two that append to one key are under way at once, and what precedes another commits before it begins.
  */
-export const plays = (history: TransactionHistory, events: readonly WitnessEvent[], keeps: Precedence): boolean => {
+export const isValidWitness = (history: TransactionHistory, events: readonly WitnessEvent[], keeps: Precedence): boolean => {
   const places = new Map(history.map(({ id }, place) => [id, place]))
   const lists = new Map<string, List>()
   const begunAt = new Array<number | undefined>(history.length)

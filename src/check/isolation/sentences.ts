@@ -2,11 +2,11 @@
  * Evidence in sentences: what an anomaly is called, and the steps of the argument, each following from the operations that it
  * names. Lists are shown where they matter, names are cut where they are long.
  */
-import type { AnomalyName, Cycle, Dependency, Observed } from "./anomaly.ts"
+import type { AnomalyName, Cycle, Dependency, DirectAnomaly } from "./anomaly.ts"
 import type { Element, RecordedTransaction } from "./transaction.ts"
 
 /** How transactions are called in a text, and what they were. */
-export interface Cast {
+export interface Aliases {
   /** The short name of an operation, by its id. */
   readonly name: (id: string) => string
   readonly operation: (id: string) => RecordedTransaction
@@ -18,7 +18,7 @@ export interface Argument {
   readonly contradiction: string
 }
 
-const plain: Readonly<Record<string, string>> = {
+const descriptions: Readonly<Record<string, string>> = {
   G0: "write cycle",
   G1a: "aborted read",
   G1b: "intermediate read",
@@ -44,19 +44,19 @@ const variants: Readonly<Record<string, string>> = {
 /** An anomaly in a few words. */
 export const describe = (name: AnomalyName): string => {
   const [, kind = name, variant = ""] = /^(.*?)-(process|realtime)$/.exec(name) ?? []
-  return `${plain[kind] ?? kind}${variants[variant] ?? ""}`
+  return `${descriptions[kind] ?? kind}${variants[variant] ?? ""}`
 }
 
-const longestName = 16
+const maxNameLength = 16
 
 /** A key, element or process of a stranger's history, fit for a line of text. */
-export const shown = (name: Element): string => {
+export const formatName = (name: Element): string => {
   const characters = [...String(name).replace(/\p{C}/gu, "?")]
-  return characters.length > longestName ? `${characters.slice(0, longestName - 1).join("")}…` : characters.join("")
+  return characters.length > maxNameLength ? `${characters.slice(0, maxNameLength - 1).join("")}…` : characters.join("")
 }
 
 /** A list, with the elements that matter and what is beside them, or with its end. */
-export const listed = (list: readonly Element[], matter: readonly Element[] = []): string => {
+export const formatList = (list: readonly Element[], matter: readonly Element[] = []): string => {
   if (list.length === 0) return "nothing"
   const wanted = new Set([list.length - 1])
   for (const element of matter) {
@@ -70,7 +70,7 @@ export const listed = (list: readonly Element[], matter: readonly Element[] = []
     const element = list[place]
     if (element === undefined) continue
     if (place > last + 1) words.push("…")
-    words.push(shown(element))
+    words.push(formatName(element))
     last = place
   }
   return words.join(" ")
@@ -82,40 +82,40 @@ const readsOf = ({ outcome }: RecordedTransaction, key: string): readonly (reado
     : outcome.value.flatMap((step) => (step._tag === "read" && step.key === key && step.seen ? [step.seen] : []))
 
 /** What an operation read of a key that is a case in point, in words. */
-const reading = (
-  cast: Cast,
+const formatRead = (
+  cast: Aliases,
   id: string,
   key: string,
   matter: readonly Element[],
   inPoint: (list: readonly Element[]) => boolean,
 ): string => {
   const list = readsOf(cast.operation(id), key).find(inPoint) ?? []
-  return `${cast.name(id)} read ${shown(key)} = ${listed(list, matter)}`
+  return `${cast.name(id)} read ${formatName(key)} = ${formatList(list, matter)}`
 }
 
-const argumentOfStep = (cast: Cast, step: Dependency): string => {
+const argumentOfStep = (cast: Aliases, step: Dependency): string => {
   const from = cast.name(step.from)
   const to = cast.name(step.to)
   switch (step.kind) {
     case "ww": {
       const { earlier, later } = step
-      const seen = reading(cast, step.seenBy, step.key, [earlier, later], (list) => list.includes(earlier))
-      const appends = `${from} appended ${shown(earlier)} to ${shown(step.key)}, ${to} ${shown(later)} after it`
+      const seen = formatRead(cast, step.seenBy, step.key, [earlier, later], (list) => list.includes(earlier))
+      const appends = `${from} appended ${formatName(earlier)} to ${formatName(step.key)}, ${to} ${formatName(later)} after it`
       return `${appends}: ${seen}.`
     }
     case "wr":
-      return `${to} read ${from}'s append of ${shown(step.element)} to ${shown(step.key)}.`
+      return `${to} read ${from}'s append of ${formatName(step.element)} to ${formatName(step.key)}.`
     case "rw":
-      return `${from} read ${shown(step.key)} without ${to}'s append of ${shown(step.element)}.`
+      return `${from} read ${formatName(step.key)} without ${to}'s append of ${formatName(step.element)}.`
     case "process":
-      return `${from} had returned when its client, ${shown(cast.operation(step.from).process)}, called ${to}.`
+      return `${from} had returned when its client, ${formatName(cast.operation(step.from).process)}, called ${to}.`
     case "realtime":
       return `${from} had returned when ${to} was called.`
   }
 }
 
 /** Why a cycle cannot be, in so many steps: of a longer one, the first are told and the last. */
-export const argumentOfCycle = (cast: Cast, { steps }: Cycle, most: number): Argument => {
+export const argumentOfCycle = (cast: Aliases, { steps }: Cycle, most: number): Argument => {
   const tell = (step: Dependency) => `${argumentOfStep(cast, step)} So ${cast.name(step.from)} < ${cast.name(step.to)}.`
   const left = steps.length - most
   const told =
@@ -128,21 +128,21 @@ export const argumentOfCycle = (cast: Cast, { steps }: Cycle, most: number): Arg
 }
 
 /** Whether an operation read one element, and not another before it. */
-const shows = (cast: Cast, id: string, key: string, earlier: Element, later: Element): boolean =>
+const shows = (cast: Aliases, id: string, key: string, earlier: Element, later: Element): boolean =>
   readsOf(cast.operation(id), key).some((list) => {
     const place = list.indexOf(earlier)
     return place >= 0 && !list.slice(0, place).includes(later)
   })
 
 /** What a transaction read of a key instead of what it should have. */
-const contradicting = (cast: Cast, id: string, key: string, expected: readonly Element[], whole: boolean): string =>
-  reading(cast, id, key, expected, (list) => {
+const contradicting = (cast: Aliases, id: string, key: string, expected: readonly Element[], whole: boolean): string =>
+  formatRead(cast, id, key, expected, (list) => {
     const end = whole ? list : list.slice(Math.max(0, list.length - expected.length))
     return end.length !== expected.length || expected.some((element, nth) => end[nth] !== element)
   })
 
 /** Why two lists are not of one, or why a transaction's appends are in the wrong order. */
-const orders = (cast: Cast, { operations, key }: Observed): Argument => {
+const argumentOfOrders = (cast: Aliases, { operations, key }: DirectAnomaly): Argument => {
   const [reader = "", other = reader] = operations
   const lists = readsOf(cast.operation(reader), key)
   for (const list of lists) {
@@ -152,8 +152,8 @@ const orders = (cast: Cast, { operations, key }: Observed): Argument => {
       if (element === undefined || instead === undefined) continue
       return {
         steps: [
-          `${cast.name(reader)} read ${shown(key)} = ${listed(list, [element])}.`,
-          `${cast.name(other)} read ${shown(key)} = ${listed(longer, [instead])}.`,
+          `${cast.name(reader)} read ${formatName(key)} = ${formatList(list, [element])}.`,
+          `${cast.name(other)} read ${formatName(key)} = ${formatList(longer, [instead])}.`,
         ],
         contradiction: `A list that only grows cannot have been both: a contradiction.`,
       }
@@ -164,26 +164,26 @@ const orders = (cast: Cast, { operations, key }: Observed): Argument => {
     .input.flatMap((step) => (step._tag === "append" && step.key === key ? [step.element] : []))
   return {
     steps: [
-      `${cast.name(other)} appended to ${shown(key)}, in this order: ${listed(own, own.slice(0, 4))}.`,
-      `But ${reading(cast, reader, key, own.slice(0, 4), (list) => own.some((element) => list.includes(element)))}.`,
+      `${cast.name(other)} appended to ${formatName(key)}, in this order: ${formatList(own, own.slice(0, 4))}.`,
+      `But ${formatRead(cast, reader, key, own.slice(0, 4), (list) => own.some((element) => list.includes(element)))}.`,
     ],
     contradiction: `That is not how ${cast.name(other)} appended them: a contradiction.`,
   }
 }
 
 /** Why what a few reads saw cannot be. */
-export const argumentOf = (cast: Cast, anomaly: Observed): Argument => {
+export const argumentOf = (cast: Aliases, anomaly: DirectAnomaly): Argument => {
   const [reader = "", other = reader, third = other] = anomaly.operations
-  const key = shown(anomaly.key)
+  const key = formatName(anomaly.key)
   const [one, two, three] = [cast.name(reader), cast.name(other), cast.name(third)] as const
   const read = (id: string, matter: readonly Element[], inPoint: (list: readonly Element[]) => boolean) =>
-    reading(cast, id, anomaly.key, matter, inPoint)
+    formatRead(cast, id, anomaly.key, matter, inPoint)
   const readWith = (id: string, ...elements: readonly Element[]) =>
     read(id, elements, (list) => elements.every((element) => list.includes(element)))
   switch (anomaly.name) {
     case "internal": {
       const { expected, whole } = anomaly
-      const found = listed(expected, expected.slice(-1))
+      const found = formatList(expected, expected.slice(-1))
       return {
         steps: [
           whole
@@ -198,27 +198,27 @@ export const argumentOf = (cast: Cast, anomaly: Observed): Argument => {
       return {
         steps: [
           `${readWith(reader, anomaly.element)}.`,
-          `Only ${one} itself ever appended ${shown(anomaly.element)} to ${key}, and only after that.`,
+          `Only ${one} itself ever appended ${formatName(anomaly.element)} to ${key}, and only after that.`,
         ],
         contradiction: `${one} read what was yet to come: a contradiction.`,
       }
     case "garbage-read":
       return {
-        steps: [`${readWith(reader, anomaly.element)}.`, `Nobody ever appended ${shown(anomaly.element)} to ${key}.`],
-        contradiction: `${shown(anomaly.element)} came from nowhere: a contradiction.`,
+        steps: [`${readWith(reader, anomaly.element)}.`, `Nobody ever appended ${formatName(anomaly.element)} to ${key}.`],
+        contradiction: `${formatName(anomaly.element)} came from nowhere: a contradiction.`,
       }
     case "duplicate-elements":
       return {
         steps: [
-          `${one} read ${key} with ${shown(anomaly.element)} in it twice.`,
-          `${shown(anomaly.element)} was appended to ${key} once.`,
+          `${one} read ${key} with ${formatName(anomaly.element)} in it twice.`,
+          `${formatName(anomaly.element)} was appended to ${key} once.`,
         ],
         contradiction: "One append took effect twice: a contradiction.",
       }
     case "G1a":
       return {
         steps: [
-          `${two} was to append ${shown(anomaly.element)} to ${key} and was refused: it never happened.`,
+          `${two} was to append ${formatName(anomaly.element)} to ${key} and was refused: it never happened.`,
           `But ${readWith(reader, anomaly.element)}.`,
         ],
         contradiction: `${one} read what never happened: a contradiction.`,
@@ -226,7 +226,7 @@ export const argumentOf = (cast: Cast, anomaly: Observed): Argument => {
     case "G1b":
       return {
         steps: [
-          `${two} appended ${shown(anomaly.element)} to ${key}, and then more, in one transaction.`,
+          `${two} appended ${formatName(anomaly.element)} to ${key}, and then more, in one transaction.`,
           `But ${read(reader, [anomaly.element], (list) => list.at(-1) === anomaly.element)}, and nothing after it.`,
         ],
         contradiction: `${one} read a state that was only within ${two}: a contradiction.`,
@@ -235,25 +235,25 @@ export const argumentOf = (cast: Cast, anomaly: Observed): Argument => {
       const { aborted, committed } = anomaly
       return {
         steps: [
-          `${two} was to append ${shown(aborted)} to ${key} and was refused: it never happened.`,
-          `${three} appended ${shown(committed)} to ${key} and committed.`,
+          `${two} was to append ${formatName(aborted)} to ${key} and was refused: it never happened.`,
+          `${three} appended ${formatName(committed)} to ${key} and committed.`,
           `But ${readWith(reader, aborted, committed)}.`,
         ],
         contradiction: `${three} built on what never happened: a contradiction.`,
       }
     }
     case "incompatible-order":
-      return orders(cast, anomaly)
+      return argumentOfOrders(cast, anomaly)
     case "lost-update": {
       const { element, lost } = anomaly
       const inBetween = anomaly.operations.find((id) => shows(cast, id, anomaly.key, lost, element))
       return {
         steps: [
-          `${read(reader, [], (list) => !list.includes(lost))}, and appended ${shown(element)} to it.`,
+          `${read(reader, [], (list) => !list.includes(lost))}, and appended ${formatName(element)} to it.`,
           ...(inBetween === undefined
-            ? [`${read(other, [], (list) => !list.includes(element))}, and appended ${shown(lost)} to it.`]
+            ? [`${read(other, [], (list) => !list.includes(element))}, and appended ${formatName(lost)} to it.`]
             : [
-                `${two} appended ${shown(lost)} to it.`,
+                `${two} appended ${formatName(lost)} to it.`,
                 `${read(inBetween, [lost, element], (list) => list.includes(lost))}, so ${two} was first.`,
               ]),
         ],
@@ -267,8 +267,8 @@ export const argumentOf = (cast: Cast, anomaly: Observed): Argument => {
       const { seenKey, seen, element } = anomaly
       return {
         steps: [
-          `${two} appended ${shown(seen)} to ${shown(seenKey)} and ${shown(element)} to ${key}.`,
-          `${one} read its append to ${shown(seenKey)}.`,
+          `${two} appended ${formatName(seen)} to ${formatName(seenKey)} and ${formatName(element)} to ${key}.`,
+          `${one} read its append to ${formatName(seenKey)}.`,
           `But ${read(reader, [], (list) => !list.includes(element))}.`,
         ],
         contradiction: `For ${one}, ${two} happened and did not: a contradiction.`,

@@ -1,7 +1,7 @@
 /**
  * Shortest cycles, by a breadth-first search from where an edge ends back to where it begins. Edges of relays take no step.
  */
-import { Kind } from "./dependencies.ts"
+import { EdgeKind } from "./dependencies.ts"
 import type { Graph } from "./graph.ts"
 
 export interface Edge {
@@ -18,14 +18,14 @@ export interface Bounds {
 }
 
 /** How many edges may be looked at for the sake of a shorter cycle than the one at hand. */
-export interface Effort {
+export interface SearchBudget {
   left: number
 }
 
 /** Searches one graph again and again. */
-export class Search {
+export class PathSearch {
   readonly #graph: Graph
-  readonly #effort: Effort
+  readonly #effort: SearchBudget
   readonly #round: Int32Array
   readonly #distance: Int32Array
   /** By which edge, from which node a node was reached. */
@@ -33,7 +33,7 @@ export class Search {
   readonly #from: Int32Array
   #rounds = 0
 
-  constructor(graph: Graph, effort: Effort) {
+  constructor(graph: Graph, effort: SearchBudget) {
     this.#graph = graph
     this.#effort = effort
     this.#round = new Int32Array(graph.nodes)
@@ -56,7 +56,7 @@ export class Search {
       const path = this.path(start, candidate.from, length - 2, boundsOf(candidate))
       if (path === undefined) continue
       shortest = [candidate, ...path]
-      length = shortest.filter(({ edge }) => kinds[edge] !== Kind.relay).length
+      length = shortest.filter(({ edge }) => kinds[edge] !== EdgeKind.relay).length
     }
     return shortest
   }
@@ -76,7 +76,7 @@ export class Search {
           this.#effort.left--
           const target = targets[edge] as number
           if (((kinds[edge] as number) & mask) === 0 || !enter(target)) continue
-          const relayed = kinds[edge] === Kind.relay
+          const relayed = kinds[edge] === EdgeKind.relay
           const distance = relayed ? steps : steps + 1
           if (distance > limit || !this.#reach(target, distance, node, edge)) continue
           if (!relayed) later.push(target)

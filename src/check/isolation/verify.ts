@@ -4,7 +4,7 @@
  *
  * From the whole history it takes only who appended an element: evidence rests on there being one.
  */
-import type { Anomaly, Cycle, CycleName, Dependency, Observed } from "./anomaly.ts"
+import type { Anomaly, Cycle, CycleName, Dependency, DirectAnomaly } from "./anomaly.ts"
 import type { Element, RecordedTransaction, Transaction, TransactionHistory } from "./transaction.ts"
 
 type Operation = RecordedTransaction
@@ -158,7 +158,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
     return isAnswered(operation) && read?._tag === "read" && appended(operation, key, element) ? read.seen : undefined
   }
 
-  const isObserved = (anomaly: Observed): boolean => {
+  const isObserved = (anomaly: DirectAnomaly): boolean => {
     const { key } = anomaly
     const all = anomaly.operations.map(named)
     const [first, second = first, third = second] = all

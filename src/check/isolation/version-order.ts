@@ -11,7 +11,7 @@
 import type { Element, Transaction, TransactionHistory } from "./transaction.ts"
 
 /** An append. */
-export interface Written {
+export interface Append {
   /** Who appended it, as a place in the history. */
   readonly by: number
   readonly element: Element
@@ -24,12 +24,12 @@ export interface Written {
 }
 
 /** A read, by a transaction that committed. */
-export interface Sighting {
+export interface Read {
   readonly by: number
   readonly key: Key
   readonly seen: readonly Element[]
   /** Whether it is a prefix of the version order. */
-  fits: boolean
+  isPrefix: boolean
 }
 
 /** What is known of one key. */
@@ -38,28 +38,28 @@ export interface Key {
   /** Its place among the keys. */
   readonly index: number
   /** By element, in the order of the history. */
-  readonly appends: Map<Element, Written>
+  readonly appends: Map<Element, Append>
   /** The last append of each transaction. */
-  readonly finals: Map<number, Written>
-  readonly sightings: Sighting[]
+  readonly finals: Map<number, Append>
+  readonly reads: Read[]
   /** The version order: the elements of the longest read, each once. */
   order: readonly Element[]
   /** For each place in the version order, a read that shows it and what is before it. */
-  seenBy: readonly Sighting[]
+  seenBy: readonly Read[]
   /** The committed appends in the version order. */
-  chain: readonly Written[]
+  chain: readonly Append[]
   /** For each length of a read, which of `chain` is the first that it lacks. */
   next: Int32Array
   /** The committed appends that nobody read. */
-  unread: readonly Written[]
+  unread: readonly Append[]
 }
 
 /** What became of a transaction: it did not happen, nobody can say, or it did. */
-export const Fate = { refused: 0, open: 1, committed: 2 } as const
+export const Status = { refused: 0, open: 1, committed: 2 } as const
 
-export interface Ledger {
+export interface VersionOrders {
   readonly history: TransactionHistory
-  readonly fates: Uint8Array
+  readonly statuses: Uint8Array
   readonly keys: readonly Key[]
   readonly key: (name: string) => Key
   /** The first element found that was appended more than once. */
@@ -67,14 +67,14 @@ export interface Ledger {
 }
 
 /** What a transaction did: its answer, or what it was asked where there is none. */
-export const doneBy = (history: TransactionHistory, transaction: number): Transaction => {
+export const microOperationsOf = (history: TransactionHistory, transaction: number): Transaction => {
   const recorded = history[transaction]
   if (recorded === undefined) return []
   return recorded.outcome._tag === "ok" ? recorded.outcome.value : recorded.input
 }
 
 /** The id of an operation, by its place in the history. */
-export const idOf = ({ history }: Ledger, transaction: number): string => history[transaction]?.id ?? ""
+export const idOf = ({ history }: VersionOrders, transaction: number): string => history[transaction]?.id ?? ""
 
 /** The elements of a list, each where it is first. */
 export const distinct = (seen: readonly Element[]): readonly Element[] => {
@@ -89,14 +89,14 @@ export const isPrefix = (short: readonly Element[], long: readonly Element[]): b
 }
 
 /** Notes an append, and whether it can be told from others. */
-const register = (key: Key, by: number, element: Element, at: number, fates: Uint8Array): Written => {
+const recordAppend = (key: Key, by: number, element: Element, at: number, fates: Uint8Array): Append => {
   const before = key.appends.get(element)
-  const written: Written = { by, element, at, place: -1, shared: false }
-  if (before === undefined || fates[before.by] === Fate.refused) {
+  const written: Append = { by, element, at, place: -1, shared: false }
+  if (before === undefined || fates[before.by] === Status.refused) {
     // Of two appends of which one was refused, only the other can have been read. It comes in its own place.
     key.appends.delete(element)
     key.appends.set(element, written)
-  } else if (fates[by] !== Fate.refused) {
+  } else if (fates[by] !== Status.refused) {
     before.shared = true
     written.shared = true
   }
@@ -105,9 +105,9 @@ const register = (key: Key, by: number, element: Element, at: number, fates: Uin
 }
 
 /** The first read of the most elements; lists are rarely looked through, since few have an element twice. */
-const longestOf = (sightings: readonly Sighting[]): Sighting | undefined => {
-  const longestBy = (length: (seen: readonly Element[]) => number): Sighting | undefined => {
-    let longest: Sighting | undefined
+const longestOf = (sightings: readonly Read[]): Read | undefined => {
+  const longestBy = (length: (seen: readonly Element[]) => number): Read | undefined => {
+    let longest: Read | undefined
     let most = 0
     for (const sighting of sightings) {
       const elements = length(sighting.seen)
@@ -123,22 +123,22 @@ const longestOf = (sightings: readonly Sighting[]): Sighting | undefined => {
 }
 
 /** Lays the versions of a key in a row and finds out who must have committed. */
-const arrange = (key: Key, fates: Uint8Array): void => {
-  const longest = longestOf(key.sightings)
+const orderVersions = (key: Key, fates: Uint8Array): void => {
+  const longest = longestOf(key.reads)
   if (longest === undefined) {
-    for (const sighting of key.sightings) sighting.fits = true
+    for (const sighting of key.reads) sighting.isPrefix = true
     return
   }
   key.order = distinct(longest.seen)
-  const commit = (element: Element): Written | undefined => {
+  const commit = (element: Element): Append | undefined => {
     const written = key.appends.get(element)
-    if (written !== undefined && fates[written.by] === Fate.open) fates[written.by] = Fate.committed
+    if (written !== undefined && fates[written.by] === Status.open) fates[written.by] = Status.committed
     return written
   }
-  const seenBy: Sighting[] = []
-  for (const sighting of key.sightings) {
-    sighting.fits = isPrefix(sighting.seen, key.order)
-    if (!sighting.fits) for (const element of sighting.seen) commit(element)
+  const seenBy: Read[] = []
+  for (const sighting of key.reads) {
+    sighting.isPrefix = isPrefix(sighting.seen, key.order)
+    if (!sighting.isPrefix) for (const element of sighting.seen) commit(element)
     else while (seenBy.length < sighting.seen.length) seenBy.push(sighting)
   }
   for (const [place, element] of key.order.entries()) {
@@ -150,26 +150,26 @@ const arrange = (key: Key, fates: Uint8Array): void => {
 }
 
 /** Sorts the appends of a key into those that were read and those that were not, once it is known who committed. */
-const sort = (key: Key, fates: Uint8Array): void => {
-  const chain: Written[] = []
+const classifyAppends = (key: Key, fates: Uint8Array): void => {
+  const chain: Append[] = []
   const next = new Int32Array(key.order.length + 1)
   for (const [place, element] of key.order.entries()) {
     next[place] = chain.length
     const written = key.appends.get(element)
-    if (written !== undefined && !written.shared && fates[written.by] === Fate.committed) chain.push(written)
+    if (written !== undefined && !written.shared && fates[written.by] === Status.committed) chain.push(written)
   }
   next[key.order.length] = chain.length
-  const unread: Written[] = []
+  const unread: Append[] = []
   for (const written of key.appends.values()) {
-    if (written.place < 0 && !written.shared && fates[written.by] === Fate.committed) unread.push(written)
+    if (written.place < 0 && !written.shared && fates[written.by] === Status.committed) unread.push(written)
   }
   key.chain = chain
   key.next = next
   key.unread = unread
 }
 
-export const ledgerOf = (history: TransactionHistory): Ledger => {
-  const fates = new Uint8Array(history.length)
+export const versionOrdersOf = (history: TransactionHistory): VersionOrders => {
+  const statuses = new Uint8Array(history.length)
   const keys: Key[] = []
   const named = new Map<string, Key>()
   const keyOf = (name: string): Key => {
@@ -180,7 +180,7 @@ export const ledgerOf = (history: TransactionHistory): Ledger => {
         index: keys.length,
         appends: new Map(),
         finals: new Map(),
-        sightings: [],
+        reads: [],
         order: [],
         seenBy: [],
         chain: [],
@@ -192,20 +192,20 @@ export const ledgerOf = (history: TransactionHistory): Ledger => {
     }
     return key
   }
-  let ambiguous: Ledger["ambiguous"]
+  let ambiguous: VersionOrders["ambiguous"]
   for (const [by, { outcome }] of history.entries()) {
-    fates[by] = outcome._tag === "ok" ? Fate.committed : outcome._tag === "unknown" ? Fate.open : Fate.refused
-    for (const [at, operation] of doneBy(history, by).entries()) {
+    statuses[by] = outcome._tag === "ok" ? Status.committed : outcome._tag === "unknown" ? Status.open : Status.refused
+    for (const [at, operation] of microOperationsOf(history, by).entries()) {
       const key = keyOf(operation.key)
       if (operation._tag === "append") {
-        const { element, shared } = register(key, by, operation.element, at, fates)
+        const { element, shared } = recordAppend(key, by, operation.element, at, statuses)
         if (shared) ambiguous ??= { key: key.name, element }
       } else if (operation.seen !== undefined && outcome._tag === "ok") {
-        key.sightings.push({ by, key, seen: operation.seen, fits: false })
+        key.reads.push({ by, key, seen: operation.seen, isPrefix: false })
       }
     }
   }
-  for (const key of keys) arrange(key, fates)
-  for (const key of keys) sort(key, fates)
-  return { history, fates, keys, key: keyOf, ambiguous }
+  for (const key of keys) orderVersions(key, statuses)
+  for (const key of keys) classifyAppends(key, statuses)
+  return { history, statuses, keys, key: keyOf, ambiguous }
 }

@@ -3,23 +3,23 @@
  * of their begins and commits. What was appended and never read is put where the order puts its transaction.
  */
 import { eventsOf } from "./cycles.ts"
-import { type DependencyGraph, Kind } from "./dependencies.ts"
+import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
 import { Edges, type Graph, strongComponents } from "./graph.ts"
 import type { WitnessEvent } from "./replay.ts"
-import { Fate, idOf, type Ledger } from "./version-order.ts"
+import { Status, idOf, type VersionOrders } from "./version-order.ts"
 
-const data = Kind.ww | Kind.wr | Kind.rw | Kind.relay
+const witnessKinds = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw | EdgeKind.relay
 
 /** The ids of the committed transactions in an order that respects all dependencies, if there is one. */
-export const serialOrder = (ledger: Ledger, graph: DependencyGraph, others: number): readonly string[] | undefined => {
-  const { members, order } = strongComponents(graph, data | others)
+export const serialOrder = (ledger: VersionOrders, graph: DependencyGraph, others: number): readonly string[] | undefined => {
+  const { members, order } = strongComponents(graph, witnessKinds | others)
   if (members.length > 0) return undefined
-  const committed = order.filter((node) => ledger.fates[node] === Fate.committed)
+  const committed = order.filter((node) => ledger.statuses[node] === Status.committed)
   return Array.from(committed, (node) => idOf(ledger, node))
 }
 
 /** A graph with its edges turned round, and its nodes in another order. */
-const turned = (graph: Graph, place: (node: number) => number): Graph => {
+const reverseGraph = (graph: Graph, place: (node: number) => number): Graph => {
   const edges = new Edges(graph.nodes, graph.targets.length)
   for (let node = 0; node < graph.nodes; node++) {
     for (let edge = graph.starts[node] as number; edge < (graph.starts[node + 1] as number); edge++) {
@@ -36,22 +36,22 @@ const turned = (graph: Graph, place: (node: number) => number): Graph => {
  * nobody read their appends no dependency keeps them apart.
  */
 export const snapshotOrder = (
-  ledger: Ledger,
+  ledger: VersionOrders,
   graph: DependencyGraph,
   others: number,
 ): readonly WitnessEvent[] | undefined => {
-  const mask = data | others | Kind.update
+  const mask = witnessKinds | others | EdgeKind.update
   const serial = strongComponents(graph, mask).order
   const rank = new Int32Array(graph.nodes)
   for (const [place, node] of serial.entries()) rank[node] = place
-  const events = turned(eventsOf(graph), (event) => 2 * (rank[event >> 1] as number) + (event & 1))
+  const events = reverseGraph(eventsOf(graph), (event) => 2 * (rank[event >> 1] as number) + (event & 1))
   const { members, order } = strongComponents(events, mask)
   if (members.length > 0) return undefined
   return Array.from(order)
     .reverse()
     .flatMap((event): readonly WitnessEvent[] => {
       const node = serial[event >> 1] as number
-      if (ledger.fates[node] !== Fate.committed) return []
+      if (ledger.statuses[node] !== Status.committed) return []
       return [{ event: event % 2 === 0 ? "begin" : "commit", id: idOf(ledger, node) }]
     })
 }

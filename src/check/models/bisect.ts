@@ -1,5 +1,5 @@
 /** The place of the first of a list, before `end`, that is so; all after it must be so, too. `end` if none is. */
-export const firstAt = <A>(sorted: readonly A[], isSo: (each: A) => boolean, end = sorted.length): number => {
+export const binarySearch = <A>(sorted: readonly A[], isSo: (each: A) => boolean, end = sorted.length): number => {
   let low = 0
   let high = end
   while (low < high) {

@@ -8,52 +8,52 @@
  * implies the other.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
-import { judgeCircle } from "./circular.ts"
+import { checkAcyclic } from "./circular.ts"
 import type { Finding } from "./finding.ts"
 import { Precedence, type PrecedenceStep } from "./precedence.ts"
 import type { OrderOptions, Relations, VersionOrder } from "./relations.ts"
 
 /** A circle through a past, or through a read and what its past has overwritten. */
-const overwritten = (relations: Relations): readonly PrecedenceStep[] | undefined => {
+const findOverwrittenRead = (relations: Relations): readonly PrecedenceStep[] | undefined => {
   const precedence = new Precedence(relations)
   if (precedence.order() !== undefined) precedence.forceOverwritten(relations.reads)
-  return precedence.circle()
+  return precedence.cycle()
 }
 
 /** Otherwise what a session's own reads force, and what that forces in turn, for each session by itself. */
-const disordered = (relations: Relations): readonly PrecedenceStep[] | undefined => {
+const findSessionCycle = (relations: Relations): readonly PrecedenceStep[] | undefined => {
   for (const session of relations.sessions) {
     const reads = session.filter(({ wrote }) => !wrote)
     const precedence = new Precedence(relations)
     while (precedence.order() !== undefined) {
       if (!precedence.forceNotReturned(reads)) break
     }
-    const circle = precedence.circle()
+    const circle = precedence.cycle()
     if (circle !== undefined) return circle
   }
   return undefined
 }
 
 /** Otherwise what all reads force of one order of the writes. */
-const divergent = (relations: Relations, order: VersionOrder | undefined): readonly PrecedenceStep[] | undefined => {
+const findConflictCycle = (relations: Relations, order: VersionOrder | undefined): readonly PrecedenceStep[] | undefined => {
   const precedence = new Precedence(relations)
   precedence.order()
   precedence.forceNotReturned(relations.reads)
-  if (order !== undefined) precedence.give(order)
-  return precedence.circle()
+  if (order !== undefined) precedence.addVersionOrder(order)
+  return precedence.cycle()
 }
 
 /** No read returns what its own past has overwritten. */
 export const checkWeaklyCausal = (history: AccessHistory, options: AccessOptions = {}): Finding =>
-  judgeCircle(history, options, overwritten)
+  checkAcyclic(history, options, findOverwrittenRead)
 
 /** Each session can put its past into one order in which every read of its own returns the latest write. */
 export const checkCausal = (history: AccessHistory, options: AccessOptions = {}): Finding =>
-  judgeCircle(history, options, (relations) => overwritten(relations) ?? disordered(relations))
+  checkAcyclic(history, options, (relations) => findOverwrittenRead(relations) ?? findSessionCycle(relations))
 
 /**
  * All sessions can put the writes into one order that keeps their pasts, in which every read returns the latest of its
  * past.
  */
 export const checkCausalConvergence = (history: AccessHistory, options: OrderOptions = {}): Finding =>
-  judgeCircle(history, options, (relations) => overwritten(relations) ?? divergent(relations, options.order))
+  checkAcyclic(history, options, (relations) => findOverwrittenRead(relations) ?? findConflictCycle(relations, options.order))

@@ -3,11 +3,11 @@
  * that has one, and tells it.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
-import { broken, type Finding, unbroken } from "./finding.ts"
-import { minimal } from "./minimal.ts"
+import { violation, type Finding, noViolation } from "./finding.ts"
+import { minimize } from "./minimal.ts"
 import type { PrecedenceStep } from "./precedence.ts"
 import { isAnswered, type Operation, type Relations, relationsOf } from "./relations.ts"
-import { sayCircle, sayThinAir } from "./words.ts"
+import { formatCycle, formatThinAir } from "./words.ts"
 
 /**
  * The operations of a circle, with what each read saw, and for a write without an answer a read that shows that it
@@ -27,19 +27,19 @@ const operationsOf = (steps: readonly PrecedenceStep[], reads: readonly Operatio
 }
 
 /** What is violated by a read of what nobody wrote, if there is one. */
-export const judgeThinAir = (history: AccessHistory, { reads, thinAir }: Relations): Finding | undefined => {
+export const checkThinAirReads = (history: AccessHistory, { reads, thinAir }: Relations): Finding | undefined => {
   const [first] = thinAir
   if (first === undefined) return undefined
   const evidence = history.filter((each) => each === first.read || each === first.refused)
-  return broken(
+  return violation(
     reads.length + thinAir.length,
     evidence.map(({ id }) => id),
-    sayThinAir(first),
+    formatThinAir(first),
   )
 }
 
 /** Tells a circle by the least part of the history in which `find` still finds one. */
-export const tellCircle = (
+export const explainCycle = (
   history: AccessHistory,
   { reads }: Relations,
   options: AccessOptions,
@@ -47,24 +47,24 @@ export const tellCircle = (
   find: (relations: Relations) => readonly PrecedenceStep[] | undefined,
 ): Finding => {
   const involved = new Set(operationsOf(circle, reads).flatMap(({ recorded }) => recorded ?? []))
-  const part = minimal(
+  const part = minimize(
     history.filter((each) => involved.has(each)),
     (each) => find(relationsOf(each, options)) !== undefined,
   )
   const evidence = part.map(({ id }) => id)
-  return broken(reads.length, evidence, sayCircle(find(relationsOf(part, options)) ?? circle))
+  return violation(reads.length, evidence, formatCycle(find(relationsOf(part, options)) ?? circle))
 }
 
 /** Violated where `find` finds a circle, or where something was read that nobody wrote. */
-export const judgeCircle = (
+export const checkAcyclic = (
   history: AccessHistory,
   options: AccessOptions,
   find: (relations: Relations) => readonly PrecedenceStep[] | undefined,
 ): Finding => {
   const relations = relationsOf(history, options)
-  const thinAir = judgeThinAir(history, relations)
+  const thinAir = checkThinAirReads(history, relations)
   if (thinAir !== undefined) return thinAir
   const circle = find(relations)
-  if (circle === undefined) return unbroken(relations.reads.length, relations.doubts)
-  return tellCircle(history, relations, options, circle, find)
+  if (circle === undefined) return noViolation(relations.reads.length, relations.doubts)
+  return explainCycle(history, relations, options, circle, find)
 }

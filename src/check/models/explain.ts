@@ -1,6 +1,6 @@
 /** The ladder in a few lines, for people. */
 import { widthOf } from "#text"
-import type { Ladder, Rung } from "./hierarchy.ts"
+import type { HierarchyResult, Rung } from "./hierarchy.ts"
 
 const width = 80
 
@@ -24,22 +24,22 @@ const wrap = (words: readonly string[], joint: string, room: number): readonly s
  * columns; the same text for the same ladder. `saySpan` tells a span of the history's time.
  */
 export const explainLadder = (
-  { rungs, staleness }: Ladder,
+  { rungs, staleness }: HierarchyResult,
   saySpan: (span: number) => string = String,
 ): readonly string[] => {
   const verdicts = rungs.map(({ name, verdict }) => {
     const spelled =
-      name === "bounded staleness" && verdict !== "unknown" && staleness > 0 ? ` (${sayStale(staleness, saySpan)})` : ""
+      name === "bounded staleness" && verdict !== "unknown" && staleness > 0 ? ` (${formatStaleness(staleness, saySpan)})` : ""
     return `${name} ${glyphs[verdict]}${spelled}`
   })
   const first = rungs.find(({ verdict }) => verdict === "violated")
-  return [...wrap(verdicts, " · ", width), ...(first === undefined ? [] : why(first))]
+  return [...wrap(verdicts, " · ", width), ...(first === undefined ? [] : formatReasons(first))]
 }
 
-const sayStale = (staleness: number, saySpan: (span: number) => string): string =>
+const formatStaleness = (staleness: number, saySpan: (span: number) => string): string =>
   Number.isFinite(staleness) ? saySpan(staleness) : "no bound"
 
-const why = ({ name, because }: Rung): readonly string[] => [
+const formatReasons = ({ name, because }: Rung): readonly string[] => [
   `${name} ${glyphs.violated} because`,
   ...because.flatMap((description, nth) =>
     wrap(description.split(" "), " ", width - 4).map(

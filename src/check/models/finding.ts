@@ -13,12 +13,12 @@ export interface Finding {
 }
 
 /** A verdict without a violation. */
-export const unbroken = (exercised: number, doubts: readonly string[] = []): Finding => {
+export const noViolation = (exercised: number, doubts: readonly string[] = []): Finding => {
   if (exercised === 0) return { verdict: "unknown", exercised, evidence: [], because: ["Nothing checked it."] }
   return { verdict: doubts.length > 0 ? "unknown" : "holds", exercised, evidence: [], because: doubts }
 }
 
-export const broken = (exercised: number, evidence: readonly string[], because: readonly string[]): Finding => ({
+export const violation = (exercised: number, evidence: readonly string[], because: readonly string[]): Finding => ({
   verdict: "violated",
   exercised,
   evidence,

@@ -32,8 +32,8 @@ class Frontier {
     this.#waits = operations.map(() => 0)
     this.#unread = operations.map(() => 0)
     for (const { key } of operations) this.#written.set(key, [])
-    for (const to of this.#next.flat()) add(this.#waits, to, 1)
-    for (const { source } of reads) add(this.#unread, source.index, 1)
+    for (const to of this.#next.flat()) addTo(this.#waits, to, 1)
+    for (const { source } of reads) addTo(this.#unread, source.index, 1)
   }
 
   /** How far each chain has come. */
@@ -70,18 +70,18 @@ class Frontier {
   }
 
   #count(operation: Operation, by: 1 | -1): void {
-    add(this.#placed, operation.chain, by)
-    for (const to of this.#next[operation.index] ?? []) add(this.#waits, to, -by)
-    if (!operation.wrote) add(this.#unread, operation.source.index, -by)
+    addTo(this.#placed, operation.chain, by)
+    for (const to of this.#next[operation.index] ?? []) addTo(this.#waits, to, -by)
+    if (!operation.wrote) addTo(this.#unread, operation.source.index, -by)
   }
 }
 
-const add = (counts: number[], index: number, by: number): void => {
+const addTo = (counts: number[], index: number, by: number): void => {
   counts[index] = (counts[index] as number) + by
 }
 
 /** `steps` is how many operations may be placed before it is given up. */
-export const search = (relations: Relations, precedence: Precedence, steps: number): Decision => {
+export const searchOrder = (relations: Relations, precedence: Precedence, steps: number): Decision => {
   const frontier = new Frontier(relations, precedence)
   const tried = new Set<string>()
   const branches: { readonly length: number; readonly choices: Operation[] }[] = []

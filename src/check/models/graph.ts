@@ -3,14 +3,14 @@
  */
 import { Edges, strongComponents } from "../isolation/graph.ts"
 
-export interface Edge<Why> {
+export interface LabeledEdge<Why> {
   readonly from: number
   readonly to: number
   readonly why: Why
 }
 
-export class Graph<Why> {
-  readonly #leaving: Edge<Why>[][] = []
+export class LabeledGraph<Why> {
+  readonly #leaving: LabeledEdge<Why>[][] = []
 
   get size(): number {
     return this.#leaving.length
@@ -25,7 +25,7 @@ export class Graph<Why> {
     this.#leaving[from]?.push({ from, to, why })
   }
 
-  leaving(node: number): readonly Edge<Why>[] {
+  leaving(node: number): readonly LabeledEdge<Why>[] {
     return this.#leaving[node] ?? []
   }
 
@@ -40,7 +40,7 @@ export class Graph<Why> {
   }
 
   /** A shortest way from a node to another, or nothing. */
-  path(from: number, to: number, via: (edge: Edge<Why>) => boolean = () => true): readonly Edge<Why>[] | undefined {
+  path(from: number, to: number, via: (edge: LabeledEdge<Why>) => boolean = () => true): readonly LabeledEdge<Why>[] | undefined {
     return this.#search(from, to, via, () => true)
   }
 
@@ -48,8 +48,8 @@ export class Graph<Why> {
    * A short circle through at least two nodes that count, or nothing if there is none: of the circles through the nodes
    * of one circle, the shortest.
    */
-  cycle(counts: (node: number) => boolean = () => true): readonly Edge<Why>[] | undefined {
-    let shortest: readonly Edge<Why>[] | undefined
+  cycle(counts: (node: number) => boolean = () => true): readonly LabeledEdge<Why>[] | undefined {
+    let shortest: readonly LabeledEdge<Why>[] | undefined
     for (const component of this.components()) {
       const [start, another] = component.filter(counts)
       if (start === undefined || another === undefined) continue
@@ -65,10 +65,10 @@ export class Graph<Why> {
   #search(
     from: number,
     to: number,
-    via: (edge: Edge<Why>) => boolean,
+    via: (edge: LabeledEdge<Why>) => boolean,
     counts: (node: number) => boolean,
-  ): readonly Edge<Why>[] | undefined {
-    const came = new Map<number, { readonly edge: Edge<Why>; readonly state: number }>()
+  ): readonly LabeledEdge<Why>[] | undefined {
+    const came = new Map<number, { readonly edge: LabeledEdge<Why>; readonly state: number }>()
     const queue = [from * 2]
     for (let head = 0; head < queue.length; head++) {
       const state = queue[head] as number
@@ -86,11 +86,11 @@ export class Graph<Why> {
   }
 
   #wayBack(
-    came: ReadonlyMap<number, { readonly edge: Edge<Why>; readonly state: number }>,
+    came: ReadonlyMap<number, { readonly edge: LabeledEdge<Why>; readonly state: number }>,
     end: number,
     start: number,
-  ): readonly Edge<Why>[] {
-    const way: Edge<Why>[] = []
+  ): readonly LabeledEdge<Why>[] {
+    const way: LabeledEdge<Why>[] = []
     for (let state = end; state !== start; ) {
       const step = came.get(state)
       if (step === undefined) break

@@ -6,7 +6,7 @@
 import { checkLinearizable, register } from "#consistency"
 import type { AccessHistory } from "./access.ts"
 import { checkCausal, checkCausalConvergence, checkWeaklyCausal } from "./causal.ts"
-import { broken, type Finding, unbroken } from "./finding.ts"
+import { violation, type Finding, noViolation } from "./finding.ts"
 import { checkSequential } from "./sequential.ts"
 import {
   checkMonotonicReads,
@@ -16,7 +16,7 @@ import {
   checkWritesFollowReads,
 } from "./session-guarantees.ts"
 import { checkStaleness, type StalenessFinding, type StalenessOptions } from "./staleness.ts"
-import { sayAccess } from "./words.ts"
+import { formatAccess } from "./words.ts"
 
 /** From the strongest down. */
 export const rungNames = [
@@ -49,7 +49,7 @@ export const implied: Readonly<Record<RungName, readonly RungName[]>> = {
   "bounded staleness": [],
 }
 
-export interface LadderOptions extends StalenessOptions {
+export interface HierarchyOptions extends StalenessOptions {
   /** How much each search may do before it answers `unknown`. */
   readonly steps?: number
 }
@@ -58,30 +58,30 @@ export interface Rung extends Finding {
   readonly name: RungName
 }
 
-export interface Ladder {
+export interface HierarchyResult {
   readonly rungs: readonly Rung[]
   /** How stale reads were, in the history's unit of time. */
   readonly staleness: number
 }
 
-const judgeLinearizable = (history: AccessHistory, { initial, steps, sayInstant = String }: LadderOptions): Finding => {
+const linearizableFinding = (history: AccessHistory, { initial, steps, formatTime: formatTime = String }: HierarchyOptions): Finding => {
   const exercised = history.filter(({ input, outcome }) => input._tag === "read" && outcome._tag === "ok").length
   const result = checkLinearizable(register(initial), history, steps === undefined ? {} : { steps })
-  if (result.verdict === "holds") return unbroken(exercised)
-  if (result.verdict === "unknown") return unbroken(exercised, [`Gave up after ${result.steps} steps.`])
+  if (result.verdict === "holds") return noViolation(exercised)
+  if (result.verdict === "unknown") return noViolation(exercised, [`Gave up after ${result.steps} steps.`])
   const involved = new Set<unknown>([...result.evidence, ...result.written])
   const evidence = history.filter((each) => involved.has(each))
-  return broken(
+  return violation(
     exercised,
     evidence.map(({ id }) => id),
     [
-      ...evidence.map((each) => `${sayAccess(each)}, ${sayInterval(each, sayInstant)}.`),
+      ...evidence.map((each) => `${formatAccess(each)}, ${formatInterval(each, formatTime)}.`),
       "No order of these, each between its call and its return, explains what was read.",
     ],
   )
 }
 
-const sayInterval = (
+const formatInterval = (
   { calledAt, returnedAt, outcome }: AccessHistory[number],
   sayInstant: (instant: number) => string,
 ): string =>
@@ -92,8 +92,8 @@ const sayInterval = (
 export type Findings = Readonly<Record<RungName, Finding>> & { readonly "bounded staleness": StalenessFinding }
 
 /** What each checker finds by itself. */
-export const findings = (history: AccessHistory, options: LadderOptions = {}): Findings => ({
-  linearizable: judgeLinearizable(history, options),
+export const findings = (history: AccessHistory, options: HierarchyOptions = {}): Findings => ({
+  linearizable: linearizableFinding(history, options),
   sequential: checkSequential(history, options),
   "causally convergent": checkCausalConvergence(history, options),
   causal: checkCausal(history, options),
@@ -110,26 +110,26 @@ export const findings = (history: AccessHistory, options: LadderOptions = {}): F
  * What follows where a checker gave up, or where clocks are too coarse to tell that an operation returned before its
  * session went on: a rung is violated if what it implies is, and what is implied by a rung that holds, holds.
  */
-const completed = (found: Readonly<Record<RungName, Finding>>): Readonly<Record<RungName, Finding>> => {
+const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly<Record<RungName, Finding>> => {
   const known: Record<RungName, Finding> = { ...found }
   for (const name of rungNames.toReversed()) {
     const weaker = implied[name].find((each) => known[each].verdict === "violated")
     if (weaker === undefined || known[name].verdict === "violated") continue
     const { evidence, because } = known[weaker]
-    known[name] = broken(known[name].exercised, evidence, [...because, `So it is not ${weaker}, which it has to be.`])
+    known[name] = violation(known[name].exercised, evidence, [...because, `So it is not ${weaker}, which it has to be.`])
   }
   for (const name of rungNames) {
     for (const weaker of known[name].verdict === "holds" ? implied[name] : []) {
-      if (known[weaker].verdict === "unknown") known[weaker] = unbroken(known[weaker].exercised)
+      if (known[weaker].verdict === "unknown") known[weaker] = noViolation(known[weaker].exercised)
     }
   }
   return known
 }
 
 /** Judges every rung. */
-export const ladder = (history: AccessHistory, options: LadderOptions = {}): Ladder => {
+export const ladder = (history: AccessHistory, options: HierarchyOptions = {}): HierarchyResult => {
   const found = findings(history, options)
-  const known = completed(found)
+  const known = applyImplications(found)
   return {
     rungs: rungNames.map((name) => ({ name, ...known[name] })),
     staleness: found["bounded staleness"].staleness,

@@ -15,7 +15,7 @@ const without = (history: AccessHistory, removed: ReadonlySet<Part>): AccessHist
 }
 
 /** Throws where the history as a whole does not break the invariant: then the proof was wrong, which is our defect. */
-export const minimal = (history: AccessHistory, breaks: (part: AccessHistory) => boolean): AccessHistory => {
+export const minimize = (history: AccessHistory, breaks: (part: AccessHistory) => boolean): AccessHistory => {
   if (!breaks(history)) throw new Error("What was taken for evidence breaks nothing.")
   let kept = history
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {

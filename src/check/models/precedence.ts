@@ -5,12 +5,12 @@
  * operation comes before another is one comparison, and only the last write of each chain before a read, and the first
  * after what it read, can force anything that the others don't (AWDIT, arXiv 2504.06975).
  */
-import { firstAt } from "./bisect.ts"
-import { type Edge, Graph } from "./graph.ts"
-import { type Operation, type Relations, rungsOf, type VersionOrder } from "./relations.ts"
+import { binarySearch } from "./bisect.ts"
+import { type LabeledEdge, LabeledGraph } from "./graph.ts"
+import { type Operation, type Relations, groupByRank, type VersionOrder } from "./relations.ts"
 
 /** Why one operation comes before another. */
-export interface Because {
+export interface PrecedenceReason {
   readonly _tag:
     | "session"
     /** The other read what the one wrote. */
@@ -33,16 +33,16 @@ export interface Because {
 export interface PrecedenceStep {
   readonly before: Operation
   readonly after: Operation
-  readonly why: Because
+  readonly why: PrecedenceReason
 }
 
-const session: Because = { _tag: "session", nth: 0, known: 0 }
-const read: Because = { _tag: "read", nth: 0, known: 0 }
+const session: PrecedenceReason = { _tag: "session", nth: 0, known: 0 }
+const read: PrecedenceReason = { _tag: "read", nth: 0, known: 0 }
 
 export class Precedence {
   readonly #operations: readonly Operation[]
   readonly #chains: number
-  readonly #graph = new Graph<Because>()
+  readonly #graph = new LabeledGraph<PrecedenceReason>()
   readonly #clocks: Int32Array
   /** Of each key, the writes of each chain in order. */
   readonly #writes = new Map<string, Map<number, Operation[]>>()
@@ -69,9 +69,9 @@ export class Precedence {
   }
 
   /** Adds the order of versions that is given. */
-  give(order: VersionOrder): void {
+  addVersionOrder(order: VersionOrder): void {
     for (const ofKey of this.#writes.values()) {
-      const rungs = rungsOf([...ofKey.values()].flat(), order)
+      const rungs = groupByRank([...ofKey.values()].flat(), order)
       rungs.forEach((rung, nth) => {
         for (const before of rungs[nth - 1] ?? []) for (const after of rung) this.#add(before, after, { _tag: "given" })
       })
@@ -117,7 +117,7 @@ export class Precedence {
   *#before(operation: Operation): Generator<Operation> {
     for (const [chain, writes] of this.#writes.get(operation.key) ?? []) {
       const counted = this.#counts(operation, chain)
-      const last = writes[firstAt(writes, ({ place }) => place >= counted) - 1]
+      const last = writes[binarySearch(writes, ({ place }) => place >= counted) - 1]
       if (last !== undefined && last !== operation.source) yield last
     }
   }
@@ -125,7 +125,7 @@ export class Precedence {
   /** Of each chain the first write of a key after a write of it. */
   *#after(write: Operation): Generator<Operation> {
     for (const writes of this.#writes.get(write.key)?.values() ?? []) {
-      const next = writes[firstAt(writes, (each) => this.precedes(write, each))]
+      const next = writes[binarySearch(writes, (each) => this.precedes(write, each))]
       if (next !== undefined) yield next
     }
   }
@@ -161,7 +161,7 @@ export class Precedence {
     return this.#added > before
   }
 
-  #add(before: Operation, after: Operation, why: Omit<Because, "nth" | "known">): void {
+  #add(before: Operation, after: Operation, why: Omit<PrecedenceReason, "nth" | "known">): void {
     this.#graph.add(before.index, after.index, { ...why, nth: ++this.#added, known: this.#known })
   }
 
@@ -171,12 +171,12 @@ export class Precedence {
   }
 
   /** A short circle, each step after those that it follows from; nothing if there is none. */
-  circle(): readonly PrecedenceStep[] | undefined {
+  cycle(): readonly PrecedenceStep[] | undefined {
     const shortest = this.#graph.cycle()
     return shortest === undefined ? undefined : this.#explain(shortest)
   }
 
-  #explain(edges: readonly Edge<Because>[]): readonly PrecedenceStep[] {
+  #explain(edges: readonly LabeledEdge<PrecedenceReason>[]): readonly PrecedenceStep[] {
     const steps: PrecedenceStep[] = []
     for (const { from, to, why } of edges) {
       const [before, after] = [this.#operations[from] as Operation, this.#operations[to] as Operation]

@@ -5,7 +5,7 @@
  * somebody read it; its session's earlier operations came before it, but nothing came after it, for it may have taken
  * effect at any time. The value a key holds at first is a write before all others.
  */
-import { type Recorded, sayValue, type Value } from "#consistency"
+import { type Recorded, formatValue, type Value } from "#consistency"
 import { type Access, type AccessHistory, type AccessOptions, keyOf } from "./access.ts"
 
 /** The place of a version among those of its key, from old to new, where something knows it. */
@@ -159,7 +159,7 @@ export const relationsOf = (history: AccessHistory, { initial = null }: AccessOp
     const value = outcome.value as Value
     const from = writers(key, value)
     if (from.length + (value === initial ? 1 : 0) > 1) {
-      doubts.push(`${sayValue(value)} was written to ${key} more than once: nobody can say which ${recorded.id} saw.`)
+      doubts.push(`${formatValue(value)} was written to ${key} more than once: nobody can say which ${recorded.id} saw.`)
     } else if (from.length === 0 && value !== initial) {
       thinAir.push({ read: recorded, refused: refused(key, value) })
     } else {
@@ -193,7 +193,7 @@ export const isAnswered = ({ recorded }: Operation): boolean => recorded?.outcom
  * Writes of one key from old to new, as an order gives them; those of one place in it together, those without one left
  * out.
  */
-export const rungsOf = (writes: readonly Operation[], order: VersionOrder): readonly (readonly Operation[])[] => {
+export const groupByRank = (writes: readonly Operation[], order: VersionOrder): readonly (readonly Operation[])[] => {
   const rungs = new Map<number, Operation[]>()
   for (const write of writes) {
     const place = write.recorded === undefined ? undefined : order(write.key, write.value)

@@ -5,13 +5,13 @@
  * what is forced.
  */
 import type { AccessHistory } from "./access.ts"
-import { judgeThinAir, tellCircle } from "./circular.ts"
-import { broken, type Finding, unbroken } from "./finding.ts"
-import { search } from "./frontier.ts"
-import { minimal } from "./minimal.ts"
+import { checkThinAirReads, explainCycle } from "./circular.ts"
+import { violation, type Finding, noViolation } from "./finding.ts"
+import { searchOrder } from "./frontier.ts"
+import { minimize } from "./minimal.ts"
 import { Precedence } from "./precedence.ts"
 import { type OrderOptions, type Relations, relationsOf, type VersionOrder } from "./relations.ts"
-import { sayOperation } from "./words.ts"
+import { formatOperation } from "./words.ts"
 
 export interface SequentialOptions extends OrderOptions {
   /** How many operations the search may place, all in all, before it answers `unknown`. */
@@ -28,7 +28,7 @@ const defaultSteps = 200_000
 /** All that the reads force. */
 const saturate = (relations: Relations, order: VersionOrder | undefined): Precedence => {
   const precedence = new Precedence(relations)
-  if (order !== undefined) precedence.give(order)
+  if (order !== undefined) precedence.addVersionOrder(order)
   while (precedence.order() !== undefined) {
     // The simplest contradictions explain best.
     if (precedence.forceOverwritten(relations.reads)) break
@@ -43,33 +43,33 @@ const saturate = (relations: Relations, order: VersionOrder | undefined): Preced
 export const checkSequential = (history: AccessHistory, options: SequentialOptions = {}): SequentialFinding => {
   const { steps = defaultSteps, order } = options
   const relations = relationsOf(history, options)
-  const thinAir = judgeThinAir(history, relations)
+  const thinAir = checkThinAirReads(history, relations)
   if (thinAir !== undefined) return thinAir
   const exercised = relations.reads.length
   const precedence = saturate(relations, order)
-  const circle = precedence.circle()
+  const circle = precedence.cycle()
   if (circle !== undefined) {
-    return tellCircle(history, relations, options, circle, (part) => saturate(part, order).circle())
+    return explainCycle(history, relations, options, circle, (part) => saturate(part, order).cycle())
   }
-  const decision = search(relations, precedence, steps)
-  if (decision === "given up") return unbroken(exercised, [`Gave up after ${steps} steps.`])
+  const decision = searchOrder(relations, precedence, steps)
+  if (decision === "given up") return noViolation(exercised, [`Gave up after ${steps} steps.`])
   if (decision !== "impossible") {
-    const finding = unbroken(exercised, relations.doubts)
+    const finding = noViolation(exercised, relations.doubts)
     if (finding.verdict !== "holds") return finding
     return { ...finding, witness: decision.flatMap(({ recorded }) => recorded?.id ?? []) }
   }
   const isImpossible = (part: AccessHistory): boolean => {
     const related = relationsOf(part, options)
     const forced = saturate(related, order)
-    return forced.circle() !== undefined || search(related, forced, steps) === "impossible"
+    return forced.cycle() !== undefined || searchOrder(related, forced, steps) === "impossible"
   }
-  const part = minimal(history, isImpossible)
+  const part = minimize(history, isImpossible)
   const { operations } = relationsOf(part, options)
-  return broken(
+  return violation(
     exercised,
     part.map(({ id }) => id),
     [
-      ...operations.flatMap((each) => (each.recorded === undefined ? [] : `${sayOperation(each)}.`)),
+      ...operations.flatMap((each) => (each.recorded === undefined ? [] : `${formatOperation(each)}.`)),
       `None of the orders that keep each session's lets every read return the latest write.`,
     ],
   )

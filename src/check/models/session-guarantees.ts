@@ -15,8 +15,8 @@
 
 import { Memory, ownReads, ownWrites, type SessionRule } from "#consistency"
 import type { AccessHistory } from "./access.ts"
-import { broken, type Finding, unbroken } from "./finding.ts"
-import { minimal } from "./minimal.ts"
+import { violation, type Finding, noViolation } from "./finding.ts"
+import { minimize } from "./minimal.ts"
 import {
   firstChain,
   isAnswered,
@@ -26,8 +26,8 @@ import {
   relationsOf,
   type VersionOrder,
 } from "./relations.ts"
-import { type Run, type Sight, VersionGraph } from "./version-graph.ts"
-import { sayList, sayRun, sayVersion } from "./words.ts"
+import { type VersionPath, type Visibility, VersionGraph } from "./version-graph.ts"
+import { formatList, formatVersionPath, formatVersion } from "./words.ts"
 
 interface Guarantee {
   /** What of its own operations a session remembers. */
@@ -43,18 +43,18 @@ interface Guarantee {
 const monotonic: Guarantee = { own: [ownReads], writes: false, reads: false }
 
 /** What a session saw: how often the guarantee was put to the test, and a contradiction, if there is one. */
-interface Look {
+interface SessionResult {
   readonly exercised: number
-  readonly contradiction: readonly Run[] | undefined
+  readonly contradiction: readonly VersionPath[] | undefined
 }
 
 /** Follows what becomes visible to a session, and what it reads then. */
-const look = (
+const checkSession = (
   relations: Relations,
   session: readonly Operation[],
   guarantee: Guarantee,
   order: VersionOrder | undefined,
-): Look => {
+): SessionResult => {
   const keys = new Set(session.flatMap(({ wrote, key }) => (wrote ? [] : [key])))
   const versions = new VersionGraph(
     relations.operations.filter(({ wrote, key }) => wrote && keys.has(key)),
@@ -66,7 +66,7 @@ const look = (
   const reached = new Map<number, number>()
   let exercised = 0
 
-  const learn = (sight: Sight) => {
+  const learn = (sight: Visibility) => {
     const { key } = sight.version
     if (!keys.has(key)) return
     visible.remember(key, versions.above(sight.version, { _tag: "visible", sight }))
@@ -75,7 +75,7 @@ const look = (
 
   /** What a read brings along: of every session up to the write that was seen, each operation once. */
   const bring = (by: Operation) => {
-    const writes: { readonly write: Operation; readonly sight: Sight | undefined }[] = [
+    const writes: { readonly write: Operation; readonly sight: Visibility | undefined }[] = [
       { write: by.source, sight: undefined },
     ]
     for (const { write, sight } of writes) {
@@ -84,7 +84,7 @@ const look = (
       const from = reached.get(after.chain) ?? 0
       for (const had of relations.chains[after.chain]?.slice(from, after.place + 1) ?? []) {
         if (!(had.wrote ? guarantee.writes : guarantee.reads)) continue
-        const brought: Sight = { version: had.source, by, with: { write, had, sight } }
+        const brought: Visibility = { version: had.source, by, with: { write, had, sight } }
         learn(brought)
         if (!had.wrote) writes.push({ write: had.source, sight: brought })
       }
@@ -111,7 +111,7 @@ const look = (
 }
 
 /** What a session did that made a version visible to it, and what others had done for that. */
-const operationsOfSight = (sight: Sight): readonly Operation[] => {
+const operationsOfVisibility = (sight: Visibility): readonly Operation[] => {
   const operations = [sight.version, sight.by]
   for (let brought = sight.with; brought !== undefined; brought = brought.sight?.with) {
     operations.push(brought.write, brought.had)
@@ -120,26 +120,26 @@ const operationsOfSight = (sight: Sight): readonly Operation[] => {
 }
 
 /** The operations that say that one version is not newer than another. */
-const operationsOf = ({ older, newer, edges }: Run): readonly Operation[] => [
+const operationsOf = ({ older, newer, edges }: VersionPath): readonly Operation[] => [
   older,
   newer,
   ...edges.flatMap(({ why }) => {
-    if (why._tag === "visible") return operationsOfSight(why.sight)
+    if (why._tag === "visible") return operationsOfVisibility(why.sight)
     if (why._tag === "had read" || why._tag === "returned") return [why.read]
     return []
   }),
 ]
 
-const contradicts = (history: AccessHistory, guarantee: Guarantee, options: OrderOptions) => {
+const findContradiction = (history: AccessHistory, guarantee: Guarantee, options: OrderOptions) => {
   const { order } = options
   const relations = relationsOf(history, options)
   let exercised = 0
-  let least: { readonly runs: readonly Run[]; readonly operations: readonly Operation[] } | undefined
+  let least: { readonly runs: readonly VersionPath[]; readonly operations: readonly Operation[] } | undefined
   for (const session of relations.sessions) {
-    if (guarantee.given !== undefined && look(relations, session, guarantee.given, order).contradiction !== undefined) {
+    if (guarantee.given !== undefined && checkSession(relations, session, guarantee.given, order).contradiction !== undefined) {
       continue
     }
-    const { exercised: often, contradiction: runs } = look(relations, session, guarantee, order)
+    const { exercised: often, contradiction: runs } = checkSession(relations, session, guarantee, order)
     exercised += often
     if (runs === undefined) continue
     const operations = [...new Set(runs.flatMap(operationsOf).flatMap((each) => [each, each.source]))]
@@ -149,17 +149,17 @@ const contradicts = (history: AccessHistory, guarantee: Guarantee, options: Orde
 }
 
 const check = (history: AccessHistory, guarantee: Guarantee, options: OrderOptions): Finding => {
-  const { exercised, least, doubts } = contradicts(history, guarantee, options)
-  if (least === undefined) return unbroken(exercised, doubts)
+  const { exercised, least, doubts } = findContradiction(history, guarantee, options)
+  if (least === undefined) return noViolation(exercised, doubts)
   const involved = new Set(least.operations.flatMap(({ recorded }) => recorded ?? []))
-  const part = minimal(
+  const part = minimize(
     history.filter((each) => involved.has(each)),
-    (each) => contradicts(each, guarantee, options).least !== undefined,
+    (each) => findContradiction(each, guarantee, options).least !== undefined,
   )
-  const { runs } = contradicts(part, guarantee, options).least ?? least
+  const { runs } = findContradiction(part, guarantee, options).least ?? least
   const evidence = part.map(({ id }) => id)
-  const versions = sayList([...new Set(runs.map(({ older }) => sayVersion(older)))])
-  return broken(exercised, evidence, [...runs.map(sayRun), `No order of ${versions} allows that.`])
+  const versions = formatList([...new Set(runs.map(({ older }) => formatVersion(older)))])
+  return violation(exercised, evidence, [...runs.map(formatVersionPath), `No order of ${versions} allows that.`])
 }
 
 /** A session never reads a key older than its own acknowledged write of it. */

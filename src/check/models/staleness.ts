@@ -7,19 +7,19 @@
  * before one of the other's began, so neither can come first.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
-import { firstAt } from "./bisect.ts"
-import { judgeThinAir } from "./circular.ts"
-import { broken, type Finding, unbroken } from "./finding.ts"
-import { minimal } from "./minimal.ts"
+import { binarySearch } from "./bisect.ts"
+import { checkThinAirReads } from "./circular.ts"
+import { violation, type Finding, noViolation } from "./finding.ts"
+import { minimize } from "./minimal.ts"
 import { idsOf, type Operation, type Relations, relationsOf } from "./relations.ts"
-import { sayOperation, sayVersion } from "./words.ts"
+import { formatOperation, formatVersion } from "./words.ts"
 
 export interface StalenessOptions extends AccessOptions {
   /** How stale a read may be, in the history's unit of time; without it any finite staleness will do. */
   readonly bound?: number
   /** How an instant is told to people, and how a span of time. */
-  readonly sayInstant?: (instant: number) => string
-  readonly saySpan?: (span: number) => string
+  readonly formatTime?: (instant: number) => string
+  readonly formatDuration?: (span: number) => string
 }
 
 export interface StalenessFinding extends Finding {
@@ -63,7 +63,7 @@ const clusterOf = (write: Operation, reads: readonly Operation[]): Cluster => {
 }
 
 /** The least Δ for which no operation of the later cluster has to begin after the earlier one's first return. */
-const needed = (earlier: Cluster, later: Cluster): number => {
+const minDelta = (earlier: Cluster, later: Cluster): number => {
   if (later.calledAt > earlier.firstReturn) return Number.POSITIVE_INFINITY
   return Math.max(0, later.lastCall - earlier.firstReturn)
 }
@@ -77,7 +77,7 @@ interface Conflict {
 }
 
 const conflictOf = (a: Cluster, b: Cluster): Conflict => {
-  const [aFirst, bFirst] = [needed(a, b), needed(b, a)]
+  const [aFirst, bFirst] = [minDelta(a, b), minDelta(b, a)]
   return aFirst < bFirst ? { staleness: aFirst, stale: b, fresh: a } : { staleness: bFirst, stale: a, fresh: b }
 }
 
@@ -86,7 +86,7 @@ const conflictOf = (a: Cluster, b: Cluster): Conflict => {
  * at: of those that returned first no later, the one whose zone ends last. If another needed more, it and that rival
  * would need as much.
  */
-const worst = (clusters: readonly Cluster[]): Conflict | undefined => {
+const worstConflict = (clusters: readonly Cluster[]): Conflict | undefined => {
   const sorted = [...clusters].sort((a, b) => a.firstReturn - b.firstReturn)
   const end = ({ calledAt, lastCall }: Cluster) => Math.max(calledAt, lastCall)
   /** Of the clusters up to each, the one whose zone ends last. */
@@ -94,7 +94,7 @@ const worst = (clusters: readonly Cluster[]): Conflict | undefined => {
   let found: Conflict | undefined
   for (const [nth, cluster] of sorted.entries()) {
     // In the way is only what returned first before this one's zone ends.
-    const rivals = firstAt(sorted, ({ firstReturn }) => firstReturn >= end(cluster), nth)
+    const rivals = binarySearch(sorted, ({ firstReturn }) => firstReturn >= end(cluster), nth)
     const rival = reaching[rivals - 1]
     const conflict = rival === undefined ? undefined : conflictOf(rival, cluster)
     if (conflict !== undefined && conflict.staleness > (found?.staleness ?? 0)) found = conflict
@@ -105,7 +105,7 @@ const worst = (clusters: readonly Cluster[]): Conflict | undefined => {
 }
 
 /** A read that returned before what it read was even called for. */
-const foreseen = (reads: readonly Operation[]): Operation | undefined =>
+const findFutureRead = (reads: readonly Operation[]): Operation | undefined =>
   reads.find((read) => returnedAt(read) < calledAt(read.source))
 
 const worstOf = ({ operations, reads }: Relations): Conflict | undefined => {
@@ -113,7 +113,7 @@ const worstOf = ({ operations, reads }: Relations): Conflict | undefined => {
   const writes = operations.filter(({ wrote }) => wrote)
   let found: Conflict | undefined
   for (const ofKey of Map.groupBy(writes, ({ key }) => key).values()) {
-    const conflict = worst(ofKey.map((write) => clusterOf(write, readsOf.get(write) ?? [])))
+    const conflict = worstConflict(ofKey.map((write) => clusterOf(write, readsOf.get(write) ?? [])))
     if (conflict !== undefined && conflict.staleness > (found?.staleness ?? 0)) found = conflict
   }
   return found
@@ -121,15 +121,15 @@ const worstOf = ({ operations, reads }: Relations): Conflict | undefined => {
 
 const operationsOf = ({ write, first, lastRead = write }: Cluster): readonly Operation[] => [write, first, lastRead]
 
-const sayConflict = (
+const formatConflict = (
   { staleness, stale, fresh }: Conflict,
-  { bound = Number.POSITIVE_INFINITY, sayInstant = String, saySpan = String }: StalenessOptions,
+  { bound = Number.POSITIVE_INFINITY, formatTime: formatTime = String, formatDuration: formatDuration = String }: StalenessOptions,
 ): readonly string[] => {
-  const [older, newer] = [sayVersion(stale.write), sayVersion(fresh.write)]
+  const [older, newer] = [formatVersion(stale.write), formatVersion(fresh.write)]
   const over = (operation: Operation, at: number) =>
-    `${sayOperation(operation)}, and that was over at ${sayInstant(at)}.`
+    `${formatOperation(operation)}, and that was over at ${formatTime(at)}.`
   const began = (operation: Operation) =>
-    `${sayOperation(operation)}, and that began at ${sayInstant(calledAt(operation))}.`
+    `${formatOperation(operation)}, and that began at ${formatTime(calledAt(operation))}.`
   const after = fresh.calledAt > stale.firstReturn ? fresh.write : (fresh.lastRead ?? fresh.write)
   return [
     ...new Set([
@@ -140,7 +140,7 @@ const sayConflict = (
         : over(stale.first, stale.firstReturn),
       ...(stale.write.recorded === undefined || after.recorded === undefined ? [] : [began(after)]),
     ]),
-    `So whichever of ${older} and ${newer} came first, a read was stale by ${saySpan(staleness)} or more; the bound is ${saySpan(bound)}.`,
+    `So whichever of ${older} and ${newer} came first, a read was stale by ${formatDuration(staleness)} or more; the bound is ${formatDuration(bound)}.`,
   ]
 }
 
@@ -148,26 +148,26 @@ const sayConflict = (
 export const checkStaleness = (history: AccessHistory, options: StalenessOptions = {}): StalenessFinding => {
   const { bound = Number.POSITIVE_INFINITY } = options
   const relations = relationsOf(history, options)
-  const thinAir = judgeThinAir(history, relations)
+  const thinAir = checkThinAirReads(history, relations)
   if (thinAir !== undefined) return { ...thinAir, staleness: Number.POSITIVE_INFINITY }
   const exercised = relations.reads.length
-  const early = foreseen(relations.reads)
+  const early = findFutureRead(relations.reads)
   if (early !== undefined) {
-    const because = `${sayOperation(early)} before ${early.source.recorded?.process} began to write it (${early.source.recorded?.id}).`
-    return { ...broken(exercised, idsOf([early, early.source]), [because]), staleness: Number.POSITIVE_INFINITY }
+    const because = `${formatOperation(early)} before ${early.source.recorded?.process} began to write it (${early.source.recorded?.id}).`
+    return { ...violation(exercised, idsOf([early, early.source]), [because]), staleness: Number.POSITIVE_INFINITY }
   }
   const conflict = worstOf(relations)
-  if (conflict === undefined) return { ...unbroken(exercised, relations.doubts), staleness: 0 }
+  if (conflict === undefined) return { ...noViolation(exercised, relations.doubts), staleness: 0 }
   const { staleness } = conflict
-  if (staleness <= bound) return { ...unbroken(exercised, relations.doubts), staleness }
+  if (staleness <= bound) return { ...noViolation(exercised, relations.doubts), staleness }
   const ids = new Set(idsOf([conflict.stale, conflict.fresh].flatMap(operationsOf)))
-  const part = minimal(
+  const part = minimize(
     history.filter(({ id }) => ids.has(id)),
     (each) => (worstOf(relationsOf(each, options))?.staleness ?? 0) >= staleness,
   )
-  const because = sayConflict(worstOf(relationsOf(part, options)) ?? conflict, options)
+  const because = formatConflict(worstOf(relationsOf(part, options)) ?? conflict, options)
   return {
-    ...broken(
+    ...violation(
       exercised,
       part.map(({ id }) => id),
       because,

@@ -4,20 +4,20 @@
  *
  * What is there from the start is what is given of the order of versions or, where nothing is, what may be inferred.
  */
-import { type Edge, Graph } from "./graph.ts"
-import { type Operation, rungsOf, type VersionOrder } from "./relations.ts"
+import { type LabeledEdge, LabeledGraph } from "./graph.ts"
+import { type Operation, groupByRank, type VersionOrder } from "./relations.ts"
 
 /** How a version became visible to a session. */
-export interface Sight {
+export interface Visibility {
   readonly version: Operation
   /** What the session did: it wrote the version, read it, or read what brought it along. */
   readonly by: Operation
   /** The write that brought it along, what its session had done before, and what had brought that write along. */
-  readonly with?: { readonly write: Operation; readonly had: Operation; readonly sight: Sight | undefined }
+  readonly with?: { readonly write: Operation; readonly had: Operation; readonly sight: Visibility | undefined }
 }
 
 /** Why something must not be newer than something else. */
-export type Why =
+export type VersionReason =
   /** The first value of a key is its oldest version. */
   | { readonly _tag: "first" }
   /** The order is given. */
@@ -27,20 +27,20 @@ export type Why =
   /** The session had read the one when it wrote the other. */
   | { readonly _tag: "had read"; readonly read: Operation }
   /** The session had seen the one when it read the other. */
-  | { readonly _tag: "visible"; readonly sight: Sight }
+  | { readonly _tag: "visible"; readonly sight: Visibility }
   | { readonly _tag: "returned"; readonly read: Operation }
   /** A bound is not older than what lies below it. */
   | { readonly _tag: "bound" }
 
 /** Why one version must not be newer than another. */
-export interface Run {
+export interface VersionPath {
   readonly older: Operation
   readonly newer: Operation
-  readonly edges: readonly Edge<Why>[]
+  readonly edges: readonly LabeledEdge<VersionReason>[]
 }
 
 export class VersionGraph {
-  readonly #graph = new Graph<Why>()
+  readonly #graph = new LabeledGraph<VersionReason>()
   readonly #nodes = new Map<Operation, number>()
   readonly #versions = new Map<number, Operation>()
   readonly #infers: boolean
@@ -51,11 +51,11 @@ export class VersionGraph {
     for (const [first, ...others] of Map.groupBy(writes, ({ key }) => key).values()) {
       for (const write of others) this.#older(first as Operation, write, { _tag: "first" })
       if (order === undefined) this.#infer(others)
-      else this.#follow(rungsOf(others, order))
+      else this.#follow(groupByRank(others, order))
     }
   }
 
-  #older(older: Operation, newer: Operation, why: Why): void {
+  #older(older: Operation, newer: Operation, why: VersionReason): void {
     this.#graph.add(this.of(older), this.of(newer), why)
   }
 
@@ -86,7 +86,7 @@ export class VersionGraph {
   }
 
   /** A new bound above a version. */
-  above(version: Operation, why: Why): number {
+  above(version: Operation, why: VersionReason): number {
     const bound = this.#graph.node()
     this.#graph.add(this.of(version), bound, why)
     return bound
@@ -109,7 +109,7 @@ export class VersionGraph {
   }
 
   /** A short circle of versions each of which must not be newer than the next; what a read returned first. */
-  contradiction(): readonly Run[] | undefined {
+  contradiction(): readonly VersionPath[] | undefined {
     const cycle = this.#graph.cycle((node) => this.#versions.has(node)) ?? []
     const starts = cycle.flatMap(({ from }, nth) => (this.#versions.has(from) ? [nth] : []))
     if (starts.length === 0) return undefined

@@ -1,79 +1,79 @@
 /** How accesses are told to people. */
-import { sayValue } from "#consistency"
+import { formatValue } from "#consistency"
 import { type AccessHistory, keyOf } from "./access.ts"
 import type { PrecedenceStep } from "./precedence.ts"
 import type { Operation, ThinAir } from "./relations.ts"
-import type { Run, Sight } from "./version-graph.ts"
+import type { VersionPath, Visibility } from "./version-graph.ts"
 
 /** `x=3`, or `3` where there is but the one key "". */
-const sayKeyed = ({ key = "" }: { readonly key?: string }, value: unknown): string =>
-  key === "" ? sayValue(value) : `${key}=${sayValue(value)}`
+const formatKeyed = ({ key = "" }: { readonly key?: string }, value: unknown): string =>
+  key === "" ? formatValue(value) : `${key}=${formatValue(value)}`
 
 /** `x=3`. */
-export const sayVersion = (version: Operation): string => sayKeyed(version, version.value)
+export const formatVersion = (version: Operation): string => formatKeyed(version, version.value)
 
 /** `c1 wrote x=3 (o7)`. */
-export const sayAccess = ({ id, process, input, outcome }: AccessHistory[number]): string => {
-  if (input._tag === "write") return `${process} wrote ${sayKeyed(input, input.value)} (${id})`
-  return `${process} read ${outcome._tag === "ok" ? sayKeyed(input, outcome.value) : keyOf(input)} (${id})`
+export const formatAccess = ({ id, process, input, outcome }: AccessHistory[number]): string => {
+  if (input._tag === "write") return `${process} wrote ${formatKeyed(input, input.value)} (${id})`
+  return `${process} read ${outcome._tag === "ok" ? formatKeyed(input, outcome.value) : keyOf(input)} (${id})`
 }
 
-export const sayOperation = (operation: Operation): string =>
-  operation.recorded === undefined ? `${sayVersion(operation)} came first` : sayAccess(operation.recorded)
+export const formatOperation = (operation: Operation): string =>
+  operation.recorded === undefined ? `${formatVersion(operation)} came first` : formatAccess(operation.recorded)
 
 /** Several items as a sentence lists them. */
-export const sayList = (items: readonly string[]): string =>
+export const formatList = (items: readonly string[]): string =>
   items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`
 
-export const sayThinAir = ({ read, refused }: ThinAir): readonly string[] => {
-  if (refused === undefined) return [`${sayAccess(read)}, which nobody wrote.`]
-  return [`${sayAccess(read)}, but ${refused.process} was told that its write of it did not happen (${refused.id}).`]
+export const formatThinAir = ({ read, refused }: ThinAir): readonly string[] => {
+  if (refused === undefined) return [`${formatAccess(read)}, which nobody wrote.`]
+  return [`${formatAccess(read)}, but ${refused.process} was told that its write of it did not happen (${refused.id}).`]
 }
 
-const sayStep = ({ before, after, why: { _tag, read, write } }: PrecedenceStep): string => {
+const formatStep = ({ before, after, why: { _tag, read, write } }: PrecedenceStep): string => {
   switch (_tag) {
     case "session":
-      if (before.recorded === undefined) return `${sayOperation(before)}, before ${sayOperation(after)}.`
-      return `${sayOperation(before)} before it ${after.wrote ? "wrote" : "read"} ${sayVersion(after)} (${idOf(after)}).`
+      if (before.recorded === undefined) return `${formatOperation(before)}, before ${formatOperation(after)}.`
+      return `${formatOperation(before)} before it ${after.wrote ? "wrote" : "read"} ${formatVersion(after)} (${idOf(after)}).`
     case "read":
-      if (before.recorded === undefined) return `${sayOperation(after)}, what there was at first.`
-      return `${sayOperation(after)}, which ${before.recorded.process} wrote (${idOf(before)}).`
+      if (before.recorded === undefined) return `${formatOperation(after)}, what there was at first.`
+      return `${formatOperation(after)}, which ${before.recorded.process} wrote (${idOf(before)}).`
     case "given":
-      return `${sayVersion(before)} is older than ${sayVersion(after)} in the order that is given.`
+      return `${formatVersion(before)} is older than ${formatVersion(after)} in the order that is given.`
     case "not returned":
-      return `So ${sayVersion(before)} came before ${idOf(read)}, which read ${sayVersion(after)} instead: ${sayVersion(before)} is the older.`
+      return `So ${formatVersion(before)} came before ${idOf(read)}, which read ${formatVersion(after)} instead: ${formatVersion(before)} is the older.`
     case "not yet":
-      return `So ${sayVersion(write ?? after)} came after ${sayVersion(before)}, and after ${idOf(before)}, which still read that.`
+      return `So ${formatVersion(write ?? after)} came after ${formatVersion(before)}, and after ${idOf(before)}, which still read that.`
   }
 }
 
 const idOf = (operation: Operation | undefined): string => operation?.recorded?.id ?? ""
 
 /** A circle of operations, a sentence for each step. */
-export const sayCircle = (steps: readonly PrecedenceStep[]): readonly string[] => {
+export const formatCycle = (steps: readonly PrecedenceStep[]): readonly string[] => {
   const last = steps.at(-1)?.after
-  const end = last === undefined ? [] : [`So ${last.wrote ? sayVersion(last) : idOf(last)} would come before itself.`]
-  return [...new Set(steps.map(sayStep)), ...end]
+  const end = last === undefined ? [] : [`So ${last.wrote ? formatVersion(last) : idOf(last)} would come before itself.`]
+  return [...new Set(steps.map(formatStep)), ...end]
 }
 
 /** How a version became visible. */
-const saySight = ({ by, with: brought, version }: Sight): string => {
-  if (brought === undefined) return sayOperation(by)
+const formatVisibility = ({ by, with: brought, version }: Visibility): string => {
+  if (brought === undefined) return formatOperation(by)
   const { write, had, sight } = brought
-  const how = `it had ${had.wrote ? "written" : "read"} ${sayVersion(version)} (${idOf(had)})`
-  const before = `before ${write.recorded?.process} wrote ${sayVersion(write)} (${idOf(write)}), ${how}`
-  return `${sight === undefined ? sayOperation(by) : saySight(sight)}; ${before}`
+  const how = `it had ${had.wrote ? "written" : "read"} ${formatVersion(version)} (${idOf(had)})`
+  const before = `before ${write.recorded?.process} wrote ${formatVersion(write)} (${idOf(write)}), ${how}`
+  return `${sight === undefined ? formatOperation(by) : formatVisibility(sight)}; ${before}`
 }
 
 /** Why one version is not newer than another. */
-export const sayRun = ({ older, newer, edges }: Run): string => {
+export const formatVersionPath = ({ older, newer, edges }: VersionPath): string => {
   const [first, last] = [edges[0]?.why, edges.at(-1)?.why]
-  if (first?._tag === "first") return `${sayVersion(older)} is what there was before any write.`
-  if (first?._tag === "session") return `${sayOperation(older)} before it wrote ${sayVersion(newer)} (${idOf(newer)}).`
+  if (first?._tag === "first") return `${formatVersion(older)} is what there was before any write.`
+  if (first?._tag === "session") return `${formatOperation(older)} before it wrote ${formatVersion(newer)} (${idOf(newer)}).`
   if (first?._tag === "had read")
-    return `${sayOperation(first.read)} before it wrote ${sayVersion(newer)} (${idOf(newer)}).`
+    return `${formatOperation(first.read)} before it wrote ${formatVersion(newer)} (${idOf(newer)}).`
   if (first?._tag === "visible" && last?._tag === "returned") {
-    return `${saySight(first.sight)}. Then ${sayOperation(last.read)}: so ${sayVersion(older)} is not newer than that.`
+    return `${formatVisibility(first.sight)}. Then ${formatOperation(last.read)}: so ${formatVersion(older)} is not newer than that.`
   }
-  return `${sayVersion(older)} is older than ${sayVersion(newer)} in the order that is given.`
+  return `${formatVersion(older)} is older than ${formatVersion(newer)} in the order that is given.`
 }

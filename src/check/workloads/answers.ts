@@ -1,24 +1,24 @@
 /** Services of which each answer can be judged by itself or beside the others: unique ids, and echoes. */
-import { type Recorded, sayAnswer, sayValue, type Value } from "#consistency"
-import { answerOf, type Breach, isOk, nameOf, type Tally } from "./tally.ts"
+import { type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
+import { responseOf, type WorkloadViolation, isOk, nameOf, type Workload } from "./tally.ts"
 
 export interface GenerateInput {
   readonly _tag: "generate"
 }
 
-export const uniqueIds: Tally<GenerateInput> = {
-  promise: "no id is given twice",
-  say: ({ outcome }) => sayAnswer("generate", outcome, outcome._tag === "ok" ? sayValue(outcome.value) : undefined),
-  judge: (history) => {
+export const uniqueIds: Workload<GenerateInput> = {
+  guarantee: "no id is given twice",
+  format: ({ outcome }) => formatOutcome("generate", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined),
+  check: (history) => {
     const answered = history.filter(isOk)
     const givenTo = new Map<unknown, Recorded>()
-    const breaches: Breach[] = []
+    const breaches: WorkloadViolation[] = []
     for (const operation of answered) {
-      const id = answerOf(operation)
+      const id = responseOf(operation)
       const before = givenTo.get(id)
       if (before === undefined) givenTo.set(id, operation)
       else {
-        const because = [`${nameOf(before)} was given ${sayValue(id)}.`, `${nameOf(operation)} was given it too.`]
+        const because = [`${nameOf(before)} was given ${formatValue(id)}.`, `${nameOf(operation)} was given it too.`]
         breaches.push({ name: "duplicate id", operations: [before, operation], because })
       }
     }
@@ -31,21 +31,21 @@ export interface EchoInput {
   readonly value: Value
 }
 
-export const echoes: Tally<EchoInput> = {
-  promise: "everybody is answered what they said",
-  say: ({ input, outcome }) =>
-    sayAnswer(`echo ${sayValue(input.value)}`, outcome, outcome._tag === "ok" ? sayValue(outcome.value) : undefined),
-  judge: (history) => {
+export const echoes: Workload<EchoInput> = {
+  guarantee: "everybody is answered what they said",
+  format: ({ input, outcome }) =>
+    formatOutcome(`echo ${formatValue(input.value)}`, outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined),
+  check: (history) => {
     const answered = history.filter(isOk)
-    const wrong = answered.filter((operation) => answerOf(operation) !== operation.input.value)
+    const wrong = answered.filter((operation) => responseOf(operation) !== operation.input.value)
     return {
       exercised: answered.length,
       breaches: wrong.map((operation) => ({
         name: "wrong echo",
         operations: [operation],
         because: [
-          `${nameOf(operation)} said ${sayValue(operation.input.value)}.`,
-          `It was answered ${sayValue(answerOf(operation))}.`,
+          `${nameOf(operation)} said ${formatValue(operation.input.value)}.`,
+          `It was answered ${formatValue(responseOf(operation))}.`,
         ],
       })),
     }

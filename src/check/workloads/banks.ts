@@ -1,6 +1,6 @@
 /** Accounts between which money is moved: whoever reads them all finds as much as everybody else, and nobody in debt. */
-import { type History, type Recorded, sayAnswer } from "#consistency"
-import { type Breach, isOk, nameOf, type Tally } from "./tally.ts"
+import { type History, type Recorded, formatOutcome } from "#consistency"
+import { type WorkloadViolation, isOk, nameOf, type Workload } from "./tally.ts"
 
 export type BankInput =
   | { readonly _tag: "transfer"; readonly from: string; readonly to: string; readonly amount: number }
@@ -22,10 +22,10 @@ const balancesOf = ({ outcome }: Recorded<BankInput>): Balances =>
 const sumOf = (balances: Balances): number =>
   Object.values(balances).reduce<number>((sum, each) => sum + (each ?? 0), 0)
 
-const judge = (
+const checkBank = (
   history: History<BankInput>,
   { total, mayOwe = false }: BankOptions,
-): ReturnType<Tally<BankInput>["judge"]> => {
+): ReturnType<Workload<BankInput>["check"]> => {
   const reads = history.filter((operation) => operation.input._tag === "read" && isOk(operation))
   // Who has read nil for an account does not know the sum.
   const whole = reads.filter((read) => !Object.values(balancesOf(read)).includes(null))
@@ -33,7 +33,7 @@ const judge = (
   const [usual] = [...sums.values()].sort((a, b) => b.length - a.length)
   const sample = usual?.[0]
   const expected = total ?? (sample === undefined ? 0 : sumOf(balancesOf(sample)))
-  const breaches: Breach[] = []
+  const breaches: WorkloadViolation[] = []
   for (const read of reads) {
     const balances = balancesOf(read)
     const sum = sumOf(balances)
@@ -59,13 +59,13 @@ const judge = (
   return { exercised: reads.length, breaches }
 }
 
-export const banks = (options: BankOptions = {}): Tally<BankInput> => ({
-  promise: `the sum of all accounts never changes${options.mayOwe ? "" : ", and none is in debt"}`,
-  say: (operation) => {
+export const banks = (options: BankOptions = {}): Workload<BankInput> => ({
+  guarantee: `the sum of all accounts never changes${options.mayOwe ? "" : ", and none is in debt"}`,
+  format: (operation) => {
     const { input, outcome } = operation
-    if (input._tag === "transfer") return sayAnswer(`move ${input.amount} from ${input.from} to ${input.to}`, outcome)
+    if (input._tag === "transfer") return formatOutcome(`move ${input.amount} from ${input.from} to ${input.to}`, outcome)
     const all = Object.entries(balancesOf(operation)).map(([account, balance]) => `${account}: ${balance ?? "nil"}`)
-    return sayAnswer("read", outcome, all.join(" "))
+    return formatOutcome("read", outcome, all.join(" "))
   },
-  judge: (history) => judge(history, options),
+  check: (history) => checkBank(history, options),
 })

@@ -2,8 +2,8 @@
  * Counters. A read is the sum of all that was added before it, and of some of what was being added meanwhile. Where some reads
  * are marked as final, as Maelstrom does, the others may be old, and only these count.
  */
-import { type History, type Recorded, sayAnswer } from "#consistency"
-import { type Breach, byKey, isOk, isRefused, knownAt, nameOf, type Tally } from "./tally.ts"
+import { type History, type Recorded, formatOutcome } from "#consistency"
+import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./tally.ts"
 
 export type CounterInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: number }
@@ -12,7 +12,7 @@ export type CounterInput =
 type Operation = Recorded<CounterInput>
 
 /** Sums of more are only looked at from both ends. */
-const mostSums = 10_000
+const maxSums = 10_000
 
 /** Says whether some of these numbers sum up to one; where there are too many sums, whether it lies between them. */
 const isSum = (numbers: readonly number[], wanted: number): boolean => {
@@ -22,20 +22,20 @@ const isSum = (numbers: readonly number[], wanted: number): boolean => {
   let sums = new Set([0])
   for (const number of numbers) {
     sums = new Set([...sums, ...[...sums].map((sum) => sum + number)])
-    if (sums.size > mostSums) return true
+    if (sums.size > maxSums) return true
   }
   return sums.has(wanted)
 }
 
 const amount = ({ input }: Operation): number => (input._tag === "add" ? input.value : 0)
 
-const judge = (history: History<CounterInput>): ReturnType<Tally<CounterInput>["judge"]> => {
+const checkCounter = (history: History<CounterInput>): ReturnType<Workload<CounterInput>["check"]> => {
   const adds = history.filter((operation) => operation.input._tag === "add" && !isRefused(operation))
   const answered = history.filter((operation) => operation.input._tag === "read" && isOk(operation))
   const final = answered.filter(({ input }) => input._tag === "read" && input.isFinal === true)
   const reads = (final.length > 0 ? final : answered).toSorted((a, b) => a.calledAt - b.calledAt)
   const byReturn = adds.filter(isOk).sort((a, b) => a.returnedAt - b.returnedAt)
-  const breaches: Breach[] = []
+  const breaches: WorkloadViolation[] = []
   let [over, sum] = [0, 0]
   const open = new Set<Operation>()
   let next = 0
@@ -70,11 +70,11 @@ const judge = (history: History<CounterInput>): ReturnType<Tally<CounterInput>["
   return { exercised: reads.length, breaches }
 }
 
-export const counters: Tally<CounterInput> = {
-  promise: "every read is the sum of what was added",
-  say: ({ input, outcome }) =>
+export const counters: Workload<CounterInput> = {
+  guarantee: "every read is the sum of what was added",
+  format: ({ input, outcome }) =>
     input._tag === "add"
-      ? sayAnswer(`add ${input.value}`, outcome)
-      : sayAnswer("read", outcome, outcome._tag === "ok" ? String(outcome.value) : undefined),
-  judge: byKey(judge),
+      ? formatOutcome(`add ${input.value}`, outcome)
+      : formatOutcome("read", outcome, outcome._tag === "ok" ? String(outcome.value) : undefined),
+  check: byKey(checkCounter),
 }

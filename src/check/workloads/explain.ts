@@ -2,45 +2,45 @@
 
 import { drawTimeline, type History, type Recorded } from "#consistency"
 import { cut, padEnd } from "#text"
-import { count, wrap } from "../isolation/explain.ts"
-import type { Tallied, Tally } from "./tally.ts"
+import { formatCount, wrap } from "../isolation/explain.ts"
+import type { WorkloadResult, Workload } from "./tally.ts"
 
 /** More operations don't fit. */
-const lanes = 10
+const maxLanes = 10
 
-const operations = (many: number): string => `${count(many)} operation${many === 1 ? "" : "s"}`
+const formatOperationCount = (many: number): string => `${formatCount(many)} operation${many === 1 ? "" : "s"}`
 
-export const explainTally = <Input>(
-  { promise, say }: Tally<Input>,
+export const explainWorkload = <Input>(
+  { guarantee, format }: Workload<Input>,
   history: History<Input>,
-  { verdict, exercised, breaches }: Tallied,
+  { verdict, exercised, violations }: WorkloadResult,
   sayTime: (instant: number) => string = String,
 ): readonly string[] => {
-  const [gravest, ...others] = breaches
+  const [gravest, ...others] = violations
   if (gravest === undefined) {
     return verdict === "holds"
       ? [
           "HOLDS",
           "",
-          ...wrap("  ", `${operations(history.length)}: ${promise}.`),
-          ...wrap("  ", `${count(exercised)} answers were looked at.`),
+          ...wrap("  ", `${formatOperationCount(history.length)}: ${guarantee}.`),
+          ...wrap("  ", `${formatCount(exercised)} answers were looked at.`),
         ]
-      : ["UNKNOWN", "", ...wrap("  ", `${operations(history.length)}: no answer that could be wrong.`)]
+      : ["UNKNOWN", "", ...wrap("  ", `${formatOperationCount(history.length)}: no answer that could be wrong.`)]
   }
   const some = gravest.operations.toSorted((a, b) => a.calledAt - b.calledAt)
-  const drawn = some.slice(-lanes)
+  const drawn = some.slice(-maxLanes)
   const last = gravest.operations.at(-1)
-  const enough = `${count(some.length)} of ${operations(history.length)} ${some.length === 1 ? "is" : "are"} enough`
+  const enough = `${formatCount(some.length)} of ${formatOperationCount(history.length)} ${some.length === 1 ? "is" : "are"} enough`
   const head = `VIOLATED   ${gravest.name}`
   const counts = new Map<string, number>()
   for (const { name } of others) counts.set(name, (counts.get(name) ?? 0) + 1)
   return [
     padEnd(head, 80 - enough.length) + enough,
-    ...wrap("  ", `promised: ${promise}`),
+    ...wrap("  ", `promised: ${guarantee}`),
     "",
     ...drawTimeline(
       drawn.map((operation) => ({
-        label: `${cut(operation.process, 8)}  ${say(operation as Recorded<Input>)}`,
+        label: `${cut(operation.process, 8)}  ${format(operation as Recorded<Input>)}`,
         operation,
         ...(operation === last && { mark: "✗" }),
       })),
@@ -48,7 +48,7 @@ export const explainTally = <Input>(
       sayTime,
     ),
     ...(some.length > drawn.length
-      ? [`  and ${operations(some.length - drawn.length)} that were called before these`]
+      ? [`  and ${formatOperationCount(some.length - drawn.length)} that were called before these`]
       : []),
     "",
     ...gravest.because.flatMap((step, nth) =>
@@ -56,6 +56,6 @@ export const explainTally = <Input>(
     ),
     ...(counts.size === 0
       ? []
-      : ["", ...wrap("  found too  ", Array.from(counts, ([name, many]) => `${count(many)} ${name}`).join(", "))]),
+      : ["", ...wrap("  found too  ", Array.from(counts, ([name, many]) => `${formatCount(many)} ${name}`).join(", "))]),
   ]
 }

@@ -3,9 +3,9 @@
  * offsets, in order. The rules are those of Jepsen's kafka workload, but for its cycles of transactions.
  */
 
-import { type History, type Recorded, sayAnswer, sayValue, type Value } from "#consistency"
-import { firstAt } from "../models/bisect.ts"
-import { type Breach, isOk, isRefused, nameOf, type Tally } from "./tally.ts"
+import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
+import { binarySearch } from "../models/bisect.ts"
+import { type WorkloadViolation, isOk, isRefused, nameOf, type Workload } from "./tally.ts"
 
 export interface Message {
   readonly key: string
@@ -30,15 +30,15 @@ type Operation = Recorded<LogInput>
 const answerOf = ({ outcome, input }: Operation): LogAnswer =>
   outcome._tag === "ok" && input._tag === "log" ? (outcome.value as LogAnswer) : { sent: [], polled: [] }
 
-const sayMessage = ({ key, value, offset }: Message): string => `${sayValue(value)} at ${offset ?? "?"} of ${key}`
+const formatMessage = ({ key, value, offset }: Message): string => `${formatValue(value)} at ${offset ?? "?"} of ${key}`
 
 interface Place {
   readonly operation: Operation
   readonly message: Message
 }
 
-const judge = (history: History<LogInput>): ReturnType<Tally<LogInput>["judge"]> => {
-  const breaches: Breach[] = []
+const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["check"]> => {
+  const breaches: WorkloadViolation[] = []
   const nameOfValue = ({ key, value }: Message): string => JSON.stringify([key, value])
   const senders = new Map<string, Operation>()
   for (const operation of history) {
@@ -57,11 +57,11 @@ const judge = (history: History<LogInput>): ReturnType<Tally<LogInput>["judge"]>
     const place = `${message.key} ${message.offset}`
     const there = atOffset.get(place)
     const elsewhere = ofValue.get(nameOfValue(message))
-    const tell = (other: Place): Pick<Breach, "operations" | "because"> => ({
+    const tell = (other: Place): Pick<WorkloadViolation, "operations" | "because"> => ({
       operations: [...new Set([other.operation, operation])],
       because: [
-        `For ${nameOf(other.operation)}, ${sayMessage(other.message)}.`,
-        `For ${nameOf(operation)}, ${sayMessage(message)}.`,
+        `For ${nameOf(other.operation)}, ${formatMessage(other.message)}.`,
+        `For ${nameOf(operation)}, ${formatMessage(message)}.`,
       ],
     })
     if (there === undefined) atOffset.set(place, { operation, message })
@@ -77,7 +77,7 @@ const judge = (history: History<LogInput>): ReturnType<Tally<LogInput>["judge"]>
       exercised++
       note(operation, message)
       const sender = senders.get(nameOfValue(message))
-      const what = `${nameOf(operation)} polled ${sayMessage(message)}`
+      const what = `${nameOf(operation)} polled ${formatMessage(message)}`
       if (sender === undefined) {
         breaches.push({
           name: "thin-air message",
@@ -100,18 +100,18 @@ const judge = (history: History<LogInput>): ReturnType<Tally<LogInput>["judge"]>
       if (message.offset === null || later === undefined || message.offset > (later.message.offset ?? -1)) continue
       if (polledOffsets.get(message.key)?.has(message.offset)) continue
       const because = [
-        `${nameOf(operation)} sent ${sayMessage(message)}, and was told so.`,
-        `${nameOf(later.operation)} polled ${sayMessage(later.message)}, which comes later.`,
+        `${nameOf(operation)} sent ${formatMessage(message)}, and was told so.`,
+        `${nameOf(later.operation)} polled ${formatMessage(later.message)}, which comes later.`,
         "Nobody ever polled the first.",
       ]
       breaches.push({ name: "lost write", operations: [...new Set([operation, later.operation])], because })
     }
   }
-  return { exercised, breaches: [...breaches, ...unsteady(history, atOffset)] }
+  return { exercised, breaches: [...breaches, ...pollOrderViolations(history, atOffset)] }
 }
 
 /** Polls of one client that go back, or pass over what is there, without a new assignment in between. */
-function* unsteady(history: History<LogInput>, atOffset: ReadonlyMap<string, Place>): Generator<Breach> {
+function* pollOrderViolations(history: History<LogInput>, atOffset: ReadonlyMap<string, Place>): Generator<WorkloadViolation> {
   const offsets = new Map<string, number[]>()
   for (const { message } of atOffset.values()) {
     const all = offsets.get(message.key) ?? []
@@ -135,33 +135,33 @@ function* unsteady(history: History<LogInput>, atOffset: ReadonlyMap<string, Pla
       if (before === undefined) continue
       const from = before.message.offset as number
       const operations = [...new Set([before.operation, operation])]
-      const because = [`${operation.process} polled ${sayMessage(before.message)}, and next ${sayMessage(message)}.`]
+      const because = [`${operation.process} polled ${formatMessage(before.message)}, and next ${formatMessage(message)}.`]
       const all = offsets.get(key) ?? []
-      const skipped = all[firstAt(all, (each) => each > from)]
+      const skipped = all[binarySearch(all, (each) => each > from)]
       const between = atOffset.get(`${key} ${skipped}`)
       if (offset <= from) yield { name: "nonmonotonic poll", operations, because }
       else if (skipped !== undefined && skipped < offset && between !== undefined) {
         yield {
           name: "skipped message",
           operations: [...new Set([...operations, between.operation])],
-          because: [...because, `Between them there is ${sayMessage(between.message)}.`],
+          because: [...because, `Between them there is ${formatMessage(between.message)}.`],
         }
       }
     }
   }
 }
 
-export const logs: Tally<LogInput> = {
-  promise: "no message is lost, doubled or out of order",
-  say: (operation) => {
+export const logs: Workload<LogInput> = {
+  guarantee: "no message is lost, doubled or out of order",
+  format: (operation) => {
     const { input, outcome } = operation
-    if (input._tag === "assign") return sayAnswer("assign", outcome)
+    if (input._tag === "assign") return formatOutcome("assign", outcome)
     const { sent, polled } = answerOf(operation)
     const told = [
-      ...(outcome._tag === "ok" ? sent : input.sent).map((message) => `send ${sayMessage(message)}`),
-      ...polled.map((message) => `poll ${sayMessage(message)}`),
+      ...(outcome._tag === "ok" ? sent : input.sent).map((message) => `send ${formatMessage(message)}`),
+      ...polled.map((message) => `poll ${formatMessage(message)}`),
     ]
-    return told.length === 0 ? sayAnswer("poll", outcome) : sayAnswer(told.join(", "), outcome)
+    return told.length === 0 ? formatOutcome("poll", outcome) : formatOutcome(told.join(", "), outcome)
   },
-  judge,
+  check: checkLog,
 }

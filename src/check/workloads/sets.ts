@@ -3,8 +3,8 @@
  * Jepsen's set-full has it, an element is lost if it was there, for somebody knew of it, and the last read does not have it.
  * A linearizable set besides is read as it is: then all reads are beginnings of one order of the elements.
  */
-import { type History, type Recorded, sayAnswer, sayValue, type Value } from "#consistency"
-import { type Breach, byKey, isOk, isRefused, knownAt, nameOf, type Tally } from "./tally.ts"
+import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
+import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./tally.ts"
 
 export type SetInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: Value }
@@ -35,11 +35,11 @@ const factsOf = (history: History<SetInput>): Facts => {
 }
 
 /** What a read shows by itself. */
-function* strangers({ adds, reads }: Facts): Generator<Breach> {
+function* unexpectedElements({ adds, reads }: Facts): Generator<WorkloadViolation> {
   for (const read of reads) {
     const seen = new Set<Value>()
     for (const value of seenBy(read)) {
-      const what = `${nameOf(read)} read ${sayValue(value)}`
+      const what = `${nameOf(read)} read ${formatValue(value)}`
       const add = adds.get(value)
       if (seen.has(value)) {
         yield { name: "duplicated element", operations: [read], because: [`${what} twice.`] }
@@ -50,7 +50,7 @@ function* strangers({ adds, reads }: Facts): Generator<Breach> {
         yield { name: "thin-air element", operations: [read, add], because }
       } else if (isRefused(add)) {
         const because = [
-          `${nameOf(add)} was to add ${sayValue(value)} and was refused: it never happened.`,
+          `${nameOf(add)} was to add ${formatValue(value)} and was refused: it never happened.`,
           `But ${what}.`,
         ]
         yield { name: "aborted element", operations: [add, read], because }
@@ -61,7 +61,7 @@ function* strangers({ adds, reads }: Facts): Generator<Breach> {
 }
 
 /** Elements that were there and that the last read does not have. */
-function* lost({ adds, reads }: Facts): Generator<Breach> {
+function* lostElements({ adds, reads }: Facts): Generator<WorkloadViolation> {
   const last = reads.reduce<Operation | undefined>(
     (latest, read) => (latest === undefined || read.calledAt >= latest.calledAt ? read : latest),
     undefined,
@@ -79,7 +79,7 @@ function* lost({ adds, reads }: Facts): Generator<Breach> {
   for (const [value, knower] of known) {
     const add = adds.get(value)
     if (left.has(value) || knower.returnedAt >= last.calledAt || add === undefined) continue
-    const what = sayValue(value)
+    const what = formatValue(value)
     const because = [
       knower === add
         ? `${nameOf(add)} added ${what} and was told so.`
@@ -91,7 +91,7 @@ function* lost({ adds, reads }: Facts): Generator<Breach> {
 }
 
 /** Reads that are no beginnings of one order of the elements, or not at their time. */
-function* disordered({ adds, reads }: Facts): Generator<Breach> {
+function* orderViolations({ adds, reads }: Facts): Generator<WorkloadViolation> {
   const sizes = new Map(reads.map((read) => [read, new Set(seenBy(read))]))
   const elements = (read: Operation) => sizes.get(read) as ReadonlySet<Value>
   const sorted = reads.toSorted((a, b) => elements(a).size - elements(b).size)
@@ -106,8 +106,8 @@ function* disordered({ adds, reads }: Facts): Generator<Breach> {
     const other = missing(smaller, read) as Value
     const operations = [smaller, read, ...[value, other].flatMap((each) => adds.get(each) ?? [])]
     const because = [
-      `${nameOf(smaller)} read ${sayValue(value)} and not ${sayValue(other)}.`,
-      `${nameOf(read)} read ${sayValue(other)} and not ${sayValue(value)}.`,
+      `${nameOf(smaller)} read ${formatValue(value)} and not ${formatValue(other)}.`,
+      `${nameOf(read)} read ${formatValue(other)} and not ${formatValue(value)}.`,
       "Whichever was added first, one of them was read without it.",
     ]
     yield { name: "long fork", operations: [...new Set(operations)], because }
@@ -141,7 +141,7 @@ function* disordered({ adds, reads }: Facts): Generator<Breach> {
     }
     const { operation } = step
     if (latest !== undefined && knownAt(operation) < latest.calledAt) {
-      yield inverted(operation, latest, sorted, elements, adds)
+      yield realTimeViolation(operation, latest, sorted, elements, adds)
       return
     }
     ofGroup = later(operation, ofGroup)
@@ -149,13 +149,13 @@ function* disordered({ adds, reads }: Facts): Generator<Breach> {
 }
 
 /** One operation returned before another was called, but by what was read it came after it. */
-const inverted = (
+const realTimeViolation = (
   early: Operation,
   late: Operation,
   sorted: readonly Operation[],
   elements: (read: Operation) => ReadonlySet<Value>,
   adds: Facts["adds"],
-): Breach => {
+): WorkloadViolation => {
   const before = `${nameOf(early)} had returned when ${nameOf(late)} was called.`
   const addedBy = ({ input }: Operation): Value | undefined => (input._tag === "add" ? input.value : undefined)
   const added = addedBy(early)
@@ -173,40 +173,40 @@ const inverted = (
     witness === late
       ? [
           before,
-          `${added === undefined ? `${nameOf(early)} read` : "That added"} ${sayValue(value)}, and ${nameOf(late)} read without it.`,
+          `${added === undefined ? `${nameOf(early)} read` : "That added"} ${formatValue(value)}, and ${nameOf(late)} read without it.`,
         ]
       : witness === undefined || elements(witness).has(value)
         ? [before, "But it read what was added only then."]
         : [
             before,
-            `But ${nameOf(witness)} read what that added, ${sayValue(addedBy(late) ?? null)}, and not ${sayValue(value)}.`,
+            `But ${nameOf(witness)} read what that added, ${formatValue(addedBy(late) ?? null)}, and not ${formatValue(value)}.`,
           ]
   return { name: late.input._tag === "read" ? "stale read" : "causal reverse", operations: [...operations], because }
 }
 
-const say = ({ input, outcome }: Operation): string => {
-  if (input._tag === "add") return sayAnswer(`add ${sayValue(input.value)}`, outcome)
-  return sayAnswer("read", outcome, outcome._tag === "ok" ? sayValue(outcome.value) : undefined)
+const formatOperation = ({ input, outcome }: Operation): string => {
+  if (input._tag === "add") return formatOutcome(`add ${formatValue(input.value)}`, outcome)
+  return formatOutcome("read", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined)
 }
 
 const exercised = ({ adds, reads }: Facts): number => (adds.size === 0 ? 0 : reads.length)
 
 /** Nothing is lost, but reads may be old. */
-export const sets: Tally<SetInput> = {
-  promise: "nothing that was added is lost, and nothing else is read",
-  say,
-  judge: byKey((history) => {
+export const sets: Workload<SetInput> = {
+  guarantee: "nothing that was added is lost, and nothing else is read",
+  format: formatOperation,
+  check: byKey((history) => {
     const facts = factsOf(history)
-    return { exercised: exercised(facts), breaches: [...strangers(facts), ...lost(facts)] }
+    return { exercised: exercised(facts), breaches: [...unexpectedElements(facts), ...lostElements(facts)] }
   }),
 }
 
 /** Reads are never old. */
-export const linearizableSets: Tally<SetInput> = {
-  promise: "every read has all that had been added, in one order for all",
-  say,
-  judge: byKey((history) => {
+export const linearizableSets: Workload<SetInput> = {
+  guarantee: "every read has all that had been added, in one order for all",
+  format: formatOperation,
+  check: byKey((history) => {
     const facts = factsOf(history)
-    return { exercised: exercised(facts), breaches: [...strangers(facts), ...disordered(facts)] }
+    return { exercised: exercised(facts), breaches: [...unexpectedElements(facts), ...orderViolations(facts)] }
   }),
 }

@@ -5,7 +5,7 @@
 import type { History, Recorded, Verdict } from "#consistency"
 
 /** A promise that was not kept, and the operations that show it by themselves. */
-export interface Breach {
+export interface WorkloadViolation {
   /** Such as `lost element`. */
   readonly name: string
   readonly operations: readonly Recorded[]
@@ -13,31 +13,31 @@ export interface Breach {
   readonly because: readonly string[]
 }
 
-export interface Tally<Input> {
+export interface Workload<Input> {
   /** What is promised, as one sentence without its full stop. */
-  readonly promise: string
+  readonly guarantee: string
   /** What was broken, the gravest first, and how many answers were put to the test. */
-  readonly judge: (history: History<Input>) => { readonly exercised: number; readonly breaches: readonly Breach[] }
-  readonly say: (operation: Recorded<Input>) => string
+  readonly check: (history: History<Input>) => { readonly exercised: number; readonly breaches: readonly WorkloadViolation[] }
+  readonly format: (operation: Recorded<Input>) => string
 }
 
-export interface Tallied {
+export interface WorkloadResult {
   readonly verdict: Verdict
   readonly exercised: number
-  readonly breaches: readonly Breach[]
+  readonly violations: readonly WorkloadViolation[]
 }
 
 /** Judges a history. Throws where the evidence does not show by itself what it is said to show, which is our defect. */
-export const checkTally = <Input>(tally: Tally<Input>, history: History<Input>): Tallied => {
-  const { exercised, breaches } = tally.judge(history)
-  const [gravest] = breaches
-  if (gravest === undefined) return { verdict: exercised === 0 ? "unknown" : "holds", exercised, breaches }
+export const checkWorkload = <Input>(tally: Workload<Input>, history: History<Input>): WorkloadResult => {
+  const { exercised, breaches: violations } = tally.check(history)
+  const [gravest] = violations
+  if (gravest === undefined) return { verdict: exercised === 0 ? "unknown" : "holds", exercised, violations }
   const evidence = new Set<unknown>(gravest.operations)
-  const alone = tally.judge(history.filter((operation) => evidence.has(operation)))
+  const alone = tally.check(history.filter((operation) => evidence.has(operation)))
   if (!alone.breaches.some(({ name }) => name === gravest.name)) {
     throw new Error(`the evidence for a ${gravest.name} shows none`)
   }
-  return { verdict: "violated", exercised, breaches }
+  return { verdict: "violated", exercised, violations }
 }
 
 /** How an operation is called in an argument: by its process and its id. */
@@ -45,7 +45,7 @@ export const nameOf = ({ process, id }: Recorded): string => `${process} (${id})
 
 export const isOk = ({ outcome }: Recorded): boolean => outcome._tag === "ok"
 export const isRefused = ({ outcome }: Recorded): boolean => outcome._tag === "refused"
-export const answerOf = ({ outcome }: Recorded): unknown => (outcome._tag === "ok" ? outcome.value : undefined)
+export const responseOf = ({ outcome }: Recorded): unknown => (outcome._tag === "ok" ? outcome.value : undefined)
 
 /** When something was known to have happened. */
 export const knownAt = ({ outcome, returnedAt }: Recorded): number =>
@@ -53,7 +53,7 @@ export const knownAt = ({ outcome, returnedAt }: Recorded): number =>
 
 /** Judges each of several objects by itself. */
 export const byKey =
-  <Input extends { readonly key?: string }>(judge: Tally<Input>["judge"]): Tally<Input>["judge"] =>
+  <Input extends { readonly key?: string }>(judge: Workload<Input>["check"]): Workload<Input>["check"] =>
   (history) => {
     const judged = [...Map.groupBy(history, ({ input }) => input.key).values()].map(judge)
     return {

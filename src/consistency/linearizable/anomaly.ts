@@ -8,26 +8,26 @@ import type { Model } from "./model.ts"
 import { isImpossible } from "./verify.ts"
 
 /** The operation of the evidence that contradicts the others: the last of those that only observe, or else the last. */
-export const contradiction = (model: Model, evidence: readonly Recorded[]): Recorded => {
+export const contradictingOperation = (model: Model, evidence: readonly Recorded[]): Recorded => {
   const byReturn = evidence.filter(({ outcome }) => outcome._tag === "ok").sort((a, b) => a.returnedAt - b.returnedAt)
   return byReturn.findLast(({ input, outcome }) => model.observes?.(input, outcome)) ?? (byReturn.at(-1) as Recorded)
 }
 
 /** Operations to which an operation may owe what it was answered, whenever they came and however they ended. */
-export const sources = (model: Model, history: History, { input, outcome, id }: Recorded): readonly Recorded[] => {
-  const owes = model.owes?.(input, outcome)
+export const possibleSources = (model: Model, history: History, { input, outcome, id }: Recorded): readonly Recorded[] => {
+  const owes = model.dependsOn?.(input, outcome)
   const key = model.keyOf?.(input)
   if (owes === undefined) return []
   return history.filter((other) => other.id !== id && model.keyOf?.(other.input) === key && owes(other.input))
 }
 
 export const anomalyOf = (model: Model, history: History, evidence: Evidence): string => {
-  const last = contradiction(model, evidence.operations)
+  const last = contradictingOperation(model, evidence.operations)
   if (!model.observes?.(last.input, last.outcome)) return "conflicting updates"
   const { operations, written } = evidence
   const others = [...operations.filter((operation) => operation !== last), ...written]
   if (others.length === 0) {
-    const from = sources(model, history, last)
+    const from = possibleSources(model, history, last)
     const before = from.filter(({ calledAt }) => calledAt <= last.returnedAt)
     if (before.length > 0) {
       return before.every(({ outcome }) => outcome._tag === "refused") ? "aborted read" : "impossible answer"

@@ -4,16 +4,16 @@
  */
 import type { Recorded } from "../history.ts"
 import { illegal, type Model } from "./model.ts"
-import { after } from "./verify.ts"
+import { stateAfter } from "./verify.ts"
 
 /** How many operations there may be: each is a bit of a number. */
-export const most = 31
+export const maxArrangeSize = 31
 
 /** How many steps of the model are tried. */
-const tries = 300
+const maxArrangeSteps = 300
 
 /** Arranges operations of one key from a state on. Those without an answer have a place only if another needs it. */
-export const arrange = <State, Input, Output>(
+export const findLocalOrder = <State, Input, Output>(
   model: Model<State, Input, Output>,
   from: State,
   operations: readonly Recorded<Input, Output>[],
@@ -29,11 +29,11 @@ export const arrange = <State, Input, Output>(
       if (((left >>> i) & 1) === 1 && outcome._tag === "ok" && returnedAt < firstReturn) firstReturn = returnedAt
     }
     if (firstReturn === Number.POSITIVE_INFINITY) return true
-    for (let i = 0; i < count && tried < tries; i++) {
+    for (let i = 0; i < count && tried < maxArrangeSteps; i++) {
       const operation = operations[i] as Recorded<Input, Output>
       if (((left >>> i) & 1) === 0 || operation.calledAt > firstReturn) continue
       tried++
-      const next = after(model, state, operation)
+      const next = stateAfter(model, state, operation)
       if (next === illegal || (next === state && operation.outcome._tag !== "ok")) continue
       order.push(operation)
       if (goOn(next, left & ~(1 << i))) return true

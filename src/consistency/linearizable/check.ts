@@ -8,8 +8,8 @@ import { anomalyOf } from "./anomaly.ts"
 import { type Decision, decide } from "./decide.ts"
 import { evidenceOf, impossibleNear } from "./evidence.ts"
 import type { Model } from "./model.ts"
-import { type Part, partsOf } from "./part.ts"
-import { isImpossible, type Order, replays } from "./verify.ts"
+import { type Partition, partitionByKey } from "./part.ts"
+import { isImpossible, type KeyOrder, replays } from "./verify.ts"
 
 export interface CheckOptions {
   /**
@@ -20,20 +20,20 @@ export interface CheckOptions {
   readonly steps?: number
 }
 
-interface Told {
+interface CheckStats {
   /** How many operations were answered: at 0 nothing was put to the test. */
   readonly exercised: number
   /** How much the search did. */
   readonly steps: number
 }
 
-export interface Linearizable extends Told {
+export interface Linearizable extends CheckStats {
   readonly verdict: "holds"
   /** For each key an order that explains every answer. */
-  readonly witness: readonly Order[]
+  readonly witness: readonly KeyOrder[]
 }
 
-export interface NotLinearizable<Input = unknown, Output = unknown> extends Told {
+export interface NotLinearizable<Input = unknown, Output = unknown> extends CheckStats {
   readonly verdict: "violated"
   readonly key: string
   /** What the violation is called, such as `stale read`. */
@@ -49,7 +49,7 @@ export interface NotLinearizable<Input = unknown, Output = unknown> extends Told
   readonly confirmed: boolean
 }
 
-export interface Undecided extends Told {
+export interface Undecided extends CheckStats {
   readonly verdict: "unknown"
   /** The keys that were not decided. */
   readonly keys: readonly string[]
@@ -67,7 +67,7 @@ export const checkLinearizable = <State, Input, Output>(
   history: History<Input, Output>,
   { steps = defaultSteps(history) }: CheckOptions = {},
 ): Linearizability<Input, Output> => {
-  const judged = judge(model as Model, history, steps)
+  const judged = decideKeys(model as Model, history, steps)
   const told = { exercised: judged.exercised, steps: judged.steps }
   switch (judged.verdict) {
     case "holds": {
@@ -104,37 +104,37 @@ export const decideLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   { steps = defaultSteps(history) }: CheckOptions = {},
-): Verdict => judge(model as Model, history, steps).verdict
+): Verdict => decideKeys(model as Model, history, steps).verdict
 
-type Judged = Told &
+type KeysDecision = CheckStats &
   (
-    | { readonly verdict: "holds"; readonly parts: readonly Part[]; readonly decisions: readonly Decision[] }
+    | { readonly verdict: "holds"; readonly parts: readonly Partition[]; readonly decisions: readonly Decision[] }
     | {
         readonly verdict: "violated"
-        readonly part: Part
+        readonly part: Partition
         readonly decision: Extract<Decision, { verdict: "violated" }>
       }
     | { readonly verdict: "unknown"; readonly keys: readonly string[] }
   )
 
 /** What each key that is still open may do in the first round, and how much more in each round after it. */
-const firstShare = 10_000
-const growth = 8
+const firstRoundSteps = 10_000
+const roundGrowth = 8
 
 /** With more operations, a key that is not decided may be so for its length alone. */
-const long = 1000
+const longHistory = 1000
 
 /** Goes round the keys, so that a hard one does not keep an easy one from being refuted. */
-const judge = (model: Model, history: History, steps: number): Judged => {
-  const parts = partsOf(model, history)
-  const exercised = parts.reduce((sum, { operations, pendings }) => sum + operations.length - pendings, 0)
+const decideKeys = (model: Model, history: History, steps: number): KeysDecision => {
+  const parts = partitionByKey(model, history)
+  const exercised = parts.reduce((sum, { operations, pendingCount }) => sum + operations.length - pendingCount, 0)
   const decisions: Decision[] = []
   let spent = 0
   let open = parts.map((_, i) => i)
-  for (let share = firstShare; open.length > 0 && spent <= steps; share *= growth) {
+  for (let share = firstRoundSteps; open.length > 0 && spent <= steps; share *= roundGrowth) {
     const still: number[] = []
     for (const i of open) {
-      const part = parts[i] as Part
+      const part = parts[i] as Partition
       const decision = decide(model, part, Math.min(open.length === 1 ? steps : share, steps - spent))
       spent += decision.steps
       if (decision.verdict === "violated") return { verdict: "violated", exercised, steps: spent, part, decision }
@@ -144,8 +144,8 @@ const judge = (model: Model, history: History, steps: number): Judged => {
     open = still
   }
   for (const i of open) {
-    const [whole, undecided] = [parts[i] as Part, decisions[i]]
-    if (undecided?.verdict !== "unknown" || whole.operations.length <= long) continue
+    const [whole, undecided] = [parts[i] as Partition, decisions[i]]
+    if (undecided?.verdict !== "unknown" || whole.operations.length <= longHistory) continue
     const { part, steps: looked } = impossibleNear(model, whole, undecided.stuck, steps / open.length)
     spent += looked
     if (part === undefined) continue

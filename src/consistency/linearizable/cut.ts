@@ -11,8 +11,8 @@ import { illegal, type Model } from "./model.ts"
 import { deadline } from "./prune.ts"
 
 /** How many configurations may be met, again and again, and of how many operations all orders are tried. */
-const most = 200_000
-const deepest = 5
+const maxCutConfigurations = 200_000
+const maxOpenAtCut = 5
 
 /** Operations that took effect but haven't returned, and the state after all that took effect. */
 interface Configuration {
@@ -21,11 +21,11 @@ interface Configuration {
 }
 
 /** What is left of operations of one key, in the order of their calls, from each such instant on; the latest first. */
-export function* cuts(model: Model, operations: readonly Recorded[]): Generator<readonly Recorded[]> {
+export function* suffixesAfterCuts(model: Model, operations: readonly Recorded[]): Generator<readonly Recorded[]> {
   const returns = operations
     .flatMap(({ outcome }, i) => (outcome._tag === "ok" ? [i] : []))
     .sort((a, b) => deadline(operations[a] as Recorded) - deadline(operations[b] as Recorded))
-  const found = instants(model, operations, returns)
+  const found = findCutPoints(model, operations, returns)
   for (const count of found.reverse()) {
     const gone = new Set(returns.slice(0, count))
     yield operations.filter((_, i) => !gone.has(i))
@@ -33,17 +33,17 @@ export function* cuts(model: Model, operations: readonly Recorded[]): Generator<
 }
 
 /** After how many of the returns such instants are. */
-const instants = (model: Model, operations: readonly Recorded[], returns: readonly number[]): number[] => {
+const findCutPoints = (model: Model, operations: readonly Recorded[], returns: readonly number[]): number[] => {
   const identity = model.identity?.bind(model) ?? identityOf
   const name = ({ open, state }: Configuration): string => `${open.join()} ${identity(state)}`
   const after = (state: unknown, operation: number): unknown => {
     const { input, outcome } = operations[operation] as Recorded
-    return outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.unseen(state, input)
+    return outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
   }
   /** Whether operations can take effect in some order, and then lead to a state. */
   const lead = (open: readonly number[], from: unknown, to: unknown): boolean =>
     from !== illegal &&
-    open.length <= deepest &&
+    open.length <= maxOpenAtCut &&
     (open.length === 0
       ? identity(from) === identity(to)
       : open.some((next) =>
@@ -73,7 +73,7 @@ const instants = (model: Model, operations: readonly Recorded[], returns: readon
         continue
       }
       followed += called.length
-      if (followed > most) return found
+      if (followed > maxCutConfigurations) return found
       for (const operation of called) {
         const to = open.includes(operation) ? illegal : after(state, operation)
         if (to === illegal) continue

@@ -4,9 +4,9 @@
  */
 import type { Recorded } from "../history.ts"
 import { illegal, type Model } from "./model.ts"
-import type { Ordered } from "./ordered.ts"
-import type { Part } from "./part.ts"
-import { zones } from "./register-checker.ts"
+import type { DirectDecision } from "./ordered.ts"
+import type { Partition } from "./part.ts"
+import { checkZones } from "./register-checker.ts"
 import { search } from "./search.ts"
 
 export type Decision =
@@ -21,28 +21,28 @@ export type Decision =
   | { readonly verdict: "unknown"; readonly steps: number; readonly stuck: number }
 
 /** Judges operations of one key in so many steps of the search. */
-export const decide = (model: Model, part: Part, steps: number): Decision => {
-  if (isSequence(part)) return replay(model, part)
-  const ordered = order(model, part)
+export const decide = (model: Model, part: Partition, steps: number): Decision => {
+  if (isSequential(part)) return replay(model, part)
+  const ordered = decideWithoutSearch(model, part)
   return ordered === undefined ? search(model, part, steps) : { steps: 0, ...ordered }
 }
 
 /** What can be told without a search. */
-export const order = (model: Model, part: Part): Ordered | undefined => {
+export const decideWithoutSearch = (model: Model, part: Partition): DirectDecision | undefined => {
   const versions = model.versions?.(part.operations)
-  return versions === undefined ? model.order?.(part) : zones(part, versions)
+  return versions === undefined ? model.order?.(part) : checkZones(part, versions)
 }
 
 /** Whether each operation returned before the next was called. */
-const isSequence = ({ operations, calledAt, deadline, pendings }: Part): boolean => {
-  if (pendings > 0) return false
+const isSequential = ({ operations, calledAt, deadline, pendingCount }: Partition): boolean => {
+  if (pendingCount > 0) return false
   for (let i = 1; i < operations.length; i++) {
     if ((calledAt[i] as number) <= (deadline[i - 1] as number)) return false
   }
   return true
 }
 
-const replay = (model: Model, { operations }: Part): Decision => {
+const replay = (model: Model, { operations }: Partition): Decision => {
   let state = model.initial
   const order = new Int32Array(operations.length)
   for (let i = 0; i < operations.length; i++) {

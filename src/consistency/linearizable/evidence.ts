@@ -3,11 +3,11 @@
  * as few operations as are impossible by themselves. What can be left out of it is another matter (`debts.ts`).
  */
 import type { Recorded } from "../history.ts"
-import { cuts } from "./cut.ts"
-import { type Decision, decide, order } from "./decide.ts"
+import { suffixesAfterCuts } from "./cut.ts"
+import { type Decision, decide, decideWithoutSearch } from "./decide.ts"
 import { illegal, type Model } from "./model.ts"
-import { type Part, partOf } from "./part.ts"
-import { Debts, deadline } from "./prune.ts"
+import { type Partition, partitionOf } from "./part.ts"
+import { Dependencies, deadline } from "./prune.ts"
 
 export interface Evidence {
   /** Operations that cannot have happened like that, in the order of their calls. */
@@ -17,7 +17,7 @@ export interface Evidence {
 }
 
 /** Operations, and as much of them as was known at some instant. */
-interface Beginning {
+interface Prefix {
   readonly instant: number
   readonly whole: readonly Recorded[]
   readonly known: readonly Recorded[]
@@ -26,36 +26,36 @@ interface Beginning {
 type Refuted = Extract<Decision, { verdict: "violated" }>
 
 /** More operations are too many to try all subsets of, or to be shown. */
-const many = 12
+const maxClashSize = 12
 
 /**
  * Finds evidence among the operations of one key, of which it was decided that they are impossible, in about so many
  * steps.
  */
-export const evidenceOf = (model: Model, part: Part, decision: Refuted, steps: number): Evidence => {
-  const work = new Work(model, steps)
+export const evidenceOf = (model: Model, part: Partition, decision: Refuted, steps: number): Evidence => {
+  const work = new BudgetedChecker(model, steps)
   // To look for the earliest of all clashes, a long history would have to be judged again and again.
-  if ("clash" in decision && decision.clash.length <= many && least * part.operations.length > steps / share) {
-    return fewest(work, part.operations, decision.clash)
+  if ("clash" in decision && decision.clash.length <= maxClashSize && minStepsPerOperation * part.operations.length > steps / decisionsPerBudget) {
+    return smallestSubset(work, part.operations, decision.clash)
   }
   // Beginnings are nearly as hard as the whole, and must leave something for the few operations that are to be chosen from.
-  const beginning = earliest(new Work(model, Math.max(steps, share * decision.steps)), part.operations, decision)
+  const beginning = shortestImpossiblePrefix(new BudgetedChecker(model, Math.max(steps, decisionsPerBudget * decision.steps)), part.operations, decision)
   const clash = clashOf(model, beginning.known)
-  if (clash !== undefined && clash.length <= many) return fewest(work, beginning.whole, clash)
-  const few = reduced(work, beginning.whole, gathered(work, beginning) ?? all(beginning.whole))
-  const rest = anew(work, few)
-  return { operations: rest === undefined ? few : reduced(work, rest, all(rest)), written: [] }
+  if (clash !== undefined && clash.length <= maxClashSize) return smallestSubset(work, beginning.whole, clash)
+  const few = deltaDebug(work, beginning.whole, impossibleTail(work, beginning) ?? all(beginning.whole))
+  const rest = impossibleSuffix(work, few)
+  return { operations: rest === undefined ? few : deltaDebug(work, rest, all(rest)), written: [] }
 }
 
 /** What is left of impossible operations from the last instant on at which they may as well begin, if there is one. */
-const anew = (work: Work, operations: readonly Recorded[]): readonly Recorded[] | undefined => {
+const impossibleSuffix = (work: BudgetedChecker, operations: readonly Recorded[]): readonly Recorded[] | undefined => {
   const { model } = work
-  const debts = new Debts(model, operations)
-  for (const rest of cuts(model, operations)) {
+  const debts = new Dependencies(model, operations)
+  for (const rest of suffixesAfterCuts(model, operations)) {
     const stays = new Set(rest)
     /** Whether it is seen why something was answered so: it owes that to what is left, or to how all things begin. */
     const isSeen = ({ input, outcome }: Recorded, i: number): boolean =>
-      debts.of(i).creditors.every((creditor) => stays.has(operations[creditor] as Recorded)) ||
+      debts.of(i).sources.every((creditor) => stays.has(operations[creditor] as Recorded)) ||
       outcome._tag !== "ok" ||
       model.step(model.initial, input, outcome.value) !== illegal
     const isTold = operations.every((operation, i) => !stays.has(operation) || isSeen(operation, i))
@@ -67,11 +67,11 @@ const anew = (work: Work, operations: readonly Recorded[]): readonly Recorded[] 
 /**
  * How many steps it takes at least to decide on an operation, and into how many decisions the steps must suffice for.
  */
-const least = 64
-const share = 16
+const minStepsPerOperation = 64
+const decisionsPerBudget = 16
 
 /** Decisions on parts of a history, as long as there are steps left. */
-class Work {
+class BudgetedChecker {
   readonly model: Model
   readonly #steps: number
   #left: number
@@ -82,7 +82,7 @@ class Work {
     this.#left = steps
   }
 
-  get isOver(): boolean {
+  get isExhausted(): boolean {
     return this.#left < 0
   }
 
@@ -91,21 +91,21 @@ class Work {
   }
 
   isImpossible(operations: readonly Recorded[]): boolean {
-    if (this.isOver) return false
-    const { verdict, steps } = decide(this.model, partOf(operations), this.#steps / share)
-    this.#left -= steps + least * operations.length
+    if (this.isExhausted) return false
+    const { verdict, steps } = decide(this.model, partitionOf(operations), this.#steps / decisionsPerBudget)
+    this.#left -= steps + minStepsPerOperation * operations.length
     return verdict === "violated"
   }
 }
 
 /** Operations among which those are that are impossible, where that takes no search. */
 const clashOf = (model: Model, operations: readonly Recorded[]): readonly number[] | undefined => {
-  const judged = order(model, partOf(operations))
+  const judged = decideWithoutSearch(model, partitionOf(operations))
   return judged?.verdict === "violated" ? judged.clash : undefined
 }
 
 /** The shortest beginning of a history that is impossible. */
-const earliest = (work: Work, operations: readonly Recorded[], decision: Refuted): Beginning => {
+const shortestImpossiblePrefix = (work: BudgetedChecker, operations: readonly Recorded[], decision: Refuted): Prefix => {
   const answered = operations.filter(({ outcome }) => outcome._tag === "ok")
   const instants = Float64Array.from(answered, deadline)
     .sort()
@@ -116,18 +116,18 @@ const earliest = (work: Work, operations: readonly Recorded[], decision: Refuted
   let impossible = instants.length - 1
   const probe = (next: number): void => {
     if (next <= possible || next >= impossible) return
-    if (work.isImpossible(until(work.model, operations, instants[next] as number).known)) impossible = next
+    if (work.isImpossible(prefixUntil(work.model, operations, instants[next] as number).known)) impossible = next
     else possible = next
   }
   // Mostly that is it.
   probe(guess)
   probe(guess - 1)
-  while (possible < impossible - 1 && !work.isOver) probe((possible + impossible) >> 1)
-  return until(work.model, operations, instants[impossible] ?? Number.POSITIVE_INFINITY)
+  while (possible < impossible - 1 && !work.isExhausted) probe((possible + impossible) >> 1)
+  return prefixUntil(work.model, operations, instants[impossible] ?? Number.POSITIVE_INFINITY)
 }
 
 /** What was known of a history at some instant. */
-const until = (model: Model, operations: readonly Recorded[], instant: number): Beginning => {
+const prefixUntil = (model: Model, operations: readonly Recorded[], instant: number): Prefix => {
   const whole: Recorded[] = []
   const known: Recorded[] = []
   const outcome = { _tag: "unknown", reason: "still open" } as const
@@ -144,14 +144,14 @@ const until = (model: Model, operations: readonly Recorded[], instant: number): 
 const all = (operations: readonly Recorded[]): readonly number[] => [...operations.keys()]
 
 /** Of a beginning, impossible operations among the last, if some are found. */
-const gathered = (work: Work, { instant, whole }: Beginning): readonly number[] | undefined => {
-  const debts = new Debts(work.model, whole)
-  const isNeeded = (i: number): boolean => deadline(whole[i] as Recorded) === instant || !debts.canGo(i)
-  for (let size = 1; size < whole.length && !work.isOver; size *= 2) {
+const impossibleTail = (work: BudgetedChecker, { instant, whole }: Prefix): readonly number[] | undefined => {
+  const debts = new Dependencies(work.model, whole)
+  const isNeeded = (i: number): boolean => deadline(whole[i] as Recorded) === instant || !debts.isRemovable(i)
+  for (let size = 1; size < whole.length && !work.isExhausted; size *= 2) {
     const some = new Set(all(whole).filter((i) => isNeeded(i) || i >= whole.length - size))
     for (const i of some) {
-      const { creditors, overwrittenBy = i } = debts.of(i)
-      for (const creditor of creditors) some.add(creditor)
+      const { sources, overwrittenBy = i } = debts.of(i)
+      for (const creditor of sources) some.add(creditor)
       some.add(overwrittenBy)
     }
     const chosen = [...some].sort((a, b) => a - b)
@@ -164,27 +164,27 @@ const gathered = (work: Work, { instant, whole }: Beginning): readonly number[] 
  * Where a search has got stuck: some operations there that are impossible by themselves, if they are found in so many steps. That spares
  * it to try every order of all that came before. Found or not, it says how many steps that took.
  */
-export const impossibleNear = (model: Model, part: Part, stuck: number, steps: number) => {
-  const work = new Work(model, steps)
-  const beginning = until(model, part.operations, part.deadline[stuck] as number)
-  const some = gathered(work, beginning)?.map((i) => beginning.whole[i] as Recorded)
-  return { part: some && partOf(some, part.key), steps: work.spent }
+export const impossibleNear = (model: Model, part: Partition, stuck: number, steps: number) => {
+  const work = new BudgetedChecker(model, steps)
+  const beginning = prefixUntil(model, part.operations, part.deadline[stuck] as number)
+  const some = impossibleTail(work, beginning)?.map((i) => beginning.whole[i] as Recorded)
+  return { part: some && partitionOf(some, part.key), steps: work.spent }
 }
 
 /**
  * As few as can be left of impossible operations, of which these are enough: without any one of them, and what can't
  * stay without it, an order exists.
  */
-const reduced = (work: Work, operations: readonly Recorded[], enough: readonly number[]): readonly Recorded[] => {
-  const debts = new Debts(work.model, operations)
+const deltaDebug = (work: BudgetedChecker, operations: readonly Recorded[], enough: readonly number[]): readonly Recorded[] => {
+  const debts = new Dependencies(work.model, operations)
   const debtors = new Map(enough.map((i): [number, number[]] => [i, []]))
-  for (const debtor of enough) for (const creditor of debts.of(debtor).creditors) debtors.get(creditor)?.push(debtor)
+  for (const debtor of enough) for (const creditor of debts.of(debtor).sources) debtors.get(creditor)?.push(debtor)
   let left = enough
-  for (let size = left.length >> 1, isSmaller = true; (size > 0 || isSmaller) && !work.isOver; size >>= 1) {
-    const candidates = left.filter((i) => debts.canGo(i))
+  for (let size = left.length >> 1, isSmaller = true; (size > 0 || isSmaller) && !work.isExhausted; size >>= 1) {
+    const candidates = left.filter((i) => debts.isRemovable(i))
     const step = Math.max(1, size)
     isSmaller = false
-    for (let from = 0; from < candidates.length && !work.isOver; from += step) {
+    for (let from = 0; from < candidates.length && !work.isExhausted; from += step) {
       const gone = new Set(candidates.slice(from, from + step))
       for (const creditor of gone) for (const debtor of debtors.get(creditor) ?? []) gone.add(debtor)
       const rest = left.filter((i) => !gone.has(i))
@@ -200,12 +200,12 @@ const reduced = (work: Work, operations: readonly Recorded[], enough: readonly n
  * The fewest among some operations that are impossible together with all that they may owe something to, and these, and
  * so on.
  */
-const fewest = (work: Work, operations: readonly Recorded[], clash: readonly number[]): Evidence => {
-  const debts = new Debts(work.model, operations)
-  const fixed = [...operations.keys()].filter((i) => !debts.canGo(i))
+const smallestSubset = (work: BudgetedChecker, operations: readonly Recorded[], clash: readonly number[]): Evidence => {
+  const debts = new Dependencies(work.model, operations)
+  const fixed = [...operations.keys()].filter((i) => !debts.isRemovable(i))
   const creditors = (some: readonly number[]): readonly number[] => {
     const all = new Set(some)
-    for (const debtor of all) for (const creditor of debts.of(debtor).creditors) all.add(creditor)
+    for (const debtor of all) for (const creditor of debts.of(debtor).sources) all.add(creditor)
     // What can't be left out may have done anything until the last of these returned.
     let latest = Number.NEGATIVE_INFINITY
     for (const i of all) {
@@ -216,7 +216,7 @@ const fewest = (work: Work, operations: readonly Recorded[], clash: readonly num
     return [...all].sort((a, b) => a - b)
   }
   const together = creditors(clash)
-  const candidates = together.length > many ? clash.toSorted((a, b) => a - b) : together
+  const candidates = together.length > maxClashSize ? clash.toSorted((a, b) => a - b) : together
   let best = { chosen: candidates, all: together }
   for (let size = 1; size < best.chosen.length; size++) {
     for (const chosen of subsets(candidates, size)) {

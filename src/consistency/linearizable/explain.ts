@@ -4,10 +4,10 @@
  */
 import { cut, padEnd, widthOf } from "#text"
 import type { History, Recorded } from "../history.ts"
-import { contradiction, sources } from "./anomaly.ts"
+import { contradictingOperation, possibleSources } from "./anomaly.ts"
 import type { Linearizability, NotLinearizable, Undecided } from "./check.ts"
 import { illegal, type Model } from "./model.ts"
-import { sayValue } from "./models/words.ts"
+import { formatValue } from "./models/words.ts"
 import { type Moments, momentsOf } from "./moments.ts"
 import { deadline } from "./prune.ts"
 import { drawTimeline, instantsOf } from "./timeline.ts"
@@ -15,7 +15,7 @@ import { drawTimeline, instantsOf } from "./timeline.ts"
 const width = 80
 const height = 30
 /** More operations don't fit. */
-const lanes = 10
+const maxLanes = 10
 
 /** The text, line by line. `sayTime` spells an instant, which is in the history's unit. */
 export const explainLinearizability = <State, Input, Output>(
@@ -26,20 +26,20 @@ export const explainLinearizability = <State, Input, Output>(
 ): readonly string[] => {
   switch (result.verdict) {
     case "holds":
-      return sayHolds(history, result.witness.length, result.exercised)
+      return formatHolds(history, result.witness.length, result.exercised)
     case "unknown":
-      return sayUnknown(history, result)
+      return formatUnknown(history, result)
     case "violated":
-      return new Story(model as Model, history, result as NotLinearizable, sayTime).tell()
+      return new ViolationReport(model as Model, history, result as NotLinearizable, sayTime).format()
   }
 }
 
-const count = (many: number): string => String(many).replace(/\B(?=(\d{3})+$)/g, ",")
+const formatCount = (many: number): string => String(many).replace(/\B(?=(\d{3})+$)/g, ",")
 
-const operations = (many: number): string => `${count(many)} operation${many === 1 ? "" : "s"}`
+const formatOperationCount = (many: number): string => `${formatCount(many)} operation${many === 1 ? "" : "s"}`
 
-const sayHolds = (history: History, keys: number, exercised: number): readonly string[] => {
-  const what = `${operations(history.length)}${keys > 1 ? ` on ${count(keys)} keys` : ""}`
+const formatHolds = (history: History, keys: number, exercised: number): readonly string[] => {
+  const what = `${formatOperationCount(history.length)}${keys > 1 ? ` on ${formatCount(keys)} keys` : ""}`
   if (exercised > 0) {
     return ["LINEARIZABLE", "", ...wrap("  ", `${what}: an order that explains every answer was found and replayed.`)]
   }
@@ -49,14 +49,14 @@ const sayHolds = (history: History, keys: number, exercised: number): readonly s
     : ["UNKNOWN", "", ...wrap("  ", `${what}: nothing was answered, so nothing was put to the test.`)]
 }
 
-const sayUnknown = (history: History, { steps, keys }: Undecided): readonly string[] => [
+const formatUnknown = (history: History, { steps, keys }: Undecided): readonly string[] => [
   "UNKNOWN",
   "",
   ...wrap(
     "  ",
-    `${operations(history.length)}: in ${count(steps)} steps neither an order was found nor that there is none.`,
+    `${formatOperationCount(history.length)}: in ${formatCount(steps)} steps neither an order was found nor that there is none.`,
   ),
-  ...(keys.length > 1 || keys[0] !== "" ? wrap("  still open: ", keys.slice(0, 20).map(sayKey).join(", ")) : []),
+  ...(keys.length > 1 || keys[0] !== "" ? wrap("  still open: ", keys.slice(0, 20).map(formatKey).join(", ")) : []),
 ]
 
 /** Text in lines; all but the first begin under the text of the first. */
@@ -74,7 +74,7 @@ const wrap = (start: string, text: string): readonly string[] => {
 }
 
 /** Tells one violation. */
-class Story {
+class ViolationReport {
   readonly #model: Model
   readonly #history: History
   readonly #result: NotLinearizable
@@ -92,15 +92,15 @@ class Story {
     this.#sayTime = sayTime
     const { evidence, written } = result
     this.#all = [...evidence, ...written].sort((a, b) => a.calledAt - b.calledAt)
-    this.#last = contradiction(model, evidence)
-    const isFew = this.#all.length > 1 && this.#all.length <= lanes
+    this.#last = contradictingOperation(model, evidence)
+    const isFew = this.#all.length > 1 && this.#all.length <= maxLanes
     this.#moments = isFew ? momentsOf(model, this.#others(), instantsOf(this.#all)) : undefined
   }
 
-  tell(): readonly string[] {
+  format(): readonly string[] {
     const { key, anomaly } = this.#result
-    const head = ["NOT LINEARIZABLE", ...(key === "" ? [] : [`key ${cut(sayKey(key), 20)}`]), anomaly].join("   ")
-    const enough = `${count(this.#all.length)} of ${operations(this.#history.length)} ${this.#all.length === 1 ? "is" : "are"} enough`
+    const head = ["NOT LINEARIZABLE", ...(key === "" ? [] : [`key ${cut(formatKey(key), 20)}`]), anomaly].join("   ")
+    const enough = `${formatCount(this.#all.length)} of ${formatOperationCount(this.#history.length)} ${this.#all.length === 1 ? "is" : "are"} enough`
     const fits = widthOf(head) + enough.length + 3 <= width
     const title = fits ? [padEnd(head, width - enough.length) + enough] : [head, enough]
     const above = [...title, "", ...this.#draw(), ""]
@@ -108,7 +108,7 @@ class Story {
   }
 
   #draw(): readonly string[] {
-    const some = this.#all.slice(-lanes)
+    const some = this.#all.slice(-maxLanes)
     const drawn = some.map((operation) => ({
       label: `${cut(operation.process, 8)}  ${this.#words(operation)}`,
       operation,
@@ -120,7 +120,7 @@ class Story {
       say: (state: unknown) => this.#sayState(state),
     }
     const more = this.#all.length - some.length
-    const before = more > 0 ? [`  and ${operations(more)} that were called before these`] : []
+    const before = more > 0 ? [`  and ${formatOperationCount(more)} that were called before these`] : []
     return [...drawTimeline(drawn, row, this.#sayTime), ...before]
   }
 
@@ -140,7 +140,7 @@ class Story {
     if (this.#all.length === 1) return [this.#alone()]
     if (moments === undefined) {
       const tried = this.#result.confirmed ? ": all were tried" : ""
-      return [`Every order of these ${operations(this.#all.length)} contradicts an answer${tried}.`]
+      return [`Every order of these ${formatOperationCount(this.#all.length)} contradicts an answer${tried}.`]
     }
     const instant = (operation: Recorded): number =>
       Math.min(deadline(operation), operation.outcome._tag === "ok" ? Number.POSITIVE_INFINITY : operation.calledAt)
@@ -152,7 +152,7 @@ class Story {
   #alone(): string {
     const returnedAt = deadline(this.#last)
     const what = `${this.#whose(this.#last)} returned at ${this.#sayTime(returnedAt)}.`
-    const all = sources(this.#model, this.#history, this.#last)
+    const all = possibleSources(this.#model, this.#history, this.#last)
     const source = all.find(({ calledAt }) => calledAt <= returnedAt) ?? all[0]
     if (source === undefined) return `${what} Nothing in the history explains that.`
     if (source.outcome._tag === "refused" && source.calledAt <= returnedAt)
@@ -161,30 +161,30 @@ class Story {
   }
 
   /** What follows from one of the operations that explain each other. */
-  #step(operation: Recorded, { instants, states, isUntold }: Moments): string {
+  #step(operation: Recorded, { instants, states, isUndetermined }: Moments): string {
     const instant = deadline(operation)
     const at = instants.indexOf(instant)
     if (at === -1) {
       return `${this.#whose(operation)} was called at ${this.#sayTime(operation.calledAt)} and never answered: it takes effect at any time after that, or never.`
     }
     const after = 2 * at + 1
-    const then = isUntold[after] ? "" : this.#sayStates(states[after] ?? [])
+    const then = isUndetermined[after] ? "" : this.#sayStates(states[after] ?? [])
     return `${this.#whose(operation)} returned at ${this.#sayTime(instant)}.${then && ` After that, ${this.#subject()} is ${then}.`}`
   }
 
-  #contradiction({ instants, states, isUntold }: Moments): string {
+  #contradiction({ instants, states, isUndetermined }: Moments): string {
     const { calledAt, input, outcome } = this.#last
     const returnedAt = deadline(this.#last)
     const [from, to] = [2 * instants.indexOf(calledAt), 2 * instants.indexOf(returnedAt) + 1]
     const meant = states.slice(from, to).flat()
-    const isOpen = isUntold.slice(from, to).includes(true)
+    const isOpen = isUndetermined.slice(from, to).includes(true)
     const fits = (state: unknown): boolean =>
       outcome._tag === "ok" && this.#model.step(state, input, outcome.value) !== illegal
     const words = [...new Set(meant.map((state) => this.#sayState(state)))]
     const is =
       words.length > 3
-        ? `one of ${count(words.length)} other things`
-        : list([...words, ...(isOpen ? ["what it was before"] : [])])
+        ? `one of ${formatCount(words.length)} other things`
+        : formatAlternatives([...words, ...(isOpen ? ["what it was before"] : [])])
     const when = `${this.#whose(this.#last)} took effect between ${this.#sayTime(calledAt)} and ${this.#sayTime(returnedAt)}.`
     const why =
       meant.some(fits) || (isOpen && fits(this.#model.initial))
@@ -196,7 +196,7 @@ class Story {
   /** Of what else may seem to explain the contradiction. */
   #elsewhere(): string {
     const told = new Set(this.#all.map(({ id }) => id))
-    const others = sources(this.#model, this.#history, this.#last).filter(
+    const others = possibleSources(this.#model, this.#history, this.#last).filter(
       ({ id, calledAt, outcome }) => !told.has(id) && outcome._tag !== "refused" && calledAt <= deadline(this.#last),
     )
     return others.length === 0 ? "" : " All else that could explain it was over before."
@@ -208,7 +208,7 @@ class Story {
 
   #subject(): string {
     const { key } = this.#result
-    return key === "" ? "it" : cut(sayKey(key), 16)
+    return key === "" ? "it" : cut(formatKey(key), 16)
   }
 
   #words({ input, outcome }: Recorded): string {
@@ -221,17 +221,17 @@ class Story {
   }
 
   #sayState(state: unknown): string {
-    return cut(this.#model.sayState?.(state) ?? JSON.stringify(state), 40)
+    return cut(this.#model.formatState?.(state) ?? JSON.stringify(state), 40)
   }
 
   /** States, if they are few. */
   #sayStates(states: readonly unknown[]): string {
     const words = [...new Set(states.map((state) => this.#sayState(state)))]
-    return words.length > 3 ? "" : list(words)
+    return words.length > 3 ? "" : formatAlternatives(words)
   }
 }
 
-const sayKey = (key: string): string => (/^[\w.:-]+$/.test(key) ? key : sayValue(key))
+const formatKey = (key: string): string => (/^[\w.:-]+$/.test(key) ? key : formatValue(key))
 
-const list = (words: readonly string[]): string =>
+const formatAlternatives = (words: readonly string[]): string =>
   words.length < 2 ? (words[0] ?? "") : `${words.slice(0, -1).join(", ")} or ${words.at(-1)}`

@@ -13,14 +13,14 @@ export const identityOf = (value: unknown): Identity => {
     case "boolean":
       return value
     case "string":
-      return value.startsWith(mark) ? mark + canonical(value) : value
+      return value.startsWith(encodedPrefix) ? encodedPrefix + canonical(value) : value
     default:
-      return value === null ? null : mark + canonical(value)
+      return value === null ? null : encodedPrefix + canonical(value)
   }
 }
 
 /** Keeps texts that stand for something else apart from texts. */
-const mark = "\u0000"
+const encodedPrefix = "\u0000"
 
 const canonical = (value: unknown): string => {
   if (value === null || value === undefined || typeof value === "number" || typeof value === "boolean")

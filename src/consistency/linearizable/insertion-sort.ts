@@ -1,7 +1,7 @@
 /** Sorts what is nearly sorted: by insertion, as long as little has to be moved, else as usual. */
 
 /** Sorts the first so many; those that compare equal keep their order. */
-export const sortNearly = (items: Int32Array, count: number, isBefore: (a: number, b: number) => boolean): void => {
+export const insertionSort = (items: Int32Array, count: number, isBefore: (a: number, b: number) => boolean): void => {
   let moves = count * 16
   for (let i = 1; i < count; i++) {
     const item = items[i] as number

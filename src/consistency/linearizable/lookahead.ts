@@ -4,8 +4,8 @@
  */
 import type { Recorded } from "../history.ts"
 import type { Model } from "./model.ts"
-import { never, roomy, type Stages } from "./stages.ts"
-import { nowhere, type Transitions } from "./transitions.ts"
+import { never, withCapacity, type Stages } from "./stages.ts"
+import { noState, type Transitions } from "./transitions.ts"
 
 /** Where a search is. */
 export interface Configuration {
@@ -41,7 +41,7 @@ export class Lookahead {
     if (!this.#transitions.looksAhead) return
     const { count, returns, stageOf } = this.#stages
     this.#classOf = classOf
-    this.#observation = roomy(this.#observation, count + 1)
+    this.#observation = withCapacity(this.#observation, count + 1)
     this.#resets.length = 0
     this.#until.length = 0
     this.#pending.length = 0
@@ -66,7 +66,7 @@ export class Lookahead {
   }
 
   /** Whether something may come of a configuration. */
-  leads(at: Configuration): boolean {
+  isViable(at: Configuration): boolean {
     if (!this.#transitions.looksAhead) return true
     const { count, returns } = this.#stages
     let stage = this.#observation[at.stage] as number
@@ -74,7 +74,7 @@ export class Lookahead {
     if (stage === count) return true
     const observation = this.#classOf[returns[stage] as number] as number
     this.steps++
-    return this.#transitions.leads(at.state, observation) || this.#resetLeads(at, observation, stage)
+    return this.#transitions.canReach(at.state, observation) || this.#resetLeads(at, observation, stage)
   }
 
   /** Whether a reset that may still come before a stage leads to an observation. */
@@ -82,7 +82,7 @@ export class Lookahead {
     const { calledBefore, pendingBefore, turnOf } = this.#stages
     const leads = (reset: number): boolean => {
       const to = this.#transitions.from(0, this.#classOf[reset] as number)
-      return to === nowhere || this.#transitions.leads(to, observation)
+      return to === noState || this.#transitions.canReach(to, observation)
     }
     for (let i = this.#resets.length - 1; i >= 0 && (this.#until[i] as number) >= at.stage; i--) {
       const reset = this.#resets[i] as number

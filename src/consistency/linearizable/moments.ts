@@ -9,7 +9,7 @@ import { illegal, type Model } from "./model.ts"
 import { deadline } from "./prune.ts"
 
 /** How many configurations are followed before it is too much. */
-const most = 20_000
+const maxConfigurations = 20_000
 
 export interface Moments {
   /** The instants, in order. */
@@ -17,7 +17,7 @@ export interface Moments {
   /** The states at each instant and, after it, until the next one: twice as many as there are instants. */
   readonly states: readonly (readonly unknown[])[]
   /** Where it may be that nothing changed the state yet; what it is then, these operations do not tell. */
-  readonly isUntold: readonly boolean[]
+  readonly isUndetermined: readonly boolean[]
 }
 
 /** The moments of operations of one key; undefined where nothing explains them, or too much. */
@@ -35,18 +35,18 @@ export const momentsOf = (
   })
   const after = (state: unknown, operation: number): unknown => {
     const { input, outcome } = operations[operation] as Recorded
-    return outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.unseen(state, input)
+    return outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
   }
   const states = Array.from({ length: count }, () => new Map<unknown, unknown>())
   const mutates = operations.map(({ input, outcome }) => model.observes?.(input, outcome) !== true)
-  const isUntold = states.map(() => false)
+  const isUndetermined = states.map(() => false)
   const known = new Map<string, boolean>()
   /** Whether a configuration at a moment leads to the end; notes the states of those that do. */
   const leads = (moment: number, done: readonly number[], state: unknown): boolean => {
     if (moment === count) return operations.every(({ outcome }, i) => outcome._tag !== "ok" || done.includes(i))
     const name = `${moment} ${done.join()} ${identity(state)}`
     const before = known.get(name)
-    if (before !== undefined || known.size > most) return before ?? false
+    if (before !== undefined || known.size > maxConfigurations) return before ?? false
     known.set(name, false)
     let found = to.every((last, i) => last !== moment || done.includes(i)) && leads(moment + 1, done, state)
     for (let i = 0; i < operations.length; i++) {
@@ -64,10 +64,10 @@ export const momentsOf = (
     }
     known.set(name, found)
     if (found && done.some((i) => mutates[i])) states[moment]?.set(identity(state), state)
-    else if (found) isUntold[moment] = true
+    else if (found) isUndetermined[moment] = true
     return found
   }
-  return leads(0, [], model.initial) && known.size <= most
-    ? { instants, states: states.map((each) => [...each.values()]), isUntold }
+  return leads(0, [], model.initial) && known.size <= maxConfigurations
+    ? { instants, states: states.map((each) => [...each.values()]), isUndetermined }
     : undefined
 }

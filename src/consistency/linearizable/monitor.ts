@@ -14,7 +14,7 @@ import { Witness } from "./witness.ts"
 type Open<Input, Output> = { -readonly [Field in keyof Recorded]: Recorded<Input, Output>[Field] }
 
 /** What happened to one key. */
-interface Watched<State, Input, Output> {
+interface KeyState<State, Input, Output> {
   readonly key: string
   /** In the order of the calls. */
   readonly history: Recorded<Input, Output>[]
@@ -32,7 +32,7 @@ export class LinearizabilityMonitor<State, Input, Output> {
   readonly undecided: string[] = []
   readonly #model: Model<State, Input, Output>
   readonly #options: CheckOptions
-  readonly #watched = new Map<string, Watched<State, Input, Output>>()
+  readonly #watched = new Map<string, KeyState<State, Input, Output>>()
   readonly #open = new Map<string, Open<Input, Output>>()
 
   /** The options are for each search, and few returns need one. */
@@ -70,7 +70,7 @@ export class LinearizabilityMonitor<State, Input, Output> {
     return watched.witness.explains(operation) ? undefined : this.#search(watched)
   }
 
-  #search(watched: Watched<State, Input, Output>): NotLinearizable<Input, Output> | undefined {
+  #search(watched: KeyState<State, Input, Output>): NotLinearizable<Input, Output> | undefined {
     const { key, history, witness } = watched
     const result = checkLinearizable(this.#model, history, this.#options)
     if (result.verdict === "holds") {
@@ -87,7 +87,7 @@ export class LinearizabilityMonitor<State, Input, Output> {
     return undefined
   }
 
-  #watch(input: Input): Watched<State, Input, Output> {
+  #watch(input: Input): KeyState<State, Input, Output> {
     const key = this.#model.keyOf?.(input) ?? ""
     let watched = this.#watched.get(key)
     if (watched === undefined) {

@@ -3,7 +3,7 @@ import type { Recorded } from "../history.ts"
 import type { Clash } from "./versions.ts"
 
 /** Operations of one key in the order of their calls, and their times. */
-export interface Timed {
+export interface TimedOperations {
   readonly operations: readonly Recorded[]
   readonly calledAt: readonly number[]
   /** When each has taken effect at the latest. */
@@ -12,7 +12,7 @@ export interface Timed {
   readonly isPending: readonly boolean[]
 }
 
-export type Ordered =
+export type DirectDecision =
   /** With the operations in the order in which they take effect; the pending that are missing never do. */
   | { readonly verdict: "holds"; readonly order: Int32Array }
   /** With operations among which those are that make it impossible. */

@@ -9,7 +9,7 @@ import type { Model } from "./model.ts"
  * Operations of one key in the order of their calls. Those without an answer are pending: they take effect at any time
  * after their call, or never.
  */
-export class Part {
+export class Partition {
   readonly key: string
   // Most parts are small, and there are many: typed arrays would take longer to make than to judge.
   readonly operations: Recorded[] = []
@@ -19,7 +19,7 @@ export class Part {
   /** When each has taken effect at the latest. */
   readonly deadline: number[] = []
   readonly isPending: boolean[] = []
-  pendings = 0
+  pendingCount = 0
 
   constructor(key: string) {
     this.key = key
@@ -41,32 +41,32 @@ export class Part {
     this.calledAt.push(calledAt)
     this.deadline.push(deadline)
     this.isPending.push(isPending)
-    if (isPending) this.pendings++
+    if (isPending) this.pendingCount++
   }
 }
 
 /** Operations of one key that can matter, in the order of their calls, as a part. */
-export const partOf = (operations: readonly Recorded[], key = ""): Part => {
-  const part = new Part(key)
+export const partitionOf = (operations: readonly Recorded[], key = ""): Partition => {
+  const part = new Partition(key)
   for (let i = 0; i < operations.length; i++) part.add(operations[i] as Recorded, i)
   return part
 }
 
 /** The parts of a history, in the order of their first operations. */
-export const partsOf = (model: Model, history: History, order?: readonly number[]): readonly Part[] => {
-  const parts = new Map<string, Part>()
-  let part: Part | undefined
+export const partitionByKey = (model: Model, history: History, order?: readonly number[]): readonly Partition[] => {
+  const parts = new Map<string, Partition>()
+  let part: Partition | undefined
   let latest = Number.NEGATIVE_INFINITY
   for (let i = 0; i < history.length; i++) {
     const place = order?.[i] ?? i
     const operation = history[place] as Recorded
     const { input, outcome, calledAt } = operation
-    if (calledAt < latest) return partsOf(model, history, byCall(history))
+    if (calledAt < latest) return partitionByKey(model, history, byCall(history))
     latest = calledAt
     if (outcome._tag !== "ok" && (outcome._tag === "refused" || model.observes?.(input, outcome))) continue
     const key = model.keyOf?.(input) ?? ""
     if (part?.key !== key) {
-      part = parts.get(key) ?? new Part(key)
+      part = parts.get(key) ?? new Partition(key)
       parts.set(key, part)
     }
     part.add(operation, place)

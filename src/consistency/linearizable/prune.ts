@@ -14,20 +14,20 @@ import { illegal, type Model } from "./model.ts"
 export const deadline = ({ outcome, returnedAt }: Recorded): number =>
   outcome._tag === "ok" ? returnedAt : Number.POSITIVE_INFINITY
 
-export interface Debt {
+export interface Dependency {
   /** The operations that stay if the debtor does. */
-  readonly creditors: readonly number[]
+  readonly sources: readonly number[]
   /** A reset that came, for certain, after all of them and before the debtor. */
   readonly overwrittenBy?: number
 }
 
-const nothing: Debt = { creditors: [] }
+const noDependency: Dependency = { sources: [] }
 
 /** The debts of the operations of one key, which are in the order of their calls. */
-export class Debts {
+export class Dependencies {
   readonly #model: Model
   readonly #operations: readonly Recorded[]
-  readonly #known = new Map<number, Debt>()
+  readonly #known = new Map<number, Dependency>()
   /** Mutations that returned, in the order of their calls, and the latest return of those up to each. */
   readonly #answered: number[] = []
   readonly #latest: number[] = []
@@ -63,14 +63,14 @@ export class Debts {
   }
 
   /** Whether an operation can be left out at all. */
-  canGo(operation: number): boolean {
+  isRemovable(operation: number): boolean {
     const { input, outcome } = this.#operations[operation] as Recorded
     return (
-      this.#model.owes !== undefined || this.#tied.has(operation) || this.#model.observes?.(input, outcome) === true
+      this.#model.dependsOn !== undefined || this.#tied.has(operation) || this.#model.observes?.(input, outcome) === true
     )
   }
 
-  of(debtor: number): Debt {
+  of(debtor: number): Dependency {
     let debt = this.#known.get(debtor)
     if (debt === undefined) {
       debt = this.#of(debtor)
@@ -79,39 +79,39 @@ export class Debts {
     return debt
   }
 
-  #of(debtor: number): Debt {
+  #of(debtor: number): Dependency {
     const next = this.#tied.get(debtor)
-    if (next !== undefined) return { creditors: [next] }
+    if (next !== undefined) return { sources: [next] }
     const { input, outcome, calledAt } = this.#operations[debtor] as Recorded
-    const owes = this.#model.owes?.(input, outcome)
-    if (owes === undefined) return nothing
+    const owes = this.#model.dependsOn?.(input, outcome)
+    if (owes === undefined) return noDependency
     const owesTo = (i: number): boolean => i !== debtor && owes((this.#operations[i] as Recorded).input)
     const until = this.#deadline(debtor)
-    const creditors = this.#pending.filter((i) => this.#calledAt(i) <= until && owesTo(i))
-    const returned = first(this.#resets.length, (i) => this.#deadline(this.#resets[i] as number) >= calledAt)
+    const sources = this.#pending.filter((i) => this.#calledAt(i) <= until && owesTo(i))
+    const returned = firstIndexWhere(this.#resets.length, (i) => this.#deadline(this.#resets[i] as number) >= calledAt)
     const cover = this.#covers[returned - 1]
     // What returned before that was overwritten.
     const from = cover === undefined ? Number.NEGATIVE_INFINITY : this.#calledAt(cover)
-    const called = first(this.#answered.length, (i) => this.#calledAt(this.#answered[i] as number) > until)
+    const called = firstIndexWhere(this.#answered.length, (i) => this.#calledAt(this.#answered[i] as number) > until)
     for (let i = called - 1; i >= 0 && (this.#latest[i] as number) >= from; i--) {
       const creditor = this.#answered[i] as number
-      if (this.#deadline(creditor) >= from && owesTo(creditor)) creditors.push(creditor)
+      if (this.#deadline(creditor) >= from && owesTo(creditor)) sources.push(creditor)
     }
-    if (creditors.length > 0 || cover === undefined) return { creditors }
+    if (sources.length > 0 || cover === undefined) return { sources }
     const overwritten = this.#answered.slice(0, called).filter(owesTo)
-    return overwritten.length === 0 ? nothing : { creditors: this.#enough(debtor, overwritten), overwrittenBy: cover }
+    return overwritten.length === 0 ? noDependency : { sources: this.#enough(debtor, overwritten), overwrittenBy: cover }
   }
 
   /** Of overwritten mutations to which an operation may owe its answer, as many as it takes to see what it saw. */
   #enough(debtor: number, overwritten: readonly number[]): readonly number[] {
     const owesNothing = (i: number): boolean => {
       const { input, outcome } = this.#operations[i] as Recorded
-      return this.#model.owes?.(input, outcome) === undefined
+      return this.#model.dependsOn?.(input, outcome) === undefined
     }
     const last = overwritten.findLast(owesNothing)
     if (last === undefined) return overwritten.slice(-1)
     const { input, outcome } = this.#operations[debtor] as Recorded
-    const state = this.#model.unseen(this.#model.initial, (this.#operations[last] as Recorded).input)
+    const state = this.#model.stepUnknown(this.#model.initial, (this.#operations[last] as Recorded).input)
     const isEnough = outcome._tag !== "ok" || this.#model.step(state, input, outcome.value) !== illegal
     return isEnough ? [last] : overwritten
   }
@@ -119,7 +119,7 @@ export class Debts {
   #tie(): void {
     const ties = new Map<Identity, number[]>()
     this.#operations.forEach(({ input, outcome }, i) => {
-      const tie = this.#model.tie?.(input, outcome)
+      const tie = this.#model.groupOf?.(input, outcome)
       if (tie === undefined) return
       const tied = ties.get(tie) ?? []
       ties.set(tie, tied)
@@ -142,7 +142,7 @@ export class Debts {
 }
 
 /** The first number from which on something is so. */
-const first = (count: number, isSo: (i: number) => boolean): number => {
+const firstIndexWhere = (count: number, isSo: (i: number) => boolean): number => {
   let low = 0
   let high = count
   while (low < high) {

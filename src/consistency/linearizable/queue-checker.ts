@@ -6,11 +6,11 @@
  * nobody had put it in; or the queue was empty for somebody though something was in it all the time; or, first in, first
  * out, one value overtook another. Where nobody saw what a dequeue took, it took what must be gone. O(n log n).
  */
-import type { Ordered, Timed } from "./ordered.ts"
+import type { DirectDecision, TimedOperations } from "./ordered.ts"
 import { type Clash, none } from "./versions.ts"
 
 /** What the operations of a queue say, by their places. */
-interface Queued {
+interface QueueAccessors {
   /** Whether each put something in. */
   readonly isEnqueue: (operation: number) => boolean
   /** What each put in or took out; undefined where the queue was empty. */
@@ -19,7 +19,7 @@ interface Queued {
 }
 
 /** A value in the queue; what is here are places of operations, and instants. */
-interface Stay {
+interface Lifetime {
   enqueue: number
   dequeue: number
   /** From when on it may be in the queue, and is for certain; from when on it may be out, and is for certain. */
@@ -31,18 +31,18 @@ interface Stay {
 
 const never = Number.POSITIVE_INFINITY
 
-const violated = (...clash: readonly number[]): Ordered => ({
+const violated = (...clash: readonly number[]): DirectDecision => ({
   verdict: "violated",
   clash: [...new Set(clash)].filter((operation) => operation !== none),
 })
 
-const both = ({ enqueue, dequeue }: Stay): Clash => [enqueue, dequeue]
+const operationsOf = ({ enqueue, dequeue }: Lifetime): Clash => [enqueue, dequeue]
 
 /** An order that explains the answers, or operations that contradict each other; undefined where only a search can tell. */
-export const orderQueue = (part: Timed, queued: Queued): Ordered | undefined => {
+export const checkQueue = (part: TimedOperations, queued: QueueAccessors): DirectDecision | undefined => {
   const { calledAt, deadline, isPending, operations } = part
   const { isEnqueue, itemOf, isFifo } = queued
-  const stays = new Map<unknown, Stay>()
+  const stays = new Map<unknown, Lifetime>()
   const empties: number[] = []
   const takers: number[] = []
   for (let i = 0; i < operations.length; i++) {
@@ -65,10 +65,10 @@ export const orderQueue = (part: Timed, queued: Queued): Ordered | undefined => 
     }
     const stay = stays.get(value)
     if (stay === undefined) return violated(i)
-    if (stay.dequeue !== none) return violated(...both(stay), i)
+    if (stay.dequeue !== none) return violated(...operationsOf(stay), i)
     stay.dequeue = i
     stay.returned = deadline[i] as number
-    if (stay.returned < stay.called) return violated(...both(stay))
+    if (stay.returned < stay.called) return violated(...operationsOf(stay))
     stay.until = Math.max(calledAt[i] as number, stay.called)
     stay.surely = Math.min(stay.surely, stay.returned)
   }
@@ -77,7 +77,7 @@ export const orderQueue = (part: Timed, queued: Queued): Ordered | undefined => 
   const isLeft = all.some(({ dequeue }) => dequeue === none)
   // They may have emptied it for somebody: which of them did takes a search.
   if (takers.length > 0 && isLeft && empties.length > 0) return undefined
-  const clash = isFifo ? (overtaken(all, takers, calledAt) ?? inverted(all)) : undefined
+  const clash = isFifo ? (assignPendingDequeues(all, takers, calledAt) ?? findFifoViolation(all)) : undefined
   if (clash !== undefined) return violated(...clash)
   const instants = new Float64Array(empties.length)
   for (const [nth, operation] of empties.entries()) {
@@ -87,22 +87,22 @@ export const orderQueue = (part: Timed, queued: Queued): Ordered | undefined => 
     }
     instants[nth] = instant
   }
-  return arranged(all, empties, instants, isFifo)
+  return buildOrder(all, empties, instants, isFifo)
 }
 
 /**
  * Gives what must be gone, since a later value is, to dequeues of which nobody saw the answer; or says which operations are
  * too many for these.
  */
-const overtaken = (all: readonly Stay[], takers: readonly number[], calledAt: readonly number[]): Clash | undefined => {
+const assignPendingDequeues = (all: readonly Lifetime[], takers: readonly number[], calledAt: readonly number[]): Clash | undefined => {
   const byCall = all.toSorted((a, b) => a.called - b.called)
   const bySurely = all.toSorted((a, b) => a.surely - b.surely)
-  const gone: { readonly stay: Stay; readonly by: Stay }[] = []
-  let first: Stay | undefined
+  const gone: { readonly stay: Lifetime; readonly by: Lifetime }[] = []
+  let first: Lifetime | undefined
   for (let i = byCall.length - 1, j = bySurely.length - 1; j >= 0; j--) {
-    const stay = bySurely[j] as Stay
-    for (; i >= 0 && (byCall[i] as Stay).called > stay.surely; i--) {
-      const later = byCall[i] as Stay
+    const stay = bySurely[j] as Lifetime
+    for (; i >= 0 && (byCall[i] as Lifetime).called > stay.surely; i--) {
+      const later = byCall[i] as Lifetime
       if (later.returned < (first?.returned ?? never)) first = later
     }
     if (stay.dequeue === none && first !== undefined) gone.push({ stay, by: first })
@@ -111,7 +111,7 @@ const overtaken = (all: readonly Stay[], takers: readonly number[], calledAt: re
   for (const [nth, { stay, by }] of gone.entries()) {
     const taker = takers[nth]
     if (taker === undefined || (calledAt[taker] as number) > by.returned) {
-      const late = gone.slice(0, nth + 1).flatMap((each) => [...both(each.stay), ...both(each.by)])
+      const late = gone.slice(0, nth + 1).flatMap((each) => [...operationsOf(each.stay), ...operationsOf(each.by)])
       return [...late, ...takers.slice(0, nth)]
     }
     stay.dequeue = taker
@@ -121,23 +121,23 @@ const overtaken = (all: readonly Stay[], takers: readonly number[], calledAt: re
 }
 
 /** Two values of which one surely went in first and surely came out last. */
-const inverted = (all: readonly Stay[]): Clash | undefined => {
+const findFifoViolation = (all: readonly Lifetime[]): Clash | undefined => {
   const byCall = all.toSorted((a, b) => a.called - b.called)
   const bySurely = all.toSorted((a, b) => a.surely - b.surely)
   let next = 0
-  let latest: Stay | undefined
+  let latest: Lifetime | undefined
   for (const stay of byCall) {
-    for (; next < bySurely.length && (bySurely[next] as Stay).surely < stay.called; next++) {
-      const earlier = bySurely[next] as Stay
+    for (; next < bySurely.length && (bySurely[next] as Lifetime).surely < stay.called; next++) {
+      const earlier = bySurely[next] as Lifetime
       if (earlier.until < never && earlier.until > (latest?.until ?? Number.NEGATIVE_INFINITY)) latest = earlier
     }
-    if (latest !== undefined && latest.until > stay.returned) return [...both(latest), ...both(stay)]
+    if (latest !== undefined && latest.until > stay.returned) return [...operationsOf(latest), ...operationsOf(stay)]
   }
   return undefined
 }
 
 /** The first instant from one on at which nothing is surely in the queue. */
-const emptyAt = (all: readonly Stay[], from: number): number => {
+const emptyAt = (all: readonly Lifetime[], from: number): number => {
   let instant = from
   for (const { surely, until } of all.toSorted((a, b) => a.surely - b.surely)) {
     if (surely >= instant) break
@@ -147,13 +147,13 @@ const emptyAt = (all: readonly Stay[], from: number): number => {
 }
 
 /** As few values as keep a queue from being empty between two instants. */
-const covering = (all: readonly Stay[], from: number, to: number): Clash => {
+const covering = (all: readonly Lifetime[], from: number, to: number): Clash => {
   const chosen: number[] = []
   for (let instant = from; instant <= to; ) {
     const longest = all
       .filter(({ surely }) => surely < instant)
       .reduce((one, other) => (other.until > one.until ? other : one))
-    chosen.push(...both(longest))
+    chosen.push(...operationsOf(longest))
     instant = longest.until
   }
   return chosen
@@ -166,21 +166,21 @@ interface Effect {
 }
 
 /** Puts everything at the first instant that its order allows; undefined where that is too late for somebody. */
-const arranged = (
-  all: readonly Stay[],
+const buildOrder = (
+  all: readonly Lifetime[],
   empties: readonly number[],
   instants: Float64Array,
   isFifo: boolean,
-): Ordered | undefined => {
+): DirectDecision | undefined => {
   const gaps = [...new Set(instants)].sort((a, b) => a - b)
-  const between: Stay[][] = Array.from({ length: gaps.length + 1 }, () => [])
+  const between: Lifetime[][] = Array.from({ length: gaps.length + 1 }, () => [])
   for (const stay of all) {
     const gap = gaps.findIndex((instant) => stay.until <= instant)
     between[gap === -1 ? gaps.length : gap]?.push(stay)
   }
   const order: number[] = []
   for (const [nth, stays] of between.entries()) {
-    const inOrder = isFifo ? ranked(stays) : stays
+    const inOrder = isFifo ? fifoOrder(stays) : stays
     if (inOrder === undefined) return undefined
     const from = gaps[nth - 1] ?? Number.NEGATIVE_INFINITY
     const to = gaps[nth] ?? never
@@ -216,24 +216,24 @@ const arranged = (
  * Values in an order in which they can go in and come out: whatever surely did either before another comes first. As long
  * as no two contradict each other, one of those that are left can always be next.
  */
-const ranked = (stays: readonly Stay[]): readonly Stay[] | undefined => {
+const fifoOrder = (stays: readonly Lifetime[]): readonly Lifetime[] | undefined => {
   const byCall = stays.toSorted((a, b) => a.called - b.called)
   const bySurely = stays.toSorted((a, b) => a.surely - b.surely)
   const byReturn = stays.toSorted((a, b) => a.returned - b.returned)
-  const placed = new Set<Stay>()
-  const order: Stay[] = []
+  const placed = new Set<Lifetime>()
+  const order: Lifetime[] = []
   /** Those that nothing left surely went in before, the first to come out last. */
-  const ready: Stay[] = []
+  const ready: Lifetime[] = []
   let [called, surely, returned] = [0, 0, 0]
   while (order.length < stays.length) {
-    while (placed.has(bySurely[surely] as Stay)) surely++
-    while (placed.has(byReturn[returned] as Stay)) returned++
-    const until = (bySurely[surely] as Stay).surely
-    for (; called < byCall.length && (byCall[called] as Stay).called <= until; called++) {
-      insert(ready, byCall[called] as Stay)
+    while (placed.has(bySurely[surely] as Lifetime)) surely++
+    while (placed.has(byReturn[returned] as Lifetime)) returned++
+    const until = (bySurely[surely] as Lifetime).surely
+    for (; called < byCall.length && (byCall[called] as Lifetime).called <= until; called++) {
+      insert(ready, byCall[called] as Lifetime)
     }
     const next = ready.pop()
-    if (next === undefined || next.until > (byReturn[returned] as Stay).returned) return undefined
+    if (next === undefined || next.until > (byReturn[returned] as Lifetime).returned) return undefined
     placed.add(next)
     order.push(next)
   }
@@ -241,11 +241,11 @@ const ranked = (stays: readonly Stay[]): readonly Stay[] | undefined => {
 }
 
 /** Keeps those that can come out first at the end. */
-const insert = (ready: Stay[], stay: Stay): void => {
+const insert = (ready: Lifetime[], stay: Lifetime): void => {
   let [low, high] = [0, ready.length]
   while (low < high) {
     const middle = (low + high) >>> 1
-    if ((ready[middle] as Stay).until > stay.until) low = middle + 1
+    if ((ready[middle] as Lifetime).until > stay.until) low = middle + 1
     else high = middle
   }
   ready.splice(low, 0, stay)

@@ -8,15 +8,15 @@
  * a block; here it has those that a compare-and-set or a list that was read ties together. O(n log n).
  */
 
-import { sortNearly } from "./insertion-sort.ts"
-import type { Ordered } from "./ordered.ts"
-import type { Part } from "./part.ts"
+import { insertionSort } from "./insertion-sort.ts"
+import type { DirectDecision } from "./ordered.ts"
+import type { Partition } from "./part.ts"
 import { type Clash, none, type Versions } from "./versions.ts"
 
 /** Judges operations of one key by their versions. */
-export const zones = (part: Part, versions: Versions): Ordered => {
-  const clash = versions.clash ?? settle(part, versions)
-  const judged: Ordered = clash === undefined ? new Blocks(part, versions).judge() : { verdict: "violated", clash }
+export const checkZones = (part: Partition, versions: Versions): DirectDecision => {
+  const clash = versions.clash ?? resolvePending(part, versions)
+  const judged: DirectDecision = clash === undefined ? new Blocks(part, versions).check() : { verdict: "violated", clash }
   if (judged.verdict === "holds") return judged
   // What is pending contradicts something only because somebody saw it.
   return { verdict: "violated", clash: [...new Set(judged.clash.flatMap((i) => [i, versions.seenBy.get(i) ?? i]))] }
@@ -26,21 +26,21 @@ export const zones = (part: Part, versions: Versions): Ordered => {
  * Finds out which of the pending operations took effect, and forgets what the others made. What a compare-and-set says
  * of versions is noted too.
  */
-const settle = ({ operations, isPending, pendings }: Part, versions: Versions): Clash | undefined => {
-  const { made, saw, maker } = versions
+const resolvePending = ({ operations, isPending, pendingCount }: Partition, versions: Versions): Clash | undefined => {
+  const { made, saw, writer } = versions
   const count = operations.length
   for (let i = 0; i < count; i++) {
     if (made[i] === none || saw[i] === none || isPending[i]) continue
     const clash = versions.link(saw[i] as number, made[i] as number, i)
     if (clash !== undefined) return clash
   }
-  if (pendings === 0) return undefined
+  if (pendingCount === 0) return undefined
   const seen = new Uint8Array(versions.count)
   for (let i = 0; i < count; i++) {
     if (isPending[i]) continue
     for (let version = saw[i] as number; version !== none && seen[version] === 0; version = versions.before(version)) {
       seen[version] = 1
-      const by = maker[version] as number
+      const by = writer[version] as number
       if (by === none || !isPending[by]) continue
       versions.seenBy.set(by, i)
       const clash = saw[by] === none ? undefined : versions.link(saw[by] as number, version, by)
@@ -52,20 +52,20 @@ const settle = ({ operations, isPending, pendings }: Part, versions: Versions): 
     if (!isPending[i] || version === none || seen[version] === 1) continue
     made[i] = none
     saw[i] = none
-    maker[version] = none
+    writer[version] = none
   }
   return undefined
 }
 
 /** So many clashes are looked at for the smallest evidence, and so many operations are taken from them. */
-const mostClashes = 32
-const mostOfClashes = 12
+const maxClashes = 32
+const maxClashOperations = 12
 
 /** The operations of the smallest of some clashes. */
-const few = (clashes: readonly Clash[]): Clash => {
+const smallestClashes = (clashes: readonly Clash[]): Clash => {
   const chosen = new Set<number>()
   for (const clash of clashes.map((each) => new Set(each)).sort((a, b) => a.size - b.size)) {
-    if (chosen.size > 0 && chosen.size + clash.size > mostOfClashes) break
+    if (chosen.size > 0 && chosen.size + clash.size > maxClashOperations) break
     for (const operation of clash) chosen.add(operation)
   }
   return [...chosen]
@@ -88,7 +88,7 @@ class Blocks {
   #placed = 0
   #operations = 0
 
-  constructor({ operations, calledAt, deadline }: Part, versions: Versions) {
+  constructor({ operations, calledAt, deadline }: Partition, versions: Versions) {
     const { count, made, saw } = versions
     this.#calledAt = calledAt
     this.#deadline = deadline
@@ -106,10 +106,10 @@ class Blocks {
     }
   }
 
-  judge(): Ordered {
-    const { count, maker } = this.#versions
+  check(): DirectDecision {
+    const { count, writer } = this.#versions
     for (let version = 0; version < count; version++) {
-      if ((version > 0 && maker[version] === none) || this.#versions.before(version) !== none) continue
+      if ((version > 0 && writer[version] === none) || this.#versions.before(version) !== none) continue
       const clash = this.#addBlock(version)
       if (clash !== undefined) return { verdict: "violated", clash }
     }
@@ -118,7 +118,7 @@ class Blocks {
 
   /** Adds the block that begins with a version, unless its own order contradicts that of its calls and returns. */
   #addBlock(block: number): Clash | undefined {
-    const { maker } = this.#versions
+    const { writer } = this.#versions
     const operations = this.#operations
     // What is there at first was always there.
     let first = block === 0 ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY
@@ -127,7 +127,7 @@ class Blocks {
     for (let version = block; version !== none; version = this.#versions.after(version)) {
       this.#placed++
       if (version !== 0) {
-        const by = maker[version] as number
+        const by = writer[version] as number
         if ((this.#deadline[by] as number) < last) return this.#among([by, latest])
         first = Math.min(first, this.#deadline[by] as number)
         if ((this.#calledAt[by] as number) > last) {
@@ -155,29 +155,29 @@ class Blocks {
   }
 
   /** Versions that each come right after another of them. */
-  #findCycle(): Ordered | undefined {
-    const { count, maker } = this.#versions
+  #findCycle(): DirectDecision | undefined {
+    const { count, writer } = this.#versions
     const isPlaced = new Uint8Array(count)
     for (let i = 0; i < this.#count; i++) {
       for (let version = this.#blocks[i] as number; version !== none; version = this.#versions.after(version))
         isPlaced[version] = 1
     }
-    const start = maker.findIndex((by, version) => by !== none && isPlaced[version] === 0)
+    const start = writer.findIndex((by, version) => by !== none && isPlaced[version] === 0)
     if (start === -1) return undefined
     const clash: number[] = []
     let version = start
     do {
-      clash.push(maker[version] as number)
+      clash.push(writer[version] as number)
       version = this.#versions.before(version)
     } while (version !== start)
     return { verdict: "violated", clash }
   }
 
   /** Orders the blocks by when their zones begin, and looks for those that can't be ordered. */
-  #sweep(): Ordered {
+  #sweep(): DirectDecision {
     const [first, last, blocks] = [this.#first, this.#last, this.#blocks]
     const isForward = (block: number): boolean => (first[block] as number) < (last[block] as number)
-    sortNearly(blocks, this.#count, (a, b) => {
+    insertionSort(blocks, this.#count, (a, b) => {
       const x = Math.min(first[a] as number, last[a] as number)
       const y = Math.min(first[b] as number, last[b] as number)
       return x < y || (x === y && !isForward(a) && isForward(b))
@@ -191,21 +191,21 @@ class Blocks {
         (first[forward] as number) >= (last[block] as number) ||
         (first[block] as number) >= (last[forward] as number)
       if (!isApart) clashes.push(this.#between(forward, block))
-      if (clashes.length === mostClashes) break
+      if (clashes.length === maxClashes) break
       if (isForward(block) && (isApart || (last[block] as number) > (last[forward] as number))) forward = block
     }
     return clashes.length === 0
       ? { verdict: "holds", order: this.#order() }
-      : { verdict: "violated", clash: few(clashes) }
+      : { verdict: "violated", clash: smallestClashes(clashes) }
   }
 
   #order(): Int32Array {
-    const { maker } = this.#versions
+    const { writer } = this.#versions
     const order = new Int32Array(this.#operations)
     let ordered = 0
     for (let i = 0; i < this.#count; i++) {
       for (let version = this.#blocks[i] as number; version !== none; version = this.#versions.after(version)) {
-        if (version !== 0) order[ordered++] = maker[version] as number
+        if (version !== 0) order[ordered++] = writer[version] as number
         for (let seer = this.#seer[version] as number; seer !== none; seer = this.#nextSeer[seer] as number) {
           order[ordered++] = seer
         }
@@ -243,7 +243,7 @@ class Blocks {
 
   *#operationsOf(block: number): Generator<number> {
     for (let version = block; version !== none; version = this.#versions.after(version)) {
-      if (version !== 0) yield this.#versions.maker[version] as number
+      if (version !== 0) yield this.#versions.writer[version] as number
       for (let seer = this.#seer[version] as number; seer !== none; seer = this.#nextSeer[seer] as number) yield seer
     }
   }
@@ -254,7 +254,7 @@ class Blocks {
     const all = operations.flatMap((operation) => {
       if (operation === none) return []
       const version = made[operation] === none ? (saw[operation] as number) : (made[operation] as number)
-      return [operation, this.#versions.teller(version)]
+      return [operation, this.#versions.linkedBy(version)]
     })
     return all.filter((operation) => operation !== none)
   }

@@ -15,12 +15,12 @@
 import type { Recorded } from "../history.ts"
 import { type Configuration, Lookahead } from "./lookahead.ts"
 import type { Model } from "./model.ts"
-import type { Part } from "./part.ts"
-import { never, roomy, Stages } from "./stages.ts"
-import { nowhere, Transitions } from "./transitions.ts"
+import type { Partition } from "./part.ts"
+import { never, withCapacity, Stages } from "./stages.ts"
+import { noState, Transitions } from "./transitions.ts"
 import { Visited } from "./visited.ts"
 
-export type Search =
+export type SearchResult =
   /** With the operations in the order in which they take effect; the pending that are missing never do. */
   | { readonly verdict: "holds"; readonly steps: number; readonly order: Int32Array }
   /** With the operation at whose return, at the latest, no configuration was left. */
@@ -29,7 +29,7 @@ export type Search =
   | { readonly verdict: "unknown"; readonly steps: number; readonly stuck: number }
 
 /** Searches for an order of the operations of one key, in so many steps: transitions tried and comparisons made. */
-export const search = (model: Model, part: Part, steps: number): Search => {
+export const search = (model: Model, part: Partition, steps: number): SearchResult => {
   const impossible = justInTime.prepare(model, part)
   return impossible === undefined ? justInTime.run(steps) : { verdict: "violated", steps: 0, stuck: impossible }
 }
@@ -79,16 +79,16 @@ class JustInTime implements Configuration {
   #steps = 0
 
   /** Starts over, and says which operation is plainly impossible, if one is. */
-  prepare(model: Model, part: Part): number | undefined {
+  prepare(model: Model, part: Partition): number | undefined {
     const { operations } = part
     const size = operations.length
-    this.#classOf = roomy(this.#classOf, size)
-    this.#sameBefore = roomy(this.#sameBefore, size)
-    this.#open = roomy(this.#open, size)
-    this.#trail = roomy(this.#trail, 2 * size)
-    this.#cursors = roomy(this.#cursors, size)
-    this.#marks = roomy(this.#marks, size)
-    this.#statesThere = roomy(this.#statesThere, size)
+    this.#classOf = withCapacity(this.#classOf, size)
+    this.#sameBefore = withCapacity(this.#sameBefore, size)
+    this.#open = withCapacity(this.#open, size)
+    this.#trail = withCapacity(this.#trail, 2 * size)
+    this.#cursors = withCapacity(this.#cursors, size)
+    this.#marks = withCapacity(this.#marks, size)
+    this.#statesThere = withCapacity(this.#statesThere, size)
     if (this.#observes.length < size) this.#observes = new Uint8Array(this.#classOf.length)
     this.#transitions.reset(model, operations, this.#classOf)
     this.#stages.reset(part)
@@ -99,16 +99,16 @@ class JustInTime implements Configuration {
     }
     this.#lookahead.reset(model, operations, this.#classOf, this.#observes)
     const words = (this.#stages.slots + 31) >> 5
-    const usedWords = (this.#stages.pendings + 31) >> 5
-    this.#movers = roomy(this.#movers, words).fill(0, 0, words)
-    this.#watchers = roomy(this.#watchers, words).fill(0, 0, words)
-    this.#used = roomy(this.#used, usedWords).fill(0, 0, usedWords)
+    const usedWords = (this.#stages.pendingCount + 31) >> 5
+    this.#movers = withCapacity(this.#movers, words).fill(0, 0, words)
+    this.#watchers = withCapacity(this.#watchers, words).fill(0, 0, words)
+    this.#used = withCapacity(this.#used, usedWords).fill(0, 0, usedWords)
     this.#words = words
     this.#visited.reset(words, usedWords)
     return this.#transitions.impossible
   }
 
-  run(budget: number): Search {
+  run(budget: number): SearchResult {
     const { count, returns } = this.#stages
     this.stage = 0
     this.state = 0
@@ -123,7 +123,7 @@ class JustInTime implements Configuration {
       if (this.stage === count) return { verdict: "holds", steps, order: this.#order() }
       if (this.stage > furthest) furthest = this.stage
       if (steps > budget) return { verdict: "unknown", steps, stuck: returns[furthest] as number }
-      if (this.#lookahead.leads(this) && this.#isNew()) this.#enter()
+      if (this.#lookahead.isViable(this) && this.#isNew()) this.#enter()
       while (this.#depth > 0 && !this.#tryNext()) this.#depth--
       if (this.#depth === 0) return { verdict: "violated", steps, stuck: returns[furthest] as number }
     }
@@ -185,7 +185,7 @@ class JustInTime implements Configuration {
   #tryOpen(operation: number): boolean {
     this.#steps++
     const to = this.#transitions.from(this.state, this.#classOf[operation] as number)
-    if (to === nowhere) return false
+    if (to === noState) return false
     this.#take(operation)
     this.#arrive(to)
     return true
@@ -198,7 +198,7 @@ class JustInTime implements Configuration {
     const before = this.#sameBefore[operation] as number
     if (before !== never && !this.isUsed(this.#stages.turnOf[before] as number)) return false
     const to = this.#transitions.from(this.state, this.#classOf[operation] as number)
-    if (to === nowhere || to === this.state || to === this.#transitions.dead) return false
+    if (to === noState || to === this.state || to === this.#transitions.dead) return false
     this.#used[turn >> 5] = (this.#used[turn >> 5] as number) | (1 << turn)
     this.#trail[this.#trod++] = operation
     this.#arrive(to)
@@ -252,7 +252,7 @@ class JustInTime implements Configuration {
 
   #watch(operation: number): void {
     this.#steps++
-    if (this.#transitions.from(this.state, this.#classOf[operation] as number) !== nowhere) this.#take(operation)
+    if (this.#transitions.from(this.state, this.#classOf[operation] as number) !== noState) this.#take(operation)
   }
 
   /** Passes the stages at which what returns has taken effect. */
@@ -313,12 +313,12 @@ class JustInTime implements Configuration {
 
   /** Of each class, which operation comes before which. */
   #chainClasses(): void {
-    const { count, pendings, returns, pending } = this.#stages
+    const { count, pendingCount, returns, pending } = this.#stages
     const { classes } = this.#transitions
-    this.#last = roomy(this.#last, classes).fill(never, 0, classes)
+    this.#last = withCapacity(this.#last, classes).fill(never, 0, classes)
     for (let stage = 0; stage < count; stage++) this.#chain(returns[stage] as number)
     this.#last.fill(never, 0, classes)
-    for (let turn = 0; turn < pendings; turn++) this.#chain(pending[turn] as number)
+    for (let turn = 0; turn < pendingCount; turn++) this.#chain(pending[turn] as number)
   }
 
   #chain(operation: number): void {

@@ -4,8 +4,8 @@
  *
  * Every operation that returns has a slot while it is open, so that a set of open operations is a set of few bits.
  */
-import { sortNearly } from "./insertion-sort.ts"
-import type { Part } from "./part.ts"
+import { insertionSort } from "./insertion-sort.ts"
+import type { Partition } from "./part.ts"
 
 /** Of an operation that never returns. */
 export const never = -1
@@ -13,7 +13,7 @@ export const never = -1
 type Ints = Int32Array<ArrayBuffer>
 
 /** A buffer with this much room, with the same contents where there is a choice. */
-export const roomy = (buffer: Ints, length: number): Ints =>
+export const withCapacity = (buffer: Ints, length: number): Ints =>
   buffer.length >= length ? buffer : new Int32Array(1 << (32 - Math.clz32(length)))
 
 /** For one search at a time. Its buffers are kept from search to search. */
@@ -21,7 +21,7 @@ export class Stages {
   /** How many operations return. */
   count = 0
   /** How many operations are pending. */
-  pendings = 0
+  pendingCount = 0
   /** How many slots there are: the most operations that are open at a time. */
   slots = 0
 
@@ -45,24 +45,24 @@ export class Stages {
   #free = new Int32Array(64)
 
   /** Starts over. */
-  reset(part: Part): void {
+  reset(part: Partition): void {
     const size = part.operations.length
-    this.returns = roomy(this.returns, size)
-    this.calledBefore = roomy(this.calledBefore, size)
-    this.pendingBefore = roomy(this.pendingBefore, size)
-    this.called = roomy(this.called, size)
-    this.pending = roomy(this.pending, size)
-    this.stageOf = roomy(this.stageOf, size)
-    this.turnOf = roomy(this.turnOf, size)
-    this.slotOf = roomy(this.slotOf, size)
-    this.#free = roomy(this.#free, size)
+    this.returns = withCapacity(this.returns, size)
+    this.calledBefore = withCapacity(this.calledBefore, size)
+    this.pendingBefore = withCapacity(this.pendingBefore, size)
+    this.called = withCapacity(this.called, size)
+    this.pending = withCapacity(this.pending, size)
+    this.stageOf = withCapacity(this.stageOf, size)
+    this.turnOf = withCapacity(this.turnOf, size)
+    this.slotOf = withCapacity(this.slotOf, size)
+    this.#free = withCapacity(this.#free, size)
     this.count = 0
-    this.pendings = 0
+    this.pendingCount = 0
     for (let i = 0; i < size; i++) {
       if (part.isPending[i]) {
         this.stageOf[i] = never
-        this.turnOf[i] = this.pendings
-        this.pending[this.pendings++] = i
+        this.turnOf[i] = this.pendingCount
+        this.pending[this.pendingCount++] = i
       } else {
         this.turnOf[i] = this.count
         this.returns[this.count] = i
@@ -70,11 +70,11 @@ export class Stages {
       }
     }
     const { deadline } = part
-    sortNearly(this.returns, this.count, (a, b) => (deadline[a] as number) < (deadline[b] as number))
+    insertionSort(this.returns, this.count, (a, b) => (deadline[a] as number) < (deadline[b] as number))
     this.#assignSlots(part)
   }
 
-  #assignSlots({ calledAt, deadline }: Part): void {
+  #assignSlots({ calledAt, deadline }: Partition): void {
     const { returns, called, pending, slotOf } = this
     let open = 0
     let waiting = 0
@@ -86,7 +86,7 @@ export class Stages {
       for (; open < this.count && (calledAt[called[open] as number] as number) <= at; open++) {
         slotOf[called[open] as number] = free > 0 ? (this.#free[--free] as number) : this.slots++
       }
-      while (waiting < this.pendings && (calledAt[pending[waiting] as number] as number) <= at) waiting++
+      while (waiting < this.pendingCount && (calledAt[pending[waiting] as number] as number) <= at) waiting++
       this.calledBefore[stage] = open
       this.pendingBefore[stage] = waiting
       this.stageOf[operation] = stage

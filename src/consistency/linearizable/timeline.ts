@@ -21,7 +21,7 @@ export interface Lane {
 export interface TimelineRow {
   readonly label: string
   readonly moments: Moments
-  readonly say: (state: unknown) => string
+  readonly formatState: (state: unknown) => string
 }
 
 /** All instants at which something was called or returned, in order. */
@@ -69,9 +69,9 @@ export const drawTimeline = (
     return chars.join("").trimEnd()
   }
 
-  const drawRow = ({ label, moments, say }: TimelineRow): string => {
+  const drawRow = ({ label, moments, formatState }: TimelineRow): string => {
     const chars = line(label)
-    const words = moments.states.map((states, i) => (states.length === 1 && !moments.isUntold[i] ? say(states[0]) : ""))
+    const words = moments.states.map((states, i) => (states.length === 1 && !moments.isUndetermined[i] ? formatState(states[0]) : ""))
     for (let first = 0; first < words.length - 1; ) {
       let next = first + 1
       while (next < words.length - 1 && words[next] === words[first]) next++

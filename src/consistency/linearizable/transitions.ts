@@ -4,18 +4,18 @@
  */
 import type { Recorded } from "../history.ts"
 import { type Identity, identityOf } from "./identity.ts"
-import { illegal, type Model, type Narrow } from "./model.ts"
+import { illegal, type Model, type NarrowedModel } from "./model.ts"
 
 /** What `Transitions.from` answers where nothing is legal. */
-export const nowhere = -1
+export const noState = -1
 
-const places = 1 << 16
+const cacheSize = 1 << 16
 
 /** What is common to a model and to a narrow one. */
 interface Steps {
   readonly initial: unknown
   step(state: unknown, input: unknown, output: unknown): unknown
-  unseen(state: unknown, input: unknown): unknown
+  stepUnknown(state: unknown, input: unknown): unknown
 }
 
 /** For one check at a time. Its tables are kept from check to check. */
@@ -27,18 +27,18 @@ export class Transitions {
   /** Steps that went into telling large states apart. */
   work = 0
   /** The dead state of a narrow model, or `nowhere`. */
-  dead = nowhere
+  dead = noState
 
-  #narrow: Narrow | undefined
+  #narrow: NarrowedModel | undefined
   #steps!: Steps
   #identity: (state: unknown) => Identity = identityOf
   readonly #stateOf = new Map<Identity, number>()
   readonly #classes = new Map<Identity, number>()
   readonly #state: unknown[] = []
   readonly #examples: Recorded[] = []
-  readonly #to = new Int32Array(places)
+  readonly #to = new Int32Array(cacheSize)
   /** Which row and column a place holds, counted on from check to check, so that nothing need be cleared. */
-  readonly #holds = new Float64Array(places).fill(-1)
+  readonly #holds = new Float64Array(cacheSize).fill(-1)
   #counted = 0
 
   /** Starts over, with the operations of one key, and writes down the class of each. */
@@ -60,7 +60,7 @@ export class Transitions {
     this.#identity = (narrow === undefined ? model.identity?.bind(model) : undefined) ?? identityOf
     this.#classify(operations, narrow ?? model, classOf)
     this.#number(this.#steps.initial)
-    this.dead = narrow?.dead === undefined ? nowhere : this.#number(narrow.dead)
+    this.dead = narrow?.dead === undefined ? noState : this.#number(narrow.dead)
   }
 
   /** An operation that a narrow model knows to be impossible. */
@@ -70,13 +70,13 @@ export class Transitions {
 
   /** Whether the model is narrow and can see from a state which observations are out of reach. */
   get looksAhead(): boolean {
-    return this.#narrow?.leads !== undefined
+    return this.#narrow?.canReach !== undefined
   }
 
   /** The state to which an operation of a class leads, or `nowhere`. */
   from(state: number, itsClass: number): number {
     const cell = state * this.classes + itsClass
-    const place = cell & (places - 1)
+    const place = cell & (cacheSize - 1)
     if (this.#holds[place] === this.#counted + cell) return this.#to[place] as number
     const to = this.#work(state, itsClass)
     this.#holds[place] = this.#counted + cell
@@ -88,10 +88,10 @@ export class Transitions {
    * Whether a narrow model says that operations other than resets may lead from a state to where an observation is
    * legal.
    */
-  leads(state: number, observation: number): boolean {
+  canReach(state: number, observation: number): boolean {
     const { input, outcome } = this.#examples[observation] as Recorded
     return (
-      this.#narrow?.leads?.(this.#state[state] as Identity, input, outcome._tag === "ok" ? outcome.value : undefined) ??
+      this.#narrow?.canReach?.(this.#state[state] as Identity, input, outcome._tag === "ok" ? outcome.value : undefined) ??
       true
     )
   }
@@ -118,8 +118,8 @@ export class Transitions {
     const { input, outcome } = this.#examples[itsClass] as Recorded
     const before = this.#state[state]
     const after =
-      outcome._tag === "ok" ? this.#steps.step(before, input, outcome.value) : this.#steps.unseen(before, input)
-    return after === illegal ? nowhere : this.#number(after)
+      outcome._tag === "ok" ? this.#steps.step(before, input, outcome.value) : this.#steps.stepUnknown(before, input)
+    return after === illegal ? noState : this.#number(after)
   }
 
   #number(state: unknown): number {

@@ -7,7 +7,7 @@ import { identityOf } from "./identity.ts"
 import { type Illegal, illegal, type Model } from "./model.ts"
 
 /** How the operations of one key can have happened, one after the other. */
-export interface Order {
+export interface KeyOrder {
   readonly key: string
   /**
    * Places in the history, in the order in which the operations took effect; the unanswered that are missing never did.
@@ -20,11 +20,11 @@ const deadline = ({ outcome, returnedAt }: Recorded): number =>
   outcome._tag === "ok" ? returnedAt : Number.POSITIVE_INFINITY
 
 /** The state after an operation took effect, or `illegal`. */
-export const after = <State, Input, Output>(
+export const stateAfter = <State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
   { input, outcome }: Recorded<Input, Output>,
-): State | Illegal => (outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.unseen(state, input))
+): State | Illegal => (outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input))
 
 /**
  * Whether a witness has every answered operation once, respects all calls and returns, and is what the model allows.
@@ -32,7 +32,7 @@ export const after = <State, Input, Output>(
 export const replays = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
-  witness: readonly Order[],
+  witness: readonly KeyOrder[],
 ): boolean => {
   const placed = new Uint8Array(history.length)
   const keys = new Set<string>()
@@ -48,7 +48,7 @@ export const replays = <State, Input, Output>(
       if ((model.keyOf?.(operation.input) ?? "") !== key || deadline(operation) < latestCall) return false
       placed[place] = 1
       latestCall = Math.max(latestCall, operation.calledAt)
-      state = after(model as Model, state, operation)
+      state = stateAfter(model as Model, state, operation)
       if (state === illegal) return false
     }
   }
@@ -59,7 +59,7 @@ export const replays = <State, Input, Output>(
 }
 
 /** How many operations may be looked at in all. */
-const most = 2_000_000
+const maxVisits = 2_000_000
 
 /**
  * Whether no order at all explains the operations of one key, by trying them all: undefined where there are too many to
@@ -90,12 +90,12 @@ export const isImpossible = <State, Input, Output>(
       continue
     }
     const operation = happened[took] as Recorded
-    const state = operation.calledAt > here.until ? illegal : after(model as Model, here.state, operation)
+    const state = operation.calledAt > here.until ? illegal : stateAfter(model as Model, here.state, operation)
     if (state === illegal) continue
     const left = here.left.filter((other) => other !== took)
     if (isExplained(left)) return false
     looked += left.length
-    if (looked > most) return undefined
+    if (looked > maxVisits) return undefined
     const configuration = `${left.join()} ${identity(state)}`
     if (tried.has(configuration)) continue
     tried.add(configuration)

@@ -16,7 +16,7 @@ export class Versions {
   readonly made: Int32Array
   readonly saw: Int32Array
   /** Of each version: who made it. */
-  readonly maker: Int32Array
+  readonly writer: Int32Array
   /** Of pending operations that took effect: one that saw it. */
   readonly seenBy = new Map<number, number>()
   /** Found while they were written down. */
@@ -29,13 +29,13 @@ export class Versions {
   constructor(operations: number) {
     this.made = new Int32Array(operations).fill(none)
     this.saw = new Int32Array(operations).fill(none)
-    this.maker = new Int32Array(operations + 1).fill(none)
+    this.writer = new Int32Array(operations + 1).fill(none)
   }
 
   /** A new version. */
   make(operation: number): number {
     const version = this.count++
-    this.maker[version] = operation
+    this.writer[version] = operation
     this.made[operation] = version
     return version
   }
@@ -45,7 +45,7 @@ export class Versions {
     return this.#isLinked ? (this.#before[version] as number) : none
   }
 
-  teller(version: number): number {
+  linkedBy(version: number): number {
     return this.#isLinked ? (this.#teller[version] as number) : none
   }
 
@@ -57,7 +57,7 @@ export class Versions {
   link(before: number, after: number, operation: number): Clash | undefined {
     if (!this.#isLinked) {
       this.#isLinked = true
-      this.#before = new Int32Array(this.maker.length).fill(none)
+      this.#before = new Int32Array(this.writer.length).fill(none)
       this.#teller = this.#before.slice()
       this.#after = this.#before.slice()
     }

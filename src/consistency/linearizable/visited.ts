@@ -8,10 +8,10 @@
  */
 import { mix } from "#sim"
 
-const smallest = 256
+const minBuckets = 256
 /** In words of four bytes: the room for a search that has to go back, and for one that gets ahead and will hardly need what it has passed. */
-const most = 1 << 24
-const mostAhead = 1 << 22
+const maxWords = 1 << 24
+const maxWordsAhead = 1 << 22
 
 /** Words before the bit sets: the next entry of the chain, the stage, the state. */
 const header = 3
@@ -25,16 +25,16 @@ export class Visited {
   #end = 0
   #count = 0
   #furthest = 0
-  #heads = new Int32Array(smallest)
-  #mask = smallest - 1
+  #heads = new Int32Array(minBuckets)
+  #mask = minBuckets - 1
   #left = 0
   #used = 0
 
   /** Starts over, for bit sets of so many words. */
   reset(left: number, used: number): void {
     if (this.#entries.length > 1 << 20) this.#entries = new Int32Array(1 << 12)
-    if (this.#heads.length > 1 << 16) this.#heads = new Int32Array(smallest)
-    this.#mask = smallest - 1
+    if (this.#heads.length > 1 << 16) this.#heads = new Int32Array(minBuckets)
+    this.#mask = minBuckets - 1
     this.#left = left
     this.#used = used
     this.compared = 0
@@ -70,7 +70,7 @@ export class Visited {
       }
       return false
     }
-    if (this.#end + size > (stage > this.#furthest ? mostAhead : most)) this.#forget()
+    if (this.#end + size > (stage > this.#furthest ? maxWordsAhead : maxWords)) this.#forget()
     if (stage > this.#furthest) this.#furthest = stage
     this.#reserve(size)
     const at = this.#end
@@ -92,7 +92,7 @@ export class Visited {
     if (this.#end + size <= this.#entries.length) return
     let length = this.#entries.length
     while (length < this.#end + size) length *= 2
-    const larger = new Int32Array(Math.min(length, most))
+    const larger = new Int32Array(Math.min(length, maxWords))
     larger.set(this.#entries.subarray(0, this.#end))
     this.#entries = larger
   }

@@ -5,12 +5,12 @@
  * few operations change places. Where that is of no use either, nothing is said: somebody has to search for an order.
  */
 import type { Recorded } from "../history.ts"
-import { arrange, most } from "./arrange.ts"
+import { findLocalOrder, maxArrangeSize } from "./arrange.ts"
 import { illegal, type Model } from "./model.ts"
-import { after } from "./verify.ts"
+import { stateAfter } from "./verify.ts"
 
 /** How many operations change places. */
-const few = 8
+const rearrangeWindow = 8
 
 export class Witness<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
@@ -43,7 +43,7 @@ export class Witness<State, Input, Output> {
     if (!this.#idle.delete(operation)) return this.#rearrange(this.#order.lastIndexOf(operation), [])
     if (outcome._tag === "refused") return true
     const next = this.#model.step(this.#state, input, outcome.value)
-    if (next === illegal) return this.#rearrange(Math.max(0, this.#order.length - few), [operation])
+    if (next === illegal) return this.#rearrange(Math.max(0, this.#order.length - rearrangeWindow), [operation])
     this.#append(operation, next)
     return true
   }
@@ -67,14 +67,14 @@ export class Witness<State, Input, Output> {
     this.#state = state
     for (const operation of order) {
       this.#idle.delete(operation)
-      this.#append(operation, after(this.#model, this.#state, operation) as State)
+      this.#append(operation, stateAfter(this.#model, this.#state, operation) as State)
     }
   }
 
   #append(operation: Recorded<Input, Output>, next: State): void {
-    if (this.#order.length === 2 * most) {
-      this.#order.splice(0, most)
-      this.#before.splice(0, most)
+    if (this.#order.length === 2 * maxArrangeSize) {
+      this.#order.splice(0, maxArrangeSize)
+      this.#before.splice(0, maxArrangeSize)
     }
     this.#order.push(operation)
     this.#before.push(this.#state)
@@ -85,11 +85,11 @@ export class Witness<State, Input, Output> {
   #rearrange(from: number, more: readonly Recorded<Input, Output>[]): boolean {
     if (from === -1) return false
     const placed = [...this.#order.slice(from), ...more].filter(({ outcome }) => outcome._tag !== "refused")
-    if (placed.length > most) return false
+    if (placed.length > maxArrangeSize) return false
     // Of the others, those called last are the likeliest to be needed.
-    const idle = [...this.#idle].reverse().slice(0, most - placed.length)
+    const idle = [...this.#idle].reverse().slice(0, maxArrangeSize - placed.length)
     const state = from === this.#order.length ? this.#state : (this.#before[from] as State)
-    const order = arrange(this.#model, state, [...placed, ...idle])
+    const order = findLocalOrder(this.#model, state, [...placed, ...idle])
     if (order !== undefined) this.#replace(from, state, order)
     return order !== undefined
   }

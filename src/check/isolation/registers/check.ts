@@ -8,13 +8,13 @@
  */
 import type { Value, Verdict } from "#consistency"
 import type { AnomalyName } from "../anomaly.ts"
-import type { IsolationRung } from "../check.ts"
-import { Kind } from "../dependencies.ts"
+import type { IsolationVerdict } from "../check.ts"
+import { EdgeKind } from "../dependencies.ts"
 import { forbiddenAt, type IsolationLevel, impliedBy, isolationLevels } from "../level.ts"
 import { type Facts, factsOf, type ReadAnomaly } from "./facts.ts"
-import { type Question, solve } from "./orders.ts"
-import { keeps, type OrderAnomaly, prove } from "./proof.ts"
-import { plays } from "./replay.ts"
+import { type Query, solve } from "./orders.ts"
+import { precedenceOf, type OrderAnomaly, prove } from "./proof.ts"
+import { isValidWitness } from "./replay.ts"
 import type { RegisterTransactionHistory } from "./transaction.ts"
 
 export type RegisterAnomaly = ReadAnomaly | OrderAnomaly
@@ -25,7 +25,7 @@ export interface RegisterTransactionsResult {
   /** What rules the level out, the gravest first. */
   readonly violations: readonly RegisterAnomaly[]
   /** Every level, each after all that it implies; what was not asked for only as far as it follows. */
-  readonly ladder: readonly IsolationRung[]
+  readonly ladder: readonly IsolationVerdict[]
   /** Why the level is unknown, as one sentence. */
   readonly unknown?: string
 }
@@ -37,23 +37,23 @@ export interface RegisterTransactionsOptions {
   readonly ladder?: boolean
 }
 
-const all = Kind.process | Kind.realtime
+const all = EdgeKind.process | EdgeKind.realtime
 
 /** The levels that are decided by an order, the strictest first. */
-const questions: Partial<Readonly<Record<IsolationLevel, Question>>> = {
+const queries: Partial<Readonly<Record<IsolationLevel, Query>>> = {
   "strict-serializable": { by: "order", others: all },
-  "strong-session-serializable": { by: "order", others: Kind.process },
+  "strong-session-serializable": { by: "order", others: EdgeKind.process },
   serializable: { by: "order", others: 0 },
   "strong-snapshot-isolation": { by: "snapshots", others: all },
-  "strong-session-snapshot-isolation": { by: "snapshots", others: Kind.process },
+  "strong-session-snapshot-isolation": { by: "snapshots", others: EdgeKind.process },
   "snapshot-isolation": { by: "snapshots", others: 0 },
   "strong-read-committed": { by: "commits", others: all },
-  "strong-session-read-committed": { by: "commits", others: Kind.process },
+  "strong-session-read-committed": { by: "commits", others: EdgeKind.process },
   "read-committed": { by: "commits", others: 0 },
 }
 
 /** Whether an order that was found gives all answers. */
-const isPlayed = ({ history, committed }: Facts, order: readonly number[], question: Question): boolean => {
+const isValidOrder = ({ history, committed }: Facts, order: readonly number[], question: Query): boolean => {
   if (question.by === "commits") return true
   const isCommitted = new Set(committed)
   const events =
@@ -63,17 +63,17 @@ const isPlayed = ({ history, committed }: Facts, order: readonly number[], quest
           { place, isCommit: false },
           { place, isCommit: true },
         ])
-  return plays(
+  return isValidWitness(
     history,
     events.filter(({ place }) => isCommitted.has(place)),
-    keeps(question),
+    precedenceOf(question),
   )
 }
 
 class Levels {
   readonly #facts: Facts
   readonly #tried = new Set<IsolationLevel>()
-  readonly #verdicts = new Map<IsolationLevel, IsolationRung>()
+  readonly #verdicts = new Map<IsolationLevel, IsolationVerdict>()
   readonly #anomalies: { readonly level: IsolationLevel; readonly anomaly: OrderAnomaly }[] = []
 
   constructor(facts: Facts) {
@@ -90,13 +90,13 @@ class Levels {
     return this.#verdicts.get(level)?.verdict ?? "unknown"
   }
 
-  rungs(): readonly IsolationRung[] {
+  verdicts(): readonly IsolationVerdict[] {
     return isolationLevels.map((level) => this.#verdicts.get(level) ?? { level, verdict: "unknown" })
   }
 
   /** Judges a level, if it is one that is decided by an order and is not known yet. */
-  judge(level: IsolationLevel): void {
-    const question = questions[level]
+  check(level: IsolationLevel): void {
+    const question = queries[level]
     if (question === undefined || this.verdict(level) !== "unknown" || this.#tried.has(level)) return
     this.#tried.add(level)
     const answer = solve(this.#facts, question)
@@ -105,11 +105,11 @@ class Levels {
       this.#anomalies.push({ level, anomaly })
       this.#violate(level, anomaly.name)
       if (anomaly.name === "lost-update") this.#violate("cursor-stability", anomaly.name)
-    } else if (answer.verdict === "holds" && isPlayed(this.#facts, answer.order, question)) this.#hold(level)
+    } else if (answer.verdict === "holds" && isValidOrder(this.#facts, answer.order, question)) this.#hold(level)
   }
 
   /** What rules out a level, the gravest first. */
-  against(level: IsolationLevel): readonly RegisterAnomaly[] {
+  violationsOf(level: IsolationLevel): readonly RegisterAnomaly[] {
     const implied = impliedBy(level)
     const reads = this.#facts.anomalies.filter(({ name }) => forbiddenAt(level).has(name))
     const orders = this.#anomalies.filter((each) => implied.has(each.level))
@@ -144,20 +144,20 @@ export const checkRegisterTransactions = (
   const history = recorded.toSorted((a, b) => a.calledAt - b.calledAt)
   const facts = factsOf(history)
   const levels = new Levels(facts)
-  levels.judge(level)
+  levels.check(level)
   const isOpen = levels.verdict(level) !== "holds"
   if (ladder || isOpen) {
     // From both ends, for what is between follows.
-    for (const each of ["snapshot-isolation", "serializable"] as const) levels.judge(each)
-    for (const each of isolationLevels) levels.judge(each)
+    for (const each of ["snapshot-isolation", "serializable"] as const) levels.check(each)
+    for (const each of isolationLevels) levels.check(each)
   }
   const verdict = levels.verdict(level)
-  const isExercised = facts.sightings.size > 0 || facts.anomalies.length > 0
+  const isExercised = facts.readsFrom.size > 0 || facts.anomalies.length > 0
   return {
     level,
     verdict: verdict === "holds" && !isExercised ? "unknown" : verdict,
-    violations: levels.against(level),
-    ladder: isExercised ? levels.rungs() : isolationLevels.map((each) => ({ level: each, verdict: "unknown" })),
+    violations: levels.violationsOf(level),
+    ladder: isExercised ? levels.verdicts() : isolationLevels.map((each) => ({ level: each, verdict: "unknown" })),
     ...(verdict === "unknown" && { unknown: unknownBecause(facts.ambiguous) }),
     ...(verdict === "holds" && !isExercised && { unknown: "no transaction read anything" }),
   }

@@ -1,9 +1,9 @@
 /** A verdict on transactions over registers, for people: as one on lists is told (`../explain.ts`). */
 import type { Value } from "#consistency"
 import type { CycleStep } from "../cycles.ts"
-import { Kind } from "../dependencies.ts"
-import { boundary, count, cutLine, endings, tally, transactions, wrap } from "../explain.ts"
-import { describe, shown } from "../sentences.ts"
+import { EdgeKind } from "../dependencies.ts"
+import { formatBoundary, formatCount, cutLine, endings, formatAnomalyCounts, formatTransactionCount, wrap } from "../explain.ts"
+import { describe, formatName } from "../sentences.ts"
 import type { RegisterAnomaly, RegisterTransactionsResult } from "./check.ts"
 import type { ReadAnomaly } from "./facts.ts"
 import type { Order } from "./orders.ts"
@@ -11,22 +11,22 @@ import type { OrderAnomaly } from "./proof.ts"
 import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
 /** More steps are too many to follow. */
-const mostSteps = 10
+const maxSteps = 10
 
-const said = (value: Value | undefined): string => (value == null ? "nil" : shown(String(value)))
+const formatRegisterValue = (value: Value | undefined): string => (value == null ? "nil" : formatName(String(value)))
 
-const plain: Partial<Readonly<Record<RegisterAnomaly["name"], string>>> = {
+const descriptions: Partial<Readonly<Record<RegisterAnomaly["name"], string>>> = {
   "lost-update": "two read one version, and both wrote over it",
   "garbage-read": "a read of what nobody had written",
 }
 
 /** An argument in steps, the last of which is the contradiction. */
 const argumentOfRead = ({ name, key, saw, expected }: ReadAnomaly, isRefused: boolean): readonly string[] => {
-  const [what, where] = [said(saw), shown(key)]
+  const [what, where] = [formatRegisterValue(saw), formatName(key)]
   switch (name) {
     case "internal":
       return [
-        `By what T1 itself had read or written, ${where} was ${said(expected)}.`,
+        `By what T1 itself had read or written, ${where} was ${formatRegisterValue(expected)}.`,
         `But then it read ${where} = ${what}.`,
       ]
     case "future-read":
@@ -61,14 +61,14 @@ class Argument {
     const write = stepsOf(this.#anomaly.history[place] as RecordedRegisterTransaction).findLast(
       (step) => step._tag === "write" && step.key === key,
     )
-    return write?._tag === "write" ? said(write.value) : "?"
+    return write?._tag === "write" ? formatRegisterValue(write.value) : "?"
   }
 
   #read(place: number, key: string): string {
     const read = stepsOf(this.#anomaly.history[place] as RecordedRegisterTransaction).find(
       (step) => step._tag === "read" && step.key === key,
     )
-    return read?._tag === "read" ? said(read.saw) : "?"
+    return read?._tag === "read" ? formatRegisterValue(read.saw) : "?"
   }
 
   #say(sentence: string): void {
@@ -81,19 +81,19 @@ class Argument {
     const [one, other] = [`T${from + 1}`, `T${to + 1}`]
     const key = this.#anomaly.keys[label] ?? ""
     const before = `So ${one} < ${other}.`
-    if (kind === Kind.wr)
-      this.#say(`${other} read ${shown(key)} = ${this.#read(to, key)}, which ${one} wrote. ${before}`)
-    else if (kind === Kind.realtime) this.#say(`${one} had returned when ${other} was called. ${before}`)
-    else if (kind === Kind.process) this.#say(`${one} had returned when its client called ${other}. ${before}`)
+    if (kind === EdgeKind.wr)
+      this.#say(`${other} read ${formatName(key)} = ${this.#read(to, key)}, which ${one} wrote. ${before}`)
+    else if (kind === EdgeKind.realtime) this.#say(`${one} had returned when ${other} was called. ${before}`)
+    else if (kind === EdgeKind.process) this.#say(`${one} had returned when its client called ${other}. ${before}`)
     else {
-      const order = this.#orderOf(label, kind === Kind.ww ? from : undefined, to)
+      const order = this.#orderOf(label, kind === EdgeKind.ww ? from : undefined, to)
       if (order !== undefined) this.#tellOrder(order)
-      if (kind === Kind.ww) return
+      if (kind === EdgeKind.ww) return
       const read = this.#read(from, key)
       this.#say(
         read === "nil"
-          ? `${one} read that nobody had written ${shown(key)}, which ${other} did. ${before}`
-          : `${one} read ${shown(key)} = ${read}, and not yet ${other}'s ${this.#wrote(to, key)}. ${before}`,
+          ? `${one} read that nobody had written ${formatName(key)}, which ${other} did. ${before}`
+          : `${one} read ${formatName(key)} = ${read}, and not yet ${other}'s ${this.#wrote(to, key)}. ${before}`,
       )
     }
   }
@@ -115,22 +115,22 @@ class Argument {
     // That one read what the other wrote says it already.
     if (path.length === 1 && reader === undefined) return
     const [one, other] = [`T${first + 1}`, `T${second + 1}`]
-    const why = reader === undefined ? "" : `T${reader + 1} came after ${one} and read ${other}'s ${shown(key)}: `
-    this.#say(`${why}${one} wrote ${shown(key)} before ${other} did. So ${one} < ${other}.`)
+    const why = reader === undefined ? "" : `T${reader + 1} came after ${one} and read ${other}'s ${formatName(key)}: `
+    this.#say(`${why}${one} wrote ${formatName(key)} before ${other} did. So ${one} < ${other}.`)
   }
 }
 
-const doing = (operation: RecordedRegisterTransaction, keys: readonly string[]): string => {
+const formatSteps = (operation: RecordedRegisterTransaction, keys: readonly string[]): string => {
   const all = stepsOf(operation)
   const told = all.flatMap((step) => {
     if (!keys.includes(step.key)) return []
-    if (step._tag === "write") return [`write ${shown(step.key)} = ${said(step.value)}`]
-    return [step.saw === undefined ? `read ${shown(step.key)}` : `read ${shown(step.key)} = ${said(step.saw)}`]
+    if (step._tag === "write") return [`write ${formatName(step.key)} = ${formatRegisterValue(step.value)}`]
+    return [step.saw === undefined ? `read ${formatName(step.key)}` : `read ${formatName(step.key)} = ${formatRegisterValue(step.saw)}`]
   })
   return [...told, ...(told.length < all.length ? ["…"] : [])].join(", ")
 }
 
-const evidence = (history: RegisterTransactionHistory, anomaly: RegisterAnomaly): readonly string[] => {
+const formatEvidence = (history: RegisterTransactionHistory, anomaly: RegisterAnomaly): readonly string[] => {
   const named = new Map(history.map((operation) => [operation.id, operation]))
   const cast = anomaly.operations.flatMap((id) => named.get(id) ?? [])
   const isOrder = "cycle" in anomaly
@@ -138,13 +138,13 @@ const evidence = (history: RegisterTransactionHistory, anomaly: RegisterAnomaly)
   const steps = isOrder ? new Argument(anomaly).steps : argumentOfRead(anomaly, cast.length > 1)
   const first = isOrder ? `T${(anomaly.cycle[0]?.from ?? 0) + 1}` : ""
   const contradiction = isOrder ? `${first} would come before itself: a contradiction.` : "A contradiction."
-  const left = steps.length - mostSteps
+  const left = steps.length - maxSteps
   const few =
-    left > 0 ? [...steps.slice(0, mostSteps - 2), `And so on, ${left + 1} steps more.`, ...steps.slice(-1)] : steps
+    left > 0 ? [...steps.slice(0, maxSteps - 2), `And so on, ${left + 1} steps more.`, ...steps.slice(-1)] : steps
   return [
     ...cast.map((operation, nth) => {
-      const who = `${shown(operation.id)} of ${shown(operation.process)}${endings[operation.outcome._tag]}`
-      return cutLine(`   T${nth + 1} = ${who}: ${doing(operation, keys)}`)
+      const who = `${formatName(operation.id)} of ${formatName(operation.process)}${endings[operation.outcome._tag]}`
+      return cutLine(`   T${nth + 1} = ${who}: ${formatSteps(operation, keys)}`)
     }),
     "",
     ...few.flatMap((step, nth) => wrap(`   ${nth === 0 ? "why" : "   "} ${String(nth + 1).padStart(2)}  `, step)),
@@ -158,7 +158,7 @@ export const explainRegisterTransactions = (
   { level, verdict, violations, ladder, unknown }: RegisterTransactionsResult,
 ): readonly string[] => {
   const title = level.toUpperCase()
-  const all = transactions(history.length)
+  const all = formatTransactionCount(history.length)
   const [gravest, ...rest] = violations
   const isTold = (each: RegisterAnomaly): boolean => each.operations.join() === gravest?.operations.join()
   if (gravest === undefined || verdict !== "violated") {
@@ -171,18 +171,18 @@ export const explainRegisterTransactions = (
         holds ? "An order was found and played in which each reads what it did read." : `Unknown: ${unknown}.`,
       ),
       "",
-      ...boundary(ladder.filter((rung) => rung.verdict !== "unknown")),
+      ...formatBoundary(ladder.filter((rung) => rung.verdict !== "unknown")),
     ]
   }
   const few = gravest.operations.length
   return [
-    ...wrap(` NOT ${title}   `, `${gravest.name}: ${plain[gravest.name] ?? describe(gravest.name)}`),
-    ...wrap("   ", `${count(few)} of ${all} ${few === 1 ? "is" : "are"} enough`),
+    ...wrap(` NOT ${title}   `, `${gravest.name}: ${descriptions[gravest.name] ?? describe(gravest.name)}`),
+    ...wrap("   ", `${formatCount(few)} of ${all} ${few === 1 ? "is" : "are"} enough`),
     "",
-    ...evidence(history, gravest),
+    ...formatEvidence(history, gravest),
     "",
-    ...boundary(ladder.filter((rung) => rung.verdict !== "unknown")),
-    ...tally(
+    ...formatBoundary(ladder.filter((rung) => rung.verdict !== "unknown")),
+    ...formatAnomalyCounts(
       "found too",
       rest.filter((each) => !isTold(each)),
     ),

@@ -37,11 +37,11 @@ export interface Facts {
   /** The first value found that was written to a key more than once. */
   readonly ambiguous: { readonly key: string; readonly value: Value } | undefined
   /** By reader and key: who wrote the version that was read, or `nobody`. */
-  readonly sightings: ReadonlyMap<number, ReadonlyMap<string, number>>
+  readonly readsFrom: ReadonlyMap<number, ReadonlyMap<string, number>>
 }
 
 /** Who wrote what a key held at first. */
-export const nobody = -1
+export const initialWriter = -1
 
 interface Write {
   readonly by: number
@@ -78,7 +78,7 @@ export const factsOf = (history: RegisterTransactionHistory): Facts => {
   const anomalies: ReadAnomaly[] = []
   const idOf = (place: number): string => history[place]?.id ?? ""
   const isCommitted = new Uint8Array(history.length)
-  const sightings = new Map<number, Map<string, number>>()
+  const readsFrom = new Map<number, Map<string, number>>()
   for (const [by, { outcome, returnedAt }] of history.entries()) {
     if (outcome._tag !== "ok") continue
     isCommitted[by] = 1
@@ -100,7 +100,7 @@ export const factsOf = (history: RegisterTransactionHistory): Facts => {
       known.set(key, saw)
       const write = writes.get(key)?.get(saw)
       if (saw === null && write === undefined) {
-        seen.set(key, nobody)
+        seen.set(key, initialWriter)
         continue
       }
       if (write?.isShared === true) continue
@@ -119,7 +119,7 @@ export const factsOf = (history: RegisterTransactionHistory): Facts => {
         else anomalies.push({ name: "G1b", operations: [idOf(by), idOf(write.by)], key, saw })
       }
     }
-    if (seen.size > 0) sightings.set(by, seen)
+    if (seen.size > 0) readsFrom.set(by, seen)
   }
 
   const registers = new Map<string, Register>()
@@ -134,13 +134,13 @@ export const factsOf = (history: RegisterTransactionHistory): Facts => {
       if (step._tag === "write") registerOf(step.key).versions.set(by, { by, readers: [], value: step.value })
     }
   }
-  for (const [by, seen] of sightings) {
+  for (const [by, seen] of readsFrom) {
     for (const [key, writer] of seen) {
       const register = registerOf(key)
-      const readers = writer === nobody ? register.firstReaders : register.versions.get(writer)?.readers
+      const readers = writer === initialWriter ? register.firstReaders : register.versions.get(writer)?.readers
       readers?.push(by)
     }
   }
   const committed = [...history.keys()].filter((by) => isCommitted[by] === 1)
-  return { history, committed, registers: [...registers.values()], anomalies, ambiguous, sightings }
+  return { history, committed, registers: [...registers.values()], anomalies, ambiguous, readsFrom }
 }

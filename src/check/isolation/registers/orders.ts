@@ -7,9 +7,9 @@
  * are, there is none; if one is, the other is known, and all begins anew. What is left open after that is guessed.
  */
 import { type CycleStep, eventsOf } from "../cycles.ts"
-import { type DependencyGraph, Kind, linkLater, linkTime, sessionsOf } from "../dependencies.ts"
+import { type DependencyGraph, EdgeKind, linkLater, linkTime, sessionsOf } from "../dependencies.ts"
 import { Edges, type Graph, strongComponents } from "../graph.ts"
-import { type Edge, type Effort, Search } from "../shortest.ts"
+import { type Edge, type SearchBudget, PathSearch } from "../shortest.ts"
 import type { Facts, Register } from "./facts.ts"
 import { schedule } from "./schedule.ts"
 
@@ -25,7 +25,7 @@ export interface Order {
 
 type Pair = Pick<Order, "register" | "first" | "second">
 
-export interface Question {
+export interface Query {
   /**
    * What isolates the transactions: that one comes after the other, that each sees a snapshot, or only that nobody reads what
    * is not committed.
@@ -35,49 +35,49 @@ export interface Question {
   readonly others: number
 }
 
-export type Answer =
+export type Solution =
   /** With the transactions in order; for snapshots their begins (2n) and commits (2n + 1); for commits with none. */
   | { readonly verdict: "holds"; readonly order: readonly number[] }
   /** With a cycle, and the orders of versions that were known when it was found. */
   | { readonly verdict: "violated"; readonly cycle: readonly CycleStep[]; readonly known: readonly Order[] }
   | { readonly verdict: "unknown" }
 
-const every = Kind.ww | Kind.wr | Kind.rw | Kind.process | Kind.realtime | Kind.relay
+const allKinds = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw | EdgeKind.process | EdgeKind.realtime | EdgeKind.relay
 
 /** How often versions are ordered anew, and how many edges are looked at for that in all. */
-const rounds = 200
-const patience = 60_000_000
+const maxRounds = 200
+const maxEdgeVisits = 60_000_000
 
 const knownEdges = ({ history, committed, registers }: Facts, others: number): Edges => {
   const edges = new Edges(history.length)
   for (const [label, { firstReaders, versions }] of registers.entries()) {
     for (const { by, readers } of versions.values())
-      for (const reader of readers) edges.edge(by, reader, Kind.wr, label)
+      for (const reader of readers) edges.edge(by, reader, EdgeKind.wr, label)
     if (firstReaders.length > 0 && versions.size > 0) {
       linkLater(edges, label, undefined, [...versions.keys()], firstReaders)
     }
   }
-  if ((others & Kind.process) !== 0) {
-    for (const session of sessionsOf(history, committed)) linkTime(edges, history, session, Kind.process)
+  if ((others & EdgeKind.process) !== 0) {
+    for (const session of sessionsOf(history, committed)) linkTime(edges, history, session, EdgeKind.process)
   }
-  if ((others & Kind.realtime) !== 0) linkTime(edges, history, committed, Kind.realtime)
+  if ((others & EdgeKind.realtime) !== 0) linkTime(edges, history, committed, EdgeKind.realtime)
   return edges
 }
 
 const addOrder = (edges: Edges, registers: readonly Register[], { register, first, second }: Pair): void => {
-  edges.edge(first, second, Kind.ww, register)
+  edges.edge(first, second, EdgeKind.ww, register)
   for (const reader of registers[register]?.versions.get(first)?.readers ?? []) {
-    if (reader !== second) edges.edge(reader, second, Kind.rw, register)
+    if (reader !== second) edges.edge(reader, second, EdgeKind.rw, register)
   }
 }
 
-export const solve = (facts: Facts, { by: isolated, others }: Question): Answer => {
+export const solve = (facts: Facts, { by: isolated, others }: Query): Solution => {
   const isSnapshot = isolated === "snapshots"
   // Where reads may be of old versions, the order of writes can follow whatever else is known.
-  const mask = isolated === "commits" ? every & ~Kind.rw : every
+  const mask = isolated === "commits" ? allKinds & ~EdgeKind.rw : allKinds
   const { history, registers } = facts
   const known = new Map<string, Order>()
-  const effort: Effort = { left: patience }
+  const effort: SearchBudget = { left: maxEdgeVisits }
   let isGuessed = false
 
   const nodes = isSnapshot ? 2 * history.length : history.length
@@ -93,7 +93,7 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
   }
   /** What some edges say of transactions; the last leads to one too. */
   const stepsOf = ({ kinds, labels }: Graph, path: readonly Edge[], last: number): readonly CycleStep[] => {
-    const direct = path.filter(({ edge }) => kinds[edge] !== Kind.relay)
+    const direct = path.filter(({ edge }) => kinds[edge] !== EdgeKind.relay)
     return direct.map(({ from, edge }, nth) => ({
       from: by(from),
       to: by(direct[nth + 1]?.from ?? last),
@@ -102,10 +102,10 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
     }))
   }
 
-  for (let round = 0; round < rounds && effort.left > 0; round++) {
+  for (let round = 0; round < maxRounds && effort.left > 0; round++) {
     const graph = graphOf(known.values())
     const { members, of } = strongComponents(graph, mask)
-    const search = new Search(graph, effort)
+    const search = new PathSearch(graph, effort)
     if (members.length > 0) {
       if (isGuessed) return { verdict: "unknown" }
       const smallest = members.reduce((one, other) => (other.length < one.length ? other : one))
@@ -114,7 +114,7 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
       const candidates = smallest
         .filter((node) => node < nodes)
         .flatMap((node) => edgesOf(graph, node).filter(({ edge }) => enter(graph.targets[edge] as number)))
-        .filter(({ edge }) => graph.kinds[edge] !== Kind.relay)
+        .filter(({ edge }) => graph.kinds[edge] !== EdgeKind.relay)
       const cycle = search.cycle(candidates, () => ({ mask, enter })) ?? []
       const steps = stepsOf(graph, cycle, cycle[0]?.from ?? 0)
       return { verdict: "violated", cycle: steps, known: [...known.values()] }
@@ -127,7 +127,7 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
       const writers = inPlace(versions.keys())
       return writers.slice(1).map((second, nth) => ({ register, first: writers[nth] as number, second }))
     })
-    const ordered = strongComponents(graphOf([...known.values(), ...chains]), every)
+    const ordered = strongComponents(graphOf([...known.values(), ...chains]), allKinds)
     if (ordered.members.length === 0) {
       return { verdict: "holds", order: [...ordered.order].filter((node) => node < nodes) }
     }
@@ -135,7 +135,7 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
     const lead = (from: number, to: number): readonly CycleStep[] | undefined => {
       if ((place[from] as number) > (place[to] as number)) return undefined
       const enter = (node: number): boolean => (place[node] as number) <= (place[to] as number)
-      const path = search.path(from, to, Number.POSITIVE_INFINITY, { mask: every, enter })
+      const path = search.path(from, to, Number.POSITIVE_INFINITY, { mask: allKinds, enter })
       return path && stepsOf(graph, path, to)
     }
     /** The other order, where one writer of a key cannot be before another. */
@@ -154,12 +154,12 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
     let open: Pair | undefined
     const componentOf = (transaction: number): number =>
       Math.max(ordered.of[commit(transaction)] as number, ordered.of[begin(transaction)] as number)
-    for (const writers of rivalsOf(registers, componentOf)) {
+    for (const writers of conflictingWriters(registers, componentOf)) {
       const { register, some } = writers
       const sorted = inPlace(some)
       const follows = (one: number, other: number): boolean =>
         implied.has(`${register} ${one} ${other}`) ||
-        known.get(nameOf({ register, first: one, second: other }))?.first === one
+        known.get(pairKey({ register, first: one, second: other }))?.first === one
       const implied = new Set<string>()
       for (let apart = 1, isOpen = true; isOpen && apart < sorted.length && effort.left > 0; apart++) {
         isOpen = false
@@ -172,10 +172,10 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
             continue
           }
           isOpen = true
-          if (known.has(nameOf(pair))) continue
+          if (known.has(pairKey(pair))) continue
           const found = against(pair) ?? against({ ...pair, first: pair.second, second: pair.first })
           if (found === undefined) open ??= pair
-          else known.set(nameOf(pair), found)
+          else known.set(pairKey(pair), found)
         }
       }
     }
@@ -183,17 +183,17 @@ export const solve = (facts: Facts, { by: isolated, others }: Question): Answer 
     if (open === undefined) return { verdict: "unknown" }
     // What was chosen did not do.
     isGuessed = true
-    known.set(nameOf(open), { ...open, first: open.second, second: open.first, path: [] })
+    known.set(pairKey(open), { ...open, first: open.second, second: open.first, path: [] })
   }
   return { verdict: "unknown" }
 }
 
 /** The same for both orders. */
-const nameOf = ({ register, first, second }: Pair): string =>
+const pairKey = ({ register, first, second }: Pair): string =>
   `${register} ${Math.min(first, second)} ${Math.max(first, second)}`
 
 /** Writers of one key that are in one component, or of which somebody in it read what they wrote. */
-function* rivalsOf(
+function* conflictingWriters(
   registers: readonly Register[],
   componentOf: (transaction: number) => number,
 ): Generator<{ readonly register: number; readonly some: ReadonlySet<number> }> {

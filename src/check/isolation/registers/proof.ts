@@ -1,11 +1,11 @@
 /** Of transactions that no order explains, as few as can be; and what to call it. */
 import type { CycleName } from "../anomaly.ts"
 import type { CycleStep } from "../cycles.ts"
-import { Kind } from "../dependencies.ts"
-import { nameOf } from "../evidence.ts"
+import { EdgeKind } from "../dependencies.ts"
+import { cycleNameOf } from "../evidence.ts"
 import type { Precedence } from "../replay.ts"
-import { type Facts, factsOf, nobody } from "./facts.ts"
-import { type Answer, type Order, type Question, solve } from "./orders.ts"
+import { type Facts, factsOf, initialWriter } from "./facts.ts"
+import { type Solution, type Order, type Query, solve } from "./orders.ts"
 import { isImpossible } from "./replay.ts"
 import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
@@ -21,19 +21,19 @@ export interface OrderAnomaly {
   readonly known: readonly Order[]
 }
 
-type Violated = Extract<Answer, { verdict: "violated" }>
+type Violated = Extract<Solution, { verdict: "violated" }>
 
-export const keeps = ({ others }: Question): Precedence => ({
-  sessions: (others & Kind.process) !== 0,
-  realtime: (others & Kind.realtime) !== 0,
+export const precedenceOf = ({ others }: Query): Precedence => ({
+  sessions: (others & EdgeKind.process) !== 0,
+  realtime: (others & EdgeKind.realtime) !== 0,
 })
 
 /**
  * Some transactions of a history without the rest. Reads of what one of the rest wrote are left out too, so that whatever
  * order explains the whole explains these.
  */
-const among = (
-  { history, sightings }: Facts,
+const subHistory = (
+  { history, readsFrom }: Facts,
   some: ReadonlySet<number>,
   keys?: ReadonlySet<string>,
 ): RegisterTransactionHistory =>
@@ -41,14 +41,14 @@ const among = (
     .sort((a, b) => a - b)
     .map((place): RecordedRegisterTransaction => {
       const operation = history[place] as RecordedRegisterTransaction
-      const left = new Map(sightings.get(place))
+      const left = new Map(readsFrom.get(place))
       const steps = stepsOf(operation).filter((step) => {
         if (keys?.has(step.key) === false) return false
         if (step._tag === "write") return true
         const writer = left.get(step.key)
         // Only what it read first is somebody else's.
         left.delete(step.key)
-        return writer !== undefined && (writer === nobody || some.has(writer))
+        return writer !== undefined && (writer === initialWriter || some.has(writer))
       })
       const { outcome } = operation
       return outcome._tag === "ok"
@@ -62,7 +62,7 @@ const involved = ({ registers }: Facts, { cycle, known }: Violated): ReadonlySet
   const addSteps = (steps: readonly CycleStep[]): void => {
     for (const { from, to, kind, label } of steps) {
       all.add(from).add(to)
-      if (kind !== Kind.ww && kind !== Kind.rw) continue
+      if (kind !== EdgeKind.ww && kind !== EdgeKind.rw) continue
       for (const order of known) if (order.register === label && order.second === to) addOrder(order)
     }
   }
@@ -90,9 +90,9 @@ const hasLostUpdate = ({ registers }: Facts): boolean =>
   )
 
 /** The fewest transactions that are found to be impossible by themselves. Throws where they are not, which is our defect. */
-export const prove = (facts: Facts, violated: Violated, question: Question): OrderAnomaly => {
+export const prove = (facts: Facts, violated: Violated, question: Query): OrderAnomaly => {
   const isViolated = (some: ReadonlySet<number>, keys?: ReadonlySet<string>): boolean =>
-    solve(factsOf(among(facts, some, keys)), question).verdict === "violated"
+    solve(factsOf(subHistory(facts, some, keys)), question).verdict === "violated"
   let left = involved(facts, violated)
   if (!isViolated(left)) left = new Set(facts.committed)
   for (let size = left.size >> 1; size > 0; size = size === 1 ? 0 : size >> 1) {
@@ -108,20 +108,20 @@ export const prove = (facts: Facts, violated: Violated, question: Question): Ord
       }
     }
   }
-  let keys = new Set(among(facts, left).flatMap((operation) => stepsOf(operation).map(({ key }) => key)))
+  let keys = new Set(subHistory(facts, left).flatMap((operation) => stepsOf(operation).map(({ key }) => key)))
   for (const key of keys) {
     const rest = new Set([...keys].filter((other) => other !== key))
     if (isViolated(left, rest)) keys = rest
   }
-  const few = among(facts, left, keys)
+  const few = subHistory(facts, left, keys)
   const fewFacts = factsOf(few)
   const answer = solve(fewFacts, question)
-  if (answer.verdict !== "violated" || isImpossible(few, keeps(question), question.by === "snapshots") === false) {
+  if (answer.verdict !== "violated" || isImpossible(few, precedenceOf(question), question.by === "snapshots") === false) {
     throw new Error("the evidence against some transactions can be explained")
   }
   const { cycle, known } = answer
   const paths = [cycle, ...known.map(({ path }) => path)].flat()
-  const name = nameOf([...cycle, ...paths.filter(({ kind }) => kind === Kind.process || kind === Kind.realtime)])
+  const name = cycleNameOf([...cycle, ...paths.filter(({ kind }) => kind === EdgeKind.process || kind === EdgeKind.realtime)])
   // Where only reads tell which version came first, one of them saw half of somebody.
   const ofReads = question.by === "commits" ? name : (name.replace(/^G(?:0|1c)/, "G-single") as CycleName)
   return {

@@ -39,7 +39,7 @@ const precedes = (history: RegisterTransactionHistory, one: number, other: numbe
 }
 
 /** Whether events in this order give all answers, keep what must be kept, and never let two overwrite each other. */
-export const plays = (history: RegisterTransactionHistory, events: readonly Event[], keeps: Precedence): boolean => {
+export const isValidWitness = (history: RegisterTransactionHistory, events: readonly Event[], keeps: Precedence): boolean => {
   const held = new Map<string, { readonly value: Value; readonly at: number }[]>()
   const begunAt = new Map<number, number>()
   const done = new Set<number>()
@@ -77,7 +77,7 @@ export const plays = (history: RegisterTransactionHistory, events: readonly Even
 }
 
 /** More transactions have too many orders. */
-const most = 10
+const maxTransactions = 10
 
 /**
  * Whether no order of some transactions that all committed gives their answers, by trying every one: undefined where there are too many.
@@ -87,7 +87,7 @@ export const isImpossible = (
   keeps: Precedence,
   isSnapshot: boolean,
 ): boolean | undefined => {
-  if (history.length > most) return undefined
+  if (history.length > maxTransactions) return undefined
   const all = [...history.keys()]
   const tried = new Set<string>()
   /** Goes on with who has committed, who is under way and which keys have been overwritten since, and what the keys hold. */

@@ -2,26 +2,26 @@
  * An order of transactions that agrees with what is known, and, as far as it can be seen, with what they read: next is whoever
  * returned first of those that read what is there and overwrite nothing that others have yet to read.
  */
-import { Kind } from "../dependencies.ts"
+import { EdgeKind } from "../dependencies.ts"
 import type { Graph } from "../graph.ts"
-import { type Facts, nobody } from "./facts.ts"
+import { type Facts, initialWriter } from "./facts.ts"
 
 /** How many are looked at for one that fits. */
-const few = 64
+const maxCandidates = 64
 
 /** The place of each node. Nodes are transactions, or begins (2n) and commits (2n + 1), and then relays. */
 export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32Array => {
-  const { history, registers, sightings } = facts
+  const { history, registers, readsFrom } = facts
   const { nodes, starts, targets, kinds } = graph
   const transactions = isSnapshot ? 2 * history.length : history.length
   const numbers = new Map(registers.map(({ name }, register) => [name, register]))
   const writes: number[][] = history.map(() => [])
   /** Of each key: who wrote what it holds, how many have yet to read each version, and how many writers are under way. */
-  const holds = new Int32Array(registers.length).fill(nobody)
+  const holds = new Int32Array(registers.length).fill(initialWriter)
   const unread = registers.map(({ firstReaders, versions }, register) => {
     for (const by of versions.keys()) writes[by]?.push(register)
     return new Map([
-      [nobody, firstReaders.length],
+      [initialWriter, firstReaders.length],
       ...Array.from(versions.values(), ({ by, readers }) => [by, readers.length] as const),
     ])
   })
@@ -29,7 +29,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
 
   const waits = new Int32Array(nodes)
   for (let edge = 0; edge < targets.length; edge++) {
-    if (kinds[edge] !== Kind.update) waits[targets[edge] as number] = (waits[targets[edge] as number] as number) + 1
+    if (kinds[edge] !== EdgeKind.update) waits[targets[edge] as number] = (waits[targets[edge] as number] as number) + 1
   }
   /** The first to return at the end. */
   const ready: number[] = []
@@ -57,7 +57,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
   const fits = (node: number): boolean => {
     const place = by(node)
     if (isBegin(node)) {
-      for (const [key, writer] of sightings.get(place) ?? [])
+      for (const [key, writer] of readsFrom.get(place) ?? [])
         if (holds[numbers.get(key) as number] !== writer) return false
       if (isSnapshot && writes[place]?.some((register) => (underWay[register] as number) > 0)) return false
     }
@@ -65,7 +65,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
       !isCommit(node) ||
       (writes[place] as readonly number[]).every((register) => {
         const left = unread[register]?.get(holds[register] as number) ?? 0
-        const isReader = !isSnapshot && sightings.get(place)?.has(registers[register]?.name ?? "") === true
+        const isReader = !isSnapshot && readsFrom.get(place)?.has(registers[register]?.name ?? "") === true
         return left === (isReader ? 1 : 0)
       })
     )
@@ -73,7 +73,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
   const take = (node: number): void => {
     const place = by(node)
     if (isBegin(node)) {
-      for (const [key, writer] of sightings.get(place) ?? []) {
+      for (const [key, writer] of readsFrom.get(place) ?? []) {
         const versions = unread[numbers.get(key) as number]
         versions?.set(writer, (versions.get(writer) ?? 0) - 1)
       }
@@ -90,7 +90,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
     let node = relays.pop()
     if (node === undefined) {
       let at = ready.length - 1
-      for (let tried = 0; tried < few && at - tried >= 0; tried++) {
+      for (let tried = 0; tried < maxCandidates && at - tried >= 0; tried++) {
         if (!fits(ready[at - tried] as number)) continue
         at -= tried
         break
@@ -100,7 +100,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
     }
     places[node] = next
     for (let edge = starts[node] as number; edge < (starts[node + 1] as number); edge++) {
-      if (kinds[edge] === Kind.update) continue
+      if (kinds[edge] === EdgeKind.update) continue
       const target = targets[edge] as number
       waits[target] = (waits[target] as number) - 1
       if (waits[target] === 0) add(target)

@@ -1,9 +1,9 @@
 /** A register with compare-and-set. A cas that failed says what the register did not hold. */
 import type { Outcome, Recorded } from "../../history.ts"
-import { illegal, type Model, type Narrow, type Value } from "../model.ts"
+import { illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
 import { none, Versions } from "../versions.ts"
-import { Directory } from "./directory.ts"
-import { sayAnswer, sayValue } from "./words.ts"
+import { ValueIndex } from "./directory.ts"
+import { formatOutcome, formatValue } from "./words.ts"
 
 export type CasRegisterInput =
   /** Answered with the value. */
@@ -28,7 +28,7 @@ export const casRegister = (initial: Value = null): Model<Value, CasRegisterInpu
         return output ? input.value : state
     }
   },
-  unseen: (state, input) => {
+  stepUnknown: (state, input) => {
     switch (input._tag) {
       case "read":
         return state
@@ -39,34 +39,34 @@ export const casRegister = (initial: Value = null): Model<Value, CasRegisterInpu
     }
   },
   say: (input, outcome) => {
-    const answer = outcome._tag === "ok" ? sayValue(outcome.value) : undefined
+    const answer = outcome._tag === "ok" ? formatValue(outcome.value) : undefined
     switch (input._tag) {
       case "read":
-        return sayAnswer("read", outcome, answer)
+        return formatOutcome("read", outcome, answer)
       case "write":
-        return sayAnswer(`write ${sayValue(input.value)}`, outcome)
+        return formatOutcome(`write ${formatValue(input.value)}`, outcome)
       case "cas":
-        return sayAnswer(`cas ${sayValue(input.expected)} ${sayValue(input.value)}`, outcome, answer)
+        return formatOutcome(`cas ${formatValue(input.expected)} ${formatValue(input.value)}`, outcome, answer)
     }
   },
-  sayState: sayValue,
+  formatState: formatValue,
   keyOf: ({ key = "" }) => key,
   observes: (input, outcome) =>
     input._tag === "read" || (input._tag === "cas" && (input.expected === input.value || failed(outcome))),
   resets: (input, outcome) =>
     input._tag === "write" || (input._tag === "cas" && outcome._tag === "ok" && outcome.value === true),
-  owes: (input, outcome) => {
+  dependsOn: (input, outcome) => {
     if (input._tag === "write") return undefined
-    if (input._tag === "cas" && failed(outcome)) return (mutation) => makes(mutation) !== input.expected
+    if (input._tag === "cas" && failed(outcome)) return (mutation) => writtenValue(mutation) !== input.expected
     const seen = input._tag === "cas" ? input.expected : outcome._tag === "ok" ? outcome.value : undefined
-    return (mutation) => makes(mutation) === seen
+    return (mutation) => writtenValue(mutation) === seen
   },
   narrow: (operations) => narrow(initial, operations),
   versions: (operations) => versions(initial, operations),
 })
 
 /** The value that the register holds after a mutation. */
-const makes = (mutation: CasRegisterInput): Value | undefined => (mutation._tag === "read" ? undefined : mutation.value)
+const writtenValue = (mutation: CasRegisterInput): Value | undefined => (mutation._tag === "read" ? undefined : mutation.value)
 
 const failed = (outcome: Outcome): boolean => outcome._tag === "ok" && outcome.value === false
 
@@ -76,7 +76,7 @@ const kinds = { read: 0, write: 1, set: 2, failed: 3, unseen: 4 }
 const narrow = (
   initial: Value,
   operations: readonly Recorded<CasRegisterInput>[],
-): Narrow<CasRegisterInput, unknown, number> => {
+): NarrowedModel<CasRegisterInput, unknown, number> => {
   const numbers = new Map<unknown, number>()
   const numberOf = (value: unknown): number => numbers.get(value) ?? 0
   /** Of each number: an operation that needs the register to hold its value. */
@@ -106,7 +106,7 @@ const narrow = (
           return output ? numberOf(input.value) : state
       }
     },
-    unseen: (state, input) => {
+    stepUnknown: (state, input) => {
       switch (input._tag) {
         case "read":
           return state
@@ -136,7 +136,7 @@ const narrow = (
 
 /** Each value is a version. A cas that failed saw none in particular. */
 const versions = (initial: Value, operations: readonly Recorded<CasRegisterInput>[]): Versions | undefined => {
-  const versionOf = new Directory(operations.length)
+  const versionOf = new ValueIndex(operations.length)
   versionOf.add(initial, 0)
   let count = 1
   for (let i = 0; i < operations.length; i++) {

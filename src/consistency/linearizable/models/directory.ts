@@ -7,9 +7,9 @@ import { none } from "../versions.ts"
 /** A page has the numbers of 2^10 whole numbers that follow each other; from 2^24 on there are no pages. */
 const pageBits = 10
 const pageMask = (1 << pageBits) - 1
-const largest = 1 << 24
+const maxPagedValue = 1 << 24
 
-export class Directory {
+export class ValueIndex {
   /** One more than the number of each value, or 0. */
   readonly #pages: (Int32Array | undefined)[] = []
   /** How many more pages there may be. */
@@ -43,7 +43,7 @@ export class Directory {
   }
 
   #page(value: unknown, isNeeded: boolean): Int32Array | undefined {
-    if (typeof value !== "number" || (value | 0) !== value || value < 0 || value >= largest) return undefined
+    if (typeof value !== "number" || (value | 0) !== value || value < 0 || value >= maxPagedValue) return undefined
     const nth = value >>> pageBits
     let page = this.#pages[nth]
     if (page === undefined && isNeeded && this.#pagesLeft > 0) {

@@ -1,9 +1,9 @@
 /** A map from keys to texts, each "" at first. */
 import type { Recorded } from "../../history.ts"
-import { illegal, type Model, type Narrow } from "../model.ts"
+import { illegal, type Model, type NarrowedModel } from "../model.ts"
 import { Versions } from "../versions.ts"
-import { lost, Prefixes } from "./prefixes.ts"
-import { sayAnswer, sayValue } from "./words.ts"
+import { noPrefix, PrefixTrie } from "./prefixes.ts"
+import { formatOutcome, formatValue } from "./words.ts"
 
 export type KeyValueInput =
   /** Answered with the text. */
@@ -16,16 +16,16 @@ export const keyValue = (): Model<string, KeyValueInput, unknown> => ({
   name: "key-value",
   initial: "",
   step: (state, input, output) => (input._tag === "get" && output !== state ? illegal : after(state, input)),
-  unseen: after,
+  stepUnknown: after,
   say: (input, outcome) =>
     input._tag === "get"
-      ? sayAnswer("get", outcome, outcome._tag === "ok" ? sayValue(outcome.value) : undefined)
-      : sayAnswer(`${input._tag} ${sayValue(input.value)}`, outcome),
-  sayState: sayValue,
+      ? formatOutcome("get", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined)
+      : formatOutcome(`${input._tag} ${formatValue(input.value)}`, outcome),
+  formatState: formatValue,
   keyOf: ({ key }) => key,
   observes: ({ _tag }) => _tag === "get",
   resets: ({ _tag }) => _tag === "put",
-  owes: (input, outcome) => {
+  dependsOn: (input, outcome) => {
     if (input._tag !== "get" || outcome._tag !== "ok") return undefined
     const text = outcome.value as string
     return (mutation) =>
@@ -48,29 +48,29 @@ const after = (state: string, input: KeyValueInput): string => {
   }
 }
 
-const narrow = (operations: readonly Recorded<KeyValueInput>[]): Narrow<KeyValueInput, unknown, number> => {
-  const prefixes = new Prefixes(
+const narrow = (operations: readonly Recorded<KeyValueInput>[]): NarrowedModel<KeyValueInput, unknown, number> => {
+  const prefixes = new PrefixTrie(
     operations.flatMap(({ input, outcome }) =>
       input._tag === "get" && outcome._tag === "ok" ? [outcome.value as string] : [],
     ),
   )
-  const unseen = (state: number, input: KeyValueInput): number => {
+  const stepUnknown = (state: number, input: KeyValueInput): number => {
     switch (input._tag) {
       case "get":
         return state
       case "put":
         return prefixes.of(input.value)
       case "append":
-        return prefixes.grown(state, input.value)
+        return prefixes.append(state, input.value)
     }
   }
   return {
     initial: prefixes.of(""),
-    dead: lost,
+    dead: noPrefix,
     step: (state, input, output) =>
-      input._tag === "get" && !prefixes.is(state, output as string) ? illegal : unseen(state, input),
-    unseen,
-    leads: (state, _, output) => prefixes.leads(state, output as string),
+      input._tag === "get" && !prefixes.is(state, output as string) ? illegal : stepUnknown(state, input),
+    stepUnknown,
+    canReach: (state, _, output) => prefixes.isPrefixOf(state, output as string),
     classOf: (input, outcome) => {
       switch (input._tag) {
         case "get":
@@ -106,7 +106,7 @@ const versions = (operations: readonly Recorded<KeyValueInput>[]): Versions | un
     return undefined
   }
   const isPut = (version: number): boolean =>
-    (operations[found.maker[version] as number] as Recorded<KeyValueInput>).input._tag === "put"
+    (operations[found.writer[version] as number] as Recorded<KeyValueInput>).input._tag === "put"
 
   /** Texts that were taken apart, with their last versions. */
   const known = new Map<string, number>([["", 0]])
@@ -126,7 +126,7 @@ const versions = (operations: readonly Recorded<KeyValueInput>[]): Versions | un
       if (!isPut(version)) found.clash = found.link(before, version, i)
       else if (from > 0) found.clash = [i]
       before = version
-      from += (operations[found.maker[version] as number] as Recorded<{ readonly value: string }>).input.value.length
+      from += (operations[found.writer[version] as number] as Recorded<{ readonly value: string }>).input.value.length
     }
     known.set(text, before)
     latest = text

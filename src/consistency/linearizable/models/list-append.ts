@@ -1,9 +1,9 @@
 /** Lists, each empty at first, that only grow at their end. */
 import type { Recorded } from "../../history.ts"
-import { illegal, type Model, type Narrow, type Value } from "../model.ts"
+import { illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
 import { Versions } from "../versions.ts"
-import { lost, Prefixes } from "./prefixes.ts"
-import { sayAnswer, sayValue } from "./words.ts"
+import { noPrefix, PrefixTrie } from "./prefixes.ts"
+import { formatOutcome, formatValue } from "./words.ts"
 
 export type ListAppendInput =
   /** Answered with the list. */
@@ -17,15 +17,15 @@ export const listAppend = (): Model<readonly Value[], ListAppendInput, unknown> 
   initial: [],
   step: (state, input, output) =>
     input._tag === "read" && !isSame(state, output as readonly Value[]) ? illegal : after(state, input),
-  unseen: after,
+  stepUnknown: after,
   say: (input, outcome) =>
     input._tag === "read"
-      ? sayAnswer("read", outcome, outcome._tag === "ok" ? sayValue(outcome.value) : undefined)
-      : sayAnswer(`append ${sayValue(input.value)}`, outcome),
-  sayState: sayValue,
+      ? formatOutcome("read", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined)
+      : formatOutcome(`append ${formatValue(input.value)}`, outcome),
+  formatState: formatValue,
   keyOf: ({ key = "" }) => key,
   observes: ({ _tag }) => _tag === "read",
-  owes: (input, outcome) => {
+  dependsOn: (input, outcome) => {
     if (input._tag === "append" || outcome._tag !== "ok") return undefined
     const seen = new Set(outcome.value as readonly Value[])
     return (mutation) => mutation._tag === "append" && seen.has(mutation.value)
@@ -40,9 +40,9 @@ const after = (state: readonly Value[], input: ListAppendInput): readonly Value[
 const isSame = (state: readonly Value[], output: readonly Value[]): boolean =>
   output.length === state.length && state.every((value, i) => value === output[i])
 
-const narrow = (operations: readonly Recorded<ListAppendInput>[]): Narrow<ListAppendInput, unknown, number> => {
+const narrow = (operations: readonly Recorded<ListAppendInput>[]): NarrowedModel<ListAppendInput, unknown, number> => {
   const alphabet = new Alphabet()
-  const prefixes = new Prefixes(
+  const prefixes = new PrefixTrie(
     operations.flatMap(({ input, outcome }) =>
       input._tag === "read" && outcome._tag === "ok" ? [alphabet.word(outcome.value as readonly Value[])] : [],
     ),
@@ -54,18 +54,18 @@ const narrow = (operations: readonly Recorded<ListAppendInput>[]): Narrow<ListAp
       outcome._tag === "ok" &&
       (outcome.value as readonly Value[]).some((value) => !appended.has(value)),
   )
-  const unseen = (state: number, input: ListAppendInput): number =>
-    input._tag === "append" ? prefixes.grown(state, alphabet.letter(input.value)) : state
+  const stepUnknown = (state: number, input: ListAppendInput): number =>
+    input._tag === "append" ? prefixes.append(state, alphabet.letter(input.value)) : state
   return {
     initial: prefixes.of(""),
-    dead: lost,
+    dead: noPrefix,
     impossible: impossible === -1 ? undefined : impossible,
     step: (state, input, output) =>
       input._tag === "read" && !prefixes.is(state, alphabet.word(output as readonly Value[]))
         ? illegal
-        : unseen(state, input),
-    unseen,
-    leads: (state, _, output) => prefixes.leads(state, alphabet.word(output as readonly Value[])),
+        : stepUnknown(state, input),
+    stepUnknown,
+    canReach: (state, _, output) => prefixes.isPrefixOf(state, alphabet.word(output as readonly Value[])),
     classOf: (input, outcome) => {
       if (input._tag === "append") return alphabet.letter(input.value)
       return outcome._tag === "ok" ? prefixes.rank(alphabet.word(outcome.value as readonly Value[])) : null

@@ -5,9 +5,9 @@
  */
 
 /** The text that no text observed begins with. */
-export const lost = -1
+export const noPrefix = -1
 
-export class Prefixes {
+export class PrefixTrie {
   /** Each text observed once, sorted by code units. */
   readonly #observed: readonly string[]
   readonly #rank = new Map<string, number>()
@@ -38,8 +38,8 @@ export class Prefixes {
   }
 
   /** The node of the text of a node with more at its end, or `lost`. */
-  grown(node: number, more: string): number {
-    if (node === lost) return lost
+  append(node: number, more: string): number {
+    if (node === noPrefix) return noPrefix
     const length = this.#length[node] as number
     const end = length + more.length
     const to = this.#to[node] as number
@@ -53,12 +53,12 @@ export class Prefixes {
 
   /** Whether a node is that of a text that was observed. */
   is(node: number, observed: string): boolean {
-    return node !== lost && this.#length[node] === observed.length && this.leads(node, observed)
+    return node !== noPrefix && this.#length[node] === observed.length && this.isPrefixOf(node, observed)
   }
 
   /** Whether a text that was observed begins with the text of a node. */
-  leads(node: number, observed: string): boolean {
-    if (node === lost) return false
+  isPrefixOf(node: number, observed: string): boolean {
+    if (node === noPrefix) return false
     const rank = this.rank(observed)
     return (this.#from[node] as number) <= rank && rank < (this.#to[node] as number)
   }
@@ -69,7 +69,7 @@ export class Prefixes {
   }
 
   #node(from: number, to: number, length: number): number {
-    if (from === to) return lost
+    if (from === to) return noPrefix
     const name = from * this.#radix + length
     let node = this.#nodes.get(name)
     if (node === undefined) {

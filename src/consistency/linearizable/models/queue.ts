@@ -1,9 +1,9 @@
 /** Queues: one that is first in, first out, and one that gives back what was put in, each once, in whatever order. */
 import type { Outcome, Recorded } from "../../history.ts"
 import { illegal, type Model, type Value } from "../model.ts"
-import type { Ordered, Timed } from "../ordered.ts"
-import { orderQueue } from "../queue-checker.ts"
-import { sayAnswer, sayValue } from "./words.ts"
+import type { DirectDecision, TimedOperations } from "../ordered.ts"
+import { checkQueue } from "../queue-checker.ts"
+import { formatOutcome, formatValue } from "./words.ts"
 
 export type QueueInput =
   | { readonly _tag: "enqueue"; readonly key?: string; readonly value: Value }
@@ -17,17 +17,17 @@ const isEmpty = (output: unknown): boolean =>
   typeof output === "object" && output !== null && "_tag" in output && output._tag === "empty"
 
 /** What a dequeue took, if anybody saw it. */
-const taken = (outcome: Outcome): Value | undefined =>
+const dequeuedValue = (outcome: Outcome): Value | undefined =>
   outcome._tag === "ok" && !isEmpty(outcome.value) ? (outcome.value as Value) : undefined
 
-const order = (part: Timed, isFifo: boolean): Ordered | undefined => {
+const order = (part: TimedOperations, isFifo: boolean): DirectDecision | undefined => {
   const at = (place: number) => part.operations[place] as Recorded<QueueInput>
-  return orderQueue(part, {
+  return checkQueue(part, {
     isFifo,
     isEnqueue: (place) => at(place).input._tag === "enqueue",
     itemOf: (place) => {
       const { input, outcome } = at(place)
-      return input._tag === "enqueue" ? input.value : taken(outcome)
+      return input._tag === "enqueue" ? input.value : dequeuedValue(outcome)
     },
   })
 }
@@ -40,15 +40,15 @@ export const queue = (): Model<readonly Value[], QueueInput, unknown> => ({
     if (isEmpty(output)) return state.length === 0 ? state : illegal
     return state.length > 0 && state[0] === output ? state.slice(1) : illegal
   },
-  unseen: (state, input) => (input._tag === "enqueue" ? [...state, input.value] : state.slice(1)),
+  stepUnknown: (state, input) => (input._tag === "enqueue" ? [...state, input.value] : state.slice(1)),
   say: (input, outcome) => {
-    if (input._tag === "enqueue") return sayAnswer(`enqueue ${sayValue(input.value)}`, outcome)
-    const answer = outcome._tag === "ok" ? (isEmpty(outcome.value) ? "empty" : sayValue(outcome.value)) : undefined
-    return sayAnswer("dequeue", outcome, answer)
+    if (input._tag === "enqueue") return formatOutcome(`enqueue ${formatValue(input.value)}`, outcome)
+    const answer = outcome._tag === "ok" ? (isEmpty(outcome.value) ? "empty" : formatValue(outcome.value)) : undefined
+    return formatOutcome("dequeue", outcome, answer)
   },
-  sayState: sayValue,
+  formatState: formatValue,
   keyOf: ({ key = "" }) => key,
-  tie: (input, outcome) => (input._tag === "enqueue" ? input.value : taken(outcome)),
+  groupOf: (input, outcome) => (input._tag === "enqueue" ? input.value : dequeuedValue(outcome)),
   observes: ({ _tag }, outcome) => _tag === "dequeue" && outcome._tag === "ok" && isEmpty(outcome.value),
   order: (part) => order(part, true),
 })
@@ -61,7 +61,7 @@ type Bag = readonly (Value | typeof gone)[]
 const isValue = (item: Bag[number]): item is Value => item !== gone && (typeof item !== "object" || item === null)
 
 /** How many values are surely left; negative where there were too few for those that are gone. */
-const left = (bag: Bag): number => {
+const remainingCount = (bag: Bag): number => {
   let values = 0
   for (const item of bag) {
     values += isValue(item) ? 1 : -1
@@ -76,17 +76,17 @@ export const unorderedQueue = (): Model<Bag, QueueInput, unknown> => ({
   name: "unordered-queue",
   step: (state, input, output) => {
     if (input._tag === "enqueue") return [...state, input.value]
-    if (isEmpty(output)) return left(state) === 0 ? [] : illegal
+    if (isEmpty(output)) return remainingCount(state) === 0 ? [] : illegal
     // Of two that are the same, the earlier may be the one that is gone.
     const place = state.lastIndexOf(output as Value)
     const rest = state.toSpliced(place, 1)
-    return place >= 0 && left(rest) >= 0 ? rest : illegal
+    return place >= 0 && remainingCount(rest) >= 0 ? rest : illegal
   },
-  unseen: (state, input) => {
+  stepUnknown: (state, input) => {
     if (input._tag === "enqueue") return [...state, input.value]
-    return left(state) === 0 ? [] : [...state, gone]
+    return remainingCount(state) === 0 ? [] : [...state, gone]
   },
-  sayState: (state) => sayValue(state.map((item) => (isValue(item) ? item : "?"))),
+  formatState: (state) => formatValue(state.map((item) => (isValue(item) ? item : "?"))),
   // Between two that took nobody knows what, the order of values means nothing.
   identity: (state) => {
     const parts: string[][] = [[]]

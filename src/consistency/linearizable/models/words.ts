@@ -5,9 +5,9 @@ import type { Outcome } from "../../history.ts"
  * A value as people write it: text in quotes where it would be taken for something else, and with nothing in it that
  * moves the cursor or takes more than one column.
  */
-export const sayValue = (value: unknown): string => {
+export const formatValue = (value: unknown): string => {
   if (value === null) return "nil"
-  if (Array.isArray(value)) return `[${value.map(sayValue).join(" ")}]`
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(" ")}]`
   if (typeof value !== "string") return String(value)
   if (/^[a-z_][\w.:-]*$/i.test(value) && !["nil", "true", "false", "empty"].includes(value)) return value
   return JSON.stringify(value).replace(
@@ -17,7 +17,7 @@ export const sayValue = (value: unknown): string => {
 }
 
 /** `words → answer`, or what came instead of an answer. */
-export const sayAnswer = (words: string, outcome: Outcome, answer?: string): string => {
+export const formatOutcome = (words: string, outcome: Outcome, answer?: string): string => {
   switch (outcome._tag) {
     case "ok":
       return answer === undefined ? words : `${words} → ${answer}`
