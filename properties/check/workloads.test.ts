@@ -1,4 +1,4 @@
-/** Promises about all answers together, beside oracles that know nothing of how they are judged. */
+/** Tests the workload checkers against independent oracles and on examples. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
@@ -25,7 +25,7 @@ import { runs } from "../thorough.ts"
 const sorted = (values: readonly unknown[]): readonly Value[] =>
   ([...values] as Value[]).sort((a, b) => Number(a) - Number(b))
 
-/** A set, one step after the other; an answer is a list without order. */
+/** The sequential model of a set. A read returns its elements in any order. */
 const setModel: Model<readonly Value[], SetInput, unknown> = {
   name: "set",
   initial: [],
@@ -56,7 +56,7 @@ const toySets: Toy<SetInput> = {
 }
 
 describe("a set", () => {
-  it("that is never read as it was is linearizable, as every order of its operations says", async () => {
+  it("passes the linearizable-set check exactly if the oracle finds a linearization", async () => {
     const seen = { holds: 0, violated: 0, unknown: 0 }
     await fc.assert(
       fc.property(histories(toySets, { operations: 9, processes: 4, lies: 4 }), (history) => {
@@ -70,7 +70,7 @@ describe("a set", () => {
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(100)
   })
 
-  /** By its definition, element by element and read by read. */
+  /** The definition of a lost element, applied directly. */
   const isLost = (history: History<SetInput>): boolean => {
     const reads = history.filter(({ input, outcome }) => input._tag === "read" && outcome._tag === "ok")
     const has = (read: (typeof reads)[number], value: Value) =>
@@ -88,7 +88,7 @@ describe("a set", () => {
     })
   }
 
-  it("loses what somebody knew of and the last read does not have", async () => {
+  it("loses an element if it was acknowledged or read, and the last read lacks it", async () => {
     let lost = 0
     await fc.assert(
       fc.property(histories(toySets, { operations: 12, processes: 4, lies: 4 }), (history) => {
@@ -116,7 +116,7 @@ const toyCounters: Toy<CounterInput> = {
   lie: (input, pick, truth) => (input._tag === "read" ? (truth as number) + (pick % 5) - 2 : truth),
 }
 
-it("a counter is read as the sum of what was added before and of some of what was being added", async () => {
+it("a counter holds if each read is the sum of the earlier additions and some concurrent ones", async () => {
   const seen = { holds: 0, violated: 0, unknown: 0 }
   await fc.assert(
     fc.property(histories(toyCounters, { operations: 12, processes: 4 }), (history) => {
@@ -143,7 +143,7 @@ it("a counter is read as the sum of what was added before and of some of what wa
   expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(100)
 })
 
-/** One operation after the other, each with its answer; `undefined` is none, and an Error that it was refused. */
+/** Builds a sequential history. The response `undefined` means an unknown outcome, and an Error means a refusal. */
 const buildHistory = <Input>(
   ...steps: readonly (readonly [process: string, input: Input, answer: unknown])[]
 ): History<Input> =>
@@ -157,7 +157,7 @@ const buildHistory = <Input>(
       answer === undefined ? unknown("timed out") : answer instanceof Error ? refused(answer.message) : ok(answer),
   }))
 
-/** What is wrong, and who shows it. */
+/** The name and the operation ids of each violation. */
 const violationsOf = <Input>(tally: Workload<Input>, history: History<Input>): readonly (readonly [string, ...string[]])[] => {
   const result = checkWorkload(tally, history)
   for (const line of explainWorkload(tally, history, result)) expect(line.length).toBeLessThanOrEqual(80)
@@ -166,8 +166,8 @@ const violationsOf = <Input>(tally: Workload<Input>, history: History<Input>): r
 
 const no = new Error("busy")
 
-describe("a promise", () => {
-  it("of a set names who shows what is wrong", () => {
+describe("the checker", () => {
+  it("of a set names the operations behind each violation", () => {
     const add = (value: number): SetInput => ({ _tag: "add", value })
     const read: SetInput = { _tag: "read" }
     expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([["lost element", "1", "2"]])
@@ -182,7 +182,7 @@ describe("a promise", () => {
     expect(violationsOf(linearizableSets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([["stale read", "1", "2"]])
   })
 
-  it("of a counter that is read at its end counts nothing that was read before", () => {
+  it("of a counter checks only the final reads, if there are any", () => {
     const add = (value: number): CounterInput => ({ _tag: "add", value })
     const last: CounterInput = { _tag: "read", isFinal: true }
     expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", { _tag: "read" }, 0], ["b", last, 2]))).toEqual([])
@@ -190,7 +190,7 @@ describe("a promise", () => {
     expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", last, 0]))).toEqual([["wrong count", "1", "2"]])
   })
 
-  it("of a bank is that of one sum, and of no debts unless they are allowed", () => {
+  it("of a bank requires a constant total, and no negative balance unless that is allowed", () => {
     const read: BankInput = { _tag: "read" }
     const reads = (...balances: readonly object[]) => buildHistory(...balances.map((each) => ["a", read, each] as const))
     expect(violationsOf(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }))).toEqual([])
@@ -201,7 +201,7 @@ describe("a promise", () => {
     expect(violationsOf(banks(), reads({ x: null, y: 11 }))).toEqual([["missing balance", "1"]])
   })
 
-  it("of ids is that none comes twice, and of echoes that they are what was said", () => {
+  it("of unique-ids finds duplicates, and that of echo finds wrong responses", () => {
     const ids = (...given: readonly unknown[]) =>
       buildHistory(...given.map((id) => ["a", { _tag: "generate" } as const, id] as const))
     expect(violationsOf(uniqueIds, ids(1, 2, undefined, "1"))).toEqual([])
@@ -211,7 +211,7 @@ describe("a promise", () => {
     ).toEqual([["wrong echo", "2"]])
   })
 
-  it("of logs is that offsets are one order, of which nobody misses anything", () => {
+  it("of kafka finds inconsistent offsets, and lost, duplicated, repeated or skipped messages", () => {
     const message = (value: number, offset: number | null, key = "k") => ({ key, value, offset })
     const send = (process: string, value: number, offset: number) =>
       [process, { _tag: "log", sent: [message(value, null)] }, { sent: [message(value, offset)], polled: [] }] as const

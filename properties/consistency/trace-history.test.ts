@@ -1,4 +1,4 @@
-/** The history in a trace: every call once, with what its client was told, in the order of the calls. */
+/** Tests the helper that extracts a client history from a trace. */
 import { describe, expect, it } from "vitest"
 import { type Called, type Outcome, ok, type Returned, refused, unknown } from "#consistency"
 import { Kind, Trace } from "#sim"
@@ -35,7 +35,7 @@ describe("the history in a trace", () => {
     { at: 9, node: 1, id: "d", outcome: unknown("no answer") },
   ])
 
-  it("has every call with its times, its client and its end; what never returned is unknown", () => {
+  it("has each call with its times, client and outcome, which is unknown without a return", () => {
     expect(historyOf(trace, name, ({ call, outcome }) => [{ input: call, outcome }])).toEqual([
       { id: "a", process: "c1", calledAt: 1, returnedAt: 4, input: { words: "a" }, outcome: ok(7) },
       { id: "b", process: "c2", calledAt: 2, returnedAt: 3, input: { words: "b" }, outcome: refused("busy") },
@@ -51,7 +51,7 @@ describe("the history in a trace", () => {
     ])
   })
 
-  it("has as many operations of a call as it is understood to be", () => {
+  it("has as many operations per call as the translation returns", () => {
     const history = historyOf(trace, name, ({ id, outcome }) =>
       id === "b" ? [] : [1, 2].map((input) => ({ input, outcome })),
     )

@@ -1,21 +1,21 @@
 /**
- * The history in a trace: what clients called, and what they were answered. Times are the trace's, in microseconds;
- * what never returned is unknown.
+ * Extracts the client history from a trace, for tests that check whole runs. Times are in microseconds. An operation
+ * that never returned is unknown.
  */
 
 import { type Called, type History, type Outcome, type Recorded, type Returned, unknown } from "#consistency"
 import { type Entry, Kind } from "#sim"
 
-/** An operation as a checker's vocabulary has it. */
+/** An operation in the terms of a model. */
 export interface Operated<Input, Output> {
   readonly input: Input
   readonly outcome: Outcome<Output>
 }
 
-/** Reads a call and how it ended in a checker's words: one operation, several one after the other, or none. */
+/** Translates a call and its outcome into zero or more consecutive operations of a model. */
 export type Understand<Input, Output> = (returned: Returned) => readonly Operated<Input, Output>[]
 
-/** `name` is the id of the node with an index. The second operation of a call `o1` is `o1.2`. */
+/** `name` returns the id of the node at an index. The second operation of the call `o1` gets the id `o1.2`. */
 export const historyOf = <Input, Output>(
   trace: Iterable<Entry>,
   name: (node: number) => string,

@@ -1,53 +1,53 @@
 /**
- * Histories: calls and returns, as clients saw them. A call that timed out is *unknown*, not failed: it may have taken
- * effect, may yet, or never will.
+ * Histories: the calls and returns of operations, as clients observed them. A call that timed out is *unknown*, not
+ * failed: it may have taken effect, may take effect later, or may never take effect.
  */
 
-/** How an operation ended, for the client that asked. */
+/** The outcome of an operation, as its client observed it. */
 export type Outcome<Value = unknown> =
-  /** It happened, and this is the answer. */
+  /** The operation took effect, and `value` is the response. */
   | { readonly _tag: "ok"; readonly value: Value }
-  /** It did not happen and never will. */
+  /** The operation did not take effect and never will. */
   | { readonly _tag: "refused"; readonly reason: string }
-  /** Nobody can say. */
+  /** The client cannot know whether the operation took effect. */
   | { readonly _tag: "unknown"; readonly reason: string }
 
 export const ok = (value: unknown): Outcome => ({ _tag: "ok", value })
 export const refused = (reason: string): Outcome => ({ _tag: "refused", reason })
 export const unknown = (reason: string): Outcome => ({ _tag: "unknown", reason })
 
-/** An operation as people read of it: `c1` is a client, and an operation of that id is `call 1`. */
+/** The display name of an operation. The id `c1` becomes `call 1`, because `c1` is also the name of a client. */
 export const operationName = (id: string): string => id.replace(/^c(?=\d)/, "call ")
 
-/** The value of a `call` entry. */
+/** The value of a `call` entry in the trace. */
 export interface Called {
   readonly id: string
   readonly call: unknown
 }
 
-/** The value of a `return` entry. */
+/** The value of a `return` entry in the trace. */
 export interface Returned {
   readonly id: string
   readonly call: unknown
   readonly outcome: Outcome
 }
 
-/** An operation from its call to its return, as a checker sees it. */
+/** One operation of a history, from its call to its return. */
 export interface Recorded<Input = unknown, Output = unknown> {
-  /** Names it in an explanation; unique in its history. */
+  /** The name of the operation in explanations. It is unique in its history. */
   readonly id: string
-  /** Who asked: a session, which asks for one thing after another. */
+  /** The client session that called the operation. A session calls one operation at a time. */
   readonly process: string
   /**
-   * When it was called and when it returned, in any unit that orders them; `Infinity` where nobody saw it return. One
+   * The times of the call and the return, in any unit. `returnedAt` is `Infinity` if the client saw no return. One
    * operation precedes another if it returned strictly before the other was called.
    */
   readonly calledAt: number
   readonly returnedAt: number
   readonly input: Input
-  /** One that was refused did not happen; one whose end is unknown may take effect at any time after its call, or never. */
+  /** A refused operation took no effect. An unknown one may take effect at any time after its call, or never. */
   readonly outcome: Outcome<Output>
 }
 
-/** A history in the order of its calls. */
+/** The operations of a history, in call order. */
 export type History<Input = unknown, Output = unknown> = readonly Recorded<Input, Output>[]

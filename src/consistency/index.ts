@@ -1,4 +1,4 @@
-/** What simulated runs are checked with: histories, the invariant interface, linearizability and session guarantees. */
+/** The checkers that simulated runs use: histories, the invariant interface, linearizability and session guarantees. */
 export {
   type Called,
   type History,

@@ -1,9 +1,9 @@
 /**
- * An invariant, as one sentence and a judge.
+ * The invariant interface: a one-sentence description and a checker.
  *
- * `always` must hold at every instant, `eventually` once faults have stopped, `sometimes` at least once. A judge sees the
- * trace entry by entry, as it happens, and keeps what it needs: nothing is asked of the nodes themselves, so no node can
- * say of itself that it is right.
+ * An `always` invariant must hold at all times, an `eventually` invariant after faults have stopped, and a `sometimes`
+ * invariant at least once. The checker receives the trace entry by entry and keeps its own state. It never queries the
+ * nodes, so a node cannot vouch for itself.
  */
 import type { Entry, Kind } from "#sim"
 
@@ -11,96 +11,101 @@ export type InvariantKind = "always" | "eventually" | "sometimes"
 
 export type Verdict = "holds" | "violated" | "unknown"
 
-/** The classes of faults that an invariant may need bounded. */
+/** The fault classes that an invariant can assume to be bounded. */
 export type Assumption = "absence" | "amnesia" | "damage" | "time"
 
-/** A step on the way to a violation. */
+/** One step of the explanation of a violation. */
 export interface EvidenceStep {
-  /** The entry of the trace at which it was taken. */
+  /** The index of the trace entry for this step. */
   readonly entry: number
-  /** Who did what, and what it meant: a sentence in the system's words, without its instant. */
+  /** One sentence that names the actor, the action and its consequence, without a timestamp. */
   readonly what: string
 }
 
-/** What a judge can tell of an invariant that is not kept, beyond that it is not. */
+/** The details that a checker can report about a violation. */
 export interface Proof {
-  /** Entries of the trace that prove it, in order. */
+  /** The indexes of the trace entries that prove the violation, in order. */
   readonly evidence: readonly number[]
-  /** What the invariant required here, and what was seen instead. */
+  /** What the invariant required, and what the checker observed instead. */
   readonly required?: string
   readonly seen?: string
-  /** The steps that decided it, in order. */
+  /** The steps that led to the violation, in order. */
   readonly steps?: readonly EvidenceStep[]
-  /** The entry with which it became false, where it shows only later. */
+  /** The trace entry at which the invariant became false, if the checker detected that only later. */
   readonly since?: number
   /**
-   * What tells it from other violations of the same invariant, for there may be several mistakes behind one. Names and numbers in it
-   * do not count. Without it, all are taken for one.
+   * Distinguishes violations of one invariant that may have different causes. Comparisons ignore the names and numbers
+   * in it. All violations without a reason count as the same one.
    */
   readonly reason?: string
 }
 
-/** Who said or did what when an invariant broke. */
+/** A violation of an invariant, with its explanation. */
 export interface Violation extends Proof {
-  /** One sentence, for people: who acknowledged what, and where it was lost. */
+  /** One sentence for the report, such as which node acknowledged a write and where the write was lost. */
   readonly because: string
 }
 
-/** How near an invariant that held came to being broken. */
+/** How close an invariant that held came to a violation. */
 export interface Margin {
-  /** The smaller, the nearer. */
+  /** A smaller value is closer to a violation. */
   readonly value: number
-  /** What `value` counts. */
+  /** The unit of `value`. */
   readonly of: string
-  /** One sentence: what came so near. */
+  /** One sentence that describes the near miss. */
   readonly what: string
-  /** When, in microseconds. */
+  /** The time of the near miss, in microseconds. */
   readonly at: number
 }
 
-/** Sees one run of one part of the world. */
+/** The checker of one invariant, for one run of one part of the world. */
 export interface Judge {
-  /** The kinds of entries that it wants to see; without it, all. */
+  /** The kinds of trace entries that the checker receives. Default: all. */
   readonly kinds?: readonly Kind[]
-  /** Of facts, the tags of those that it wants to see; without it, all. */
+  /** The tags of the facts that the checker receives. Default: all. */
   readonly facts?: readonly string[] | undefined
-  /** One entry of the part's trace, or of the world's (node -1). Returns the violation that it completes, if any. */
+  /**
+   * Receives one trace entry of the part, or of the world (node -1). Returns the violation that it completes, if any.
+   */
   see(entry: Entry): Violation | undefined
-  /** How often the invariant was put to the test so far; at 0 the verdict is unknown. */
+  /** How often the invariant was checked so far. At 0 the verdict is unknown. */
   exercised(): number
-  /** For `eventually`: what it still waits for, or nothing. Asked once faults have stopped. */
+  /**
+   * For `eventually`: describes the unmet condition, or returns undefined if it is met. Called after faults have
+   * stopped.
+   */
   waits?(): string | undefined
-  /** For `eventually`: what shows that it still waits. */
+  /** For `eventually`: the evidence that the condition is still unmet. */
   pending?(): Proof
-  /** The nearest it came to being broken so far, where that can be said. */
+  /** The closest that the run came to a violation so far, if the checker measures that. */
   closest?(): Margin | undefined
 }
 
-/** What a judge may know of its part besides the trace. */
+/** What a checker may know about its part, in addition to the trace. */
 export interface JudgeContext {
-  /** The id of the node with an index. */
+  /** Returns the id of the node at an index. */
   readonly name: (node: number) => string
-  /** The nodes that are healed when faults have stopped. */
+  /** The nodes that are healed after faults have stopped. */
   readonly core: readonly string[]
-  /** The size of the part. */
+  /** The size parameters of the part. */
   readonly parameters: Readonly<Record<string, number>>
-  /** The chosen value of each design. */
+  /** The chosen value of each design option. */
   readonly design?: Readonly<Record<string, string>>
-  /** Microseconds since the start. */
+  /** The simulated time, in microseconds since the start of the run. */
   readonly now: () => number
-  /** The id of the operation on account of which something happens just now; empty for none. */
+  /** The id of the operation that caused the current event, or "" if there is none. */
   readonly operation: () => string
 }
 
 export interface Invariant {
-  /** In kebab case; what `--invariant` takes. */
+  /** The name in kebab case, as `--invariant` accepts it. */
   readonly name: string
   readonly kind: InvariantKind
-  /** The invariant. The same words are the test's title, the screen's row and the README's line. */
+  /** The invariant in one sentence. Test titles, the terminal UI and the README all show this text. */
   readonly description: string
-  /** The classes of faults that must stay within the design's budget for this invariant to be judged. */
+  /** The invariant is checked only while faults of these classes stay within the design's budget. */
   readonly assumes: readonly Assumption[]
-  /** For `eventually`: how long after the storm it may take, in microseconds. Without it, as long as the run lasts. */
+  /** For `eventually`: the time limit after faults stop, in microseconds. Default: until the run ends. */
   readonly within?: number
   readonly judge: (context: JudgeContext) => Judge
 }

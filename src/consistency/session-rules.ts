@@ -1,13 +1,13 @@
 /**
- * The rules of the session guarantees (Terry et al., 1994), once: for the judges that watch a run and know the
- * versions, and for the checkers of a history, which have to find an order of the versions first.
+ * The rules of the session guarantees (Terry et al., 1994). Two kinds of checkers share them: those of a run, which
+ * know the versions, and those of a recorded history, which must first infer a version order.
  */
 
 export interface SessionRule {
   readonly name: string
-  /** The invariant. */
+  /** The invariant in one sentence. */
   readonly description: string
-  /** Whether a session remembers what it wrote (or else: what it read), and never reads anything older. */
+  /** Whether a write (`wrote`) or a read sets a lower bound for the session's later reads. */
   readonly remembers: (wrote: boolean) => boolean
 }
 
@@ -24,14 +24,14 @@ export const ownReads: SessionRule = {
 }
 
 /**
- * What may be read at each place: nothing older than its bound. A bound is a version where their order is known; where
- * it is sought, it is a node in the graph of what must not be older than what.
+ * The lower bound on what a session may read, for each place. A bound is a version if the version order is known, and
+ * otherwise a node in a graph of ordering constraints.
  */
 export class Memory<Bound> {
   readonly #bounds = new Map<string, Bound>()
   readonly #join: (known: Bound, learnt: Bound) => Bound
 
-  /** `join` tells the least that is not older than either. */
+  /** `join` returns the least upper bound of its arguments. */
   constructor(join: (known: Bound, learnt: Bound) => Bound) {
     this.#join = join
   }

@@ -1,4 +1,4 @@
-/** The reader of EDN: every form that a history may hold, one line for whatever is none, and no depth that breaks it. */
+/** Tests the EDN reader: valid forms, one-line errors for invalid ones, and deep nesting. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Edn, EdnMap, EdnSet, formatEdn, Tagged, Word } from "../../../src/check/formats/edn.ts"
@@ -14,7 +14,7 @@ const elements = (text: string) => {
   return all
 }
 
-/** The one form of a text; behind a tag, so that a vector is not taken for the history around its elements. */
+/** Parses a single form. The tag keeps the reader from treating a vector as the collection around a history. */
 const form = (text: string): Edn => {
   const [element] = elements(`#the ${text}`)
   return element?.form instanceof Tagged ? element.form.form : null
@@ -82,11 +82,11 @@ describe("a form", () => {
         ]),
       ),
     ],
-  ])("%s is read", (text, expected) => {
+  ])("%s is parsed", (text, expected) => {
     expect(form(text)).toEqual(expected)
   })
 
-  it("is spelled so that it reads the same again", async () => {
+  it("survives formatting and parsing", async () => {
     const edn: fc.Arbitrary<Edn> = fc.letrec<{ edn: Edn }>((tie) => ({
       edn: fc.oneof(
         { maxDepth: 3, withCrossShrink: true },
@@ -110,13 +110,13 @@ describe("a form", () => {
     )
   })
 
-  it("has one spelling however it is ordered and spaced", () => {
+  it("has one canonical text, regardless of order and spacing", () => {
     expect(formatEdn(form("{:b #{2,1} :a [1 , 2]}"))).toBe(formatEdn(form("{:a (1 2),:b #{1 2}}")))
   })
 })
 
 describe("a text", () => {
-  it("is one collection of elements, or elements one after the other, each with its line", () => {
+  it("yields its elements with their lines, with or without an enclosing collection", () => {
     const expected = [
       { line: 2, form: new EdnMap(new Map([[":a", 1]])) },
       { line: 3, form: 2 },
@@ -156,16 +156,16 @@ describe("a text", () => {
     ["\u0000", "line 1: '\\u{0}' is no EDN"],
     ['#"a"', "line 1: '#' is no EDN"],
     ["#=(f)", "line 1: '#=' is no EDN"],
-  ])("%j is refused with its line", (text, says) => {
+  ])("%j is rejected with its line number", (text, says) => {
     expect(() => elements(text)).toThrow(Malformed)
     expect(() => elements(text)).toThrow(says)
   })
 
-  it.each(["[", "(", "{:a ", "#{", "#_", "#a ", "^"])("of a million %s is refused, not tried", (opened) => {
+  it.each(["[", "(", "{:a ", "#{", "#_", "#a ", "^"])("of a million nested %s is rejected without a stack overflow", (opened) => {
     expect(() => elements(opened.repeat(1_000_000))).toThrow("line 1: more than 500 forms are nested here")
   })
 
-  it("whatever it holds, it is read or refused", async () => {
+  it("of random characters is parsed or rejected in one line", async () => {
     const scrap = fc.constantFrom(...'[](){}#_"\\;:^ \n,1a', "nil", "#{", ":type", "\u0000", "\ud800", "é")
     await fc.assert(
       fc.property(

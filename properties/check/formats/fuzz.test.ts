@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Damaged recordings: whatever is left of a file, it is read, or refused in one line; nothing else is thrown. */
+/** Fuzzes the parsers with corrupted files. Each must be parsed or rejected in one line, and nothing may throw. */
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
@@ -64,7 +64,7 @@ const bank = `{:process 0, :type :invoke, :f :transfer, :value {:from 0, :to 1, 
 `
 const originals = { jepsen, independent, transactions, texts, log, json, array, printed, whole, messages, bank }
 
-/** What can happen to a file. */
+/** A corruption of a file. */
 type Damage = (text: string) => string
 
 const somewhere = fc.nat(1000)
@@ -144,14 +144,14 @@ const damage: fc.Arbitrary<Damage> = fc.oneof(
 
 const choice = fc.option(fc.record({ name: fc.constantFrom(...modelNames) }), { nil: undefined, freq: 3 })
 
-it("a bracket that closes nothing is refused", () => {
+it("an unmatched closing bracket is rejected", () => {
   const [first, second] = array.split("\n")
   expect(parseRecording(`${first}\n}\n${second}`)).toMatchObject({
     failure: expect.stringMatching(/line 2.*closes nothing/),
   })
 })
 
-it.each(Object.entries(originals))("of %s, whole or damaged, nothing is thrown", async (_, original) => {
+it.each(Object.entries(originals))("parsing %s never throws, intact or corrupted", async (_, original) => {
   expect(Result.isSuccess(parseRecording(original))).toBe(true)
   let refused = 0
   const runs = 1000
@@ -162,7 +162,7 @@ it.each(Object.entries(originals))("of %s, whole or damaged, nothing is thrown",
         chosen,
       )
       if (Result.isSuccess(result)) {
-        // Whatever was read can be judged.
+        // Every history that parses can also be checked.
         expect(["holds", "violated", "unknown"]).toContain(judgeRecording(result.success.recording).verdict)
         return
       }

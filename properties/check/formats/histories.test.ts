@@ -1,7 +1,8 @@
 /**
- * Real histories with known verdicts. They belong to others and are not kept here: the environment variable
- * SNOWGLOBE_HISTORIES names a folder with VERDICTS.tsv, in each line a file, its model and whether it is linearizable, and
- * with list-append-cases.json, small histories of transactions and the anomalies that Elle finds in them.
+ * Checks real histories with known verdicts. They belong to other projects and are not in this repository. The
+ * environment variable SNOWGLOBE_HISTORIES names a folder with two files. VERDICTS.tsv lists each history, its model
+ * and whether it is linearizable. list-append-cases.json has small transaction histories and the anomalies that Elle
+ * finds in them.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,15 +12,15 @@ import { type IsolationLevel, judgeRecording, parseRecording, type Recording, wr
 
 const folder = process.env.SNOWGLOBE_HISTORIES
 const absent = folder === undefined
-const where = absent ? "skipped, for SNOWGLOBE_HISTORIES names no folder" : "in the folder of SNOWGLOBE_HISTORIES"
+const where = absent ? "skipped, because SNOWGLOBE_HISTORIES is not set" : "in the folder of SNOWGLOBE_HISTORIES"
 const textOf = (file: string): string => readFileSync(join(folder ?? "", file), "utf8")
 
 const read = (text: string): Recording => Result.getOrThrow(parseRecording(text)).recording
 
-/** What a file must be read as, by what VERDICTS.tsv calls its model. */
+/** The expected recording for each model name in VERDICTS.tsv. */
 const models: Readonly<Record<string, object>> = {
   "cas-register(init nil)": { model: "cas-register", initial: null },
-  // Knossos' own begin with 0; none of them tells that from nil.
+  // Knossos's histories start at 0, but none of them distinguishes that from nil.
   "cas-register init 0": { model: expect.stringMatching(/^(cas-)?register$/), initial: null },
   "mutex init free": { model: "mutex" },
   'kv get/put/append (init "")': { model: "key-value" },
@@ -28,11 +29,11 @@ const models: Readonly<Record<string, object>> = {
 const rows = absent ? [] : textOf("VERDICTS.tsv").trim().split("\n").slice(1)
 
 describe.skipIf(absent)(`real histories (${where})`, () => {
-  it("are many", () => {
+  it("number more than 100", () => {
     expect(rows.length).toBeGreaterThan(100)
   })
 
-  it.each(rows.map((row) => row.split("\t")))("%s, of a %s, is linearizable: %s", (file = "", model = "", valid) => {
+  it.each(rows.map((row) => row.split("\t")))("%s (%s) is linearizable: %s", (file = "", model = "", valid) => {
     const recording = read(textOf(file))
     expect(recording).toMatchObject(models[model] ?? {})
     const { verdict, anomaly, evidence } = judgeRecording(recording)
@@ -47,16 +48,16 @@ describe.skipIf(absent)(`real histories (${where})`, () => {
 
 interface Case {
   readonly name: string
-  /** A process, how it ended, and micro-operations: `0:ok:ax1ry12` appends 1 to x and reads [1 2] from y. */
+  /** A process, an outcome and micro-operations: `0:ok:ax1ry12` appends 1 to x and reads [1 2] from y. */
   readonly txns: readonly string[]
-  /** Whether all of them are concurrent. */
+  /** Whether all transactions are concurrent. */
   readonly conc?: boolean
   readonly level: IsolationLevel
 }
 
 const cases: readonly Case[] = absent ? [] : JSON.parse(textOf("list-append-cases.json")).cases
 
-/** A case in Jepsen's notation; concurrent transactions are of processes of their own. */
+/** Formats a case as Jepsen EDN. Each concurrent transaction gets its own process. */
 const formatCase = ({ txns, conc }: Case): string => {
   const events = txns.map((txn, place) => {
     const [process, type, micros = ""] = txn.split(":")
@@ -71,7 +72,7 @@ const formatCase = ({ txns, conc }: Case): string => {
 }
 
 describe.skipIf(absent)(`transactions with anomalies (${where})`, () => {
-  it.each(cases.map((each) => [each.name, each.level, each] as const))("%s is no %s", (_, level, each) => {
+  it.each(cases.map((each) => [each.name, each.level, each] as const))("%s violates %s", (_, level, each) => {
     const recording = read(formatCase(each))
     expect(recording.model).toBe("transactions")
     expect(judgeRecording(recording, { level })).toMatchObject({ verdict: "violated", engine: "transactions" })

@@ -1,6 +1,6 @@
 /**
- * Small histories with known answers, each for one way to misread what people recorded. They are in the folder `made` of the
- * one that SNOWGLOBE_HISTORIES names.
+ * Checks small histories that are each easy to misinterpret in one way. They are in the subfolder `made` of
+ * SNOWGLOBE_HISTORIES.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -10,7 +10,7 @@ import { judgeRecording, otherwise, parseRecording } from "#check"
 
 const folder = process.env.SNOWGLOBE_HISTORIES
 const where =
-  folder === undefined ? "skipped, for SNOWGLOBE_HISTORIES names no folder" : "in the folder of SNOWGLOBE_HISTORIES"
+  folder === undefined ? "skipped, because SNOWGLOBE_HISTORIES is not set" : "in the folder of SNOWGLOBE_HISTORIES"
 
 const checkFile = (file: string) => {
   const reading = Result.getOrThrow(parseRecording(readFileSync(join(folder ?? "", "made", file), "utf8")))
@@ -18,7 +18,7 @@ const checkFile = (file: string) => {
   return { ...judgement, notes: otherwise(reading, judgement) }
 }
 
-describe.skipIf(folder === undefined)(`the right answer (${where})`, () => {
+describe.skipIf(folder === undefined)(`the expected verdict (${where})`, () => {
   it.each<readonly [file: string, answer: object]>([
     ["01-long-fork-valid.edn", { model: "rw-register", verdict: "holds" }],
     ["02-causal-reverse-valid.edn", { model: "linearizable-set", verdict: "holds" }],
@@ -49,7 +49,7 @@ describe.skipIf(folder === undefined)(`the right answer (${where})`, () => {
       "17-micro-operations-under-read-and-write.edn",
       { model: "list-append", verdict: "holds", level: "strict-serializable" },
     ],
-  ])("on %s", (file, answer) => {
+  ])("for %s", (file, answer) => {
     expect(checkFile(file)).toMatchObject(answer)
   })
 })

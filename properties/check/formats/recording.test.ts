@@ -1,4 +1,6 @@
-/** What recordings mean, in each notation: operations, outcomes, keys, times, and the model; and what is refused, and where. */
+/**
+ * Tests how each format is parsed into operations, outcomes, keys, times and a model, and which errors are reported.
+ */
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import {
@@ -19,7 +21,7 @@ const refusal = (text: string, choice?: ModelChoice): string => {
   return Result.isFailure(result) ? result.failure : `it was read: ${JSON.stringify(result.success)}`
 }
 
-/** The operations, as short as they can be told: the line for the id. */
+/** The operations as short tuples, with the line number as the id. */
 const summarize = (text: string, choice?: ModelChoice) =>
   read(text, choice).history.map(({ id, process, input, outcome }) => [
     id.replace("line ", ""),
@@ -39,7 +41,7 @@ describe("Jepsen's EDN", () => {
   const op = (process: number | string, type: string, f: string, value = "nil", more = "") =>
     `{:process ${process}, :type :${type}, :f :${f}, :value ${value}${more}}\n`
 
-  it("is one vector, one list, or one operation after the other, as maps or records, with whatever else", () => {
+  it("may be a vector, a list or a sequence of maps or records, with extra keys", () => {
     const expected = [
       ["1", "p0", { _tag: "write", value: 3 }, "ok", true],
       ["3", "p1", { _tag: "read" }, "ok", 3],
@@ -64,7 +66,7 @@ describe("Jepsen's EDN", () => {
     expect(reading(text).notation).toBe("Jepsen EDN")
   })
 
-  it("what failed did not happen; what is info, or never ended, nobody knows", () => {
+  it("treats fail as refused, and info or a missing completion as unknown", () => {
     const text = `${op(0, "invoke", "write", "1")}${op(0, "fail", "write", "1", ' :error "why"')}${op(1, "invoke", "write", "2")}${op(1, "info", "write", "2", " :error [:timeout 1]")}${op(2, "invoke", "write", "3")}`
     expect(read(text).history.map(({ outcome, returnedAt }) => [outcome, returnedAt])).toEqual([
       [{ _tag: "refused", reason: "why" }, 2],
@@ -73,7 +75,7 @@ describe("Jepsen's EDN", () => {
     ])
   })
 
-  it("a failed compare-and-set did not happen, and a read of nil says that nothing was there", () => {
+  it("treats a failed compare-and-set as refused, and a read of nil as a value", () => {
     const text = `${op(0, "invoke", "cas", "[1 2]")}${op(0, "fail", "cas", "[1 2]")}${op(0, "invoke", "read")}${op(0, "ok", "read")}${op(0, "invoke", "cas", "[0 2]")}${op(0, "ok", "cas", "[0 2]")}`
     expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "cas", expected: 1, value: 2 }, "refused"],
@@ -82,14 +84,14 @@ describe("Jepsen's EDN", () => {
     ])
   })
 
-  it("registers hold nil at first, unless somebody says otherwise", () => {
+  it("starts registers as nil, unless an initial value is given", () => {
     expect(read(op(0, "invoke", "cas", "[0 1]"))).toMatchObject({ model: "cas-register", initial: null })
     expect(read(op(0, "invoke", "read"))).toMatchObject({ model: "register", initial: null })
     expect(read(op(0, "invoke", "read"), { name: "cas-register", initial: "a" })).toMatchObject({ initial: "a" })
     expect(read(op(0, "invoke", "read"), { name: "register", initial: 0 })).toMatchObject({ initial: 0 })
   })
 
-  it("the nemesis and remarks are passed over", () => {
+  it("ignores the nemesis and info events without a call", () => {
     const text = `${op(":nemesis", "info", "start")}${op(0, "invoke", "read")}${op(":nemesis", "info", "stop")}${op(7, "info", "log")}${op(0, "ok", "read", "0")}`
     expect(summarize(text)).toEqual([["2", "p0", { _tag: "read" }, "ok", 0]])
     expect(summarize(op(":nemesis", "info", "start"))).toEqual([])
@@ -97,11 +99,11 @@ describe("Jepsen's EDN", () => {
     expect(summarize("[]")).toEqual([])
   })
 
-  it("a process may go on after an operation of which nobody knows how it ended", () => {
+  it("lets a process continue after an unknown outcome", () => {
     expect(summarize(`${op(0, "invoke", "write", "1")}${op(0, "info", "write")}${op(0, "invoke", "read")}`)).toHaveLength(2)
   })
 
-  it("the lines say what came first, and times are used only where they say the same", () => {
+  it("orders events by line, and uses timestamps only if they agree with that order", () => {
     const events = (...times: readonly string[]) =>
       [
         op(0, "invoke", "read", "nil", times[0]),
@@ -149,14 +151,14 @@ describe("Jepsen's EDN", () => {
     ])
   })
 
-  it("operations of one line are told apart", () => {
+  it("gives distinct ids to operations on one line", () => {
     const text = [op(0, "invoke", "read"), op(1, "invoke", "read"), op(2, "invoke", "read")]
       .join(" ")
       .replaceAll("\n", "")
     expect(summarize(`\n${text}\n${op(3, "invoke", "read")}`).map(([id]) => id)).toEqual(["2", "2.2", "2.3", "3"])
   })
 
-  it("keeps values apart that are not the same", () => {
+  it("keeps different values distinct", () => {
     const values = [
       "1",
       '"1"',
@@ -189,7 +191,7 @@ describe("Jepsen's EDN", () => {
     )
   })
 
-  it("independent objects have their key beside the value", () => {
+  it("splits the [key value] pairs of independent keys", () => {
     const text = `${op(0, "invoke", "write", "[x 3]")}${op(0, "ok", "write", "[x 3]")}${op(1, "invoke", "read", "[1 nil]")}${op(1, "ok", "read", "[1 4]")}${op(2, "invoke", "cas", "[:k [1 2]]")}${op(2, "fail", "cas", ":why")}${op(3, "invoke", "read", "[1 nil]")}${op(3, "ok", "read", "[1 nil]")}`
     expect(summarize(text)).toEqual([
       ["1", "p0", { _tag: "write", key: "x", value: 3 }, "ok", true],
@@ -202,12 +204,12 @@ describe("Jepsen's EDN", () => {
     ])
   })
 
-  it("a compare-and-set of a pair has a key, and what names its key apart from its value has no other", () => {
+  it("finds the key of a nested compare-and-set, and prefers an explicit :key", () => {
     expect(summarize(op(0, "invoke", "cas", "[x [1 2]]"))[0]?.[2]).toEqual({ _tag: "cas", key: "x", expected: 1, value: 2 })
     expect(summarize(op(0, "invoke", "acquire", "[x nil]", " :key 5"))[0]?.[2]).toEqual({ _tag: "acquire", key: "5" })
   })
 
-  it("a register may hold pairs: where nothing is read of a key, there are none", () => {
+  it("treats pairs as values if no read has a key", () => {
     expect(
       summarize(`${op(0, "invoke", "write", "[1 2]")}${op(1, "invoke", "read")}${op(1, "ok", "read", "[1 2]")}`),
     ).toEqual([
@@ -219,7 +221,7 @@ describe("Jepsen's EDN", () => {
     ])
   })
 
-  it("knows locks, queues, lists and texts by their operations", () => {
+  it("infers the mutex, queue, list-append and key-value models from the operations", () => {
     const locks = `${op(0, "invoke", "acquire")}${op(0, "ok", "acquire", ":held")}${op(0, "invoke", "release")}${op(0, "fail", "release")}`
     expect(read(locks).model).toBe("mutex")
     expect(summarize(locks)).toEqual([
@@ -250,7 +252,7 @@ describe("Jepsen's EDN", () => {
     ])
   })
 
-  it("transactions say what they ask for, and what they saw where they returned", () => {
+  it("parses the requests of transactions, and the reads of those that completed", () => {
     const text = `${op(0, "invoke", "txn", "[[:append 1 2] [:r :x nil]]")}${op(0, "ok", "txn", "[[:append 1 2] [:r :x [1 3]]]")}${op(1, "invoke", "txn", "[[:r 1 nil]]")}${op(1, "ok", "txn", "[[:r 1 nil]]")}${op(2, "invoke", "txn", "[[:append y 3]]")}${op(2, "fail", "txn")}${op(3, "invoke", "txn", "[[:r y nil]]")}${op(3, "info", "txn")}`
     const asked = [
       { _tag: "append", key: "1", element: 2 },
@@ -360,7 +362,7 @@ describe("Jepsen's EDN", () => {
       `${op(0, "invoke", "append", "1")}${op(1, "invoke", "txn", "[]")}`,
       "line 2: line 2 is a transaction and line 1 does not",
     ],
-  ])("%j is refused", (text, says) => {
+  ])("%j is rejected", (text, says) => {
     expect(refusal(text)).toContain(says)
   })
 })
@@ -368,7 +370,7 @@ describe("Jepsen's EDN", () => {
 describe("Porcupine's logs", () => {
   const log = (...lines: readonly string[]) => lines.map((line) => `INFO  jepsen.util - ${line}\n`).join("")
 
-  it("are read line by line, and what else was printed is passed over", () => {
+  it("are parsed line by line, ignoring other output", () => {
     const text = log(
       "0\t:invoke\t:read\tnil",
       "1  :invoke :write  3",
@@ -389,7 +391,7 @@ describe("Porcupine's logs", () => {
     expect(summarize(others).map(([id]) => id)).toEqual(["3", "4", "7"])
   })
 
-  it("a failed compare-and-set saw another value; where it failed otherwise nobody knows; a failed read says nothing", () => {
+  it("treat a failed compare-and-set as an observation, a timed-out one as unknown, and a failed read as refused", () => {
     const text = log(
       "0 :invoke :cas [0 2]",
       "0 :fail :cas [0 2]",
@@ -412,7 +414,7 @@ describe("Porcupine's logs", () => {
     [log("0 :invoke :read nil", "0 :invoke :read nil"), "line 2: process 'p0' invokes again"],
     [log("0 :ok :read nil"), "line 1: process 'p0' ends something (ok) that it never invoked"],
     [log("0 :invoke :cas 3"), "line 1: 'cas' has the value '3'"],
-  ])("%j is refused", (text, says) => {
+  ])("%j is rejected", (text, says) => {
     expect(refusal(text)).toContain(says)
   })
 })
@@ -422,7 +424,7 @@ describe("JSON Lines", () => {
   const begin = { process: "c1", type: "invoke" } as const
   const end = { process: "c1", type: "ok" } as const
 
-  it("are one event each, below the name of the model if somebody gave it", () => {
+  it("have one event per line, after an optional header with the model", () => {
     const text = lines(
       { ...begin, f: "write", value: 3 },
       end,
@@ -446,7 +448,7 @@ describe("JSON Lines", () => {
     expect(read(header + text, { name: "register" })).toMatchObject({ model: "register", initial: null })
   })
 
-  it("a read of null saw nothing, a compare-and-set says whether it set, a queue may be empty", () => {
+  it("represent a read of null, the result of a compare-and-set, and an empty queue", () => {
     expect(summarize(lines({ ...begin, f: "read" }, { ...end, value: null }))).toEqual([
       ["1", "c1", { _tag: "read" }, "ok", null],
     ])
@@ -463,7 +465,7 @@ describe("JSON Lines", () => {
     ])
   })
 
-  it("times say what came first where there are any, so that logs can be put together", () => {
+  it("are ordered by timestamp if there is one, so that logs can be concatenated", () => {
     const one = lines({ ...begin, f: "read", time: 10 }, { ...end, value: 1, time: 20 })
     const other = lines(
       { process: 2, type: "invoke", f: "write", value: 1, time: 0.5 },
@@ -522,13 +524,13 @@ describe("JSON Lines", () => {
       "line 2: mutex has no operation 'read'; it has acquire, release",
     ],
     [lines({ ...begin, f: "read" }, { model: "mutex" }), "line 2: process is missing"],
-  ])("%j is refused", (text, says) => {
+  ])("%j is rejected", (text, says) => {
     expect(refusal(text)).toContain(says)
   })
 })
 
-describe("a text without measure", () => {
-  it("is refused where it is nested too deeply", () => {
+describe("oversized input", () => {
+  it("is rejected if it is nested too deeply", () => {
     const nested = (times: number) => `${"[".repeat(times)}${"]".repeat(times)}`
     const text = `{"process":1,"type":"invoke","f":"write","value":${nested(100_000)}}`
     expect(refusal(text)).toBe("line 1: more than 500 lists and objects are nested here")
@@ -536,13 +538,13 @@ describe("a text without measure", () => {
     expect(refusal(`[${text}]`)).toBe("line 1: more than 500 lists and objects are nested here")
   })
 
-  it("is refused where a line of JSON is too long", () => {
+  it("is rejected if a JSON line is too long", () => {
     const text = `{"process":1${" ".repeat(64 * 1024 * 1024)}}`
     expect(refusal(text)).toBe("line 1: this line has more than 67108864 characters, and no more are read")
   })
 })
 
-describe("a text in pieces", () => {
+describe("input in chunks", () => {
   const whole = `{:process 0, :type :invoke, :f :write, :value "a b; [ç"} ; it's a "comment" {
 {:process 1, :type :invoke, :f :read, :value nil, :time 12345678}
 #jepsen.history.Op{:process 0, :type :ok, :f :write, :value "a b; [ç"}
@@ -555,7 +557,7 @@ describe("a text in pieces", () => {
     "a log": "0\t:invoke\t:write\t[1 2]\n0\t:ok\t:write\t[1 2]\n",
   }
 
-  it.each(Object.entries(texts))("is read like the whole, wherever it is cut: %s", (_, text) => {
+  it.each(Object.entries(texts))("parses like the whole text, for any chunk size: %s", (_, text) => {
     const expected = reading(text)
     const bytes = new TextEncoder().encode(text)
     for (let size = 1; size < 60; size++) {
@@ -566,8 +568,8 @@ describe("a text in pieces", () => {
   })
 })
 
-describe("what others write", () => {
-  it("is Jepsen's history.txt or jepsen.log, in which a value may be any form", () => {
+describe("the parser accepts", () => {
+  it("Jepsen's history.txt and jepsen.log, with any EDN form as a value", () => {
     const text = `2026-01-05 10:00:00,001{GMT}\tINFO\t[main] jepsen.core: Running test:
 2026-01-05 10:00:01,001{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:invoke\t:txn\t[[:append 3 1] [:r 3 nil]]
 2026-01-05 10:00:01,002{GMT}\tINFO\t[jepsen nemesis] jepsen.util: :nemesis\t:info\t:start\tnil
@@ -577,7 +579,7 @@ describe("what others write", () => {
     expect(read(text).history[0]?.outcome).toEqual({ _tag: "unknown", reason: ":timeout" })
   })
 
-  it("is operations with their calls and their returns, as Porcupine has them", () => {
+  it("Porcupine's operations, each with its call and its return", () => {
     const operation = (client: number, input: object, call: number, output: object, end?: number) =>
       JSON.stringify({ ClientId: client, Input: input, Call: call, Output: output, Return: end })
     const text = [
@@ -594,7 +596,7 @@ describe("what others write", () => {
     expect(refusal(operation(1, { Op: "txn", Key: "a" }, 1, {}, 2))).toContain("line 1: the operation 'txn' is none of")
   })
 
-  it("is requests to etcd, each of one key, over as many lines as they like", () => {
+  it("single-key etcd requests that span several lines", () => {
     const range = (key: string, end = "") => ({ Type: "range", Range: { Start: key, End: end }, Txn: null })
     const step = (type: string, what: object) => ({
       Type: "txn",
@@ -626,7 +628,7 @@ describe("what others write", () => {
     expect(refusal(text.slice(0, -9))).toMatch(/^line \d+: the file is cut short/)
   })
 
-  it("is transactions of which only the ends were written, all at once", () => {
+  it("transactions without invocations, and treats them as concurrent", () => {
     const ends = "[{:type :ok, :value [[:append x 1]]}\n{:type :ok, :value [[:r x [1]]]}]"
     expect(summarize(ends).map(([id, process]) => [id, process])).toEqual([
       ["1", "line 1"],
@@ -639,7 +641,7 @@ describe("what others write", () => {
     expect(refusal("{:type :ok, :value 3}")).toBe("line 1: this operation has no :process")
   })
 
-  it("is a store that one gets from and puts to: a register for each key, where more than texts are kept", () => {
+  it("get and put as register operations, if some values are not strings", () => {
     const text = `{"process":0,"type":"invoke","f":"put","k":"x","value":1}
       {"process":0,"type":"ok","f":"put"}
       {"process":0,"type":"invoke","f":"put","k":"y","value":2}
@@ -657,7 +659,7 @@ describe("what others write", () => {
     expect(refusal(text, { name: "key-value" })).toBe("line 1: 'put' has the value '1'; it must be text")
   })
 
-  it("is a compare-and-set with its key before what is expected and what is set", () => {
+  it("a flat compare-and-set, [key expected new]", () => {
     const text = `{:process 0 :type :invoke :f :cas :value [x 1 2]}{:process 0 :type :ok :f :cas :value [x 1 2]}
       {:process 0 :type :invoke :f :read :value [x nil]}{:process 0 :type :ok :f :read :value [x 2]}`
     expect(summarize(text)).toEqual([
@@ -666,7 +668,7 @@ describe("what others write", () => {
     ])
   })
 
-  it("is of a store that was not empty: what nobody wrote may have been there before, but only one value, and only at first", () => {
+  it("a store that was not empty, and suggests at most one initial value per key", () => {
     const reads = (...values: readonly number[]) =>
       values
         .map((value) => `{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value ${value}}`)
@@ -679,7 +681,7 @@ describe("what others write", () => {
     expect(notes(`${write}${reads(7)}`)).toEqual([])
   })
 
-  it("is a queue from which several are taken at once", () => {
+  it("a dequeue of several values", () => {
     const text = `{:process 0 :type :invoke :f :enqueue :value 1}{:process 0 :type :ok :f :enqueue}
       {:process 1 :type :invoke :f :dequeue}{:process 1 :type :ok :f :dequeue :value [1 2]}
       {:process 1 :type :invoke :f :dequeue}{:process 1 :type :ok :f :dequeue :value []}`
@@ -692,7 +694,7 @@ describe("what others write", () => {
     expect(summarize(text.replace(":value 1}", ":value [1 2]}"))[1]).toEqual(["2", "p1", { _tag: "dequeue" }, "ok", "[1 2]"])
   })
 
-  it("is a queue that is drained in the end", () => {
+  it("a final drain of a queue", () => {
     const text = `{:process 0 :type :invoke :f :enqueue :value 1}\n{:process 0 :type :ok :f :enqueue :value 1}
 {:process 0 :type :invoke :f :drain}\n{:process 0 :type :ok :f :drain :value [1]}`
     expect(summarize(text).slice(1)).toEqual([
@@ -710,7 +712,7 @@ describe("a text that is no history", () => {
     ["hello", "line 1: this is no history: JSON Lines begin with"],
     ["\u0000\u0001", "line 1: this is no history"],
     ["<html>", "line 1: this is no history"],
-  ])("%j is refused", (text, says) => {
+  ])("%j is rejected", (text, says) => {
     expect(refusal(text)).toContain(says)
   })
 })
@@ -726,7 +728,7 @@ describe("a model", () => {
     ["cas-register:true", { name: "cas-register", initial: true }],
     ["cas-register::a:b", { name: "cas-register", initial: ":a:b" }],
     ["list-append", { name: "list-append" }],
-  ])("is typed like %s", (text, choice) => {
+  ])("is parsed from %s", (text, choice) => {
     expect(Result.getOrThrow(parseModel(text))).toEqual(choice)
   })
 
@@ -738,12 +740,12 @@ describe("a model", () => {
     ["", "unknown model ''"],
     ["toString", "unknown model 'toString'"],
     ["mutex:0", "mutex takes no initial value; only register and cas-register do, like cas-register:0"],
-  ])("is not typed like %j", (text, says) => {
+  ])("is not parsed from %j", (text, says) => {
     const result = parseModel(text)
     expect(Result.isFailure(result) && result.failure).toContain(says)
   })
 
-  it("that was named is the model, though others would do", () => {
+  it("that the user names overrides inference", () => {
     const text = "{:process 0 :type :invoke :f :append :value 1}"
     expect(read(text).model).toBe("list-append")
     expect(refusal(text, { name: "key-value" })).toBe("line 1: 'append' names no key")

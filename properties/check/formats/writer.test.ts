@@ -1,4 +1,4 @@
-/** What is written is read again: any history whose processes do one thing after another survives the way through a file. */
+/** Tests that writing a history as JSON Lines and parsing it again gives the same history. */
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -12,7 +12,7 @@ const text = fc.string({ unit: "binary" })
 const key = fc.constantFrom("x", "y", "0", ":k", "\ud800")
 const silent = fc.constant(true)
 
-/** An input and what it may be answered. */
+/** Generates an input and a possible response. */
 type OperationArbitrary = fc.Arbitrary<{ readonly input: unknown; readonly answer: unknown }>
 
 const asked = (
@@ -34,7 +34,7 @@ const transaction: OperationArbitrary = fc.array(micro, { maxLength: 3 }).map((a
   answer,
 }))
 
-/** Of each model an operation, with a key or without. */
+/** A generator of operations for each model, with or without keys. */
 const vocabularies = (
   keyed: Readonly<Record<string, fc.Arbitrary<unknown>>>,
 ): Readonly<Record<Recording["model"], OperationArbitrary>> => {
@@ -92,13 +92,13 @@ const log: OperationArbitrary = fc
   .tuple(fc.array(message, { maxLength: 2 }), fc.array(message, { maxLength: 3 }))
   .map(([sent, polled]) => ({
     input: { _tag: "log", sent: sent.map((each) => ({ ...each, offset: null })) },
-    // A poll has its messages by their keys, and numbers come first among these.
+    // A poll groups its messages in an object, which lists numeric keys first.
     answer: { sent, polled: Object.values(Object.groupBy(polled, (each) => each.key)).flatMap((some) => some ?? []) },
   }))
 
 const duration = fc.oneof(fc.constant(0), fc.nat(5), fc.double({ min: 0, max: 5, noNaN: true }))
 
-/** Histories of a few processes on one clock, with many equal instants. */
+/** Generates histories of a few processes on one clock, with many equal timestamps. */
 const historyOf = (operation: OperationArbitrary): fc.Arbitrary<readonly Recorded[]> =>
   fc
     .array(
@@ -140,7 +140,7 @@ const recordings = (model: Recording["model"], keyed: boolean): fc.Arbitrary<Rec
           ? { model, initial: model === "bank" ? null : held, history }
           : { model, history }) as Recording,
     )
-/** Without the ids, which a file gives anew. */
+/** Drops the ids, because the parser assigns new ones. */
 const plain = ({ history, ...rest }: Recording) => {
   const records: readonly Recorded[] = history
   return { ...rest, history: records.map(({ id: _, ...record }) => record) }
@@ -166,12 +166,12 @@ describe.each<readonly [model: Recording["model"], keyed: boolean]>([
   ["echo", false],
   ["kafka", false],
 ])("a history of %s (with keys: %s)", (model, keyed) => {
-  it("is the same once it was written and read", { tags: "slow" }, async () => {
+  it("is unchanged by writing and parsing", { tags: "slow" }, async () => {
     await fc.assert(
       fc.property(recordings(model, keyed), (recording) => {
         const again = Result.getOrThrow(parseRecording(writeRecording(recording)))
         expect(again.notation).toBe("JSON Lines")
-        // Processes that start at one instant have no order.
+        // The order of calls with equal times is arbitrary.
         const order = (each: Recorded | Omit<Recorded, "id">) => `${each.calledAt} ${each.process}`
         const sorted = (one: Recording) => {
           const { history, ...rest } = plain(one)
@@ -191,7 +191,7 @@ describe.each<readonly [model: Recording["model"], keyed: boolean]>([
   })
 })
 
-it("a history is written as people would write it", () => {
+it("a history is written in the documented format", () => {
   const history: Recorded<{ readonly _tag: "read" } | { readonly _tag: "write"; readonly value: number }>[] = [
     {
       id: "a",

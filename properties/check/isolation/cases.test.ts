@@ -1,6 +1,6 @@
 /**
- * The cases of Elle's own tests: which anomalies each contains, as `list-append-cases.json` in the folder that
- * SNOWGLOBE_HISTORIES names says it. The histories without the anomaly are ours.
+ * Checks the cases of Elle's own tests, from `list-append-cases.json` in the folder SNOWGLOBE_HISTORIES. The variants
+ * without the anomaly are ours.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
@@ -21,11 +21,11 @@ const file = `${folder}/list-append-cases.json`
 const isThere = folder !== undefined && existsSync(file)
 const cases: readonly Case[] = isThere ? JSON.parse(readFileSync(file, "utf8")).cases : []
 
-/** What a case contains besides, which Elle's test did not ask for: see its comments. */
+/** Anomalies that a case also contains, but that Elle's test does not look for. */
 const extraAnomalies: Readonly<Record<string, readonly AnomalyName[]>> = {
-  // Whoever reads the update reads what was aborted, too.
+  // The read of the dirty update also sees the aborted append.
   "dirty update indirect": ["G1a"],
-  // "There's a G0 here too, but we don't care."
+  // Elle's test says: "There's a G0 here too, but we don't care."
   "internal inconsistency": ["G0"],
 }
 
@@ -51,14 +51,14 @@ const title = isThere
   : "the cases of Elle: skipped, since SNOWGLOBE_HISTORIES names no folder with them"
 
 describe.skipIf(!isThere)(title, () => {
-  it.each(cases)("$name: has at $level the anomalies that it should have", ({ name, txns, conc, level, ...known }) => {
+  it.each(cases)("$name: has the expected anomalies at $level", ({ name, txns, conc, level, ...known }) => {
     const result = checkTransactions((conc === true ? atOnce : inTurn)(txns), { level })
     const names = new Set(result.violations.map((violation) => violation.name))
     expect([...names].sort()).toEqual([...known.expect, ...(extraAnomalies[name] ?? [])].sort())
     expect(result.verdict).toBe(known.valid ? "holds" : "violated")
   })
 
-  it.each(cases)("$name: has nothing of the kind when it is mended", ({ name, conc, level }) => {
+  it.each(cases)("$name: holds once the anomaly is fixed", ({ name, conc, level }) => {
     const { verdict, violations } = checkTransactions((conc === true ? atOnce : inTurn)(fixed[name] ?? []), { level })
     expect({ verdict, violations }).toEqual({ verdict: "holds", violations: [] })
   })

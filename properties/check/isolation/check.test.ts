@@ -1,3 +1,4 @@
+/** Tests the checker of list-append transactions against brute-force oracles and a toy store with planted bugs. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
@@ -21,7 +22,7 @@ const namesOf = ({ anomalies }: TransactionsResult): readonly AnomalyName[] =>
 const verdictAt = ({ ladder }: TransactionsResult, level: IsolationLevel) =>
   ladder.find((rung) => rung.level === level)?.verdict
 
-/** The same transaction on other keys, some rounds later. */
+/** Copies a transaction to fresh keys and a later time. */
 const moved = (each: RecordedTransaction, round: number, span: number): RecordedTransaction => {
   const on = (steps: Transaction) => steps.map((step) => ({ ...step, key: `${step.key}${round}` }))
   const { id, input, outcome, calledAt, returnedAt } = each
@@ -35,7 +36,7 @@ const moved = (each: RecordedTransaction, round: number, span: number): Recorded
   }
 }
 
-/** Few transactions of a store with any isolation and up to two weaknesses. */
+/** Short histories from a store with any isolation and up to two planted bugs. */
 const small: fc.Arbitrary<TransactionHistory> = fc
   .record({
     seed: fc.nat(),
@@ -57,7 +58,7 @@ describe("the verdict on a history", () => {
     ["strong-snapshot-isolation", { serial: false, sessions: true, realtime: true }],
   ]
 
-  it.each(orders)("is at %s what all orders of begins and commits say", async (level, demand) => {
+  it.each(orders)("agrees at %s with a brute-force search over begins and commits", async (level, demand) => {
     const said = { holds: 0, violated: 0 }
     await fc.assert(
       fc.property(small, (history) => {
@@ -75,7 +76,7 @@ describe("the verdict on a history", () => {
     expect(said.violated).toBeGreaterThan(50)
   })
 
-  it("is at the weaker levels what all orders of unread appends say", { tags: "slow" }, async () => {
+  it("agrees at the weaker levels with a brute-force search over the orders of unread appends", { tags: "slow" }, async () => {
     const judged: Readonly<Record<string, (way: ReturnType<typeof waysOf>[number]) => boolean>> = {
       "read-uncommitted": (way) => !way.writeCycle,
       "read-committed": (way) => !way.informationCycle && !way.dirtyRead && !way.turned,
@@ -100,7 +101,7 @@ describe("the verdict on a history", () => {
     )
   })
 
-  it("never contradicts what levels imply, and each level that is ruled out names what it forbids", async () => {
+  it("respects the implications between levels, and names a forbidden anomaly for each violated level", async () => {
     await fc.assert(
       fc.property(small, (history) => {
         const { ladder, anomalies } = checkTransactions(history)
@@ -120,12 +121,12 @@ describe("the verdict on a history", () => {
     )
   })
 
-  it("does not depend on the order in which the history is told", async () => {
+  it("does not depend on the order of the operations in the input", async () => {
     await fc.assert(
       fc.property(fc.nat(), fc.nat(), (seed, turn) => {
         const isolation = "snapshot"
         const history = simulate({ seed, isolation, weaknesses: ["no conflicts"], transactions: 20, clients: 5, keys: 3 })
-        // Calls at one instant keep the order in which they are told.
+        // Make the call times distinct, because ties keep their input order.
         const apart = history.map((each, nth) => ({ ...each, calledAt: each.calledAt + nth / 1000 }))
         const cut = turn % apart.length
         expect(checkTransactions([...apart.slice(cut), ...apart.slice(0, cut)])).toEqual(checkTransactions(apart))
@@ -135,10 +136,10 @@ describe("the verdict on a history", () => {
   })
 })
 
-describe("what nobody can say", () => {
+describe("with incomplete information", () => {
   const judge = (...texts: readonly string[]) => checkTransactions(inTurn(texts))
 
-  it("is unknown where no transaction depends on another", () => {
+  it("the verdict is unknown if no transaction depends on another", () => {
     const none = [
       [],
       ["0:ok:ax1"],
@@ -152,13 +153,13 @@ describe("what nobody can say", () => {
       expect([verdict, unknown]).toEqual(["unknown", "no transaction read what another appended, or missed it"])
       expect(ladder.every((rung) => rung.verdict === "unknown")).toBe(true)
     }
-    // What was refused is no dependency either, though it is read.
+    // A read of an aborted append is not a dependency either.
     expect(verdictAt(judge("0:fail:ax1", "1:ok:rx1"), "read-uncommitted")).toBe("unknown")
     expect(judge("0:ok:ax1", "1:ok:rx1")).toMatchObject({ verdict: "holds" })
     expect(judge("0:ok:rx", "1:ok:ax1")).toMatchObject({ verdict: "holds" })
   })
 
-  it("is unknown where an element was appended twice, but not what is wrong besides", () => {
+  it("an element appended twice makes the verdict unknown, but other anomalies are still found", () => {
     const twice = judge("0:ok:ax1", "1:ok:ax1", "2:ok:rx1")
     expect(twice).toMatchObject({ verdict: "unknown", anomalies: [] })
     expect(twice.unknown).toBe("1 was appended to x more than once, so a read of it does not tell whose append it saw")
@@ -166,23 +167,23 @@ describe("what nobody can say", () => {
     expect(judge("0:ok:ax1ax1", "1:ok:rx1").verdict).toBe("unknown")
   })
 
-  it("is known where all but one of those who appended an element were refused", () => {
+  it("an element is unambiguous if all but one of its writers aborted", () => {
     expect(judge("0:fail:ax1", "1:ok:ax1", "2:ok:rx1").verdict).toBe("holds")
     expect(judge("0:ok:ax1", "1:fail:ax1", "2:ok:rx1").verdict).toBe("holds")
     expect(namesOf(judge("0:fail:ax1", "1:fail:ax1", "2:ok:rx1"))).toEqual(["G1a"])
   })
 
-  it("did not happen where nobody saw it, and did where somebody did", () => {
-    // Not seen: had it happened, its append would be missing from a later read.
+  it("a transaction with an unknown outcome counts as committed only if it was read", () => {
+    // The append was not read. If it had committed earlier, the later read would be stale.
     expect(judge("0:info:ax1", "1:ok:ay1", "2:ok:rxry1").verdict).toBe("holds")
     expect(namesOf(judge("0:info:ax1ay1", "1:ok:rx1", "2:ok:ry"))).toEqual(["G-single-realtime"])
-    // It may take effect long after its client gave up.
+    // The append may take effect long after its client timed out.
     expect(judge("0:info:ax1", "0:ok:rx", "1:ok:rx1").verdict).toBe("holds")
-    // But not before it was called.
+    // It cannot take effect before its call.
     expect(namesOf(judge("0:ok:rx1", "1:info:ax1"))).toEqual(["G1c-realtime"])
   })
 
-  it("is what a transaction read that was not answered, or that does not tell", () => {
+  it("reads without a response or without a result are ignored", () => {
     expect(judge("0:ok:ax1", "1:info:rx", "2:ok:rx1").verdict).toBe("holds")
     const [first, second, third] = inTurn(["0:ok:ax1", "1:ok:rx", "2:ok:rx1"])
     const silent = { ...second, outcome: { _tag: "ok", value: [{ _tag: "read", key: "x" }] } }
@@ -193,7 +194,7 @@ describe("what nobody can say", () => {
     expect(checkTransactions([first, unanswered, third] as TransactionHistory).anomalies).toEqual([])
   })
 
-  it("is at cursor stability whether updates that nobody read are of old versions, unless an order shows that none is", () => {
+  it("cursor stability is unknown for unread updates, unless a witness is found", () => {
     const skewed = atOnce(["0:ok:rx", "1:ok:rxay1ax1", "2:ok:ryrx1ay3", "3:ok:ay2"])
     expect(waysOf(skewed).some((way) => !way.informationCycle && !way.lostUpdate)).toBe(false)
     const result = checkTransactions(skewed)
@@ -202,7 +203,7 @@ describe("what nobody can say", () => {
     expect(verdictAt(fine, "cursor-stability")).toBe("holds")
   })
 
-  it("is at snapshot isolation whether appends that nobody read can be kept apart, unless an order shows it", () => {
+  it("snapshot isolation is unknown for unread appends, unless a witness is found", () => {
     const skewed = atOnce(["0:ok:rxay1ax2", "1:ok:ax1ry"])
     expect(explains(skewed, { serial: false, sessions: false, realtime: false })).toBe(false)
     const { ladder, unknown } = checkTransactions(skewed)
@@ -218,7 +219,7 @@ describe("what nobody can say", () => {
 })
 
 describe("a long history", () => {
-  it("is no deeper than a short one: a cycle of 20,000 transactions, and an order of 20,000", { tags: "slow" }, () => {
+  it("does not overflow the stack: a cycle of 20,000 transactions, and an order of 20,000", { tags: "slow" }, () => {
     const many = 20_000
     const ring = Array.from({ length: many }, (_, nth): RecordedTransaction => {
       const value: Transaction = [
@@ -232,7 +233,7 @@ describe("a long history", () => {
     expect(cycle).toMatchObject({ name: "G1c" })
     expect(cycle?.operations).toHaveLength(many)
     const setting = { seed: 1, isolation: "serializable", weaknesses: [], clients: 5, keys: 26 } as const
-    // The store copies lists, so a long history is made of short ones on other keys, one after the other.
+    // The toy store copies its lists, so build the long history from short ones on separate keys.
     const part = simulate({ ...setting, transactions: 500 })
     const span = Math.max(...part.map(({ returnedAt }) => returnedAt)) + 1
     const long = Array.from({ length: 40 }, (_, round) => part.map((each) => moved(each, round, span))).flat()
@@ -266,14 +267,14 @@ describe("a store", () => {
     }
   })
 
-  it("of snapshots has write skew at times, and nothing else", () => {
+  it("with snapshot isolation shows write skew and nothing else", () => {
     const all = results("snapshot")
     expect([...found(all)].filter((name) => !name.startsWith("G2"))).toEqual([])
     expect(found(all)).toContain("G2")
     for (const result of all) expect(verdictAt(result, "strong-snapshot-isolation")).toBe("holds")
   })
 
-  it("of what is committed has read skew and lost updates at times, and no dirty read", () => {
+  it("with read committed shows read skew and lost updates, but no dirty reads", () => {
     const all = results("read-committed")
     expect([...found(all)]).toEqual(
       expect.arrayContaining(["G-single", "G2", "lost-update", "fractured-read", "internal"]),
@@ -281,7 +282,7 @@ describe("a store", () => {
     for (const result of all) expect(verdictAt(result, "strong-read-committed")).toBe("holds")
   })
 
-  it("of lists as they are has dirty reads and write cycles", () => {
+  it("with read uncommitted shows dirty reads and write cycles", () => {
     expect([...found(results("read-uncommitted"))]).toEqual(
       expect.arrayContaining(["G0", "G1a", "G1b", "G1c", "G-single", "dirty-update"]),
     )
@@ -303,7 +304,7 @@ describe("a store", () => {
     ["invented elements", "snapshot", ["garbage-read"], "read-uncommitted", undefined],
     ["forgotten appends", "serializable", ["internal"], "read-atomic", "repeatable-read"],
     ["hasty appends", "serializable", ["future-read"], "read-committed", "read-uncommitted"],
-  ])("with %s, though else of isolation %s, is found out: %j", (weakness, isolation, names, ruledOut, kept) => {
+  ])("with the bug '%s' at isolation %s shows %j", (weakness, isolation, names, ruledOut, kept) => {
     const all = results(isolation, weakness)
     expect([...found(all)]).toEqual(expect.arrayContaining([...names]))
     expect(isNever(all, ruledOut)).toBe(false)

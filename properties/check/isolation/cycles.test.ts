@@ -1,4 +1,4 @@
-/** The search for cycles against all cycles there are, in small histories. */
+/** Compares the cycle search with an enumeration of all cycles in small histories. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type AnomalyName, type Cycle, checkTransactions, type TransactionHistory } from "#check"
@@ -68,7 +68,7 @@ const cyclesOf = (history: TransactionHistory): readonly Cycle[] =>
   checkTransactions(history).anomalies.filter((anomaly): anomaly is Cycle => "steps" in anomaly)
 
 describe("the cycles of a history", () => {
-  it("are there if and only if there are any, the gravest kind is among them, and as short as can be", async () => {
+  it("are found whenever there are any, starting with a shortest one of the most severe kind", async () => {
     const kinds = new Set<AnomalyName>()
     await fc.assert(
       fc.property(histories, (history) => {
@@ -90,7 +90,7 @@ describe("the cycles of a history", () => {
     expect(kinds.size).toBeGreaterThan(4)
   })
 
-  it("are each of a knot of its own, or graver than what is around them", async () => {
+  it("are not reported twice", async () => {
     await fc.assert(
       fc.property(histories, (history) => {
         const cycles = cyclesOf(history)

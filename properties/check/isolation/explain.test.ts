@@ -1,3 +1,4 @@
+/** Tests the explanations of verdicts on list-append transactions. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
@@ -22,7 +23,7 @@ const names = [
   "",
 ]
 
-/** The same history with keys, clients and ids of strangers. */
+/** Prefixes all keys, clients and ids with a hostile name. */
 const renamed = (history: TransactionHistory, name: string): TransactionHistory =>
   history.map((each) => {
     const on = (steps: (typeof each)["input"]) => steps.map((step) => ({ ...step, key: `${name}${step.key}` }))
@@ -37,7 +38,7 @@ const renamed = (history: TransactionHistory, name: string): TransactionHistory 
   })
 
 describe("an explanation", () => {
-  it("tells what is wrong as a chain that ends in a contradiction, and what is left", () => {
+  it("shows the anomaly as steps that end in a contradiction, and the levels that still hold", () => {
     expect(explain(inTurn(["a:ok:ax1", "b:ok:ax2", "c:ok:rx1", "d:ok:rx12"]), "strict-serializable")).toBe(`\
  NOT STRICT-SERIALIZABLE   G-single-realtime: read skew, against real time
    2 of 4 transactions are enough
@@ -54,7 +55,7 @@ describe("an explanation", () => {
                weaker`)
   })
 
-  it("tells why a level holds, and what does not hold besides", () => {
+  it("says why a level holds, and which levels are ruled out", () => {
     expect(explain(atOnce(["a:ok:ax1ry", "b:ok:ay1rx"]), "snapshot-isolation")).toBe(`\
  SNAPSHOT-ISOLATION   2 transactions
 
@@ -76,7 +77,7 @@ describe("an explanation", () => {
     )
   })
 
-  it("says what is missing where nobody can say", () => {
+  it("gives the reason for an unknown verdict", () => {
     expect(explain(inTurn(["a:ok:ax1"]), "serializable")).toBe(`\
  SERIALIZABLE?   nobody can say, of 1 transaction
 
@@ -202,7 +203,7 @@ describe("an explanation", () => {
         "For T1, T2 happened and did not: a contradiction.",
       ],
     ],
-  ])("argues about %s in steps: %j", (name, texts, steps) => {
+  ])("has the argument for %s: %j", (name, texts, steps) => {
     const history = atOnce(texts)
     const result = checkTransactions(history)
     const violations = result.anomalies.filter((anomaly) => anomaly.name === name)
@@ -211,7 +212,7 @@ describe("an explanation", () => {
     expect(argument.slice(0, argument.indexOf("")).map((line) => line.slice(11))).toEqual(steps)
   })
 
-  it("leaves out the middle of a long cycle", () => {
+  it("omits the middle of a long cycle", () => {
     const letters = Array.from({ length: 26 }, (_, nth) => String.fromCharCode(97 + nth))
     const texts = letters.map((key, nth) => `p${nth}:ok:a${key}1r${letters[(nth + 1) % 26]}`)
     const lines = explain(atOnce(texts), "serializable").split("\n")
@@ -220,7 +221,7 @@ describe("an explanation", () => {
     expect(lines.filter((line) => / = t\d+ of /.test(line))).toHaveLength(8)
   })
 
-  it("shows of a long list what matters", () => {
+  it("shows only the relevant part of a long list", () => {
     const many = Array.from({ length: 40 }, (_, nth) => nth)
     const writer = (nth: number) => ({ id: `w${nth}`, process: `w${nth}`, calledAt: nth, returnedAt: 100 })
     const history: TransactionHistory = [
@@ -236,7 +237,7 @@ describe("an explanation", () => {
     expect(explain(history, "read-uncommitted")).toContain("1  T1 read x = … 19 99 21 … 39.")
   })
 
-  it("has at most 30 lines of at most 80 columns, says the same of the same, and shows nothing that a terminal obeys", {
+  it("fits in 30 lines of 80 columns, is deterministic, and has no control characters", {
     tags: "slow",
   }, async () => {
     await fc.assert(

@@ -1,3 +1,4 @@
+/** Tests the strongly connected components against the transitive closure. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Edges, strongComponents } from "../../../src/check/isolation/graph.ts"
@@ -7,7 +8,7 @@ const links = fc.array(fc.record({ from: fc.nat(size - 1), to: fc.nat(size - 1),
   maxLength: 25,
 })
 
-/** Which nodes each reaches by edges of some kinds, itself only if it is on a cycle. */
+/** The transitive closure over the edge kinds in `mask`. A node reaches itself only if it is on a cycle. */
 const reachOf = (edges: readonly { from: number; to: number; kind: number }[], mask: number) => {
   const reach = Array.from({ length: size }, () => new Set<number>())
   for (const { from, to, kind } of edges) if ((kind & mask) !== 0) reach[from]?.add(to)
@@ -23,8 +24,8 @@ const graphOf = (edges: readonly { from: number; to: number; kind: number }[]) =
   return graph.graph()
 }
 
-describe("strong components", () => {
-  it("are the nodes that reach each other by edges of the kinds that count", async () => {
+describe("strongly connected components", () => {
+  it("are the sets of nodes that reach each other over the edge kinds in the mask", async () => {
     await fc.assert(
       fc.property(links, fc.integer({ min: 1, max: 7 }), (edges, mask) => {
         const reach = reachOf(edges, mask)
@@ -43,7 +44,7 @@ describe("strong components", () => {
     )
   })
 
-  it("come in an order in which every edge between two of them leads onwards", async () => {
+  it("come in topological order", async () => {
     await fc.assert(
       fc.property(links, (edges) => {
         const { of, order } = strongComponents(graphOf(edges), -1)
@@ -56,7 +57,7 @@ describe("strong components", () => {
     )
   })
 
-  it("are found in graphs far deeper than a stack, and as large as they grow", () => {
+  it("are found in a graph far deeper than the call stack", () => {
     const many = 300_000
     const edges = new Edges(many)
     for (let node = 0; node < many; node++) edges.edge(node, (node + 1) % many, 1)

@@ -1,6 +1,6 @@
 /**
- * Decides small histories by trying every order of begins and commits in a store that shows each transaction what had been
- * committed when it began. Serializable is where each commits at once.
+ * An oracle for small list-append histories. It tries every order of begins and commits on an ideal snapshot store. For
+ * serializability, each commit directly follows its begin.
  */
 import type { RecordedTransaction, TransactionHistory } from "#check"
 
@@ -12,13 +12,13 @@ export const permutations = <A>(list: readonly A[]): readonly (readonly A[])[] =
 type Lists = Readonly<Record<string, readonly (number | string)[]>>
 
 export interface Requirements {
-  /** Each transaction commits before another begins. */
+  /** Whether each transaction must commit before the next begins. */
   readonly serial: boolean
   readonly sessions: boolean
   readonly realtime: boolean
 }
 
-/** What a transaction leaves of a snapshot, or nothing if it read something else. */
+/** The state after a transaction runs on a snapshot, or undefined if its reads do not match. */
 const applyTransaction = ({ input, outcome }: RecordedTransaction, snapshot: Lists): Lists | undefined => {
   let lists = snapshot
   for (const step of outcome._tag === "ok" ? outcome.value : input) {
@@ -29,7 +29,7 @@ const applyTransaction = ({ input, outcome }: RecordedTransaction, snapshot: Lis
   return lists
 }
 
-/** Whether some order explains the answers. */
+/** Whether some order explains the responses. */
 export const explains = (history: TransactionHistory, { serial, sessions, realtime }: Requirements): boolean => {
   const all = history.filter(({ outcome }) => outcome._tag !== "refused")
   const precedes = (a: RecordedTransaction, b: RecordedTransaction): boolean =>
@@ -45,7 +45,7 @@ export const explains = (history: TransactionHistory, { serial, sessions, realti
     if (underWay.length === 0 && waiting.every(({ outcome }) => outcome._tag === "unknown")) return true
     for (const [nth, { transaction, result, since }] of underWay.entries()) {
       const keys = new Set(transaction.input.filter(({ _tag }) => _tag === "append").map(({ key }) => key))
-      // Somebody else appended to what this one appends to.
+      // This is a write-write conflict.
       if ([...keys].some((key) => lists[key] !== since[key])) continue
       const after = { ...lists, ...Object.fromEntries([...keys].map((key) => [key, result[key] ?? []])) }
       if (search(waiting, underWay.toSpliced(nth, 1), after)) return true
@@ -70,11 +70,11 @@ const appendsOf = (transaction: RecordedTransaction, key: string) =>
 
 const same = (a: readonly unknown[], b: readonly unknown[]): boolean => JSON.stringify(a) === JSON.stringify(b)
 
-/** Whether a transaction read nothing but itself and what some of those before it left, each seen whole. */
+/** Whether a transaction read only its own appends, and saw each earlier transaction entirely or not at all. */
 const seesWhole = (transaction: RecordedTransaction, before: TransactionHistory): boolean => {
   const stateAfter = (key: string, last: number) => before.slice(0, last + 1).flatMap((each) => appendsOf(each, key))
   const known = new Map<string, readonly (number | string)[]>()
-  /** For each key that was read first and then perhaps appended to, the last one seen of those who appended to it. */
+  /** For each key that was read before any append, the index of the last writer that the read saw. */
   const seen = new Map<string, number>()
   for (const step of stepsOf(transaction)) {
     const { key } = step
@@ -99,7 +99,7 @@ const seesWhole = (transaction: RecordedTransaction, before: TransactionHistory)
   )
 }
 
-/** Whether some order of commits explains the answers if each transaction sees others whole, or not at all. */
+/** Whether some commit order explains the responses under read atomic. */
 export const readsAtomically = (history: TransactionHistory): boolean => {
   const open = history.filter(({ outcome }) => outcome._tag === "unknown")
   return Array.from({ length: 2 ** open.length }, (_, which) => open.filter((_, nth) => (which >> nth) % 2 === 1)).some(

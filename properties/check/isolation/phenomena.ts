@@ -1,18 +1,18 @@
 /**
- * Decides the levels that are defined by what they forbid, for small histories without garbage: tries every choice of which
- * transactions of unknown outcome committed, where nobody saw them, and every order of what was appended in which all reads
- * are prefixes, and looks for what is forbidden in the plainest way.
+ * An oracle for the levels that are defined by forbidden phenomena, for small histories without garbage reads. It tries
+ * each outcome of the unread transactions with unknown outcomes, and each version order of which all reads are
+ * prefixes.
  */
 import type { Element, RecordedTransaction, Transaction, TransactionHistory } from "#check"
 import { permutations } from "./oracle.ts"
 
 export interface Phenomena {
-  /** Of two transactions, each appended something before something of the other's. */
+  /** Whether the ww edges form a cycle. */
   readonly writeCycle: boolean
   readonly informationCycle: boolean
   readonly anyCycle: boolean
   readonly lostUpdate: boolean
-  /** Reads of what was refused, of what was appended later, or that end within a transaction. */
+  /** Whether there is an aborted read, a future read or an intermediate read. */
   readonly dirtyRead: boolean
   readonly turned: boolean
 }
@@ -35,7 +35,7 @@ const hasCycle = (size: number, edges: readonly (readonly [number, number])[]): 
   return reach.some((from, node) => from.has(node))
 }
 
-/** What is wrong with each way in which the history may have come about; none if its reads agree with no order. */
+/** The phenomena of each possible execution. The result is empty if no version order fits the reads. */
 export const waysOf = (history: TransactionHistory): readonly Phenomena[] => {
   const keys = [...new Set(history.flatMap((each) => stepsOf(each).map(({ key }) => key)))]
   const wasSeen = (each: RecordedTransaction) =>

@@ -1,11 +1,11 @@
 /**
- * Small histories of transactions over registers, and whether a level allows them, by trying every order of the versions of each
- * key: Adya's definition, as graphs of bits. It shares nothing with the checker.
+ * Generates small histories of register transactions, and decides them by trying every version order against Adya's
+ * definitions. It shares no code with the checker.
  */
 import * as fc from "fast-check"
 import type { RegisterTransactionHistory } from "#check"
 
-/** A transaction; a version is called by who wrote it, and the initial one is null. */
+/** A transaction. A version is identified by its writer's index, and the initial version is null. */
 export interface Toy {
   readonly session: number
   readonly called: number
@@ -19,7 +19,7 @@ export type Time = "" | "strong-session-" | "strong-"
 
 const keys = ["x", "y"]
 
-/** Each reads from a snapshot, or what was committed last, and commits without looking for conflicts. */
+/** Each transaction reads from a snapshot or from the latest commit, and commits without conflict detection. */
 export const toys: fc.Arbitrary<readonly Toy[]> = fc.array(fc.nat(59), { minLength: 60, maxLength: 60 }).map((dice) => {
   let thrown = 0
   const random = (below: number): number => (dice[thrown++ % dice.length] as number) % below
@@ -61,7 +61,7 @@ export const toys: fc.Arbitrary<readonly Toy[]> = fc.array(fc.nat(59), { minLeng
       1,
     )
   }
-  // Now and then one sees what it could not.
+  // Sometimes redirect a read to an arbitrary writer.
   if (random(3) === 0) {
     for (const toy of all) {
       for (const key of toy.reads.keys()) {
@@ -87,7 +87,9 @@ export const historyOf = (toys: readonly Toy[]): RegisterTransactionHistory =>
 
 type Order = readonly (readonly [key: string, earlier: number, later: number])[]
 
-/** Whether versions in this order close a cycle; for snapshots one of begins (2n) and commits (2n + 1). */
+/**
+ * Whether this version order creates a cycle. For snapshot isolation, the nodes are begins (2n) and commits (2n + 1).
+ */
 const isCyclic = (all: readonly Toy[], level: ToyLevel, time: Time, order: Order): boolean => {
   const isSplit = level === "snapshot-isolation"
   const to = new Int32Array(all.length * (isSplit ? 2 : 1))
@@ -120,7 +122,7 @@ const isCyclic = (all: readonly Toy[], level: ToyLevel, time: Time, order: Order
   return false
 }
 
-/** Whether some total order of the versions of each key closes no cycle. */
+/** Whether some total version order of each key creates no cycle. */
 export const isPossible = (all: readonly Toy[], level: ToyLevel, time: Time): boolean => {
   const goOn = (nth: number, order: Order): boolean => {
     const key = keys[nth]

@@ -1,4 +1,4 @@
-/** Transactions over registers: every level says what all orders of versions say, and the evidence is told. */
+/** Tests the checker of register transactions against a brute-force oracle, and tests its explanations. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
@@ -21,7 +21,7 @@ const nameOf = (level: ToyLevel, time: Time): IsolationLevel => {
 }
 
 describe("the verdict on a history", () => {
-  it("is at every level what all orders of versions say", { tags: "slow" }, async () => {
+  it("agrees at every level with a brute-force search over version orders", { tags: "slow" }, async () => {
     const seen = new Map<string, number>()
     let unknown = 0
     await fc.assert(
@@ -36,7 +36,7 @@ describe("the verdict on a history", () => {
               expect([verdict, isPossible(all, level, time)]).toEqual(["unknown", true])
               continue
             }
-            // Where two open orders depend on each other, it may take a search to decide.
+            // The solver may give up if two undecided orders depend on each other.
             if (verdict === "unknown") unknown++
             else expect([name, verdict]).toEqual([name, isPossible(all, level, time) ? "holds" : "violated"])
             seen.set(`${name} ${verdict}`, (seen.get(`${name} ${verdict}`) ?? 0) + 1)
@@ -57,7 +57,7 @@ type Ended = "ok" | "refused" | "unknown"
 
 const endings = { ok, refused: () => refused("aborted"), unknown: () => unknown("timed out") }
 
-/** Transactions one after the other, or all at once: `r x 1` read 1 of x, `r x` nil, `w x 2` wrote. */
+/** Builds sequential or concurrent transactions: `r x 1` reads 1 from x, `r x` reads nil, and `w x 2` writes 2. */
 const buildHistory = (isConcurrent: boolean, ...texts: readonly (readonly [steps: string, ended?: Ended])[]) =>
   texts.map(([text, ended = "ok"], nth): RecordedRegisterTransaction => {
     const steps = text.split(", ").map((step): RegisterStep => {
@@ -97,14 +97,14 @@ describe("an anomaly", () => {
       ],
       ["G-single-realtime", "strong-snapshot-isolation", "1 2", buildHistory(false, ["w x 1"], ["r x"])],
     ],
-  )("%s is none at %s, as %s show", (name, weakest, operations, history) => {
+  )("%s violates %s, with the transactions %s as evidence", (name, weakest, operations, history) => {
     const { verdict, violations, ladder } = checkRegisterTransactions(history)
     expect(verdict).toBe("violated")
     expect([violations[0]?.name, violations[0]?.operations.join(" ")]).toEqual([name, operations])
     expect(ladder.find((rung) => rung.verdict === "violated")?.level).toBe(weakest)
   })
 
-  it("is told in steps", () => {
+  it("is explained in steps", () => {
     const history = buildHistory(true, ["w x 1"], ["r x 1, w x 2"], ["r x 1, w x 3"], ["w y 1"])
     expect(explainRegisterTransactions(history, checkRegisterTransactions(history))).toEqual([
       " NOT STRICT-SERIALIZABLE   lost-update: two read one version, and both wrote",
@@ -127,13 +127,13 @@ describe("an anomaly", () => {
   })
 })
 
-it("a transaction of unknown outcome counts if somebody read what it wrote", () => {
+it("a transaction with an unknown outcome counts as committed if its write was read", () => {
   const judged = (...texts: Parameters<typeof buildHistory>[1][]) => checkRegisterTransactions(buildHistory(false, ...texts)).verdict
   expect(judged(["w x 1", "unknown"], ["r x"], ["r x 1"])).toBe("holds")
   expect(judged(["w x 1", "unknown"], ["r x 1"], ["r x"])).toBe("violated")
 })
 
-it("what was written twice may have been written by either", () => {
+it("a read of a value that was written twice gives an unknown verdict", () => {
   const twice = buildHistory(false, ["w x 1"], ["w x 2"], ["w x 1"], ["r x 1"])
   expect(checkRegisterTransactions(twice)).toMatchObject({ verdict: "unknown" })
 })

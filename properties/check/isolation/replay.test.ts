@@ -1,4 +1,4 @@
-/** The player of witnesses against the plainest there is. */
+/** Compares the witness verifier with the brute-force oracle. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { checkTransactions, type TransactionHistory } from "#check"
@@ -45,12 +45,12 @@ const isSerial = (events: readonly Event[]): boolean =>
   events.every(({ event, id }, nth) => event === "commit" || events[nth + 1]?.id === id)
 
 describe("a witness", () => {
-  it("plays in some order if and only if the history is explained", async () => {
+  it("exists exactly if the oracle explains the history", async () => {
     await fc.assert(
       fc.property(
         histories.filter((history) => history.filter(({ outcome }) => outcome._tag === "ok").length <= 4),
         (history) => {
-          // Here none of unknown outcome happened.
+          // Assume that no transaction with an unknown outcome committed.
           const told = history.filter(({ outcome }) => outcome._tag !== "unknown")
           const orders = ordersOf(told.filter(({ outcome }) => outcome._tag === "ok").map(({ id }) => id))
           for (const keeps of [loosely, { sessions: true, realtime: false }, strictly]) {
@@ -70,7 +70,7 @@ describe("a witness", () => {
   const witnessOf = (history: TransactionHistory): readonly Event[] =>
     checkTransactions(history).witnesses[0]?.events ?? []
 
-  it("has all that was answered, once, nothing that was refused, and no end before its beginning", () => {
+  it("must have each completed transaction once, no aborted one, and no commit before its begin", () => {
     const setting = { isolation: "serializable", weaknesses: [], transactions: 12, clients: 3, keys: 2 } as const
     for (let seed = 0; seed < 20; seed++) {
       const history = simulate({ ...setting, seed })

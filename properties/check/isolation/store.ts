@@ -1,14 +1,15 @@
 /**
- * A toy store of lists, in which the transactions of a few clients take turns step by step. It isolates them as it says, unless
- * a weakness is planted. Everything is drawn from the seed.
+ * A toy list-append store that interleaves the transactions of a few clients. It implements an isolation level, with
+ * optional planted bugs. All random choices come from the seed.
  */
 import type { Element, MicroOperation, RecordedTransaction, Transaction, TransactionHistory } from "#check"
 import type { Outcome } from "#consistency"
 import { below, draw, hashText } from "#sim"
 
 /**
- * Snapshots of what was committed, refused where what was read (serializable) or appended to (snapshot) has changed since; the
- * latest that was committed, with locks on what is appended to (read-committed); or the lists as they are.
+ * `serializable` and `snapshot` read from a snapshot, and abort if a key that they accessed (serializable) or appended
+ * to (snapshot) has changed. `read-committed` reads the latest commit and locks the keys that it appends to.
+ * `read-uncommitted` has no isolation.
  */
 export type Isolation = "serializable" | "snapshot" | "read-committed" | "read-uncommitted"
 
@@ -48,7 +49,7 @@ interface Run {
   readonly own: Map<string, Element[]>
 }
 
-/** Every so many chances a planted weakness shows. */
+/** A planted bug triggers once in this many chances. */
 const rarely = 4
 
 export const simulate = ({ seed, isolation, weaknesses, transactions, clients, keys }: Setting): TransactionHistory => {
@@ -110,7 +111,7 @@ export const simulate = ({ seed, isolation, weaknesses, transactions, clients, k
     return seen
   }
 
-  /** Whether what a transaction saw is still so. */
+  /** Whether the transaction passes conflict detection. */
   const isCurrent = ({ snapshot, own, program }: Run): boolean =>
     isolation === "serializable"
       ? program.every(({ key }) => snapshot[key] === state[key])

@@ -1,6 +1,6 @@
 /**
- * Histories of transactions in short: `ax1` appends 1 to x, `rx12` reads x as 1 and 2, `rx` reads it empty. A transaction is
- * `process:outcome:steps`, where the outcome is ok, fail (refused) or info (unknown).
+ * A shorthand for transaction histories: `ax1` appends 1 to x, `rx12` reads [1 2] from x, and `rx` reads an empty list.
+ * A transaction is `process:outcome:steps`, where the outcome is ok, fail (refused) or info (unknown).
  */
 
 import type { RecordedTransaction, Transaction, TransactionHistory } from "#check"
@@ -13,7 +13,7 @@ export const transactionOf = (steps: string): Transaction =>
       : { _tag: "read", key, seen: [...digits].map(Number) },
   )
 
-/** The operation as asked for: nobody knows yet what the reads will see. */
+/** The request of a transaction, without the results of its reads. */
 const asked = (transaction: Transaction): Transaction =>
   transaction.map((step) => (step._tag === "read" ? { _tag: "read", key: step.key } : step))
 
@@ -22,7 +22,7 @@ export interface When {
   readonly returnedAt: number
 }
 
-/** A recorded transaction, named after its place: t0, t1, … */
+/** A recorded transaction whose id is its index: t0, t1, … */
 export const recorded = (place: number, text: string, { calledAt, returnedAt }: When): RecordedTransaction => {
   const [process = "", outcome, steps = ""] = text.split(":")
   const value = transactionOf(steps)
@@ -40,10 +40,10 @@ export const recorded = (place: number, text: string, { calledAt, returnedAt }: 
   }
 }
 
-/** Transactions one after the other. */
+/** A history of sequential transactions. */
 export const inTurn = (texts: readonly string[]): TransactionHistory =>
   texts.map((text, place) => recorded(place, text, { calledAt: 2 * place, returnedAt: 2 * place + 1 }))
 
-/** Transactions all under way at once. */
+/** A history of transactions that are all concurrent. */
 export const atOnce = (texts: readonly string[]): TransactionHistory =>
   texts.map((text, place) => recorded(place, text, { calledAt: place, returnedAt: texts.length + place }))

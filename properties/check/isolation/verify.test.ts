@@ -1,4 +1,4 @@
-/** The second look at evidence: it lets through what the checker finds, and nothing that was tampered with. */
+/** Tests that the anomaly verifier accepts the checker's evidence and rejects tampered evidence. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
@@ -24,7 +24,7 @@ const histories = fc
   })
   .map(simulate)
 
-/** Whether evidence is let through; that it names nobody is as good as no. */
+/** Whether the verifier accepts the anomaly. An exception for an unknown id counts as a rejection. */
 const isVerified = (history: TransactionHistory, anomaly: Anomaly): boolean => {
   try {
     return verifier(history)(anomaly)
@@ -35,7 +35,7 @@ const isVerified = (history: TransactionHistory, anomaly: Anomaly): boolean => {
 
 const strange = 4711
 
-/** The same step, with something else in it. */
+/** Tampered copies of a step. */
 const stepsLike = (step: Dependency): readonly Dependency[] => {
   const { from, to } = step
   const turned = { ...step, from: to, to: from }
@@ -92,7 +92,7 @@ const observedLike = (anomaly: DirectAnomaly): readonly DirectAnomaly[] => {
 }
 
 describe("evidence", () => {
-  it("is believed as it was found, and not when anything in it is changed", async () => {
+  it("is accepted as found, and rejected after any change", async () => {
     const names = new Set<string>()
     await fc.assert(
       fc.property(histories, (history) => {
@@ -111,7 +111,7 @@ describe("evidence", () => {
 
   const isBelievedOf = (texts: readonly string[], anomaly: Anomaly) => isVerified(inTurn(texts), anomaly)
 
-  it("of a cycle is not believed of what need not have happened", () => {
+  it("of a cycle is rejected if a transaction may not have committed", () => {
     const cycle: Cycle = {
       name: "G-single-realtime",
       steps: [
@@ -123,13 +123,13 @@ describe("evidence", () => {
     expect(isBelievedOf(["0:ok:ax1", "1:ok:rx"], cycle)).toBe(true)
     expect(isBelievedOf(["0:info:ax1", "1:ok:rx"], cycle)).toBe(false)
     expect(isBelievedOf(["0:fail:ax1", "1:ok:rx"], cycle)).toBe(false)
-    // Two may have appended it.
+    // The writer is ambiguous.
     expect(isBelievedOf(["0:ok:ax1", "1:ok:rx", "2:ok:ax1"], cycle)).toBe(false)
     expect(isBelievedOf(["0:ok:ax1", "1:ok:rx", "2:fail:ax1"], cycle)).toBe(true)
   })
 
-  it("of a step is believed where the operations did just that, and nowhere else", () => {
-    /** A step from the second transaction to the first, which had returned before the second was called. */
+  it("of an edge is accepted only if the operations show that edge", () => {
+    /** Tests an edge from t1 to t0, in a cycle that a real-time edge from t0 to t1 closes. */
     const isBack = (texts: readonly string[], step: Dependency, operations = ["t0", "t1", "t2"]) => {
       const kind = { ww: "G0", wr: "G1c", rw: "G-single", process: "G0", realtime: "G0" } as const
       return isBelievedOf(texts, {
@@ -159,7 +159,7 @@ describe("evidence", () => {
     expect(isBack(["0:ok:ay1", "1:ok:rx2", "2:ok:ax1"], rw)).toBe(false)
   })
 
-  it("of what was observed is believed where the operations did just that, and nowhere else", () => {
+  it("of an anomaly without a cycle is accepted only if the operations show it", () => {
     const observed = (texts: readonly string[], anomaly: Omit<DirectAnomaly, "key">) =>
       isBelievedOf(texts, { ...anomaly, key: "x" } as DirectAnomaly)
     const aborted = { name: "G1a", operations: ["t1", "t0"], element: 1 } as const
@@ -193,7 +193,7 @@ describe("evidence", () => {
     expect(observed(["0:ok:ax1ay1", "1:ok:rx1ry1"], fractured)).toBe(false)
   })
 
-  it("of unknown outcome counts once one of the operations saw it", () => {
+  it("may include a transaction with an unknown outcome only if its append was read", () => {
     const steps: Cycle["steps"] = [
       { kind: "rw", from: "t0", to: "t1", key: "x", element: 1 },
       { kind: "wr", from: "t1", to: "t0", key: "y", element: 1 },
@@ -212,7 +212,7 @@ describe("evidence", () => {
     expect(isBelievedOf(["0:ok:rxay1", "1:info:ax1ry"], unseen)).toBe(false)
   })
 
-  it("of time needs the one to have returned before the other was called", () => {
+  it("of a session or real-time edge needs one transaction to return before the other is called", () => {
     const [first, second] = inTurn(["0:ok:ax1", "1:ok:rx"])
     const stale = (returnedAt: number, name: "process" | "realtime", process = "1") =>
       isVerified([{ ...first, returnedAt, process }, second] as TransactionHistory, {
@@ -226,7 +226,7 @@ describe("evidence", () => {
     expect([stale(1, "realtime"), stale(2, "realtime"), stale(3, "realtime")]).toEqual([true, false, false])
     expect([stale(1, "process"), stale(2, "process"), stale(3, "process")]).toEqual([true, true, false])
     expect(stale(1, "process", "0")).toBe(false)
-    // Where both are at one instant, the history says which was first.
+    // With equal times, the order in the history decides.
     const [one, other] = ["0:ok:ax1", "0:ok:rx1"].map((text, place) =>
       recorded(place, text, { calledAt: 5, returnedAt: 5 }),
     )

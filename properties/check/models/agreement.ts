@@ -1,7 +1,6 @@
 /**
- * A checker against the definition. On small histories every order is tried, and the verdicts must agree; on larger
- * ones the definition is asked about the evidence alone, which must be impossible, and possible without any one of its
- * operations.
+ * Shared tests that compare a checker with its definition. On small histories the verdicts must agree. On larger ones,
+ * the evidence must violate the definition, and satisfy it after removing any one operation.
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
@@ -12,18 +11,18 @@ import type { Given } from "./oracles.ts"
 export interface Agreement {
   readonly check: (history: AccessHistory, options?: OrderOptions) => Finding
   readonly holds: (history: AccessHistory, given?: Given) => boolean
-  /** Whether an order of versions that is given matters. */
+  /** Whether the checker uses a supplied version order. */
   readonly ordered: boolean
-  /** Enough for every kind of violation, and not too much to try all orders. */
+  /** A size that allows every kind of violation, and is small enough for brute force. */
   readonly small: Shape
 }
 
 export const few: Shape = { operations: 6, processes: 3, keys: 2 }
 
-/** Half of them at random, half what clients of replicas see. */
+/** Half of the histories are random, and half come from simulated replicas. */
 const either = (shape: Shape) => fc.oneof(histories(shape), replicatedHistories(shape))
 
-/** An order of versions as good as any: by a hash of the value, some in the same place, and one in five in none. */
+/** An arbitrary version order from a hash of the value. Some values share a rank, and one in five has none. */
 const someOrder = fc.nat().map((salt): Given => {
   return (_, value) => {
     const hash = Math.imul((value as number) + salt, 0x9e3779b1) >>> 8
@@ -31,9 +30,9 @@ const someOrder = fc.nat().map((salt): Given => {
   }
 })
 
-/** The tests that a checker and the definition agree. */
+/** Defines the tests for one checker. */
 export const agree = ({ check, holds, ordered, small }: Agreement): void => {
-  it("is violated in a small history if no order explains it, and only then", async () => {
+  it("is violated in a small history exactly if no order explains it", async () => {
     let violated = 0
     await fc.assert(
       fc.property(either(small), (history) => {
@@ -47,7 +46,7 @@ export const agree = ({ check, holds, ordered, small }: Agreement): void => {
   })
 
   if (ordered)
-    it("is violated if no order explains it that keeps the order of versions that is given", async () => {
+    it("is violated exactly if no order explains it that respects the supplied version order", async () => {
       let violated = 0
       await fc.assert(
         fc.property(either(few), someOrder, (history, order) => {
@@ -60,7 +59,7 @@ export const agree = ({ check, holds, ordered, small }: Agreement): void => {
       expect(violated).toBeGreaterThan(0)
     })
 
-  it("is violated by its evidence alone, and by nothing less", async () => {
+  it("has minimal evidence that violates the definition", async () => {
     let violated = 0
     await fc.assert(
       fc.property(either({ operations: 24, processes: 4, keys: 3 }), (history) => {

@@ -1,4 +1,4 @@
-/** Causal consistency in its three strengths, and sequential consistency, against their definitions. */
+/** Compares the three causal checkers and the sequential checker with their definitions. */
 import { describe } from "vitest"
 import { checkCausal, checkCausalConvergence, checkSequential, checkWeaklyCausal } from "#check"
 import { agree, few } from "./agreement.ts"

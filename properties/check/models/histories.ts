@@ -1,10 +1,10 @@
-/** Histories of reads and writes: written down in a line each, and drawn at random. */
+/** Hand-written and random histories of reads and writes. */
 import * as fc from "fast-check"
 import type { AccessHistory } from "#check"
 
 /**
- * Reads `p w x 1, q r x 1`: who, what, key, value. Each operation is over before the next begins. `nil` is the first
- * value; a write that ends in `?` may have happened, and one that ends in `!` did not.
+ * Parses `p w x 1, q r x 1` (process, operation, key, value) into a sequential history. `nil` is the initial value. A
+ * write that ends in `?` has an unknown outcome, and one that ends in `!` was refused.
  */
 export const accesses = (text: string): AccessHistory =>
   text.split(",").map((line, nth) => {
@@ -30,7 +30,7 @@ export interface Shape {
   readonly operations: number
   readonly processes: number
   readonly keys: number
-  /** How many of a hundred writes write what was written before. */
+  /** The percentage of writes that repeat the previous value. */
   readonly again?: number
 }
 
@@ -38,7 +38,7 @@ interface Drawn {
   readonly process: number
   readonly key: number
   readonly isWrite: boolean
-  /** Which of the key's writes a read sees: often the latest, often none; and whether only of those before it. */
+  /** Selects the write that a read returns (often the latest, or none), and whether it must be an earlier one. */
   readonly sees: number
   readonly looksBack: boolean
   readonly end: number
@@ -47,7 +47,7 @@ interface Drawn {
   readonly again: number
 }
 
-/** Turns what was drawn into a history: sessions one after the other, most reads of what some write wrote. */
+/** Builds a history in which each session is sequential, and most reads return a written value. */
 const historyOf = (drawn: readonly Drawn[], again: number): AccessHistory => {
   const free = new Map<number, number>()
   let now = 0
@@ -114,7 +114,7 @@ export const histories = ({ operations, processes, keys, again = 0 }: Shape): fc
       .map((drawn) => historyOf(drawn, again)),
   )
 
-/** What happens to a store of replicas: a session reads or writes at one, or one write arrives at another. */
+/** One event in a replicated store: a session reads or writes at a replica, or a write is delivered to a replica. */
 interface Happening {
   readonly what: number
   readonly process: number
@@ -124,9 +124,9 @@ interface Happening {
 }
 
 /**
- * What clients see of replicas, one for each process, among which writes travel one by one: nearly right, and wrong in
- * all the ways there are. What arrives late overwrites what is newer, unless replicas keep the `newest`; a session asks
- * its own replica, unless it `roams`.
+ * Simulates one replica per process with asynchronous replication, which gives nearly correct histories with every kind
+ * of violation. A late write overwrites a newer one unless `newest` is set. A session uses its own replica unless it
+ * `roams`.
  */
 const replicatedHistory = (
   happenings: readonly Happening[],
@@ -184,7 +184,7 @@ export const replicatedHistories = ({ operations, processes, keys }: Shape): fc.
       .map(([happenings, newest, roams]) => replicatedHistory(happenings, operations, processes, newest, roams)),
   )
 
-/** A history without an operation; without a write, also without every read that may have seen it. */
+/** Removes an operation. For a write, it also removes every read that may have seen it. */
 export const without = (history: AccessHistory, removed: AccessHistory[number]): AccessHistory =>
   history.filter(
     (each) =>

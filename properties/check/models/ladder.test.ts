@@ -1,13 +1,11 @@
-/**
- * The ladder: no rung contradicts another, what is missing follows from the rest, and all of it is told in a few lines.
- */
+/** Tests the hierarchy of consistency models: consistent verdicts, implications and formatting. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type AccessHistory, explainLadder, type HierarchyOptions, ladder, type RungName, rungNames } from "#check"
 import { findings, implied } from "../../../src/check/models/hierarchy.ts"
 import { accesses, histories, replicatedHistories } from "./histories.ts"
 
-// What the checkers find before anything is inferred from it is nobody else's business.
+// Random histories of several shapes.
 
 const drawn = fc.oneof(
   histories({ operations: 12, processes: 3, keys: 2 }),
@@ -18,8 +16,8 @@ const drawn = fc.oneof(
 const verdictOf = (name: RungName, history: AccessHistory, options: HierarchyOptions = {}) =>
   ladder(history, options).rungs.find((rung) => rung.name === name)?.verdict
 
-describe("the rungs", () => {
-  it("are strictly ordered: each implies the weaker ones, and differs from them", { tags: "slow" }, async () => {
+describe("the consistency models", () => {
+  it("are strictly ordered: each implies the weaker ones and differs from them", { tags: "slow" }, async () => {
     const parted = new Set<string>()
     await fc.assert(
       fc.property(drawn, (history) => {
@@ -39,7 +37,7 @@ describe("the rungs", () => {
     expect(pairs.filter((pair) => !parted.has(pair))).toEqual([])
   })
 
-  it("follow from each other where clocks are too coarse: a read that began when the session's write returned", () => {
+  it("are decided by implication if the clock is too coarse to order a session's write and read", () => {
     const [write, read] = accesses("p w x 1, p r x nil")
     if (write === undefined || read === undefined) throw new Error("There are two.")
     const history = [write, { ...read, calledAt: write.returnedAt }]
@@ -60,7 +58,7 @@ describe("the rungs", () => {
     })
   })
 
-  it("follow from each other where a search gave up", () => {
+  it("are decided by implication if a search gave up", () => {
     const history = accesses("p w x 1, q w x 2, r r x 2, p r x 2")
     expect(findings(history, { steps: 1 }).sequential.verdict).toBe("unknown")
     expect(verdictOf("linearizable", history, { steps: 1 })).toBe("holds")
@@ -69,12 +67,12 @@ describe("the rungs", () => {
     expect(verdictOf("linearizable", stale, { steps: 1 })).toBe("violated")
   })
 
-  it("are unknown where nobody read, or nothing was put to the test", () => {
+  it("are unknown if no read checked them", () => {
     expect(ladder(accesses("p w x 1, q w x 2")).rungs.every(({ verdict }) => verdict === "unknown")).toBe(true)
     expect(verdictOf("read your writes", accesses("p w x 1, q r x 1"))).toBe("unknown")
   })
 
-  it("know how stale a read may be", () => {
+  it("include the staleness, which is checked against a bound", () => {
     const history = accesses("p w x 1, p w x 2, q r x 1")
     expect(ladder(history).staleness).toBe(5)
     expect(verdictOf("bounded staleness", history)).toBe("holds")
@@ -83,8 +81,8 @@ describe("the rungs", () => {
   })
 })
 
-describe("the ladder for people", () => {
-  it("gives each rung's verdict, and why the first that is violated is", () => {
+describe("the explanation of the hierarchy", () => {
+  it("has each model's verdict, and the argument for the first violation", () => {
     const history = accesses("p w x 1, q r x 1, q w x 2, r r x 2, r r x 1, r w y 1, r r y 1")
     expect(explainLadder(ladder(history))).toEqual([
       "linearizable ✗ · sequential ✗ · causally convergent ✗ · causal ✗",
@@ -104,7 +102,7 @@ describe("the ladder for people", () => {
     ])
   })
 
-  it("tells times as it is told to", () => {
+  it("uses the given formatters for times and durations", () => {
     const formatTime = (instant: number) => `line ${instant}`
     const formatDuration = (span: number) => `${span} lines`
     const told = ladder(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, formatTime, formatDuration })
@@ -120,7 +118,7 @@ describe("the ladder for people", () => {
     ])
   })
 
-  it("tells a weaker rung's reasons where that is all there is to tell", () => {
+  it("explains a weaker model if only weaker models are given", () => {
     const { rungs, staleness } = ladder(accesses("p w x 1, p w y 1, q r y 1, q r x nil"))
     const below = rungs.filter(({ name }) => name === "monotonic writes" || name === "read your writes")
     expect(explainLadder({ rungs: below, staleness })).toEqual([
@@ -133,7 +131,7 @@ describe("the ladder for people", () => {
     ])
   })
 
-  it("breaks a line where one more word would be too much for eighty columns", () => {
+  it("wraps lines at 80 columns", () => {
     const tell = (...words: readonly number[]) => {
       const because = [words.map((length) => "a".repeat(length)).join(" ")]
       const rung = { name: "sequential", verdict: "violated", exercised: 1, evidence: [], because } as const
@@ -143,7 +141,7 @@ describe("the ladder for people", () => {
     expect(tell(38, 38)).toEqual([` 1  ${"a".repeat(38)}`, `    ${"a".repeat(38)}`])
   })
 
-  it("needs no more than eighty columns, and is the same for the same history", { tags: "slow" }, async () => {
+  it("fits in 80 columns and is deterministic", { tags: "slow" }, async () => {
     await fc.assert(
       fc.property(drawn, fc.nat({ max: 9 }), (history, bound) => {
         const lines = explainLadder(ladder(history, { bound }), (span) => `${span} ms`)

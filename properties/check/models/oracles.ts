@@ -1,23 +1,23 @@
 /**
- * What the guarantees mean, as definitions that are tried out one by one: every order of the operations, every order of
- * the versions. Slow, plain, and nothing in common with the checkers but the form of a history.
+ * Brute-force definitions of the consistency models, which try every order of the operations or versions. They share
+ * only the history type with the checkers.
  */
 import type { AccessHistory } from "#check"
 
-/** An operation that happened. */
+/** An operation that took effect. */
 interface Happened {
   readonly id: string
   readonly process: string
   readonly wrote: boolean
   readonly key: string
   readonly value: unknown
-  /** Whether its session knew that it had happened before it went on. */
+  /** Whether the operation was acknowledged before its session continued. */
   readonly known: boolean
   readonly calledAt: number
   readonly returnedAt: number
 }
 
-/** What happened: nothing that was refused, no read without an answer, and no write without one that nobody read. */
+/** Drops refused operations, reads without a response, and unacknowledged writes that were never read. */
 const happenedIn = (history: AccessHistory): readonly Happened[] =>
   history.flatMap(({ id, process, input, outcome, calledAt, returnedAt }): readonly Happened[] => {
     const { key = "" } = input
@@ -41,7 +41,7 @@ const happenedIn = (history: AccessHistory): readonly Happened[] =>
 
 type Before = (a: Happened, b: Happened) => boolean
 
-/** Session order: `all` is in the order of the calls. */
+/** Session order. `all` must be in call order. */
 const sessionOrder =
   (all: readonly Happened[]): Before =>
   (a, b) =>
@@ -50,7 +50,7 @@ const sessionOrder =
 const reads = (read: Happened, write: Happened): boolean =>
   !read.wrote && write.wrote && read.key === write.key && read.value === write.value
 
-/** The least transitive relation above one. */
+/** The transitive closure of a relation. */
 const closure = (all: readonly Happened[], before: Before): Before => {
   const past = new Map(all.map((each) => [each, new Set(all.filter((other) => before(other, each)))]))
   for (let grew = true; grew; ) {
@@ -69,10 +69,7 @@ const closure = (all: readonly Happened[], before: Before): Before => {
   return (a, b) => past.get(b)?.has(a) === true
 }
 
-/**
- * Whether the operations have an order that keeps `before`, in which every read for which it is `asked` returns the
- * latest write.
- */
+/** Whether some order respects `before`, and lets each read selected by `asked` return the latest write. */
 const isOrderable = (
   all: readonly Happened[],
   before: Before,
@@ -89,10 +86,10 @@ const isOrderable = (
   return extend(all, new Map())
 }
 
-/** The places of versions from old to new, where they are known. */
+/** The rank of a version from old to new, or undefined if it is unknown. */
 export type Given = (key: string, value: unknown) => number | undefined
 
-/** Whether it is given that one write is older than another. */
+/** Whether the supplied order ranks one write before another. */
 const isGiven = (given: Given | undefined, older: Happened, newer: Happened): boolean => {
   if (given === undefined || !older.wrote || !newer.wrote || older.key !== newer.key) return false
   const [a, b] = [given(older.key, older.value), given(newer.key, newer.value)]
@@ -105,7 +102,7 @@ export const isSequential = (history: AccessHistory, given?: Given): boolean => 
   return isOrderable(all, (a, b) => session(a, b) || isGiven(given, a, b))
 }
 
-/** Linearizable, if every read might have begun so much earlier. */
+/** Whether the history is linearizable if every read may start `delta` earlier. */
 export const isAtomicWithin = (history: AccessHistory, delta: number): boolean => {
   const all = happenedIn(history)
   return isOrderable(all, (a, b) => a.returnedAt < b.calledAt - (b.wrote ? 0 : delta))
@@ -118,7 +115,7 @@ const causality = (all: readonly Happened[]): Before => {
 
 const isAcyclic = (all: readonly Happened[], before: Before): boolean => !all.some((each) => before(each, each))
 
-/** Each read can order its own past. More causality than session order and reads-from would only make this harder. */
+/** Whether each read can order its own causal past. A larger causal order would only add constraints. */
 export const isWeaklyCausal = (history: AccessHistory): boolean => {
   const all = happenedIn(history)
   const before = causality(all)
@@ -131,7 +128,7 @@ export const isWeaklyCausal = (history: AccessHistory): boolean => {
   )
 }
 
-/** Each session can order its own past. */
+/** Whether each session can order its own causal past. */
 export const isCausal = (history: AccessHistory): boolean => {
   const all = happenedIn(history)
   const before = causality(all)
@@ -156,7 +153,7 @@ function* permutations<A>(items: readonly A[]): Generator<readonly A[]> {
   }
 }
 
-/** All sessions can order the writes alike: each read returns the latest of its past. */
+/** Whether one order of the writes lets each read return the latest write in its causal past. */
 export const isCausallyConvergent = (history: AccessHistory, given?: Given): boolean => {
   const all = happenedIn(history)
   const before = causality(all)
@@ -185,24 +182,21 @@ function* versionOrders(writes: readonly Happened[], keys: readonly string[]): G
 
 export type Guarantee = "read your writes" | "monotonic reads" | "monotonic writes" | "writes follow reads" | "PRAM"
 
-/**
- * Whether every session can order the versions so that it was promised no more than it got. `given`, where there is
- * one, is the order of the versions.
- */
+/** Whether each session has a version order that satisfies the guarantee. `given` constrains that order. */
 export const keeps = (history: AccessHistory, guarantee: Guarantee, given?: Given): boolean => {
   const all = happenedIn(history)
   const session = sessionOrder(all)
   const writes = all.filter(({ wrote }) => wrote)
   const sourceOf = (read: Happened) => writes.find((write) => reads(read, write))
 
-  /** What a session had read before each write, and what had been read before that. */
+  /** The writes that the session had read before this write, transitively. */
   const follows = (write: Happened, seen: ReadonlySet<Happened> = new Set()): readonly Happened[] =>
     all
       .filter((read) => !read.wrote && session(read, write))
       .flatMap((read) => sourceOf(read) ?? [])
       .flatMap((each) => (seen.has(each) ? [] : [each, ...follows(each, new Set([...seen, each]))]))
 
-  /** Whether one process, with one order of the versions, got what the guarantee promises. */
+  /** Whether the guarantee holds for one process under one version order. */
   const satisfied = (process: string, order: readonly Happened[], what: Guarantee): boolean => {
     const place = (write: Happened | undefined) => (write === undefined ? -1 : order.indexOf(write))
     const own = all.filter((each) => each.process === process)
@@ -245,7 +239,7 @@ export const keeps = (history: AccessHistory, guarantee: Guarantee, given?: Give
     }
   }
 
-  /** Whether one version is older than another by what may be inferred, or by what is given. */
+  /** Whether the inferred or the supplied order puts one version before another. */
   const isOlder = (process: string, older: Happened, newer: Happened): boolean => {
     if (older.key !== newer.key) return false
     if (given === undefined) {

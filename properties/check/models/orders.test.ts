@@ -1,4 +1,4 @@
-/** Orders of versions: read off logs and lists, and then the checkers know as much as the judges that watch a run. */
+/** Tests the history checkers with a supplied version order, and compares them with the invariants that check a run. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { checkCausalConvergence, checkMonotonicReads, checkReadYourWrites, checkSequential } from "#check"
@@ -16,14 +16,14 @@ import { type Entry, Kind } from "#sim"
 import type { VersionOrder } from "../../../src/check/models/relations.ts"
 import { accesses, replicatedHistories } from "./histories.ts"
 
-/** Where a log holds a value that was written to a key. */
+/** The position in a log of a value that was written to a key. */
 interface Placed {
   readonly key: string
   readonly value: Value
   readonly version: Version
 }
 
-/** The order in which a log holds the values of each key. */
+/** The version order of each key, from the positions of its values in a log. */
 const orderOfVersions = (placed: Iterable<Placed>): VersionOrder => {
   const ranks = new Map<string, Map<Value, number>>()
   for (const [key, values] of Map.groupBy(placed, (each) => each.key)) {
@@ -43,7 +43,7 @@ const orderOfVersions = (placed: Iterable<Placed>): VersionOrder => {
 
 const context: JudgeContext = { name: (node) => `p${node}`, core: [], parameters: {}, now: () => 0, operation: () => "" }
 
-/** Whether a judge that is told these observations, one call each, finds a violation. */
+/** Whether an invariant's checker reports a violation for these observations, with one call each. */
 const isViolated = (
   judge: Judge,
   told: readonly { readonly node: number; readonly observed: Observation }[],
@@ -54,8 +54,8 @@ const isViolated = (
     return judge.see(entry) !== undefined
   })
 
-describe("the order of a log", () => {
-  it("lets the checkers of a history find what the judges of a run find", { tags: "slow" }, async () => {
+describe("the version order of a log", () => {
+  it("makes the history checkers agree with the invariants of a run", { tags: "slow" }, async () => {
     const violated = new Map<string, number>()
     const placed = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 15, maxLength: 15 })
     await fc.assert(
@@ -98,7 +98,7 @@ describe("the order of a log", () => {
     expect(Math.min(...violated.values())).toBeGreaterThan(50)
   })
 
-  it("goes by epoch and then by place, and knows nothing of other values", () => {
+  it("sorts by epoch and then by LSN, and gives other values no rank", () => {
     const order = orderOfVersions([
       { key: "x", value: 1, version: { epoch: 2, lsn: 1 } },
       { key: "x", value: 2, version: { epoch: 1, lsn: 9 } },
@@ -109,7 +109,7 @@ describe("the order of a log", () => {
     expect([order("y", 3), order("x", 3), order("z", 1)]).toEqual([0, undefined, undefined])
   })
 
-  it("may break what could otherwise be explained", () => {
+  it("can reveal a violation that another order would explain", () => {
     const history = accesses("p w x 1, q w x 2, p r x 2")
     const order = orderOfVersions([
       { key: "x", value: 1, version: { epoch: 1, lsn: 2 } },
@@ -132,8 +132,8 @@ describe("the order of a log", () => {
   })
 })
 
-describe("the order that is given", () => {
-  it("counts for a write without an answer, if a read shows that it happened", () => {
+describe("a supplied version order", () => {
+  it("applies to an unacknowledged write if that write was read", () => {
     const history = accesses("p w x 1, p w x 2?, q w y 3, q r x 2, q r y 3")
     const order = (_: string, value: unknown) => (value === 3 ? undefined : -Number(value))
     for (const check of [checkSequential, checkCausalConvergence]) {

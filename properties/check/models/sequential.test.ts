@@ -1,12 +1,12 @@
-/** The search for one order: that it is needed, what it finds, and when it gives up. */
+/** Tests the search for a sequential order: that it is needed, what it finds, and when it gives up. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type AccessHistory, checkCausal, checkCausalConvergence, checkSequential } from "#check"
 import { accesses, histories, replicatedHistories, without } from "./histories.ts"
 
 /**
- * Two keys, each written twice, and readers who tie their orders together: whether x had 1 before 2 decides whether y
- * had, in four ways that can't all be. No read forces anything by itself.
+ * Two keys with two writes each. The readers rule out all four combinations of version orders, but no single read
+ * forces an edge.
  */
 const knot = accesses(
   [
@@ -18,7 +18,7 @@ const knot = accesses(
   ].join(", "),
 )
 
-/** Replays an order: each session's is kept, and each read returns the latest write of its key. */
+/** Whether an order respects session order, and each read returns the latest write to its key. */
 const replays = (history: AccessHistory, order: readonly string[]): boolean => {
   const operations = order.map((id) => history.find((each) => each.id === id))
   const state = new Map<string, unknown>()
@@ -36,8 +36,8 @@ const replays = (history: AccessHistory, order: readonly string[]): boolean => {
   })
 }
 
-describe("a history that forces nothing and has no order", () => {
-  it("is refuted by trying them all", () => {
+describe("a history with no forced edges and no sequential order", () => {
+  it("is refuted by the exhaustive search", () => {
     expect(checkCausal(knot).verdict).toBe("holds")
     expect(checkCausalConvergence(knot).verdict).toBe("holds")
     const { verdict, evidence, because } = checkSequential(knot)
@@ -46,7 +46,7 @@ describe("a history that forces nothing and has no order", () => {
     expect(because.at(-1)).toBe("None of the orders that keep each session's lets every read return the latest write.")
   })
 
-  it("has one without any of its operations", () => {
+  it("has an order after removing any operation", () => {
     for (const each of knot) {
       const less = without(knot, each)
       const { verdict, witness = [] } = checkSequential(less)
@@ -55,7 +55,7 @@ describe("a history that forces nothing and has no order", () => {
     }
   })
 
-  it("is not refuted by less that only looks impossible once one of two writes of a value is left out", () => {
+  it("is not shrunk to a false violation by removing one of two writes of a value", () => {
     const [m, n, o, p] = accesses("m w x 5, n w x 5, o r x 5, o r x nil").map((each) => ({
       ...each,
       id: `${each.id}'`,
@@ -66,7 +66,7 @@ describe("a history that forces nothing and has no order", () => {
     expect(checkSequential([m, o, p, ...knot, n]).evidence).toEqual(knot.map(({ id }) => id))
   })
 
-  it("is left unknown where the steps don't suffice, always after the same", () => {
+  it("is unknown below a fixed step budget", () => {
     expect(checkSequential(knot, { steps: 3 })).toEqual({
       verdict: "unknown",
       exercised: 16,
@@ -80,8 +80,8 @@ describe("a history that forces nothing and has no order", () => {
   })
 })
 
-describe("an order that is found", () => {
-  it("keeps each session's, holds what was answered, and lets every read return the latest write", async () => {
+describe("a witness", () => {
+  it("respects session order, includes all completed operations, and explains every read", async () => {
     let found = 0
     const shapes = [
       histories({ operations: 16, processes: 4, keys: 2 }),
@@ -104,7 +104,7 @@ describe("an order that is found", () => {
     expect(found).toBeGreaterThan(50)
   })
 
-  it("is found for sessions that don't know of each other, however many", () => {
+  it("is found for many independent sessions", () => {
     const history = Array.from({ length: 40 }, (_, p) => `p${p} w x ${p + 1}, p${p} w y ${p + 1}, p${p} r x ${p + 1}`)
     expect(checkSequential(accesses(history.join(", "))).verdict).toBe("holds")
     expect(checkCausal(accesses(history.join(", "))).verdict).toBe("holds")

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The session guarantees against their definitions: for every order of the versions, what each session saw. */
+/** Compares the session guarantee checkers with their definitions, over all version orders. */
 import { describe } from "vitest"
 import {
   checkMonotonicReads,
@@ -12,7 +12,7 @@ import { type Agreement, agree, few } from "./agreement.ts"
 import type { Shape } from "./histories.ts"
 import { type Guarantee, keeps } from "./oracles.ts"
 
-/** What others see of a session takes more operations. */
+/** Guarantees that involve a second session need more operations. */
 const more: Shape = { operations: 8, processes: 3, keys: 2 }
 
 const guarantee = (name: Guarantee, check: Agreement["check"], small: Shape): void =>

@@ -1,7 +1,4 @@
-/**
- * Staleness against its definition: the least span by which reads might have begun earlier for the history to be
- * linearizable.
- */
+/** Compares the staleness checker with the definition of Δ-atomicity. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type AccessHistory, checkStaleness } from "#check"
@@ -12,8 +9,8 @@ import { isAtomicWithin } from "./oracles.ts"
 const drawn = (operations: number) =>
   fc.oneof(histories({ operations, processes: 3, keys: 1 }), histories({ operations, processes: 4, keys: 2 }))
 
-describe("how stale reads are", () => {
-  it("is the least for which there is an order", async () => {
+describe("staleness", () => {
+  it("is the least Δ for which brute force finds an order", async () => {
     const seen = new Map<boolean, number>()
     await fc.assert(
       fc.property(drawn(6), (history) => {
@@ -36,7 +33,7 @@ describe("how stale reads are", () => {
 
   const lasts = fc.nat({ max: 40 })
 
-  it("is the least for which a checker of linearizability finds an order, in histories of any length", async () => {
+  it("is the least Δ for which the linearizability checker finds an order, in long histories", async () => {
     let stale = 0
     const isLinearizable = (history: AccessHistory, earlier: number) =>
       decideLinearizable(
@@ -61,7 +58,7 @@ describe("how stale reads are", () => {
     expect(stale).toBeGreaterThan(50)
   })
 
-  it("is violated beyond a bound by its evidence alone, which is as stale, and by nothing less", async () => {
+  it("beyond the bound has minimal evidence that is equally stale", async () => {
     let violated = 0
     await fc.assert(
       fc.property(drawn(20), fc.nat({ max: 12 }), (history, bound) => {
@@ -80,7 +77,7 @@ describe("how stale reads are", () => {
     expect(violated).toBeGreaterThan(50)
   })
 
-  it("is told with the moments that prove it", () => {
+  it("is explained with the times that prove it", () => {
     expect(checkStaleness(accesses("p w x 1, q w x 2, r r y nil, p r x 1"), { bound: 4 })).toEqual({
       verdict: "violated",
       exercised: 2,
@@ -96,7 +93,7 @@ describe("how stale reads are", () => {
     })
   })
 
-  it("is without bound where a read was over before its write began", () => {
+  it("is infinite if a read returned before its write was called", () => {
     expect(checkStaleness(accesses("p r x 1, q w x 1"))).toEqual({
       verdict: "violated",
       exercised: 1,

@@ -1,4 +1,4 @@
-/** Histories that the literature uses to tell the guarantees apart, and what each guarantee says of them. */
+/** Checks the textbook histories that distinguish the consistency models. */
 import { describe, expect, it } from "vitest"
 import {
   type AccessHistory,
@@ -33,72 +33,72 @@ const violatedBy = (text: string): readonly string[] =>
 const convergence = ["sequential", "causally convergent"]
 const causality = [...convergence, "causal", "weakly causal"]
 
-describe("what is violated by", () => {
+describe("the violated models", () => {
   it.each<[string, string, readonly string[]]>([
-    ["two who each miss the other's write (Dekker)", "p w x 1, p r y nil, q w y 2, q r x nil", ["sequential"]],
+    ["two sessions each miss the other's write (Dekker)", "p w x 1, p r y nil, q w y 2, q r x nil", ["sequential"]],
     [
-      "two who see concurrent writes in opposite orders (Tanenbaum & van Steen)",
+      "two sessions see concurrent writes in opposite orders (Tanenbaum & van Steen)",
       "p w x 1, q r x 1, q w x 2, p w x 3, r r x 1, r r x 3, r r x 2, s r x 1, s r x 2, s r x 3",
       convergence,
     ],
-    ["two writers who both see the other's write last", "p w x 1, q w x 2, p r x 2, q r x 1", convergence],
+    ["two writers each see the other's write last", "p w x 1, q w x 2, p r x 2, q r x 1", convergence],
     [
-      "one who sees an answer before what it answers (Tanenbaum & van Steen)",
+      "a session sees an effect before its cause (Tanenbaum & van Steen)",
       "p w x 1, q r x 1, q w x 2, r r x 2, r r x 1",
       [...causality, "writes follow reads"],
     ],
     [
-      "causal convergence that is no causal memory (Bouajjani et al.)",
+      "causal convergence without causal memory (Bouajjani et al.)",
       "p w z 1, p w x 1, p w y 1, q w x 2, q r z nil, q r y 1, q r x 2",
       ["sequential", "causal"],
     ],
     [
-      "one who goes back and forth between concurrent writes",
+      "a session alternates between two concurrent writes",
       "p w x 1, q w x 2, r r x 1, r r x 2, r r x 1",
       [...convergence, "causal", "PRAM", "monotonic reads"],
     ],
     [
-      "one who reads what came before its own write",
+      "a session reads a value older than its own write",
       "p w x 1, p w x 2, p r x 1",
       [...causality, "PRAM", "read your writes"],
     ],
     [
-      "one who replaces what it read, and reads it again",
+      "a session overwrites a value that it read, and reads it again",
       "p w x 1, q r x 1, q w x 2, q r x 1",
       [...causality, "PRAM", "read your writes"],
     ],
     [
-      "one who sees the later of two writes of a session alone",
+      "a session sees only the later of another session's two writes",
       "p w x 1, p w y 1, q r y 1, q r x nil",
       [...causality, "PRAM", "monotonic writes"],
     ],
     [
-      "one who sees two writes of a session, but not what came between",
+      "a session sees two writes of another, but not the write between them",
       "p w z 1, p w y 1, p w x 1, p w y 2, q r y 1, q r y 2, q r x nil",
       [...causality, "PRAM", "monotonic writes"],
     ],
     [
-      "one who sees a write without what its session had read",
+      "a session sees a write, but not what its writer had read",
       "p w x 1, q r x 1, q w y 1, r r y 1, r r x nil",
       [...causality, "writes follow reads"],
     ],
     [
-      "the same with another in between",
+      "a session misses a transitive dependency of a write",
       "p w x 1, q r x 1, q w y 1, r r y 1, r w z 1, s r z 1, s r x nil",
       [...causality, "writes follow reads"],
     ],
-    ["two who each write what the other had read", "p r x 2, p w y 1, q r y 1, q w x 2", causality],
-    ["a read of what nobody wrote", "p w x 1, q r x 7", causality],
-    ["a read of what was refused", "p w x 1!, q r x 1", causality],
-    ["a write without an answer that takes effect late", "p w x 1?, p w x 2, q r x 2, q r x 1", []],
+    ["two sessions each read the other's later write", "p r x 2, p w y 1, q r y 1, q w x 2", causality],
+    ["a read of a value that was never written", "p w x 1, q r x 7", causality],
+    ["a read of a refused write", "p w x 1!, q r x 1", causality],
+    ["an unacknowledged write takes effect late", "p w x 1?, p w x 2, q r x 2, q r x 1", []],
     [
-      "the same write, seen by its own session",
+      "a session reads its unacknowledged write, and then the initial value",
       "p w x 1?, p r x nil, p r x 1, p r x nil",
       [...causality, "PRAM", "monotonic reads"],
     ],
-    ["a write without an answer that nobody sees", "p w x 1, p w x 2?, p r x 1, q r x 1", []],
+    ["an unacknowledged write is never read", "p w x 1, p w x 2?, p r x 1, q r x 1", []],
     [
-      "what came before a write without an answer",
+      "a session reads an unacknowledged write, and then its predecessor",
       "p w x 1, p w x 2?, q r x 2, q r x 1",
       [...causality, "PRAM", "monotonic reads"],
     ],
@@ -106,7 +106,7 @@ describe("what is violated by", () => {
     expect(violatedBy(text)).toEqual(expected)
   })
 
-  it("is told by the operations that prove it, and why", () => {
+  it("come with evidence and an argument", () => {
     expect(checkMonotonicWrites(accesses("p w x 1, p w y 1, q r x 1, q r y 1, q r x nil, p r x 1, q r z nil"))).toEqual(
       {
         verdict: "unknown",
@@ -151,7 +151,7 @@ describe("what is violated by", () => {
 describe("values that were written twice", () => {
   const twice = "p w x 1, q w x 1, p r x 1, r r x 1"
 
-  it("leave unknown what the reads of them may have seen", () => {
+  it("make the verdict unknown if they are read", () => {
     for (const check of Object.values(checks)) {
       const { verdict } = check(accesses(twice))
       expect(verdict).toBe("unknown")
@@ -167,15 +167,15 @@ describe("values that were written twice", () => {
     })
   })
 
-  it("do not hide what is violated besides", () => {
+  it("do not hide other violations", () => {
     expect(violatedBy(`${twice}, p w y 1, p r y nil`)).toEqual([...causality, "PRAM", "read your writes"])
   })
 
-  it("matter only where somebody read them", () => {
+  it("do not matter if they are never read", () => {
     expect(checkSequential(accesses("p w x 1, q w x 1, p w x 2, r r x 2")).verdict).toBe("holds")
   })
 
-  it("may be the first value written again", () => {
+  it("include a write of the initial value", () => {
     const history = accesses("p w x 0, q r x 0")
     expect(checkSequential(history).verdict).toBe("holds")
     expect(checkSequential(history, { initial: 0 }).verdict).toBe("unknown")

@@ -1,4 +1,4 @@
-/** What random histories are drawn of: each model, with values that repeat and with values that don't. */
+/** The cases for random histories: each model, with repeated values and with unique ones. */
 
 import type { Model } from "../../../src/consistency/linearizable/model.ts"
 import * as toys from "./histories.ts"

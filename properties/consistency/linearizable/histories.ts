@@ -1,6 +1,6 @@
 /**
- * Random histories of small objects: what clients were answered by a real one, or by one that lies. Times are few, so
- * that many are equal; some operations are never answered, and of these some take effect, even late.
+ * Generates random histories by simulating small objects that sometimes give wrong responses. Timestamps often
+ * coincide. Some operations never get a response, and some of those still take effect, possibly late.
  */
 import * as fc from "fast-check"
 import type { History, Outcome, Recorded } from "../../../src/consistency/history.ts"
@@ -12,18 +12,18 @@ import { type MutexInput, mutex } from "../../../src/consistency/linearizable/mo
 import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
 import { type RegisterInput, register } from "../../../src/consistency/linearizable/models/register.ts"
 
-/** A real object, and what may be asked of it. */
+/** A reference implementation of a model, with generators for its inputs and for wrong responses. */
 export interface Toy<Input extends { readonly _tag: string } = { readonly _tag: string }> {
   readonly model: Model<unknown, Input, unknown>
-  /** One of the inputs, for any number; the nth operation of its history. */
+  /** The input for the random number `pick`, as the `nth` operation of a history. */
   readonly input: (pick: number, nth: number) => Input
-  /** A new object, which answers. */
+  /** Creates an object, as a function from input to response. */
   readonly create: () => (input: Input) => unknown
-  /** An answer that may be wrong. */
+  /** A response that may be wrong. */
   readonly lie: (input: Input, pick: number, truth: unknown) => unknown
 }
 
-/** The answer of an object that did nothing. */
+/** The response of an object that refused the operation. */
 const refusal = Symbol("refusal")
 
 const aRegister = (initial: unknown) => () => {
@@ -61,7 +61,7 @@ export const uniqueRegisters: Toy<RegisterInput> = {
   lie: (input, pick, truth) => (input._tag === "read" ? pick % 8 : truth),
 }
 
-/** It begins as nil, and nil may be written. */
+/** The register starts as nil, and nil may be written. */
 export const emptyRegisters: Toy<CasRegisterInput> = {
   model: casRegister(),
   input: (pick) => {
@@ -74,7 +74,7 @@ export const emptyRegisters: Toy<CasRegisterInput> = {
     input._tag === "read" ? pick % values || null : input._tag === "cas" ? pick % 2 === 0 : truth,
 }
 
-/** Most only read. */
+/** Most operations are reads. */
 export const readers: Toy<RegisterInput> = {
   ...uniqueRegisters,
   input: (pick, nth) => (pick % 8 > 0 ? { _tag: "read" } : { _tag: "write", value: nth + 1 }),
@@ -91,13 +91,13 @@ export const casRegisters: Toy<CasRegisterInput> = {
   lie: (input, pick, truth) => (input._tag === "read" ? pick % values : input._tag === "cas" ? pick % 2 === 0 : truth),
 }
 
-/** Most only read. */
+/** Most operations are reads. */
 export const casReaders: Toy<CasRegisterInput> = {
   ...casRegisters,
   input: (pick, nth) => (pick % 8 > 0 ? { _tag: "read" } : casRegisters.input(pick >> 3, nth)),
 }
 
-/** Each value is written once; nobody is told that a cas failed. */
+/** Each value is written once, and a failed cas is reported as refused. */
 export const uniqueCasRegisters: Toy<CasRegisterInput> = {
   model: casRegister(0),
   input: (pick, nth) => {
@@ -203,14 +203,14 @@ export const queues: Toy<QueueInput> = {
   lie: (input, pick, truth) => (input._tag === "dequeue" ? (pick % 4 === 3 ? empty : pick % 4) : truth),
 }
 
-/** Each value is put in once. */
+/** Each value is enqueued once. */
 export const uniqueQueues: Toy<QueueInput> = {
   ...queues,
   input: (pick, nth) => (pick % 2 === 0 ? { _tag: "dequeue" } : { _tag: "enqueue", value: nth + 1 }),
   lie: (input, pick, truth) => (input._tag === "dequeue" ? (pick % 4 === 3 ? empty : pick % 9) : truth),
 }
 
-/** They give what went in last, or first. */
+/** A queue that dequeues from either end. */
 const anyOrder = (toy: Toy<QueueInput>): Toy<QueueInput> => ({
   ...toy,
   model: unorderedQueue(),
@@ -229,29 +229,29 @@ const anyOrder = (toy: Toy<QueueInput>): Toy<QueueInput> => ({
 export const unorderedQueues = anyOrder(queues)
 export const uniqueUnorderedQueues = anyOrder(uniqueQueues)
 
-/** What happens to an operation. */
+/** The random choices for one operation. */
 interface OperationPlan {
   readonly process: number
   /**
-   * From the process's last return to the call, from there to the return, and to the effect if that is before the
-   * return.
+   * The delays from the process's last return to the call, from the call to the return, and from the call to the
+   * effect.
    */
   readonly wait: number
   readonly takes: number
   readonly effect: number
   readonly pick: number
-  /** Whether it is answered, and truly. Without an answer it takes effect or not. */
+  /** A correct response, a possibly wrong one, no response (with or without an effect), or a refusal. */
   readonly end: "answered" | "lied" | "effective" | "lost" | "refused"
 }
 
 export interface Shape {
-  /** At most so many, and at least. */
+  /** The maximum and minimum number of operations. */
   readonly operations: number
   readonly least?: number
   readonly processes: number
-  /** The longest that one takes. */
+  /** The maximum duration of an operation. */
   readonly takes?: number
-  /** Of how many operations one is not answered, and one is lied about. */
+  /** One in `unanswered` operations gets no response, and one in `lies` gets a possibly wrong one. */
   readonly unanswered?: number
   readonly lies?: number
 }
@@ -291,7 +291,7 @@ const simulate = <Input extends { readonly _tag: string }>(
   })
   const ask = toy.create()
   const answers = new Map<number, unknown>()
-  /** What was answered before to the like. */
+  /** The earlier responses for each kind of input, as a source of stale responses. */
   const earlier = new Map<string, unknown[]>()
   for (const { nth, end, input, pick } of planned.toSorted((a, b) => a.at - b.at)) {
     if (end === "lost" || end === "refused") continue

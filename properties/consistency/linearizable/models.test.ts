@@ -1,4 +1,4 @@
-/** The models, as truth tables; and how little a model needs. */
+/** Tests the built-in models with transition tables, and custom models with only the required members. */
 import { describe, expect, it } from "vitest"
 import { type Outcome, ok, unknown } from "../../../src/consistency/history.ts"
 import { checkLinearizable, type NotLinearizable } from "../../../src/consistency/linearizable/check.ts"
@@ -11,7 +11,7 @@ import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/cons
 import { register } from "../../../src/consistency/linearizable/models/register.ts"
 import { buildHistory } from "./told.ts"
 
-/** In a state, an operation with an answer (or without) leads to a state, or nowhere. */
+/** One row of a transition table. */
 type Line<State, Input> = readonly [state: State, input: Input, answer: Outcome, after: State | "illegal"]
 
 const lost = unknown("timed out")
@@ -37,7 +37,7 @@ describe("the model of", () => {
     expect(register(7).initial).toBe(7)
   })
 
-  it("a cas-register: a cas that failed says what the register did not hold", () => {
+  it("a cas-register, where a failed cas shows what the register did not hold", () => {
     const cas: CasRegisterInput = { _tag: "cas", expected: 1, value: 2 }
     check(casRegister(0), [
       [1, cas, ok(true), 2],
@@ -61,7 +61,7 @@ describe("the model of", () => {
     ])
   })
 
-  it("a text that is put and appended to", () => {
+  it("a string with put and append", () => {
     const get: KeyValueInput = { _tag: "get", key: "x" }
     check(keyValue(), [
       ["ab", get, ok("ab"), "ab"],
@@ -95,7 +95,7 @@ describe("the model of", () => {
     ])
   })
 
-  it("a queue without an order, which knows of one that is gone only that it was there", () => {
+  it("an unordered queue, where an unknown dequeue removes any earlier value", () => {
     const dequeue: QueueInput = { _tag: "dequeue" }
     const gone = { _tag: "gone" } as const
     check(unorderedQueue(), [
@@ -112,7 +112,7 @@ describe("the model of", () => {
     ])
   })
 
-  it("several objects judges each by itself", () => {
+  it("several keys checks each key separately", () => {
     const history = buildHistory<CasRegisterInput>([
       ["a", { _tag: "write", key: "x", value: 1 }, 0, 10],
       ["b", { _tag: "read", key: "y" }, 11, 20, 1],
@@ -129,8 +129,8 @@ describe("the model of", () => {
   })
 })
 
-describe("a model of one's own", () => {
-  /** A counter that answers with the sum; the state is plain data, not even primitive. */
+describe("a custom model", () => {
+  /** A counter that responds with the sum. Its state is an object, not a primitive. */
   const counter: Model<{ readonly sum: number }, number, number> = {
     name: "counter",
     initial: { sum: 0 },
@@ -139,7 +139,7 @@ describe("a model of one's own", () => {
     say: (more, outcome) => `add ${more} → ${outcome._tag === "ok" ? outcome.value : "?"}`,
   }
 
-  it("needs no more than its steps", () => {
+  it("needs no hints", () => {
     const history = buildHistory<number>([
       ["a", 1, 0, 10, 3],
       ["b", 2, 5, 15, 2],
@@ -156,7 +156,7 @@ describe("a model of one's own", () => {
     })
   })
 
-  it("that is more than plain data has to tell its states apart", () => {
+  it("needs `identity` if its states are not plain data", () => {
     const bag: Model<Map<string, number>, string, number> = {
       name: "bag",
       initial: new Map(),

@@ -1,12 +1,9 @@
-/** Histories by hand. */
+/** Builds hand-written histories for tests. */
 import { below, draw } from "#sim"
 import { type History, ok, type Recorded, refused, unknown } from "../../../src/consistency/history.ts"
 import type { CasRegisterInput } from "../../../src/consistency/linearizable/models/cas-register.ts"
 
-/**
- * Who asked for what from when to when, and the answer; `refused` instead of the return, and without one never
- * answered.
- */
+/** One operation as a tuple. Without `returnedAt`, its outcome is unknown. */
 export type OperationSpec<Input> = readonly [
   who: string,
   input: Input,
@@ -30,10 +27,7 @@ export const buildHistory = <Input>(operations: readonly OperationSpec<Input>[])
 export const times = <Input>(count: number, one: (i: number) => OperationSpec<Input>): OperationSpec<Input>[] =>
   Array.from({ length: count }, (_, i) => one(i))
 
-/**
- * Forty times cas from one of eight values to another, all open at once: whether they follow each other in some order
- * is hard to see.
- */
+/** A history that is hard to decide: 40 concurrent cas operations among 8 values. */
 export const hardCasHistory = (key: string): readonly OperationSpec<CasRegisterInput>[] =>
   times(40, (i) => [
     `p${i}`,

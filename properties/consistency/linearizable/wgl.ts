@@ -1,6 +1,6 @@
 /**
- * The oracle: the search of Wing & Gong (1993) with the cache of Lowe (2017), as Porcupine has it, written for reading.
- * It shares nothing with the engines and knows nothing of a model but its steps.
+ * The linearizability oracle: a readable version of the Wing & Gong search (1993) with Lowe's cache (2017), as in
+ * Porcupine. It shares no code with the checker, and uses only the model's steps.
  */
 import type { History } from "../../../src/consistency/history.ts"
 import { illegal, type Model } from "../../../src/consistency/linearizable/model.ts"
@@ -13,7 +13,9 @@ interface Event {
 
 const isAnswered = (history: History, operation: number): boolean => history[operation]?.outcome._tag === "ok"
 
-/** Whether some order explains the operations of one object; undefined if that takes more configurations. */
+/**
+ * Whether the operations of one object are linearizable, or undefined if that takes more than `most` configurations.
+ */
 export const isLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,

@@ -1,10 +1,10 @@
-/** Something of each of many operations, without an object for each. */
+// Growable columns, which store one field of many operations.
 import type { Edn } from "./edn.ts"
 import { isList } from "./micros.ts"
 
 type ArrayType = typeof Float64Array | typeof Uint32Array | typeof Uint8Array
 
-/** Numbers, each in as few bytes as its kind takes. */
+/** A column of numbers in a typed array. */
 export class NumberColumn {
   readonly #kind: ArrayType
   #numbers: InstanceType<ArrayType>
@@ -28,11 +28,11 @@ export class NumberColumn {
   }
 }
 
-/** So many things are in a block, as a power of two. */
+/** A block holds 2^16 values. */
 const blockBits = 16
 const blockSize = 2 ** blockBits
 
-/** Anything, in blocks: one list of all would be copied each time it is full. */
+/** A column of arbitrary values. It grows in blocks, because a single array would be copied whenever it is full. */
 export class Column<A> {
   readonly #blocks: A[][] = [[]]
 
@@ -50,10 +50,10 @@ export class Column<A> {
   }
 }
 
-/** In place of what would be second in a pair. */
+/** Marks a value that is not a pair. */
 const notAPair = Symbol("alone")
 
-/** Values, which in many histories are pairs, `[key value]`: what is in them is kept, and a pair made where one is asked for. */
+/** A column of EDN values. Many are `[key value]` pairs, which are stored as two fields and rebuilt on demand. */
 export class ValueColumn {
   readonly #first = new Column<Edn | undefined>()
   readonly #second = new Column<Edn | typeof notAPair>()
@@ -69,12 +69,12 @@ export class ValueColumn {
     return second === undefined || second === notAPair ? this.#first.at(place) : [this.#first.at(place) ?? null, second]
   }
 
-  /** The first of a pair. */
+  /** The first item of a pair. */
   keyAt(place: number): Edn | undefined {
     return this.#first.at(place)
   }
 
-  /** The second of a pair; undefined where there is none. */
+  /** The second item of a pair, or undefined if the value is not a pair. */
   valueAt(place: number): Edn | undefined {
     const second = this.#second.at(place)
     return second === notAPair ? undefined : second

@@ -1,29 +1,29 @@
-/** Where the notations that histories are written in mean different things by the same words. */
+/**
+ * The dialects of history formats: where the formats give the same notation different meanings, and how their values
+ * are compared.
+ */
 export interface Dialect {
-  /** For people. */
+  /** The display name. */
   readonly name: string
   /**
-   * What says which event came first. Jepsen logs through one queue and its clocks are not to be trusted beyond that, so
-   * the order of the lines does; where clients write down the time of one clock, their logs can simply be put together.
+   * What orders the events. Jepsen logs through one queue and its clocks are not reliable, so its line order counts.
+   * Clients that record times from one clock can have their logs concatenated, so their times count.
    */
   readonly order: "lines" | "times"
-  /** The unit of its times, where that is known. */
+  /** The unit of the timestamps, if it is known. */
   readonly unit: "ns" | undefined
-  /**
-   * What a queue promises where nobody says it: Jepsen's tests demand that nothing is lost and nothing comes twice, in
-   * whatever order.
-   */
+  /** The default queue model. Jepsen's tests require only that no element is lost or duplicated. */
   readonly queue: "queue" | "unordered-queue"
   /**
-   * What a failed compare-and-set says. To Knossos, that it did not happen. Porcupine's etcd answered it because the value
-   * was another one, which is an observation.
+   * The meaning of a failed compare-and-set. For Knossos it did not happen. In Porcupine's etcd logs it observed a
+   * different value.
    */
   readonly failedCas: "did not happen" | "saw another value"
-  /** Whether `[key value]` may stand for the value, as jepsen.independent has it. */
+  /** Whether a value may be a `[key value]` pair, as in jepsen.independent. */
   readonly pairs: boolean
-  /** Whether a call and its return are written together, and these in whatever order. */
+  /** Whether each record holds both the call and the return of an operation. Such records may come in any order. */
   readonly areWhole: boolean
-  /** Whether a value may be something else than text, a number, a truth value or nothing; it is then known by its spelling. */
+  /** Whether values other than strings, numbers, booleans and null are allowed. They are compared by their EDN text. */
   readonly anyValue: boolean
 }
 

@@ -1,14 +1,14 @@
 /**
- * Reads EDN from the bytes of a text that comes piece by piece: one element at a time, of the vector or list that holds them
- * all or else one after the other, so that a history is held neither as a text nor as a tree. An element that a piece cuts off
- * is read again when there is more. Nesting is bounded, and nothing is ever evaluated.
+ * A streaming EDN parser. It reads bytes in chunks and yields one element at a time, from the top level or from one
+ * enclosing vector or list, so the whole history is never in memory as text or as a tree. An element that spans a chunk
+ * boundary is parsed again when more input arrives. Nesting is bounded, and nothing is evaluated.
  */
 import { type Edn, EdnMap, EdnSet, formatEdn, Tagged, Word } from "./edn.ts"
 import { formOf, unescapeText } from "./edn-tokens.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { textOf } from "./utf8.ts"
 
-/** A map of which only some values are asked for, in the order in which they are; those of the next one take their place. */
+/** The values of the wanted keys of a map, in the order of those keys. The next map overwrites them. */
 export class Row {
   readonly cells: (Edn | undefined)[]
   constructor(cells: (Edn | undefined)[]) {
@@ -25,31 +25,30 @@ class WantedKeyword extends Word {
   }
 }
 
-/** An element of a history and the line on which it begins. */
+/** An element of a history, and the line on which it starts. */
 export interface Element {
   readonly line: number
   readonly form: Edn
-  /** In place of the form, where it is a map of which only some values were asked for. */
+  /** Replaces `form` if the element is a map and the reader has wanted keys. */
   readonly row?: Row
 }
 
-/** Deeper than any history, and shallow enough for functions that call themselves. */
+/** Deeper than any real history, and shallow enough for recursive functions. */
 const maxDepth = 500
 
-/** So long a text is held at most for the sake of one element, in bytes. */
+/** The maximum size of the buffered input for one element, in bytes. */
 const maxElementBytes = 128 * 1024 * 1024
 
-/** So many tokens are found without making a text of them, a power of two; each has at most so many bytes. */
+/** The number of tokens that are cached by their bytes (a power of two), and the maximum length of a cached token. */
 const tokenCacheSize = 4096
 const maxCachedTokenBytes = 64
 
-/** Thrown where a piece ends and more may follow. */
+/** Thrown at the end of a chunk if more input may follow. */
 const needsMoreInput = Symbol("cut off")
 
-/** Where a text ends; no byte is this. */
 const endOfInput = -1
 
-// Characters by their codes.
+// Character codes.
 const lineFeed = 10
 const space = 32
 const exclamation = 33
@@ -67,15 +66,15 @@ const parenthesis = 40
 const bracket = 91
 const brace = 123
 
-/** What closes what is opened by a bracket. */
+/** The closing bracket for an opening one. */
 const closing = (opened: string): string => (opened === "[" ? "]" : opened === "(" ? ")" : "}")
 
-/** Of each byte, whether it is one of these characters. */
+/** A lookup table with 1 for the byte of each of these characters. */
 const byteTable = (chars: string): Uint8Array =>
   Uint8Array.from({ length: 256 }, (_, code) => (chars.includes(String.fromCharCode(code)) ? 1 : 0))
 
 const closes = byteTable(")]}")
-/** Whether a token ends before it, as it does before blanks and controls. */
+/** The bytes that end a token: delimiters, spaces and control characters. */
 const isEnd = byteTable(',";()[]{}').fill(1, 0, space + 1)
 const mayStartIgnored = byteTable(";#^\xc2\xef").fill(1, 0, space)
 
@@ -98,38 +97,41 @@ const mapOf = (items: readonly Edn[], line: number): EdnMap => {
   return new EdnMap(entries)
 }
 
-/** Reads the elements of a text one by one; throws `Malformed`. */
+/** Parses the elements of an EDN stream one by one. Its methods throw `Malformed`. */
 export class EdnReader {
   #bytes = new Uint8Array()
   #at = 0
   #until = 0
-  /** Whether the text has no more pieces. */
+  /** Whether the input has ended. */
   #isOver = false
-  /** How much must be there for another try at what is not whole yet. */
+  /** The number of buffered bytes needed before an incomplete element is parsed again. */
   #needed = 0
   #line = 1
-  /** How many forms are open, and the items of all of them, so that a list is made only when it is known how long it is. */
+  /**
+   * The nesting depth, and a shared stack with the items of all open collections, so that each array is allocated at
+   * its final length.
+   */
   #depth = 0
   readonly #items: Edn[] = []
   #held = 0
-  /** The one collection around all elements, if there is one. */
+  /** The collection that encloses all elements, if there is one. */
   #outer: { readonly opened: string; readonly line: number } | undefined
-  /** Keywords recur in every map, and each is one form. */
+  /** Interned keywords, since the same ones occur in every map. */
   readonly #keywords = new Map<string, Edn>()
   readonly #recent: (Uint8Array | undefined)[]
   readonly #forms: Edn[]
   readonly #latest: Row
 
-  /** @param wanted the keys of the maps that are elements, of which only the values for these are kept. */
+  /** @param wanted the keys whose values are kept from each element that is a map. */
   constructor(wanted: readonly string[] = []) {
     for (const [cell, key] of wanted.entries()) this.#keywords.set(key, new WantedKeyword(key, cell))
-    // Without rows it is a single value, in which little recurs.
+    // Without wanted keys the input is a single value, so a cache would not help.
     this.#recent = new Array(wanted.length === 0 ? 1 : tokenCacheSize)
     this.#forms = new Array(this.#recent.length)
     this.#latest = new Row(wanted.map(() => undefined))
   }
 
-  /** Adds a piece of the text. */
+  /** Appends a chunk of input. */
   push(piece: Uint8Array): void {
     const left = this.#until - this.#at
     const length = left + piece.length
@@ -144,13 +146,13 @@ export class EdnReader {
     this.#until = length
   }
 
-  /** Says that the text has no more pieces. */
+  /** Marks the end of the input. */
   end(): void {
     this.#isOver = true
     this.#needed = 0
   }
 
-  /** The next element, or nothing at the end of the text, or of the piece. */
+  /** The next element, or undefined if the input has ended or more is needed. */
   next(): Element | undefined {
     if (this.#until - this.#at < this.#needed) return undefined
     for (;;) {
@@ -176,7 +178,7 @@ export class EdnReader {
     if (this.#outer !== undefined) throw neverClosed(this.#outer.opened, this.#outer.line)
   }
 
-  /** Passes a bracket of what is around all elements, if this is one. */
+  /** Consumes a bracket of the enclosing collection, and returns whether there was one. */
   #isAround(code: number): boolean {
     if (code === brace || isEnd[code] === 0) return false
     const char = String.fromCharCode(code)
@@ -195,12 +197,12 @@ export class EdnReader {
   #element(): Element {
     const line = this.#line
     if (this.#latest.cells.length === 0) return { line, form: this.#form() }
-    // The tag of a record says nothing that its map does not.
+    // Skip the tag of a record, since only its map matters.
     while (this.#skip() === hash && this.#peek(1) !== brace) this.#tag()
     return this.#skip() === brace ? { line, form: null, row: this.#row() } : { line, form: this.#form() }
   }
 
-  /** Reads a map, and keeps what is wanted of it. */
+  /** Parses a map and keeps the values of the wanted keys. */
   #row(): Row {
     const line = this.#line
     const { cells } = this.#latest
@@ -218,7 +220,7 @@ export class EdnReader {
     return this.#latest
   }
 
-  /** Reads the form that is here. */
+  /** Parses the next form. */
   #form(): Edn {
     const line = this.#line
     switch (this.#skip()) {
@@ -245,7 +247,7 @@ export class EdnReader {
     this.#at += length
   }
 
-  /** Passes the bracket that closes a collection, if it is here. */
+  /** Consumes the closing bracket of a collection, and returns whether there was one. */
   #isClosed(opened: string, line: number): boolean {
     const code = this.#skip()
     if (code !== endOfInput && closes[code] === 0) return false
@@ -279,7 +281,7 @@ export class EdnReader {
     return items
   }
 
-  /** Reads the form that belongs to a prefix, which is so long. */
+  /** Skips a prefix of `length` bytes and parses the form after it. */
   #behind(prefix: string, length: number): Edn {
     const line = this.#line
     this.#open(length)
@@ -303,7 +305,7 @@ export class EdnReader {
     throw new Malformed(this.#line, `${quote(tag)} is no EDN`)
   }
 
-  /** A whole number of up to 15 digits; all else is left where it is. */
+  /** The fast path for an integer of up to 15 digits. It consumes nothing if the token is anything else. */
   #number(): number | undefined {
     const bytes = this.#bytes
     const until = this.#until
@@ -319,13 +321,13 @@ export class EdnReader {
     }
     const digits = at - first
     if (digits === 0 || digits > 15 || (digits > 1 && bytes[first] === zero)) return undefined
-    // Where the piece ends, there may be more of it.
+    // At the end of a chunk, more digits may follow.
     if (at === until ? !this.#isOver : isEnd[bytes[at] as number] === 0) return undefined
     this.#at = at
     return isNegative ? 0 - number : number
   }
 
-  /** A token that is no such number; what came before is not read again. */
+  /** Parses any other token, using the token cache. */
   #known(): Edn {
     const bytes = this.#bytes
     const until = this.#until
@@ -350,7 +352,7 @@ export class EdnReader {
     return form
   }
 
-  /** Whether the text goes on so. */
+  /** Whether the input continues with these bytes. */
   #isHere(token: Uint8Array): boolean {
     const bytes = this.#bytes
     const at = this.#at
@@ -366,7 +368,7 @@ export class EdnReader {
     return form
   }
 
-  /** The characters up to one that ends a token; as many bytes as given are taken whatever they are. */
+  /** Consumes `whatever` bytes unconditionally, then the rest of the token. */
   #take(whatever: number): string {
     const begin = this.#at
     let at = begin + whatever
@@ -398,7 +400,7 @@ export class EdnReader {
     throw needsMoreInput
   }
 
-  /** The byte so many places from here. */
+  /** The byte at an offset from the current position. */
   #peek(places: number): number | undefined {
     const at = this.#at + places
     if (at < this.#until) return this.#bytes[at]
@@ -406,7 +408,7 @@ export class EdnReader {
     throw needsMoreInput
   }
 
-  /** Passes all that says nothing: blanks, commas, comments, metadata, and forms that are left out. Says what comes then. */
+  /** Skips whitespace, commas, comments, metadata and discarded forms, and returns the next byte. */
   #skip(): number {
     const bytes = this.#bytes
     for (let at = this.#at; at < this.#until; at++) {
@@ -419,7 +421,7 @@ export class EdnReader {
     return this.#skipAll()
   }
 
-  /** The same for what is rare: apart, so that what is common is small enough to be inlined. */
+  /** The slow path of `#skip`. It is separate so that the fast path is small enough to be inlined. */
   #skipAll(): number {
     const bytes = this.#bytes
     while (this.#at < this.#until) {

@@ -1,4 +1,4 @@
-/** What a token of EDN stands for, a number, a string or a word; liberal where Clojure's own reader is (octal). */
+// Token parsing. Like Clojure's reader, it also accepts octal and hexadecimal numbers.
 import { type Edn, Word } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
 
@@ -31,7 +31,7 @@ const escapes: Readonly<Record<string, string>> = {
   t: "\t",
 }
 
-/** What a string stands for that is written with escapes; throws `Malformed`. */
+/** Resolves the escapes in a string. Throws `Malformed`. */
 export const unescapeText = (raw: string, line: number): string =>
   raw.replace(/\\(?:u([\da-fA-F]{4})|([0-3]?[0-7]{1,2})|(.))/gsu, (whole, unicode, octal, single) => {
     if (unicode !== undefined) return String.fromCharCode(Number.parseInt(unicode, 16))
@@ -41,7 +41,7 @@ export const unescapeText = (raw: string, line: number): string =>
     return char
   })
 
-/** The form of a token; throws `Malformed`. */
+/** Parses one token. Throws `Malformed`. */
 export const formOf = (token: string, line: number): Edn => {
   if (token === "nil") return null
   if (token === "true") return true

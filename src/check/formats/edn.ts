@@ -1,6 +1,6 @@
-/** The forms of EDN, the notation in which Jepsen and Knossos keep their histories (github.com/edn-format/edn). */
+/** The values and tokens of EDN, the format of Jepsen and Knossos histories (github.com/edn-format/edn). */
 
-/** A keyword, a symbol, a character or a number beyond doubles: what is told apart by how it is written. */
+/** A value that is compared by its text: a keyword, a symbol, a character, or a number that a double cannot hold. */
 export class Word {
   readonly text: string
   constructor(text: string) {
@@ -8,7 +8,7 @@ export class Word {
   }
 }
 
-/** A form behind a tag, `#inst "…"`; a record, `#jepsen.history.Op{…}`, is one too. */
+/** A tagged form such as `#inst "…"`, or a record such as `#jepsen.history.Op{…}`. */
 export class Tagged {
   readonly tag: string
   readonly form: Edn
@@ -18,7 +18,7 @@ export class Tagged {
   }
 }
 
-/** The values of a map by how their keys are written: `:process`. */
+/** A map, indexed by the EDN text of its keys, such as `:process`. */
 export class EdnMap {
   readonly entries: ReadonlyMap<string, Edn>
   constructor(entries: ReadonlyMap<string, Edn>) {
@@ -33,17 +33,17 @@ export class EdnSet {
   }
 }
 
-/** A vector and a list are both an array: Clojure says that they are equal. */
+/** Vectors and lists are both arrays, because Clojure treats them as equal. */
 export type Edn = null | boolean | number | string | Word | readonly Edn[] | EdnMap | EdnSet | Tagged
 
-/** Whether two forms are equal; most are told so without being written. */
+/** Whether two forms are equal. The common cases avoid formatting them. */
 export const isSameEdn = (one: Edn, other: Edn): boolean => {
   if (one === other) return true
   if (!Array.isArray(one) || !Array.isArray(other)) return formatEdn(one) === formatEdn(other)
   return one.length === other.length && one.every((each, nth) => isSameEdn(each, other[nth]))
 }
 
-/** How a form is written, the same for equal forms whatever their order or spacing. */
+/** The canonical text of a form. Equal forms have the same text, regardless of their order and spacing. */
 export const formatEdn = (form: Edn): string => {
   if (form === null) return "nil"
   if (typeof form === "string") return JSON.stringify(form)

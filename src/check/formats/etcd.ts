@@ -1,10 +1,8 @@
-/**
- * Requests to etcd as its robustness tests write them (github.com/etcd-io/etcd, tests/robustness): each key is a register that
- * holds nothing at first. Ranges of keys, conditions and leases are about more than one key, and no model here has them.
- */
+// Requests in the format of etcd's robustness tests (github.com/etcd-io/etcd, tests/robustness). Each key is a register
+// that starts as nil. Ranges, conditions and leases involve several keys, which no model here supports.
 import { Malformed, quote } from "./malformed.ts"
 
-/** Any field of anything; undefined where there is none. */
+/** The value at a path in arbitrary JSON, or undefined. */
 const fieldAt = (json: unknown, ...names: readonly (string | number)[]): unknown =>
   names.reduce<unknown>(
     (inner, name) =>
@@ -19,25 +17,28 @@ const listAt = (json: unknown, ...names: readonly (string | number)[]): readonly
 
 export const isEtcdRequest = (input: unknown): boolean => typeof fieldAt(input, "Type") === "string"
 
-/** Long values are known by a hash. */
+/** The logs record long values as a hash. */
 const etcdValueOf = (holder: unknown): string => {
   const hash = fieldAt(holder, "Value", "Hash")
   return typeof hash === "number" && hash !== 0 ? `#${hash}` : String(fieldAt(holder, "Value", "Value") ?? "")
 }
 
-/** What the first of some keys holds; nothing where there is none. */
+/** The value of the first key-value pair, or null if there is none. */
 const firstValue = (keys: readonly unknown[]): string | null => (keys.length === 0 ? null : etcdValueOf(keys[0]))
 
-/** What a request does to one key. */
+/** The operation that a request performs on one key. */
 export interface KeyAccess {
   readonly f: string
   readonly key: string
   readonly asked: string | null
-  /** Undefined where nobody was answered. */
+  /** The response, or undefined if the client received none. */
   readonly answered: string | null | undefined
 }
 
-/** What a request does, or nothing where it is about no key, or about the past; throws `Malformed` where it is about several. */
+/**
+ * Translates a request. Returns undefined if it accesses no key or reads an old revision. Throws `Malformed` if it
+ * involves several keys.
+ */
 export const etcdAccessOf = (input: unknown, output: unknown, line: number): KeyAccess | undefined => {
   const type = String(fieldAt(input, "Type"))
   const isAnswered = (fieldAt(output, "Error") ?? "") === "" && fieldAt(output, "Persisted") !== true

@@ -1,29 +1,31 @@
-/** Events, as every recording has them in its own notation. */
+/** The events that every history format is parsed into, and the micro-operations in their values. */
 import { type Edn, formatEdn } from "./edn.ts"
 
 export const eventTypes = ["invoke", "ok", "fail", "info"] as const
 export type EventType = (typeof eventTypes)[number]
 
-/** A call, or how it ended: it happened (`ok`), it never will (`fail`), nobody can say (`info`). */
+/**
+ * A call (`invoke`) or its completion: it took effect (`ok`), never will (`fail`), or has an unknown outcome (`info`).
+ */
 export interface Event {
-  /** Where it stands in the text, from 1. */
+  /** The line number, from 1. */
   readonly line: number
-  /** A process that has but a number is called `p3`; undefined where the recording does not say whose it is. */
+  /** The process, or undefined if the event names none. A numeric process 3 is named `p3`. */
   readonly process: string | undefined
   readonly type: EventType
-  /** What was asked for, `read` or `write`; a completion may leave it out. */
+  /** The name of the operation, such as `read`. A completion may omit it. */
   readonly f: string | undefined
-  /** Which of several objects, where the recording says so apart from the value. */
+  /** The key, if the event has it in a field of its own. */
   readonly key: Edn | undefined
   readonly value: Edn | undefined
-  /** When, in any unit. */
+  /** The timestamp, in any unit. */
   readonly time: number | undefined
-  /** Why it failed, or why nobody knows. */
+  /** The reason for a failure or an unknown outcome. */
   readonly error: Edn | undefined
-  /** Whether the recording says that a read comes after all else. */
+  /** Whether the event is marked as a final read, which follows all other operations. */
   readonly isFinal: boolean
 }
 
-/** Why it failed or why nobody knows, where the recording says so. */
+/** The event's error as text, or `otherwise` if it has none. */
 export const reasonOf = ({ error }: Event, otherwise: string): string =>
   error == null ? otherwise : typeof error === "string" ? error : formatEdn(error)

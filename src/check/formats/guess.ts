@@ -1,7 +1,5 @@
-/**
- * Which model a recording is a history of. What operations are called says little (a transaction may be called `read`), so what
- * they were answered counts as well: nobody's answer is called wrong because it is none that another model gives.
- */
+// Model inference uses responses as well as operation names. Names alone are unreliable (a transaction may be named
+// `read`), and the wrong model would report valid responses as violations.
 
 import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, EdnSet, formatEdn } from "./edn.ts"
@@ -12,13 +10,13 @@ import type { Operation, Operations } from "./operations.ts"
 
 export interface InferredModel {
   readonly choice: ModelChoice
-  /** Other models that these may as well be operations of. */
+  /** Other models that also fit the operations. */
   readonly others: readonly ModelChoice[]
 }
 
 /**
- * What transactions do, with the line where each is first done, and `list` where a list was read; undefined where some of the
- * operations are none.
+ * The names of the micro-operations, each with the line of its first use. The name `list` marks a read of a list.
+ * Returns undefined unless the operations are transactions.
  */
 export const microNames = (operations: Operations): ReadonlyMap<string, number> | undefined => {
   const names = new Map<string, number>()
@@ -34,13 +32,13 @@ export const microNames = (operations: Operations): ReadonlyMap<string, number> 
   }
   for (const { f, argument, result, ended, line, endLine } of operations) {
     if (kafkaControlOperations.includes(f ?? "")) continue
-    // What failed may say why in place of the value.
+    // A failed operation may have an error in place of its value.
     if (!areMicros(argument, line) || (ended === "ok" && !areMicros(result, endLine))) return undefined
   }
   return names.size > 0 ? names : undefined
 }
 
-/** Of transactions, what they do. */
+/** The model of a transactional history, or undefined if the operations are not transactions. */
 const ofTransactions = (operations: Operations): ModelName | undefined => {
   const names = microNames(operations)
   if (names === undefined) return undefined
@@ -53,9 +51,9 @@ const ofTransactions = (operations: Operations): ModelName | undefined => {
   return names.has("append") || (!names.has("w") && names.has("list")) ? "list-append" : "rw-register"
 }
 
-/** What reads were answered with. */
+/** A summary of the responses to all reads. */
 interface ReadResponses {
-  /** The first collection that nobody had written as it is, so that no register held it. */
+  /** The first collection that was read but never written as a whole, which rules out a register. */
   readonly strange: { readonly form: Edn; readonly line: number } | undefined
   readonly areLists: boolean
   readonly areMaps: boolean
@@ -89,7 +87,7 @@ const readResponsesOf = (operations: Operations): ReadResponses => {
   return { strange, areLists, areMaps, areNumbers }
 }
 
-/** Whether answers like these are any that a model gives. */
+/** Whether the model can give such responses. */
 const fitsResponses = (model: ModelName, { strange, areLists, areMaps, areNumbers }: ReadResponses): boolean => {
   switch (model) {
     case "register":
@@ -109,8 +107,8 @@ const fitsResponses = (model: ModelName, { strange, areLists, areMaps, areNumber
 }
 
 /**
- * A store that one gets from and puts to is a register for each key, unless texts are appended, or nothing but texts is kept: then it is Porcupine's.
- * Renames its operations, if so.
+ * Renames `get` and `put` to `read` and `write`, so that each key is checked as a register. Histories with appends or
+ * with only string values are left for Porcupine's key-value model.
  */
 export const nameRegisters = (operations: Operations): void => {
   const isText = ({ f, argument, result, ended }: Operation): boolean =>
@@ -123,7 +121,7 @@ export const nameRegisters = (operations: Operations): void => {
   }
 }
 
-/** The model of some operations; throws `Malformed` where there is none. */
+/** Infers the model of a history. Throws `Malformed` if no model fits. */
 export const inferModel = (operations: Operations, dialect: Dialect): InferredModel => {
   const transactional = ofTransactions(operations)
   if (transactional !== undefined) return { choice: { name: transactional }, others: [] }
@@ -145,7 +143,7 @@ export const inferModel = (operations: Operations, dialect: Dialect): InferredMo
     fitting = still
   }
   const answers = readResponsesOf(operations)
-  // Where there is one model, what is wrong with an answer is for it to say.
+  // If only one model fits the names, let it report the malformed response.
   const possible = fitting.length === 1 ? fitting : fitting.filter((model) => fitsResponses(model, answers))
   const [first] = possible
   if (first === undefined) {
@@ -162,7 +160,8 @@ export const inferModel = (operations: Operations, dialect: Dialect): InferredMo
   if (first === "queue") {
     return dialect.queue === "queue" ? choose("queue", "unordered-queue") : choose("unordered-queue", "queue")
   }
-  // Whoever writes and reads all that was written wants to see it in order; who adds, only to lose nothing.
+  // A test that calls its additions `write` expects ordered reads. One that uses `add` expects only that nothing is
+  // lost.
   if (first === "set") {
     const isWritten = operations.find(({ f }) => f === "write") !== undefined
     return isWritten ? choose("linearizable-set", "set") : choose("set", "linearizable-set")

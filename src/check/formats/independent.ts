@@ -1,6 +1,7 @@
 /**
- * Independent objects in one history, as jepsen.independent writes them: the value of every operation is `[key value]`.
- * Whether it is meant so is nowhere said. What is called without a value of its own tells: `[x nil]` has a key, `nil` has not.
+ * Detects histories of independent keys (jepsen.independent), in which every value is a `[key value]` pair. The file
+ * does not declare this, so it is inferred from operations without an argument: `[x nil]` has a key, and `nil` does
+ * not.
  */
 import { type Edn, formatEdn, isSameEdn } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
@@ -8,14 +9,14 @@ import type { Operation, Operations } from "./operations.ts"
 
 const isPair = (form: Edn | undefined): form is readonly [Edn, Edn] => Array.isArray(form) && form.length === 2
 
-/** Some write a compare-and-set flat: `[key expected new]`. */
+/** Some tests write a compare-and-set flat, as `[key expected new]`. */
 const isFlat = (form: Edn | undefined): form is readonly [Edn, Edn, Edn] => Array.isArray(form) && form.length === 3
 
-/** What is called with a value, which may be a pair itself; and what has no key. */
+/** Operations whose argument may itself be a pair, and operations that never have a key. */
 const valueOperations = ["write", "append", "enqueue", "add", "broadcast"]
 const unkeyed = ["txn", "echo", "send", "poll", "assign", "subscribe"]
 
-/** Whether what was invoked has a key, or undefined where it could be either. */
+/** Whether the invocation has a key in its value, or undefined if that is ambiguous. */
 const hasKey = ({ f, key, argument: value }: Operation): boolean | undefined => {
   if (key !== undefined) return false
   if (f === "cas") return isFlat(value) || (isPair(value) && isPair(value[1]))
@@ -24,7 +25,7 @@ const hasKey = ({ f, key, argument: value }: Operation): boolean | undefined => 
   return valueOperations.includes(f) ? undefined : true
 }
 
-/** Refuses an answer that has another key than what was asked, or none. */
+/** Throws `Malformed` if a completion has a different key than its invocation, or none. */
 const requireKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: boolean): void => {
   if (isPair(value)) {
     if (isSameEdn(value[0], key)) return
@@ -33,7 +34,7 @@ const requireKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: bo
       `the key is ${quote(formatEdn(value[0]))}, but it was invoked with ${quote(formatEdn(key))}`,
     )
   }
-  // What failed, or who knows, may say why in place of the value.
+  // A failed or unknown operation may have an error in place of its value.
   if (!isAnswer || value == null) return
   throw new Malformed(line, `${quote(formatEdn(value))} has no key, but what was invoked has`)
 }
@@ -44,7 +45,7 @@ const nest = (operation: Operation): void => {
   if (isFlat(result)) operation.result = [result[0], result.slice(1)]
 }
 
-/** Takes the keys of operations apart from their values, where they have some; throws `Malformed`. */
+/** Separates the keys from the values, if the history has keys. Throws `Malformed`. */
 export const splitKeys = (operations: Operations): void => {
   const keyed = operations.find((operation) => hasKey(operation) === true)
   if (keyed === undefined) return

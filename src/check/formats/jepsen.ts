@@ -1,13 +1,15 @@
 /**
- * Histories as Jepsen, Knossos and Elle keep them: EDN maps with `:process`, `:type`, `:f` and `:value`, in one vector or
- * list, or one after the other. Keys that a checker has no use for (`:index`, `:node`, `:link` …) are passed over.
+ * Readers for Jepsen's EDN histories and text logs.
+ *
+ * An EDN history (Jepsen, Knossos, Elle) consists of maps with `:process`, `:type`, `:f` and `:value`, at the top level
+ * or in one vector or list. Other keys, such as `:index` and `:node`, are ignored.
  */
 import { type Edn, formatEdn, Word } from "./edn.ts"
 import { EdnReader, type Row } from "./edn-reader.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
 
-/** `:read`, `read` and `"read"` are one name. */
+/** `:read`, `read` and `"read"` are the same name. */
 const nameOf = (form: Edn): string | undefined => {
   if (typeof form === "string") return form
   return form instanceof Word ? form.text.replace(/^:/, "") : undefined
@@ -40,7 +42,7 @@ const functionOf = (form: Edn | undefined, line: number): string | undefined => 
   throw new Malformed(line, `:f is ${quote(formatEdn(form))}; it must be a keyword`)
 }
 
-/** What a form means; few are told apart in a history, so each is looked at once. */
+/** Memoizes a parser of forms, since a history has few distinct ones. */
 const memoize = <Meaning>(mean: (form: Edn | undefined, line: number) => Meaning) => {
   const known = new Map<Edn | undefined, Meaning>()
   return (form: Edn | undefined, line: number): Meaning => {
@@ -54,7 +56,7 @@ const memoize = <Meaning>(mean: (form: Edn | undefined, line: number) => Meaning
 
 const wanted = [":process", ":type", ":f", ":value", ":time", ":error", ":key", ":k", ":final?"]
 
-/** Reads events from a text in EDN, piece by piece; throws `Malformed`. */
+/** Reads events from chunks of EDN. Its methods throw `Malformed`. */
 export class JepsenReader {
   readonly #reader = new EdnReader(wanted)
   readonly #processOf = memoize(processOf)
@@ -69,7 +71,7 @@ export class JepsenReader {
     this.#reader.end()
   }
 
-  /** The next event, or nothing until there is more. */
+  /** The next event, or undefined if more input is needed. */
   next(): Event | undefined {
     const element = this.#reader.next()
     if (element === undefined) return undefined

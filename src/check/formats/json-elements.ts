@@ -1,7 +1,5 @@
-/**
- * The elements of a JSON array that comes in pieces, each as its own text, with the line on which it begins; or objects one after
- * the other, over as many lines as they like.
- */
+// Splits streamed JSON into the elements of its top-level array, or into consecutive objects that may span several
+// lines.
 import { Malformed, quote } from "./malformed.ts"
 
 interface JsonElement {
@@ -9,7 +7,7 @@ interface JsonElement {
   readonly content: string
 }
 
-/** No element is longer, in characters. */
+/** The maximum length of an element, in characters. */
 const maxElementLength = 64 * 1024 * 1024
 
 const isBlank = (code: number): boolean => code <= 32 || code === 44
@@ -17,7 +15,7 @@ const isBlank = (code: number): boolean => code <= 32 || code === 44
 export class JsonElements {
   #text = ""
   #at = 0
-  /** Where the element at hand begins, and on which line; -1 between two. */
+  /** The offset and line at which the current element starts. The offset is -1 between elements. */
   #begin = -1
   #beginLine = 1
   #depth = 0
@@ -25,12 +23,12 @@ export class JsonElements {
   #isEscaped = false
   #line = 1
   readonly #isArray: boolean
-  /** Whether the array has begun, and whether it has ended. */
+  /** Whether the opening and the closing bracket of the array were seen. */
   #isOpen = false
   #isClosed = false
   #isOver = false
 
-  /** @param isArray whether there is an array around them all. */
+  /** @param isArray whether an array encloses the elements. */
   constructor(isArray: boolean) {
     this.#isArray = isArray
     this.#isOpen = !isArray
@@ -48,7 +46,7 @@ export class JsonElements {
     this.#isOver = true
   }
 
-  /** The next whole element, or nothing until there is more. */
+  /** The next complete element, or undefined if more input is needed. */
   next(): JsonElement | undefined {
     const text = this.#text
     for (; this.#at < text.length; this.#at++) {

@@ -1,5 +1,5 @@
 /**
- * Our own notation: JSON Lines, one event a line, as a client can write it while it runs.
+ * Snowglobe's own history format: JSON Lines with one event per line, which a client can write while it runs.
  *
  *     {"model":"cas-register","initial":0}
  *     {"process":"c1","type":"invoke","f":"write","key":"x","value":3,"time":120}
@@ -7,25 +7,27 @@
  *     {"process":"c1","type":"ok","time":130}
  *     {"process":"c2","type":"ok","value":3,"time":140}
  *
- * The first line may name the model, and what registers hold at first (else null). `invoke` begins an operation; `ok` ends
- * it with its answer; `fail` says that it did not happen and never will; `info`, or no line at all, that nobody knows. Where
- * every line has a `time`, of one clock and in any unit, times say what came first, and the logs of several clients can
- * simply be put together; else the order of the lines says it. Keys that are not named here are passed over. The events may
- * also be the elements of one array, as tools write them that know no lines.
+ * The first line may name the model and the initial value of registers (default: null). `invoke` starts an operation, and
+ * `ok` completes it with its response. `fail` means that it did not take effect and never will. `info`, or a missing
+ * completion, means that its outcome is unknown.
  *
- *     register       read, answered with the value; write value; `get` and `put` will do as well, and `k` for `key`
- *     cas-register   also cas [expected, new], answered true, or false where another value was seen
+ * If every event has a `time`, from one clock and in any unit, the times order the events, so the logs of several clients
+ * can be concatenated. Otherwise the line order counts. Other keys are ignored. The events may also be the elements of one
+ * JSON array. These are the operations of each model, with their responses after `→`:
+ *
+ *     register       read → value; write value. `get`, `put` and `k` are accepted for `read`, `write` and `key`
+ *     cas-register   also cas [expected, new] → true, or false if the register held another value
  *     mutex          acquire; release
- *     queue          enqueue value; dequeue, answered with the value, or null where the queue was empty; also unordered-queue
- *     list-append    append value; read, answered with the list; or txn [["append","x",1],["r","x",null]]
+ *     queue          enqueue value; dequeue → value, or null if the queue was empty. Likewise unordered-queue
+ *     list-append    append value; read → list; or txn [["append","x",1],["r","x",null]]
  *     rw-register    txn [["w","x",1],["r","x",null]]
- *     key-value      get, answered with the text; put text; append text
- *     set            add value; read, answered with the list, which may be old; never so in a linearizable-set
- *     counter        add number; read, answered with the sum, or one that comes after all else: "final":true
- *     bank           transfer {"from":"a","to":"b","amount":3}; read, answered {"a":7,"b":3}
- *     unique-ids     generate, answered with the id
- *     echo           echo value, answered with it
- *     kafka          txn [["send","k",1],["poll"]], answered [["send","k",[0,1]],["poll",{"k":[[0,1]]}]]; assign
+ *     key-value      get → string; put string; append string
+ *     set            add value; read → list, which may be stale unless the model is linearizable-set
+ *     counter        add number; read → sum. Mark a read that follows all other operations with "final":true
+ *     bank           transfer {"from":"a","to":"b","amount":3}; read → {"a":7,"b":3}
+ *     unique-ids     generate → id
+ *     echo           echo value → value
+ *     kafka          txn [["send","k",1],["poll"]] → [["send","k",[0,1]],["poll",{"k":[[0,1]]}]]; assign
  */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -55,10 +57,10 @@ const decodeHeader = Schema.decodeUnknownResult(Header)
 const decodeLine = Schema.decodeUnknownResult(Line)
 const formatIssue = SchemaIssue.makeFormatterStandardSchemaV1()
 
-/** Deeper than any history, and shallow enough for functions that call themselves. */
+/** Deeper than any real history, and shallow enough for recursive functions. */
 const maxDepth = 500
 
-/** What was parsed, as a form; throws `Malformed`. */
+/** Converts parsed JSON to an EDN form. Throws `Malformed`. */
 const formOf = (json: unknown, line: number, depth = 0): Edn => {
   if (depth > maxDepth) throw new Malformed(line, `more than ${maxDepth} lists and objects are nested here`)
   if (json === null || typeof json === "boolean" || typeof json === "string") return json
@@ -76,7 +78,7 @@ const describe = (json: unknown): string => {
   return typeof json === "object" && json !== null ? "an object" : quote(JSON.stringify(json))
 }
 
-/** What a line does not have or should not have, in our words. */
+/** Formats the first schema issue of a line as an error message. */
 const formatSchemaError = (issue: SchemaIssue.Issue, json: unknown): string => {
   const [first] = formatIssue(issue).issues
   const [key] = first?.path ?? []
@@ -100,7 +102,7 @@ const isObject = (json: unknown): json is Json => typeof json === "object" && js
 
 const isEventType = (type: unknown): type is EventType => eventTypes.some((each) => each === type)
 
-/** The model that a line names; throws `Malformed`. */
+/** Parses the header line, which names the model. Throws `Malformed`. */
 const headerOf = (json: Json, line: number): ModelChoice => {
   const header = decodeHeader(json)
   if (Result.isFailure(header)) throw new Malformed(line, formatSchemaError(header.failure.issue, json))
@@ -131,7 +133,7 @@ const eventOf = (json: unknown, line: number): Event => {
   } = isObject(json) ? json : ({} as Json)
   const isNamed = (typeof process === "number" && Number.isFinite(process)) || typeof process === "string"
   const isTimed = time === undefined || (typeof time === "number" && Number.isFinite(time))
-  // Elle's examples have only ends, and need not say whose they are.
+  // Elle's examples have only completions, which need not name a process.
   const isEvent = isEventType(type) && (isNamed || (process == null && type !== "invoke" && Array.isArray(value)))
   if (!isEvent || !isTimed || !(f == null || typeof f === "string")) {
     const decoded = decodeLine(json)
@@ -151,19 +153,19 @@ const eventOf = (json: unknown, line: number): Event => {
   }
 }
 
-/** Whether each event is a line, an element of one array, or an object of as many lines as it likes. */
+/** Whether each event is one line, an element of an array, or an object that may span several lines. */
 export type Layout = "lines" | "array" | "objects"
 
-/** Reads events from a text in our own notation, piece by piece; throws `Malformed`. */
+/** Reads events from chunks of JSON. Its methods throw `Malformed`. */
 export class JsonReader {
   readonly #pieces = new ChunkDecoder()
   readonly #texts: Lines | JsonElements
   readonly layout: Layout
   readonly #pending: Event[] = []
   #isFirst = true
-  /** The model that the first line names, if it names one. */
+  /** The model that the first line names, if any. */
   header: ModelChoice | undefined
-  /** Whether these are operations as Porcupine has them, each with its call and its return. */
+  /** Whether the records are Porcupine operations, each with its call and its return. */
   areWhole = false
 
   constructor(layout: Layout) {
@@ -180,7 +182,7 @@ export class JsonReader {
     this.#texts.end()
   }
 
-  /** The next event, or nothing until there is more. */
+  /** The next event, or undefined if more input is needed. */
   next(): Event | undefined {
     const before = this.#pending.shift()
     if (before !== undefined) return before

@@ -1,4 +1,4 @@
-/** What the checkers have to say about a recording: the verdict, what proves it, and what else holds. */
+/** Runs the checker for a recording's model, and returns the verdict with its evidence and explanation. */
 
 import {
   casRegister,
@@ -38,7 +38,7 @@ import { drawDiagram } from "./picture.ts"
 import type { Reading, Recording } from "./recording.ts"
 import { operationFormatter } from "./say.ts"
 
-/** An invariant weaker than the one that was judged, or stronger. */
+/** The verdict on one consistency model or isolation level. */
 export interface GuaranteeVerdict {
   readonly name: string
   readonly verdict: Verdict
@@ -47,27 +47,27 @@ export interface GuaranteeVerdict {
 export interface Judgement {
   readonly verdict: Verdict
   readonly model: ModelName
-  /** Which checker gave the verdict. */
+  /** The checker that gave the verdict. */
   readonly engine: "linearizable" | "transactions" | "promises"
-  /** For transactions: how isolated they should have been. */
+  /** For transactions, the isolation level that was checked. */
   readonly level?: IsolationLevel
   readonly operations: number
-  /** What is wrong, the gravest of it; undefined unless something is. */
+  /** The name of the most severe anomaly, or undefined if there is no violation. */
   readonly anomaly: string | undefined
-  /** The operations that prove it. */
+  /** The operations that prove the violation. */
   readonly evidence: readonly Recorded[]
-  /** What else is known to hold or not: what follows from the verdict. `judgeLadder` says more of reads and writes. */
+  /** The verdicts on all guarantees that this check decided. `checkWeakerModels` decides more for registers. */
   readonly ladder: readonly GuaranteeVerdict[]
-  /** All of this for people. */
+  /** The lines of the report. */
   readonly explanation: readonly string[]
 }
 
 export interface RecordingCheckOptions {
-  /** For transactions: what they should have been; by default strictly serializable. */
+  /** For transactions, the isolation level to check. Default: `strict-serializable`. */
   readonly level?: IsolationLevel
-  /** What the history's instants are; by default nobody knows. */
+  /** The unit of the history's times. Default: unknown. */
   readonly unit?: Reading["unit"] | undefined
-  /** Whether weaker guarantees are judged whatever the verdict is, and however long that takes. */
+  /** Whether to check all weaker guarantees, regardless of the verdict and the cost. */
   readonly ladder?: boolean
 }
 
@@ -75,13 +75,11 @@ type CheckerResult = Pick<Judgement, "level" | "verdict" | "anomaly" | "evidence
 
 const millis = (nanos: number): string => `${Math.round(nanos / 1e3) / 1e3} ms`
 
-/** An instant for people. */
 const timeFormatter =
   (unit: Reading["unit"]) =>
   (instant: number): string =>
     unit === "ns" ? millis(instant) : unit === "lines" ? `line ${instant}` : String(instant)
 
-/** What lies between two instants, for people. */
 const durationFormatter =
   (unit: Reading["unit"]) =>
   (span: number): string =>
@@ -98,7 +96,7 @@ const checkObject = <State, Input>(
 ): CheckerResult => {
   const result = checkLinearizable(model, history)
   const violated = result.verdict === "violated"
-  // What was refused was answered, too: it did not happen, and that may well be right.
+  // A refusal counts as a response: the operation did not happen, which may well be correct.
   const isAnswered = history.length === 0 || history.some(({ outcome }) => outcome._tag !== "unknown")
   const verdict = isAnswered ? result.verdict : "unknown"
   return {
@@ -110,16 +108,16 @@ const checkObject = <State, Input>(
   }
 }
 
-/** So large a history is judged whole without being asked: beyond, that takes longer than people wait. */
+/** For a longer history, the weaker models take too long to check by default. */
 const maxAccesses = 50_000
-/** What causality has to remember: for each access, of each session. */
+/** The limit on accesses × sessions, which is the size of the vector clocks for the causal models. */
 const maxClockEntries = 20_000_000
 
 const isSmallEnough = (history: History<RegisterInput>): boolean =>
   history.length <= maxAccesses &&
   history.length * new Set(history.map(({ process }) => process)).size <= maxClockEntries
 
-/** Reads and writes have a whole ladder, and all of it holds where the first rung does. */
+/** Checks a register. If it is linearizable, all weaker models hold too. */
 const checkRegister = (history: History<RegisterInput>, initial: Value, options: RecordingCheckOptions): CheckerResult => {
   const found = checkObject(register(initial), history, options)
   if (found.verdict !== "holds") return found
@@ -135,14 +133,14 @@ const checkRegister = (history: History<RegisterInput>, initial: Value, options:
 }
 
 export interface JudgedLadder {
-  /** From the strongest down. */
+  /** The verdicts, from the strongest model to the weakest. */
   readonly ladder: readonly GuaranteeVerdict[]
   readonly explanation: readonly string[]
 }
 
 /**
- * Which guarantees weaker than linearizability hold of reads and writes; undefined where there are none to speak of, or where
- * that takes long and nobody asked for it.
+ * Checks a register history against the models weaker than linearizability. Returns undefined for other models. Unless
+ * `options.ladder` is set, it also returns undefined if the verdict is not `violated` or the history is too large.
  */
 export const judgeLadder = (
   recording: Recording,
@@ -153,7 +151,7 @@ export const judgeLadder = (
   const { history, initial } = recording
   if (!isAsked && (verdict !== "violated" || !isSmallEnough(history))) return undefined
   const whole = ladder(history, { initial })
-  // What is wrong with the first rung is explained already.
+  // The linearizability verdict already has its own explanation.
   const below = whole.rungs.filter(({ name }) => name !== "linearizable")
   return {
     ladder: [
@@ -164,7 +162,7 @@ export const judgeLadder = (
   }
 }
 
-/** What both checks of transactions say, with the operations of the gravest violation as evidence. */
+/** Converts the result of either transaction checker. The evidence is that of the most severe violation. */
 const fromTransactionsResult = (
   history: TransactionHistory | RegisterTransactionHistory,
   { level, verdict, violations, ladder }: TransactionsResult | RegisterTransactionsResult,
@@ -260,7 +258,7 @@ const engineOf = ({ model }: Recording): Judgement["engine"] => {
   return promises.includes(model) ? "promises" : "linearizable"
 }
 
-/** Judges a recording by its own model. */
+/** Checks a recording against its model. Throws only if a checker's proof fails verification, which is a bug. */
 export const judgeRecording = (recording: Recording, options: RecordingCheckOptions = {}): Judgement => ({
   model: recording.model === "transactions" ? "list-append" : recording.model,
   engine: engineOf(recording),
@@ -274,17 +272,17 @@ const conditionalVerdicts: Readonly<Record<Verdict, string>> = {
   unknown: "nobody could say",
 }
 
-/** What the verdict would be where a recording was meant otherwise, a sentence for each way that is worth one. */
+/** Returns one sentence for each other interpretation of the recording that is worth reporting, with its verdict. */
 export const otherwise = ({ others, unit }: Reading, { verdict, evidence }: Judgement): readonly string[] =>
   others.flatMap(({ what, isExcuse, recording }) => {
     if (isExcuse && verdict !== "violated") return []
-    // What does not even excuse the evidence need not be tried on a million operations.
+    // Try the interpretation on the evidence first, because the whole history may have a million operations.
     if (isExcuse && judgeRecording(recording(new Set(evidence))).verdict === "violated") return []
     const other = judgeRecording(recording(), { unit })
     return isExcuse && other.verdict !== "holds" ? [] : [`If ${what}, ${conditionalVerdicts[other.verdict]}.`]
   })
 
-/** The verdict as a picture, in SVG. */
+/** Draws the verdict as an SVG diagram. */
 export const pictureOf = (
   { recording, unit }: Reading,
   { evidence, anomaly, verdict, model, explanation }: Judgement,
@@ -296,7 +294,7 @@ export const pictureOf = (
     format: operationFormatter(recording),
     formatTime: timeFormatter(unit),
     title: `${title}: ${model}, ${verdict}${anomaly === undefined ? "" : `, ${anomaly}`}`,
-    // The picture has the timeline: what is left are the reasons.
+    // The diagram replaces the text timeline, so keep only the argument.
     text: explanation.slice(
       Math.max(
         0,

@@ -1,4 +1,4 @@
-/** The lines of a text that comes in pieces, from 1, without what ends them. */
+// Splits streamed text into lines, which are numbered from 1 and have no line terminator.
 import { Malformed } from "./malformed.ts"
 
 export interface TextLine {
@@ -6,7 +6,7 @@ export interface TextLine {
   readonly content: string
 }
 
-/** No line is longer, in characters. */
+/** The maximum length of a line, in characters. */
 const maxLineLength = 64 * 1024 * 1024
 
 export class Lines {
@@ -14,7 +14,7 @@ export class Lines {
   #at = 0
   #line = 0
   #isOver = false
-  /** How much must be there for another look for the end of a line. */
+  /** The number of buffered characters needed before the next scan for a line end. */
   #needed = 0
 
   push(piece: string): void {
@@ -27,7 +27,7 @@ export class Lines {
     this.#needed = 0
   }
 
-  /** The next whole line, or nothing until there is more. */
+  /** The next complete line, or undefined if more input is needed. */
   next(): TextLine | undefined {
     const text = this.#text
     const begin = this.#at

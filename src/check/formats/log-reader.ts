@@ -1,8 +1,6 @@
-/**
- * What Jepsen prints of each event: `history.txt`, with a process, `:invoke`, `:write` and a value on each line; `jepsen.log`,
- * where this follows `jepsen.util: `; and the logs that Porcupine's tests read (github.com/anishathalye/porcupine), where it
- * follows `INFO  jepsen.util - `. Whatever else was printed is passed over.
- */
+// Text logs have one event per line: a process, a type such as `:invoke`, an operation and a value. In `history.txt`
+// that is the whole line. In `jepsen.log` it follows `jepsen.util: `, and in the logs of Porcupine's tests
+// (github.com/anishathalye/porcupine) it follows `INFO jepsen.util - `. Other lines are ignored.
 import { type Edn, Tagged, Word } from "./edn.ts"
 import { EdnReader } from "./edn-reader.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
@@ -16,12 +14,12 @@ const eventLine = new RegExp(
 
 const encoder = new TextEncoder()
 
-/** A form, and what follows it. */
+/** Parses the value of a log line, and the error after it. */
 const formsOf = (text: string): readonly [value: Edn | undefined, error: Edn | undefined] => {
   if (text === "") return [undefined, undefined]
   const reader = new EdnReader()
   try {
-    // Behind a tag, a vector is not taken for the history around its elements.
+    // The tag keeps the reader from treating a vector as the collection around a history.
     reader.push(encoder.encode(`#v ${text} `))
     const first = reader.next()?.form
     if (first instanceof Tagged) {
@@ -34,13 +32,13 @@ const formsOf = (text: string): readonly [value: Edn | undefined, error: Edn | u
   return [new Word(text), undefined]
 }
 
-/** Reads events from a log, piece by piece; throws `Malformed` where it has none. */
+/** Reads events from chunks of a text log. Its methods throw `Malformed`. */
 export class LogReader {
   readonly #pieces = new ChunkDecoder()
   readonly #lines = new Lines()
   readonly #known = new Map<string, ReturnType<typeof formsOf>>()
   #isEmpty = true
-  /** Whether Porcupine's tests read it, which understand a failed compare-and-set otherwise. */
+  /** Whether this is a Porcupine log, in which a failed compare-and-set has a different meaning. */
   isPorcupine = false
 
   push(piece: Uint8Array): void {
@@ -56,7 +54,7 @@ export class LogReader {
     return this.#isEmpty
   }
 
-  /** The next event, or nothing until there is more. */
+  /** The next event, or undefined if more input is needed. */
   next(): Event | undefined {
     for (let text = this.#lines.next(); text !== undefined; text = this.#lines.next()) {
       const { line, content } = text

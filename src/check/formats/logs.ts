@@ -1,7 +1,5 @@
-/**
- * Logs as Jepsen's kafka workload writes them: `[[:send k v]]`, answered `[[:send k [offset v]]]`, and `[[:poll]]`, answered
- * `[[:poll {k [[offset v] …]}]]`; besides them `:assign` and `:subscribe`, after which a client polls from elsewhere.
- */
+// Jepsen's kafka workload: `[[:send k v]]` returns `[[:send k [offset v]]]`, and `[[:poll]]` returns `[[:poll {k
+// [[offset v] …]}]]`. After `:assign` or `:subscribe`, a client may poll from another offset.
 import type { History, Recorded } from "#consistency"
 import type { LogInput, Message } from "../workloads/logs.ts"
 import type { Dialect } from "./dialect.ts"
@@ -14,7 +12,7 @@ import { keyOf, scalarOf } from "./value.ts"
 
 const offsetOf = (form: Edn | undefined): number | null => (typeof form === "number" ? form : null)
 
-/** A key of a map, which is known by how it is written: a text is the key that it spells. */
+/** Map keys are stored as EDN text, so a string key must be unquoted. */
 const unquoted = (key: string): string => (key.startsWith('"') ? (JSON.parse(key) as string) : key)
 
 const messagesOf = ({ value, line }: Event, isAnswered: boolean, dialect: Dialect) => {
@@ -27,7 +25,7 @@ const messagesOf = ({ value, line }: Event, isAnswered: boolean, dialect: Dialec
     const [name, key, what] = isList(form) ? form : []
     const does = microName(name)
     if (does === "send" && key !== undefined && what !== undefined) {
-      // What was sent comes back with its offset.
+      // A completed send has `[offset value]` in place of the value.
       const [offset, message] = isAnswered && isList(what) ? what : [null, what]
       sent.push({ key: keyOf(key), value: scalarOf(message ?? null, dialect, line), offset: offsetOf(offset) })
     } else if (does !== "poll") wrong(form)
@@ -48,7 +46,7 @@ const messagesOf = ({ value, line }: Event, isAnswered: boolean, dialect: Dialec
   return { sent, polled }
 }
 
-/** Throws `Malformed`. */
+/** Converts operations to the history of the kafka workload. Throws `Malformed`. */
 export const logHistory = (operations: Operations, dialect: Dialect): History<LogInput> =>
   operations.map(({ id, process, invoked, completed, calledAt, returnedAt }): Recorded<LogInput> => {
     const isAround = kafkaControlOperations.includes(invoked.f ?? "")

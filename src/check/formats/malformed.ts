@@ -1,12 +1,12 @@
 /**
- * What is wrong with a recording: one sentence, and the line on which it was seen. The parsers throw nothing else, and
- * only within this folder: whoever asks is answered with a `Result`.
+ * The error for a malformed recording: one sentence and a line number. The parsers throw nothing else, and
+ * `RecordingReader` turns it into a `Result`.
  */
 
-/** So much of a stranger's text fits into a sentence. */
+/** The maximum length of quoted input, in characters. */
 const maxQuoteLength = 60
 
-/** Text of a stranger, fit for one line: blanks are one blank, what cannot be seen is spelled. */
+/** Quotes untrusted input on one line. It truncates the text, collapses whitespace and escapes invisible characters. */
 export const quote = (text: string): string => {
   const head = text.length > maxQuoteLength ? `${text.slice(0, maxQuoteLength - 1)}…` : text
   const seen = head
@@ -18,7 +18,7 @@ export const quote = (text: string): string => {
 export class Malformed extends Error {
   override readonly name = "Malformed"
 
-  /** @param line counts from 1; 0 where it is not about a line. */
+  /** @param line the line number from 1, or 0 if the error concerns no line. */
   constructor(line: number, what: string) {
     super(line === 0 ? what : `line ${line}: ${what}`)
   }

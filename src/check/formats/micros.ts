@@ -1,11 +1,11 @@
-/** What a transaction does, one thing after the other, as Elle and Jepsen write it: `[[:append x 1] [:r x nil]]`. */
+// A transaction's value is a list of micro-operations, as Elle and Jepsen write it: `[[:append x 1] [:r x nil]]`.
 import { type Edn, Word } from "./edn.ts"
 
 export const isList = (form: Edn | undefined): form is readonly Edn[] => Array.isArray(form)
 
 const micros = ["append", "r", "w", "send", "poll"]
 
-/** By how they may be written. */
+/** Maps each accepted spelling to the short name. */
 const shortNames = new Map(
   [...micros, "read", "write"].flatMap((name) => {
     const short = { read: "r", write: "w" }[name] ?? name
@@ -16,15 +16,15 @@ const shortNames = new Map(
   }),
 )
 
-/** What one thing is called: `r` for `:r`, `:read` and `"read"`. */
+/** The short name of a micro-operation: `r` for `:r`, `:read` and `"read"`. */
 export const microName = (form: Edn | undefined): string => {
   const name = form instanceof Word ? form.text : typeof form === "string" ? form : ""
   return shortNames.get(name) ?? name
 }
 
-/** Whether a value is that of a transaction. */
+/** Whether a value is a non-empty list of micro-operations. */
 export const isTransaction = (value: Edn | undefined): boolean =>
   isList(value) && value.length > 0 && value.every((each) => isList(each) && micros.includes(microName(each[0])))
 
-/** What clients of a log do besides sending and polling. */
+/** The operations of a kafka client other than sending and polling. */
 export const kafkaControlOperations: readonly string[] = ["assign", "subscribe", "crash"]

@@ -1,13 +1,12 @@
 /**
- * What a recording can be a history of: the models that `check` knows, which operations each has, and how one is chosen, by a
- * person (`cas-register:0`) or by what a recording holds.
+ * The models that `snowglobe check` supports, and how one is selected: by the user (`cas-register:0`) or by inference
+ * from the recording.
  */
 import * as Result from "effect/Result"
 import type { Value } from "#consistency"
 import { Malformed, quote } from "./malformed.ts"
 import type { Operations } from "./operations.ts"
 
-/** Operations by model. */
 const operationsByModel = {
   register: ["read", "write"],
   "cas-register": ["read", "write", "cas"],
@@ -34,19 +33,19 @@ const isModelName = (name: string): name is ModelName => Object.hasOwn(operation
 
 export const hasOperation = (model: ModelName, f: string): boolean => (operationsByModel[model] as readonly string[]).includes(f)
 
-/** All operations that any model has. */
+/** The operation names of all models. */
 export const everyOperation: readonly string[] = [...new Set(Object.values(operationsByModel).flat())]
 
-/** Models whose operations are transactions, whatever their names. */
+/** Whether the model accepts transactions. */
 export const isTransactional = (model: ModelName): boolean => hasOperation(model, "txn")
 
-/** A model, and what a register holds at first, or a bank in all, where somebody said so. */
+/** A model, with the initial value of a register or the total of a bank if the user gave one. */
 export interface ModelChoice {
   readonly name: ModelName
   readonly initial?: Value
 }
 
-/** Whether something can be held at first. */
+/** Whether the model accepts an initial value. */
 export const hasInitial = (name: ModelName): boolean =>
   name === "register" || name === "cas-register" || name === "bank"
 
@@ -56,7 +55,7 @@ const initialOf = (text: string): Value => {
   return /^-?\d{1,15}$/.test(text) ? Number(text) + 0 : text
 }
 
-/** The model that was typed: a name, for some also `NAME:INITIAL`; or one line that says what would be right. */
+/** Parses `NAME` or `NAME:INITIAL`, or fails with a one-line message. */
 export const parseModel = (text: string): Result.Result<ModelChoice, string> => {
   const colon = text.indexOf(":")
   const name = colon === -1 ? text : text.slice(0, colon)

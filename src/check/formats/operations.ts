@@ -1,15 +1,15 @@
 /**
- * Operations as they were written. There may be millions, so that there is no object for each, but a column for everything that
- * is known of them; what is handed out are views, to be looked at and forgotten.
+ * Column-oriented storage for parsed operations. A history may have millions, so there is one column per field instead
+ * of one object per operation. An `Operation` is a short-lived view of one row.
  */
 import { Column, NumberColumn, ValueColumn } from "./columns.ts"
 import type { Edn } from "./edn.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
 
-/** By what calls and returns are told to be earlier or later: their times, the lines they are on, or their numbers. */
+/** What orders calls and returns: their timestamps, their line numbers or their event numbers. */
 export type Clock = "times" | "lines" | "events"
 
-/** A number of each call, and of each return. */
+/** A column for the calls and a column for the returns. */
 type Instants = readonly [called: NumberColumn, returned: NumberColumn]
 
 class Columns {
@@ -19,23 +19,23 @@ class Columns {
   readonly key = new Column<Edn | undefined>()
   readonly argument = new ValueColumn()
   readonly result = new ValueColumn()
-  /** Whether values are pairs of a key and a value. */
+  /** Whether values are `[key value]` pairs. */
   areKeyed = false
-  /** From 1 the type of the event that ended it. */
+  /** The completion's index in `eventTypes` plus 1, or 0 if there is no completion. */
   readonly ended = new NumberColumn(Uint8Array)
-  /** Of few: why they failed, and that they come after all else. */
+  /** Sparse columns for errors and for final reads. */
   readonly error = new Map<number, Edn>()
   readonly isFinal = new Set<number>()
-  /** Of several that were called on one line, which it is. */
+  /** The position of each call among the calls on its line, from 1. */
   readonly ofLine = new NumberColumn(Uint32Array)
   readonly times: Instants = [new NumberColumn(Float64Array), new NumberColumn(Float64Array)]
   readonly lines: Instants = [new NumberColumn(Uint32Array), new NumberColumn(Uint32Array)]
   readonly events: Instants = [new NumberColumn(Uint32Array), new NumberColumn(Uint32Array)]
-  /** Those of the clock. */
+  /** The columns of the selected clock. */
   instants = this.events
 }
 
-/** A call and its end, if it has one. */
+/** A view of one call and its completion, if it has one. */
 export class Operation {
   readonly #columns: Columns
   readonly #place: number
@@ -61,7 +61,7 @@ export class Operation {
     return this.#columns.areKeyed ? this.#columns.argument.keyAt(this.#place) : this.#columns.key.at(this.#place)
   }
 
-  /** What it was invoked with. */
+  /** The value of the invocation. */
   get argument(): Edn | undefined {
     const { argument, areKeyed } = this.#columns
     return areKeyed ? argument.valueAt(this.#place) : argument.at(this.#place)
@@ -71,7 +71,7 @@ export class Operation {
     this.#columns.argument.set(this.#place, value)
   }
 
-  /** What it completed with. */
+  /** The value of the completion. */
   get result(): Edn | undefined {
     const { result, areKeyed } = this.#columns
     return areKeyed ? result.valueAt(this.#place) : result.at(this.#place)
@@ -81,7 +81,7 @@ export class Operation {
     this.#columns.result.set(this.#place, value)
   }
 
-  /** How it ended; undefined where the recording ends before it does. */
+  /** The type of the completion, or undefined if the recording ends first. */
   get ended(): EventType | undefined {
     return eventTypes[this.#columns.ended.at(this.#place) - 1]
   }
@@ -94,18 +94,18 @@ export class Operation {
     return this.#columns.lines[1].at(this.#place)
   }
 
-  /** The line of the call, `line 3`; the second of a line has a number besides, `line 3.2`. */
+  /** The line of the call, such as `line 3`. The second call on that line is `line 3.2`. */
   get id(): string {
     const ofLine = this.#columns.ofLine.at(this.#place)
     return `line ${this.line}${ofLine === 1 ? "" : `.${ofLine}`}`
   }
 
-  /** See `Clock`. */
+  /** The time of the call on the selected `Clock`. */
   get calledAt(): number {
     return this.#columns.instants[0].at(this.#place)
   }
 
-  /** Infinity where nobody saw it return. */
+  /** The time of the return, or `Infinity` if the outcome is unknown. */
   get returnedAt(): number {
     return this.ended === undefined || this.ended === "info"
       ? Number.POSITIVE_INFINITY
@@ -134,7 +134,7 @@ export class Operations {
     return this.#columns.count
   }
 
-  /** Adds one that was called as the event of this number says; returns its place. */
+  /** Adds an operation for an invocation with the given event number, and returns its index. */
   call(process: string, { f, key, line, value, time = Number.NaN, isFinal }: Event, number: number): number {
     const columns = this.#columns
     const { times, lines, events } = columns
@@ -153,7 +153,7 @@ export class Operations {
     return place
   }
 
-  /** Says how the one at a place ended. */
+  /** Records the completion of the operation at an index. */
   complete(place: number, { type, line, value, time = Number.NaN, error }: Event, number: number): void {
     const columns = this.#columns
     const { times, lines, events } = columns
@@ -165,12 +165,12 @@ export class Operations {
     events[1].set(place, number)
   }
 
-  /** Says that all values are pairs, each of a key and the value itself. */
+  /** Declares that all values are `[key value]` pairs. */
   markKeyed(): void {
     this.#columns.areKeyed = true
   }
 
-  /** Puts them in the order of their calls. */
+  /** Selects the clock, and sorts the operations by call time. */
   sort(clock: Clock): void {
     this.#columns.instants = this.#columns[clock]
     const [called] = this.#columns.instants
@@ -181,12 +181,12 @@ export class Operations {
     this.#order = places.sort((left, right) => called.at(left) - called.at(right) || left - right)
   }
 
-  /** The one at a place, in the order in which they were added. */
+  /** The operation at an index, in insertion order. */
   at(place: number): Operation {
     return new Operation(this.#columns, place)
   }
 
-  /** The one that was called after so many others. */
+  /** The operation at an index, in call order. */
   #nth(nth: number): Operation {
     return this.at(this.#order?.[nth] ?? nth)
   }

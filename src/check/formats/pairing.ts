@@ -1,6 +1,6 @@
 /**
- * Events paired into operations: what a process called, and how that ended. A process does one thing after another (Herlihy &
- * Wing, 1990), so a completion belongs to its process's open call.
+ * Pairs invocations with completions. A process runs one operation at a time (Herlihy & Wing, 1990), so a completion
+ * belongs to the open call of its process.
  */
 import type { Dialect } from "./dialect.ts"
 import { formatEdn, isSameEdn } from "./edn.ts"
@@ -9,10 +9,10 @@ import { Malformed, quote } from "./malformed.ts"
 import { isTransaction } from "./micros.ts"
 import { type Clock, type Operation, Operations } from "./operations.ts"
 
-/** Who breaks things, and says so in the same recording. */
+/** Jepsen's nemesis injects faults, and logs them in the same history. */
 const isNemesis = (process: string): boolean => /^nemesis/i.test(process)
 
-/** Refuses a completion of something else than what its process invoked. */
+/** Throws `Malformed` if a completion names a different operation or key than its invocation. */
 const requireSameOperation = (begun: Operation, ended: Event): void => {
   const { line } = ended
   const { process } = begun
@@ -33,8 +33,8 @@ const requireSameOperation = (begun: Operation, ended: Event): void => {
 }
 
 /**
- * Whether times tell of the very order of the lines: they never run backwards, and nothing is called at the instant of an
- * earlier return, for that would make the two concurrent.
+ * Tracks whether the timestamps give the same order as the lines. They must never decrease, and no call may have the
+ * time of an earlier return, because that would make the two operations concurrent.
  */
 class TimeOrderTracker {
   agrees = true
@@ -52,7 +52,7 @@ class TimeOrderTracker {
   }
 }
 
-/** Refuses times that not every event has, or that run backwards for one process. */
+/** Throws `Malformed` if only some events have a timestamp, or if time runs backwards for a process. */
 class TimestampValidator {
   #first: Event | undefined
   readonly #latest = new Map<string | undefined, number>()
@@ -74,20 +74,23 @@ class TimestampValidator {
 }
 
 interface Paired {
-  /** In the order of their calls. */
+  /** The operations, in call order. */
   readonly operations: Operations
   readonly clock: Clock
 }
 
-/** Pairs events as they come; throws `Malformed`. */
+/** Pairs events as they arrive. Its methods throw `Malformed`. */
 export class Pairing {
   readonly #dialect: Dialect
-  /** Where the open calls of processes are. Not deleted from: where many are open, V8 takes long over each that comes and goes. */
+  /**
+   * The index of each process's open call. Entries are never deleted, because deleting from a large `Map` is slow in
+   * V8.
+   */
   readonly #open = new Map<string, number | undefined>()
   readonly #operations = new Operations()
   readonly #keeper = new TimeOrderTracker()
   readonly #calendar = new TimestampValidator()
-  /** The first completion of what was never invoked: nothing may be then. */
+  /** The first completion without an invocation. If there is one, the history must have no invocations at all. */
   #alone: Event | undefined
   #number = 0
   #latestLine = 0
@@ -105,7 +108,7 @@ export class Pairing {
     this.#latestLine = line
     const call = process === undefined ? undefined : this.#open.get(process)
     if (process !== undefined && call === undefined && isNemesis(process)) return
-    // When nobody knows how something ended, it does not matter when.
+    // The time of an `info` event is irrelevant, because the operation may take effect later.
     if (type !== "info") {
       this.#keeper.see(event)
       if (this.#dialect.order === "times" && !this.#dialect.areWhole) this.#calendar.see(event)
@@ -132,9 +135,9 @@ export class Pairing {
     this.#open.set(process, this.#operations.call(process, event, this.#number))
   }
 
-  /** Sees the end of what was never invoked: it may have been called before all others ended. */
+  /** Records a completion without an invocation. Such a transaction is concurrent with all others. */
   #end(event: Event): void {
-    // Remarks that nothing was invoked for are logged as `info`.
+    // This is allowed only for transactions, in a history that has no invocations.
     const isFirst = this.#operations.length === 0
     if ((!isFirst && this.#alone === undefined) || !isTransaction(event.value)) throw neverInvoked(event)
     this.#alone ??= event
@@ -142,7 +145,7 @@ export class Pairing {
     this.#operations.complete(this.#operations.call(process, { ...event, value: undefined }, 0), event, 0)
   }
 
-  /** All operations, when there are no more events. */
+  /** Returns all operations, after the last event. */
   end(): Paired {
     const areTimesUseful = this.#dialect.order === "times" ? this.#isTimed : this.#keeper.agrees
     const clock = this.#alone !== undefined ? "events" : areTimesUseful ? "times" : this.#isByLine ? "lines" : "events"

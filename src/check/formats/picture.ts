@@ -1,12 +1,12 @@
 /**
- * A verdict as a picture that a bug report can hold: each process a lane, each operation a bar from its call to its return, the
- * evidence lit. What happened at the same time is there too, but pale.
+ * Draws a verdict as an SVG diagram for a bug report. Each process has a lane, and each operation is a bar from its
+ * call to its return. The evidence is highlighted, and concurrent operations are pale.
  */
 
 import type { History, Recorded } from "#consistency"
 import { cut } from "#text"
 
-/** More operations than these make no picture. */
+/** The maximum number of operations in a diagram. */
 const maxBars = 120
 
 const laneHeight = 34
@@ -17,13 +17,13 @@ const charWidth = 7
 
 const escapes: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" }
 
-/** Text for XML, without what no picture can show. */
+/** Escapes text for XML, and replaces characters that cannot be displayed. */
 const escapeXml = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, "\uFFFD").replace(/[&<>"]/g, (char) => escapes[char] ?? "")
 
 const hasReturned = ({ returnedAt, outcome }: Recorded): boolean => outcome._tag !== "unknown" && Number.isFinite(returnedAt)
 
-/** The evidence, and what else happened while it did, as much as there is room for. */
+/** The evidence, and as many concurrent operations as fit. */
 const operationsToDraw = (history: History, evidence: readonly Recorded[]): readonly Recorded[] => {
   if (evidence.length === 0) return history.slice(0, maxBars)
   const lit = new Set(evidence.map(({ id }) => id))
@@ -33,22 +33,21 @@ const operationsToDraw = (history: History, evidence: readonly Recorded[]): read
     (each) => !lit.has(each.id) && each.calledAt <= to && (hasReturned(each) ? each.returnedAt : each.calledAt) >= from,
   )
   const room = Math.max(0, maxBars - evidence.length)
-  // Of too many, those around the last of the evidence.
+  // If there are too many, keep the latest.
   return [...evidence, ...others.slice(-room)].sort((a, b) => a.calledAt - b.calledAt)
 }
 
 export interface Diagram {
   readonly history: History
   readonly evidence: readonly Recorded[]
-  /** An operation in a few words. */
   readonly format: (operation: Recorded) => string
   readonly formatTime: (instant: number) => string
   readonly title: string
-  /** What stands below, line by line. */
+  /** The lines of text below the diagram. */
   readonly text: readonly string[]
 }
 
-/** The picture as SVG, the same for the same history. */
+/** Renders the diagram as SVG. The output is deterministic. */
 export const drawDiagram = ({ history, evidence, format, formatTime, title, text }: Diagram): string => {
   const shown = operationsToDraw(history, evidence)
   const lit = new Set(evidence.map(({ id }) => id))
@@ -58,7 +57,7 @@ export const drawDiagram = ({ history, evidence, format, formatTime, title, text
   ]
   instants.sort((a, b) => a - b)
   const places = new Map(instants.map((instant, place) => [instant, place]))
-  // What is far apart need not be: only the order of instants counts.
+  // The time axis shows only the order of events and is not to scale.
   const step = Math.max(24, Math.min(120, (width - left - 60) / Math.max(1, instants.length - 1)))
   const right = left + step * Math.max(1, instants.length - 1)
   const whole = Math.max(right + 70, 760)
@@ -94,7 +93,7 @@ export const drawDiagram = ({ history, evidence, format, formatTime, title, text
     free = x(instant) + said.length * charWidth + 10
   }
   const lines = text.map((line, nth) => `<text x="12" y="${bottom + 34 + 17 * nth}">${escapeXml(line)}</text>`)
-  // Lit bars come last, so that nothing covers them.
+  // Draw the highlighted bars last, so that they are on top.
   const sorted = [...bars.filter((bar) => bar.includes('"pale"')), ...bars.filter((bar) => bar.includes('"lit"'))]
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" xml:space="preserve" width="${Math.ceil(whole)}" height="${bottom + 50 + 17 * text.length}" font-family="ui-monospace, Menlo, Consolas, monospace" font-size="12">`,

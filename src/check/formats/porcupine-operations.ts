@@ -1,6 +1,6 @@
 /**
- * Operations as Porcupine has them, `{"ClientId":1,"Input":{"Op":"put","Key":"a","Value":"1"},"Call":10,"Output":{},"Return":20}`;
- * of etcd's robustness tests, with its requests as their input.
+ * Parses Porcupine's JSON operations, whose input is a key-value operation or an etcd request:
+ * `{"ClientId":1,"Input":{"Op":"put","Key":"a","Value":"1"},"Call":10,"Output":{},"Return":20}`.
  */
 import { type KeyAccess, etcdAccessOf, isEtcdRequest } from "./etcd.ts"
 import type { Event } from "./events.ts"
@@ -10,10 +10,9 @@ type Json = Readonly<Record<string, unknown>>
 
 const isObject = (json: unknown): json is Json => typeof json === "object" && json !== null && !Array.isArray(json)
 
-/** Whether something is an operation with its call and its return. */
 export const isPorcupineOperation = (json: unknown): boolean => isObject(json) && "Input" in json && "Call" in json
 
-/** The names of operations, and the numbers that Porcupine's example gives them. */
+/** Maps operation names, and the numeric codes of Porcupine's example, to our names. */
 const names: Readonly<Record<string, string>> = {
   get: "get",
   read: "get",
@@ -26,13 +25,13 @@ const names: Readonly<Record<string, string>> = {
   2: "append",
 }
 
-/** The field of a name, however it begins. */
+/** Reads a field whose name may be capitalized or in lower case. */
 const field = (json: unknown, name: string): unknown => {
   if (!isObject(json)) return undefined
   return json[name] ?? json[name.toLowerCase()]
 }
 
-/** What an operation of Porcupine's key-value example does. */
+/** Translates an operation of Porcupine's key-value example. */
 const accessOfText = (input: unknown, output: unknown, refuse: (what: string) => never): KeyAccess => {
   const op = field(input, "Op")
   const f = names[String(op).toLowerCase()]
@@ -45,7 +44,7 @@ const accessOfText = (input: unknown, output: unknown, refuse: (what: string) =>
   return { f, key: String(key), asked, answered: isAnswered ? answer : undefined }
 }
 
-/** The call of an operation and its return, if it has one; none where it says nothing of any key. Throws `Malformed`. */
+/** The invocation and completion of an operation, or no events if it accesses no key. Throws `Malformed`. */
 export const porcupineEvents = (json: unknown, line: number): readonly Event[] => {
   const refuse = (what: string): never => {
     throw new Malformed(

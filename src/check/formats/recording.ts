@@ -1,7 +1,4 @@
-/**
- * Recorded histories, from the text of a file to what a checker judges. Which notation a text is in, and of which model it
- * is a history, is told by what it holds.
- */
+/** Parses the text of a history file into a `Recording`. The format and the model are detected from the content. */
 import * as Result from "effect/Result"
 import type {
   CasRegisterInput,
@@ -38,7 +35,7 @@ import { registerTransactionHistory, transactionHistory } from "./transactions.t
 import { concatBytes } from "./utf8.ts"
 import * as vocabulary from "./vocabulary.ts"
 
-/** A history and the model that it is one of. */
+/** A history and its model. */
 export type Recording =
   | { readonly model: "register"; readonly initial: Value; readonly history: History<RegisterInput> }
   | { readonly model: "cas-register"; readonly initial: Value; readonly history: History<CasRegisterInput> }
@@ -56,28 +53,28 @@ export type Recording =
   | { readonly model: "echo"; readonly history: History<EchoInput> }
   | { readonly model: "kafka"; readonly history: History<LogInput> }
 
-/** The same operations, understood in another way. */
+/** Another interpretation of the same operations. */
 interface AlternativeReading {
-  /** What is taken for granted, to follow "if". */
+  /** The assumption, as a clause that follows "If". */
   readonly what: string
-  /** Of all operations, or of some. */
+  /** Reinterprets all operations, or only `some`. */
   readonly recording: (some?: ReadonlySet<Recorded>) => Recording
-  /** Whether it is worth a word only where what was judged is violated and this is not. */
+  /** Whether to report it only if it turns a violation into a pass. */
   readonly isExcuse: boolean
 }
 
-/** What was read, and how it was understood. */
+/** A parsed recording, and how it was interpreted. */
 export interface Reading {
-  /** `Jepsen EDN`, `Porcupine log` or `JSON Lines`. */
+  /** The name of the format, such as `Jepsen EDN`, `Porcupine log` or `JSON Lines`. */
   readonly notation: string
-  /** What the history's instants are: nanoseconds, lines of the text, numbers of events, or what only its author knows. */
+  /** The unit of the history's times: nanoseconds, line numbers, event numbers, or undefined if it is unknown. */
   readonly unit: "ns" | "lines" | "events" | undefined
   readonly recording: Recording
-  /** Where the recording does not say what it is of: how else it may have been meant. */
+  /** Other possible interpretations, if the model was inferred. */
   readonly others: readonly AlternativeReading[]
 }
 
-/** Reads events from pieces of a text. */
+/** A streaming parser of events. */
 interface EventReader {
   push(piece: Uint8Array): void
   end(): void
@@ -89,10 +86,13 @@ const noHistory = new Malformed(
   'this is no history: JSON Lines begin with {"process":…, Jepsen\'s with [{:process …, its logs have lines like 0 :invoke :read nil',
 )
 
-/** So many bytes of a text, from its first character on, tell in which notation it is. */
+/** The number of bytes, after leading whitespace, from which the format is detected. */
 const sniffBytes = 400
 
-/** Elle's histories may leave `:f` out, and call a transaction as they like. Returns all names that there are. */
+/**
+ * Names all transactions `txn`, since Elle's histories may omit `:f` or use any name. Returns the operation names in
+ * use.
+ */
 const nameOperations = (operations: Operations, areTransactions: boolean): ReadonlySet<string> => {
   const names = new Set<string>()
   for (const operation of operations) {
@@ -104,7 +104,7 @@ const nameOperations = (operations: Operations, areTransactions: boolean): Reado
   return names
 }
 
-/** Refuses operations of which some have what others lack. */
+/** Throws `Malformed` unless `has` is true for all operations or for none. */
 const allOrNone = (operations: Operations, has: (operation: Operation) => boolean, what: string): void => {
   const [first] = operations
   if (first === undefined) return
@@ -157,7 +157,7 @@ const historyOf = (operations: Operations, choice: ModelChoice, dialect: dialect
 
 type Registers = Extract<Recording, { readonly model: "cas-register" }>
 
-/** A register in which a read of nil tells nothing, as Knossos has it. */
+/** Treats a read of nil as carrying no information, as Knossos does. */
 const ignoringNilReads = (registers: Registers): Registers => ({
   ...registers,
   history: registers.history.map((operation) =>
@@ -167,7 +167,10 @@ const ignoringNilReads = (registers: Registers): Registers => ({
   ),
 })
 
-/** As if whatever was read though nobody had written it had been there before: a store that was not empty. */
+/**
+ * Assumes that the store was not empty at the start: for each key, adds an initial write of the first value that was
+ * read but never written.
+ */
 const withInitialValues = (registers: Registers): Registers => {
   const { history, initial } = registers
   const start = Math.min(0, history[0]?.calledAt ?? 0)
@@ -201,7 +204,7 @@ const described: Partial<Readonly<Record<ModelChoice["name"], string>>> = {
   "linearizable-set": "reads may never be old",
 }
 
-/** How else a recording may have been meant that does not say what it is of. */
+/** The other interpretations of a recording that does not name its model. */
 const alternativesOf = (recording: Recording, { others }: InferredModel): readonly AlternativeReading[] => {
   if (recording.model === "register" || recording.model === "cas-register") {
     const all: Registers = { ...recording, model: "cas-register" }
@@ -219,46 +222,45 @@ const alternativesOf = (recording: Recording, { others }: InferredModel): readon
   return others.map((choice) => ({
     what: `${described[choice.name] ?? choice.name} (--model ${choice.name})`,
     isExcuse: false,
-    // Only models that have the same operations are mistaken for each other.
+    // The cast is safe, because only models with the same operations are alternatives.
     recording: () => ({ ...recording, model: choice.name }) as Recording,
   }))
 }
 
-/** Blanks, commas, and the mark that a text is in UTF-8. */
+/** Whitespace, commas and the bytes of the UTF-8 byte order mark. */
 const isBlankByte = (byte: number): boolean =>
   byte === 32 || byte === 44 || (byte > 8 && byte < 14) || byte === 0xef || byte === 0xbb || byte === 0xbf
 
-/** How many bytes say nothing before one that does. */
 const countLeadingBlanks = (bytes: Uint8Array): number => {
   let at = 0
   while (at < bytes.length && isBlankByte(bytes[at] as number)) at++
   return at
 }
 
-/** Reads a recording piece by piece: what is kept is the history, not the text. */
+/** Parses a recording in chunks. It keeps the history in memory, but not the text. */
 export class RecordingReader {
-  /** What there is of the text before its notation is known, and what that is told by. */
+  /** The chunks received before the format is known, and the bytes from which it is detected. */
   readonly #head: Uint8Array[] = []
   #start: Uint8Array = new Uint8Array()
   #reader: EventReader | undefined
   #pairing: Pairing | undefined
-  /** What is wrong, as one line, as soon as that is known: there is no use in reading on. */
+  /** The one-line error message, as soon as there is one. The caller can then stop reading. */
   refusal: string | undefined
 
   push(piece: Uint8Array): void {
     this.#try(() => this.#push(piece))
   }
 
-  /** Says what is wrong, whatever the text is. */
+  /** Rejects the recording with the caller's message, unless it already has an error. */
   refuse(line: string): void {
     this.refusal ??= line
   }
 
   /**
-   * The history, or one line that says what is wrong with it and where.
+   * Returns the history, or a one-line message that says what is wrong and where.
    *
-   * @param choice the model, where that is not for the text to say.
-   * @param likely the model where the text does not say it, if it has the operations of that one.
+   * @param choice a model that overrides the file's header and inference.
+   * @param likely the model to use if none is named and this one has all the operations.
    */
   end(choice?: ModelChoice, likely?: ModelChoice): Result.Result<Reading, string> {
     const reading = this.#try(() => {
@@ -291,7 +293,7 @@ export class RecordingReader {
     this.#pairUp()
   }
 
-  /** Finds out in which notation the text is. */
+  /** Detects the format and creates its reader. */
   #begin(): void {
     const text = new TextDecoder().decode(this.#start)
     if (text === "") throw new Malformed(0, "there is nothing in it")
@@ -309,7 +311,7 @@ export class RecordingReader {
     }
   }
 
-  /** What the notation means; of some that is known only when an event was read. */
+  /** The dialect of the input. For some formats it is known only after the first event. */
   #dialect(): dialects.Dialect {
     const reader = this.#reader
     if (reader instanceof JepsenReader) return dialects.jepsen
@@ -349,9 +351,9 @@ export class RecordingReader {
 }
 
 /**
- * The history that a text holds, or one line that says what is wrong with it and where.
+ * Parses a whole text. Returns the history, or a one-line message that says what is wrong and where.
  *
- * @param choice the model, where that is not for the text to say.
+ * @param choice a model that overrides the file's header and inference.
  */
 export const parseRecording = (text: string, choice?: ModelChoice): Result.Result<Reading, string> => {
   const reader = new RecordingReader()

@@ -1,4 +1,4 @@
-/** Any operation of a recording in a few words. */
+// The labels of the bars.
 import {
   casRegister,
   keyValue,
@@ -32,7 +32,7 @@ const formatTransaction = ({ input, outcome }: Recorded): string => {
   return `${steps.map(formatStep).join(", ")}${ending}`
 }
 
-/** How the operations of a recording are told; with their key, where there are several. */
+/** Returns a formatter for the recording's operations. It prefixes each with its key, if it has one. */
 export const operationFormatter = (recording: Recording): ((operation: Recorded) => string) => {
   const say = unkeyedFormatter(recording) as (operation: Recorded) => string
   return (operation) => {

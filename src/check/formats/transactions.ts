@@ -1,7 +1,8 @@
 /**
- * Transactions as Elle's histories have them (Kingsbury & Alvaro, VLDB 2020): as the value the micro-operations, of lists
- * `[[:append x 1] [:r x nil]]`, of registers `[[:w x 1] [:r x nil]]`, with what was read where they returned. What the whole
- * is called does not matter.
+ * Converts operations that consist of micro-operations to transaction histories and kafka histories.
+ *
+ * Transactions have Elle's format (Kingsbury & Alvaro, VLDB 2020): `[[:append x 1] [:r x nil]]` for lists, and `[[:w x
+ * 1] [:r x nil]]` for registers. A completion fills in the values that were read. The operation's name is ignored.
  */
 import type { History, Outcome } from "#consistency"
 import type { RegisterStep, RegisterTransactionHistory } from "../isolation/registers/transaction.ts"
@@ -25,19 +26,19 @@ const areNumbers = (forms: readonly Edn[]): forms is readonly number[] =>
 
 const seenOf = (form: Edn | undefined, dialect: Dialect, line: number): readonly Element[] => {
   if (form == null) return []
-  // Most lists hold numbers, and those need no copy: in a history of transactions they are most of what there is.
+  // Most lists hold only numbers and need no copy. They take most of the memory of a transactional history.
   if (isList(form)) return areNumbers(form) ? form : form.map((each) => elementOf(each, dialect, line))
   throw new Malformed(line, `a list was read as ${quote(formatEdn(form))}`)
 }
 
-/** What is read and written by the transactions of a model. */
+/** How to parse the reads and writes of one transactional model. */
 interface Vocabulary<Step> {
-  /** For people. */
+  /** The name of the objects, for error messages. */
   readonly objects: string
   readonly example: string
   readonly write: string
   readonly writing: (key: string, what: Edn, dialect: Dialect, line: number) => Step
-  /** @param what undefined where nobody was answered. */
+  /** `what` is the value that was read. It is meaningful only if `isAnswered`. */
   readonly reading: (key: string, what: Edn | undefined, dialect: Dialect, line: number, isAnswered: boolean) => Step
   readonly isSame: (asked: Step, answered: Step) => boolean
 }
@@ -63,7 +64,7 @@ const registers: Vocabulary<RegisterStep> = {
   isSame: (asked, answered) => asked._tag === "read" || (answered._tag === "write" && asked.value === answered.value),
 }
 
-/** @param isAnswered whether what its reads name is what they saw. */
+/** @param isAnswered whether the reads contain their results. */
 const transactionOf = <Step>(
   { objects, example, write, writing, reading }: Vocabulary<Step>,
   { line, value }: Event,
@@ -92,7 +93,7 @@ const transactionOf = <Step>(
   })
 }
 
-/** The history of a store in which transactions do this; throws `Malformed`. */
+/** Makes a converter from operations to a transaction history. The converter throws `Malformed`. */
 const historyIn =
   <Step extends { readonly _tag: string; readonly key: string }>(vocabulary: Vocabulary<Step>) =>
   (operations: Operations, dialect: Dialect): History<readonly Step[], readonly Step[]> =>

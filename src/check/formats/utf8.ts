@@ -1,4 +1,4 @@
-/** Text from its bytes. */
+/** Incremental text input: decodes chunks of UTF-8, and splits the text into lines or JSON elements. */
 import { Malformed } from "./malformed.ts"
 
 type Decoder = InstanceType<typeof TextDecoder>
@@ -13,10 +13,9 @@ const decode = (decoder: Decoder, bytes: Uint8Array, line: number, stream: boole
 
 const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
 
-/** The text that bytes are; throws `Malformed`. */
+/** Decodes complete UTF-8. Throws `Malformed`. */
 export const textOf = (bytes: Uint8Array, line: number): string => decode(strictDecoder, bytes, line, false)
 
-/** Bytes one after the other. */
 export const concatBytes = (one: Uint8Array, other: Uint8Array): Uint8Array => {
   if (one.length === 0) return other
   const both = new Uint8Array(one.length + other.length)
@@ -27,18 +26,15 @@ export const concatBytes = (one: Uint8Array, other: Uint8Array): Uint8Array => {
 
 const lineFeed = 10
 
-/** So long a line is waited for, in bytes. */
+/** The maximum number of bytes that are held back while waiting for a line end. */
 const maxPendingBytes = 4 * 1024 * 1024
 
-/**
- * The text of bytes that come in pieces. Where its lines are of any ordinary length they are never cut in two: a text that is put
- * together again is slow to look through.
- */
+/** Decodes chunks of UTF-8. It splits at line ends where it can, because concatenated strings are slow to scan. */
 export class ChunkDecoder {
   readonly #decoder = new TextDecoder("utf-8", { fatal: true })
   #rest: Uint8Array = new Uint8Array()
 
-  /** The text as far as it can be told; throws `Malformed`. */
+  /** Returns the text up to the last line end. Throws `Malformed`. */
   push(piece: Uint8Array): string {
     const bytes = concatBytes(this.#rest, piece)
     const end = bytes.lastIndexOf(lineFeed) + 1
@@ -47,7 +43,7 @@ export class ChunkDecoder {
     return decode(this.#decoder, bytes.subarray(0, cut), 0, true)
   }
 
-  /** What is left at the end; throws `Malformed`. */
+  /** Returns the remaining text. Throws `Malformed`. */
   end(): string {
     return decode(this.#decoder, this.#rest, 0, false)
   }

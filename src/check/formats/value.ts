@@ -1,15 +1,15 @@
-/** The values that recordings hold, as the models compare them: with `===`. */
+// Models compare values with `===`, so EDN values are converted to primitives.
 import type { Value } from "#consistency"
 import type { Dialect } from "./dialect.ts"
 import { type Edn, formatEdn, Word } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
 
-/** Text that could be taken for the spelling of something else. */
+/** Matches strings that could be mistaken for the EDN text of another value. */
 const ambiguous = /^(?:[:'"\\[{#]|[-+]?\d{16,}$|\d+\/\d+$)/
 
 /**
- * A value that a register, list or queue can hold. What is no primitive is known by its spelling; so is text that could be
- * mistaken for one, so that two values are one only if they were.
+ * Converts a form to a value that a register, list or queue can hold. A non-primitive form becomes its EDN text. So
+ * does an ambiguous string, so that different forms stay different. Throws `Malformed`.
  */
 export const scalarOf = (form: Edn, dialect: Dialect, line: number): Value => {
   if (form === null || typeof form === "boolean" || typeof form === "number") return form
@@ -18,9 +18,9 @@ export const scalarOf = (form: Edn, dialect: Dialect, line: number): Value => {
     throw new Malformed(line, `${quote(formatEdn(form))} is no value; one is text, a number, true, false or null`)
   }
   if (typeof form === "string") return ambiguous.test(form) ? formatEdn(form) : form
-  // A symbol could be mistaken for text.
+  // Prefix a symbol, because it could be mistaken for a string.
   return form instanceof Word && !ambiguous.test(form.text) ? `'${form.text}` : formatEdn(form)
 }
 
-/** The name of one of several objects. */
+/** Converts a form to a key. */
 export const keyOf = (form: Edn): string => (typeof form === "string" ? form : formatEdn(form))

@@ -1,6 +1,5 @@
 /**
- * From operations as they were written to the history that a model judges: what was asked, and what was answered. Whatever
- * could only be guessed is refused.
+ * Converts parsed operations to the history of each non-transactional model. Ambiguous input is rejected, not guessed.
  */
 import {
   type CasRegisterInput,
@@ -25,12 +24,12 @@ import { Malformed, quote } from "./malformed.ts"
 import type { Operation, Operations } from "./operations.ts"
 import { keyOf, scalarOf } from "./value.ts"
 
-/** An operation of a model: its input, and what an answer says. */
+/** How to convert one kind of operation. */
 interface Term<Input> {
   readonly input: (invoked: Event, dialect: Dialect) => Input
-  /** What it was answered where it returned ok; by default that it did. */
+  /** The response of an `ok` completion. Default: `true`. */
   readonly response?: (operation: Operation, completed: Event, dialect: Dialect) => unknown
-  /** What became of it where it failed; by default it did not happen. */
+  /** The outcome of a `fail` completion. Default: refused. */
   readonly failed?: (operation: Operation, completed: Event, dialect: Dialect) => Outcome
 }
 
@@ -38,13 +37,13 @@ type Vocabulary<Input> = Readonly<Record<string, Term<Input>>>
 
 const keyed = ({ key }: Event): { readonly key?: string } => (key === undefined ? {} : { key: keyOf(key) })
 
-/** The value that something was called with, or that a read was answered. */
+/** The value of an event. Throws `Malformed` if it has none. */
 const requireValue = ({ line, type, value }: Event): Edn => {
   if (value !== undefined) return value
   throw new Malformed(line, type === "invoke" ? "this is invoked without a value" : "this returned ok without a value")
 }
 
-/** Refuses an answer that names another value than was asked for. */
+/** Throws `Malformed` if a completion has a different value than its invocation. */
 const requireSameValue = ({ argument: argument = null, line: begun }: Operation, { line, value }: Event): true => {
   if (value == null || isSameEdn(value, argument)) return true
   throw new Malformed(
@@ -64,7 +63,7 @@ const registerTerms: Vocabulary<RegisterInput> = {
     input: (invoked, dialect) => {
       const { key, line } = invoked
       const value = scalarOf(requireValue(invoked), dialect, line)
-      // Of these there are the most, and spread together they would take twice as much room.
+      // Writes are the most common inputs, and an object built with a spread takes twice the memory.
       return key === undefined ? { _tag: "write", value } : { _tag: "write", key: keyOf(key), value }
     },
     response: requireSameValue,
@@ -121,7 +120,7 @@ const queueTerms: Vocabulary<QueueInput> = {
   },
 }
 
-/** A list or a set, as a list. */
+/** The items of a list or a set. */
 const collectionOf = ({ line, value }: Event): readonly Edn[] => {
   const form = value ?? []
   if (form instanceof EdnSet) return form.items
@@ -163,7 +162,7 @@ const counterTerms: Vocabulary<CounterInput> = {
   },
 }
 
-/** The entries of a map, by keys as people write them. */
+/** The entries of a map, with colons and quotes removed from the keys. */
 const entriesOf = ({ line, value }: Event): ReadonlyMap<string, Edn> => {
   if (!(value instanceof EdnMap)) {
     throw new Malformed(line, `this has the value ${quote(formatEdn(value ?? null))}; it must be a map`)
@@ -233,7 +232,7 @@ const listAppendTerms: Vocabulary<ListAppendInput> = {
   },
 }
 
-/** In a map of texts every operation names a key, and values are texts. */
+/** In the key-value model, every operation has a key and values are strings. */
 const textAt = (event: Event): { readonly key: string; readonly value: string } => {
   const { f, key, line } = event
   const value = requireValue(event)
@@ -251,7 +250,7 @@ const keyValueTerms: Vocabulary<KeyValueInput> = {
   append: { input: (invoked) => ({ _tag: "append", ...textAt(invoked) }), response: requireSameValue },
 }
 
-/** What most operations are answered: one object for millions. */
+/** The most common outcome. Millions of operations share this object. */
 const done: Outcome = { _tag: "ok", value: true }
 
 const outcomeOf = <Input>(term: Term<Input>, operation: Operation, dialect: Dialect): Outcome => {
@@ -272,7 +271,7 @@ const outcomeOf = <Input>(term: Term<Input>, operation: Operation, dialect: Dial
 }
 
 const recordIn = <Input>(vocabulary: Vocabulary<Input>, dialect: Dialect) => {
-  /** What is asked for without a value, by name and key: one object for millions. */
+  /** Inputs without a value are interned by name and key, to save memory. */
   const asked = new Map(Object.keys(vocabulary).map((f) => [f, new Map<Edn | undefined, Input>()]))
   return (operation: Operation): Recorded<Input> => {
     const { id, process, f = "", invoked, calledAt } = operation
@@ -288,7 +287,7 @@ const recordIn = <Input>(vocabulary: Vocabulary<Input>, dialect: Dialect) => {
   }
 }
 
-/** The history of one model; throws `Malformed`. */
+/** Makes a converter from operations to the history of one model. The converter throws `Malformed`. */
 const historyIn =
   <Input>(vocabulary: Vocabulary<Input>) =>
   (operations: Operations, dialect: Dialect): History<Input> =>
@@ -298,7 +297,10 @@ export const registerHistory = historyIn(registerTerms)
 export const casRegisterHistory = historyIn(casRegisterTerms)
 export const mutexHistory = historyIn(mutexTerms)
 
-/** What took several at once, as as many dequeues, and a drain also as one that found nothing; throws `Malformed`. */
+/**
+ * Splits a batch into one dequeue per value. A drain also ends with a dequeue that finds the queue empty. Throws
+ * `Malformed`.
+ */
 const splitDequeues = (operation: Operation, dialect: Dialect): readonly Recorded<QueueInput>[] => {
   const { id, process, f, invoked, completed, calledAt, returnedAt } = operation
   if (completed?.type !== "ok") {
@@ -318,7 +320,7 @@ export const queueHistory = (operations: Operations, dialect: Dialect): History<
   const history: Recorded<QueueInput>[] = []
   for (const operation of operations) {
     const { f, ended, result } = operation
-    // Where no list was enqueued, one that was dequeued is several at once.
+    // If no list was ever enqueued, a dequeued list is a batch of values.
     const areSeveral = f === "dequeue" && ended === "ok" && !areLists && Array.isArray(result)
     if (areSeveral || (f === "drain" && ended !== "fail")) {
       for (const dequeue of splitDequeues(operation, dialect)) history.push(dequeue)

@@ -1,4 +1,4 @@
-/** From a history to our own notation (json-lines.ts): what this writes, `parseRecording` reads. */
+/** Writes a history in the format of `json-lines.ts`. `parseRecording` reads the result. */
 import type { Outcome, Recorded } from "#consistency"
 import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
 import type { Transaction } from "../isolation/transaction.ts"
@@ -37,7 +37,7 @@ const invocationFields = (input: Input): Json => {
   return "expected" in rest ? { f, key: rest.key, value: [rest.expected, rest.value] } : { f, ...rest }
 }
 
-/** The answers of all others say nothing. */
+/** The responses of all other operations carry no information. */
 const operationsWithResponse: readonly string[] = ["read", "get", "cas", "dequeue", "generate", "echo"]
 
 const responseFields = (input: Input, value: unknown): Json => {
@@ -47,25 +47,25 @@ const responseFields = (input: Input, value: unknown): Json => {
     return { value: [...sent.map((each) => ["send", each.key, [each.offset, each.value]]), ["poll", polled(some)]] }
   }
   if (!operationsWithResponse.includes(input._tag)) return {}
-  // A queue that was empty has an answer of its own.
+  // The response `empty` of a queue is written as null.
   return { value: typeof value === "object" && value !== null && "_tag" in value ? null : value }
 }
 
 const types: Readonly<Record<Outcome["_tag"], EventType>> = { ok: "ok", refused: "fail", unknown: "info" }
 
 interface WrittenLine {
-  /** When it is due among the others. */
+  /** The time by which the line is sorted. */
   readonly at: number
   readonly json: Json
 }
 
 /**
- * The lines of a history. Its times are finite but for those of returns that nobody saw, and its processes do one thing
- * after another, as in every history.
+ * Formats a recording as JSON Lines. All times must be finite, except the returns of unknown operations, and each
+ * process must run one operation at a time.
  */
 export const writeRecording = (recording: Recording): string => {
   const lines: WrittenLine[] = []
-  /** A process may go on although nobody knows how its last operation ended; that it does not know comes before. */
+  /** A process may continue after an unknown outcome. Its `info` event must then precede its next invocation. */
   const pending = new Map<string, Json>()
   const records: readonly Recorded<Input>[] = recording.history
   for (const { process, input, outcome, calledAt, returnedAt } of records) {
@@ -83,7 +83,7 @@ export const writeRecording = (recording: Recording): string => {
   for (const json of pending.values()) lines.push({ at: Number.POSITIVE_INFINITY, json })
   const model = recording.model === "transactions" ? "list-append" : recording.model
   const header = "initial" in recording ? { model, initial: recording.initial } : { model }
-  // A stable order: what one process did at one instant stays as it did it.
+  // The sort is stable, so a process's events with equal times keep their order.
   const sorted = lines.sort((left, right) => left.at - right.at || 0)
   return [header, ...sorted.map(({ json }) => json)].map((json) => `${JSON.stringify(json)}\n`).join("")
 }

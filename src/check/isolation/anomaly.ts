@@ -1,24 +1,27 @@
 /**
- * What can be wrong with a history of transactions, and the evidence of it. The names are Adya's (1999) and Elle's (2020);
- * fractured reads are Bailis et al.'s (2014). Transactions are named by the ids of their operations.
+ * The types of transactional anomalies and their evidence. The names are from Adya (1999) and Elle (2020), and
+ * fractured reads from Bailis et al. (2014). Transactions are identified by their operation ids.
  */
 import type { Element } from "./transaction.ts"
 
-/** One step of a cycle: why one transaction comes before another. */
+/** One edge of a cycle: the reason why transaction `from` precedes transaction `to`. */
 export type Dependency =
   | {
-      /** It appended `earlier` to a key before the other appended `later`. */
+      /** `from` appended `earlier` to the key before `to` appended `later`. */
       readonly kind: "ww"
       readonly from: string
       readonly to: string
       readonly key: string
       readonly earlier: Element
       readonly later: Element
-      /** Who read `earlier` before `later`, or without it. */
+      /** A transaction that read `earlier` before `later`, or without it. */
       readonly seenBy: string
     }
   | {
-      /** The other's read ended in what it appended (wr), or it read without what the other appended (rw). */
+      /**
+       * wr: a read of `to` ends with the element that `from` appended. rw: a read of `from` lacks the element that `to`
+       * appended.
+       */
       readonly kind: "wr" | "rw"
       readonly from: string
       readonly to: string
@@ -26,7 +29,7 @@ export type Dependency =
       readonly element: Element
     }
   | {
-      /** It had returned before the other was called, in one session (process) or anywhere (realtime). */
+      /** `from` returned before `to` was called, in the same session (process) or in any session (realtime). */
       readonly kind: "process" | "realtime"
       readonly from: string
       readonly to: string
@@ -40,56 +43,67 @@ export type CycleName = Variants<"G0" | "G1c" | "G-single" | "G-nonadjacent" | "
 
 export interface Cycle {
   readonly name: CycleName
-  /** Each step ends where the next begins, and the last where the first does. */
+  /** Each step ends where the next one starts, and the last ends where the first starts. */
   readonly steps: readonly Dependency[]
-  /** The ids of all operations that the steps rest on: those of the cycle in its order, then who saw them. */
+  /** The ids of the transactions in the cycle, in order, followed by those of the readers that show its edges. */
   readonly operations: readonly string[]
 }
 
-/** What a few reads show by themselves; `operations` are the ids of all that it rests on. */
+/** An anomaly that a few reads show without a cycle. `operations` has the ids of the transactions that prove it. */
 export type DirectAnomaly = { readonly operations: readonly string[]; readonly key: string } & (
   | {
-      /** A transaction read a key otherwise than it had itself read or left it: not `expected`, or not ending in it. */
+      /**
+       * A read contradicts the transaction's own earlier reads and appends: it does not equal (`whole`) or end with
+       * `expected`.
+       */
       readonly name: "internal"
       readonly expected: readonly Element[]
       readonly whole: boolean
     }
   | {
-      /** It read an element before it appended it. */
+      /** A transaction read an element before appending it. */
       readonly name: "future-read"
       readonly element: Element
     }
   | {
-      /** Nobody ever appended what was read, or it was read twice in one list though appended once. */
+      /** An element was read but never appended, or occurs twice in a read although it was appended once. */
       readonly name: "garbage-read" | "duplicate-elements"
       readonly element: Element
     }
   | {
-      /** A reader, then who appended the element: one that did not commit (G1a), or that went on appending (G1b). */
+      /**
+       * `operations` has the reader and the writer. The writer aborted (G1a), or appended more to the key afterwards
+       * (G1b).
+       */
       readonly name: "G1a" | "G1b"
       readonly element: Element
     }
   | {
-      /** A reader, then one that did not commit, then one that committed and appended after it. */
+      /** `operations` has a reader, an aborted writer, and a committed writer that appended after the aborted one. */
       readonly name: "dirty-update"
       readonly aborted: Element
       readonly committed: Element
     }
   | {
-      /** Two readers of which neither read a prefix of the other's, or a reader and one whose appends it read not as it did them. */
+      /**
+       * `operations` has two readers whose lists diverge, or a reader and a writer whose appends it read out of order.
+       */
       readonly name: "incompatible-order"
     }
   | {
       /**
-       * One that read a key and then appended `element`, then one that appended `lost` in between, then who saw it; without
-       * the third, both had read the same version.
+       * `operations` has a transaction that read the key and appended `element`, one that appended `lost` in between,
+       * and a reader that shows the order. If there is no reader, both writers read the same version.
        */
       readonly name: "lost-update"
       readonly element: Element
       readonly lost: Element
     }
   | {
-      /** A reader, then one whose append of `seen` to `seenKey` it read, but not its append of `element` to the key. */
+      /**
+       * `operations` has a reader and a writer. The reader saw the append of `seen` to `seenKey`, but not that of
+       * `element` to `key`.
+       */
       readonly name: "fractured-read"
       readonly seenKey: string
       readonly seen: Element
@@ -103,7 +117,7 @@ export type AnomalyName = Anomaly["name"]
 
 const kinds = ["G0", "G1c", "G-single", "G-nonadjacent", "G2"] as const
 
-/** All names, the gravest anomaly first. */
+/** All anomaly names, the most severe first. */
 export const anomalyNames: readonly AnomalyName[] = [
   "garbage-read",
   "duplicate-elements",

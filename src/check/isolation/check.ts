@@ -1,16 +1,14 @@
 /**
- * Checks a history of transactions over lists against the isolation levels (Kingsbury & Alvaro, "Elle: Inferring Isolation
+ * Checks list-append transactions against the isolation levels (Kingsbury & Alvaro, "Elle: Inferring Isolation
  * Anomalies from Experimental Observations", VLDB 2020).
  *
- * What is wrong comes as anomalies, each with its smallest evidence, looked at again by `verify.ts`. What is right comes with
- * a witness, played by `replay.ts`: for the levels of serializability an order of the transactions, for those of snapshot
- * isolation one of their begins and commits. The weaker levels are defined by the anomalies that they forbid, and hold where
- * none of these shows.
+ * Each anomaly comes with minimal evidence, which `verify.ts` checks independently. A level that holds comes with a
+ * witness, which `replay.ts` replays: an order of the transactions for serializability, and of their begins and commits
+ * for snapshot isolation. The weaker levels hold if none of their forbidden anomalies occurs.
  *
- * Appends that nobody read, and transactions of unknown outcome, may be placed as suits the witness. For serializability that
- * costs nothing: any order that agrees with the dependencies is one. For snapshot isolation it may fail, since two that
- * append to one key may not be under way at once, and then the level is unknown: in general the question is NP-complete
- * (Biswas & Enea, 2019).
+ * A witness may place unread appends and transactions with unknown outcomes freely. For serializability, any order that
+ * respects the dependencies works. For snapshot isolation, two writers of a key must not overlap, and the general
+ * problem is NP-complete (Biswas & Enea, 2019). If no witness is found, the level is unknown.
  */
 import type { Verdict } from "#consistency"
 import { type Anomaly, type AnomalyName, anomalyNames } from "./anomaly.ts"
@@ -28,32 +26,32 @@ import { verifier } from "./verify.ts"
 import { type VersionOrders, versionOrdersOf } from "./version-order.ts"
 import { serialOrder, snapshotOrder } from "./witness.ts"
 
-/** What is known of one level. */
+/** The verdict on one isolation level. */
 export interface IsolationVerdict {
   readonly level: IsolationLevel
   readonly verdict: Verdict
-  /** What rules it out, the gravest. */
+  /** The most severe anomaly that rules the level out. */
   readonly anomaly?: AnomalyName
 }
 
-/** Begins and commits, in an order that gives the very answers of a history and so shows that a level holds. */
+/** An order of begins and commits that reproduces the history's responses, which proves that the level holds. */
 export interface IsolationWitness {
   readonly level: IsolationLevel
   readonly events: readonly WitnessEvent[]
 }
 
 export interface TransactionsResult {
-  /** The level that was asked for. */
+  /** The requested level. */
   readonly level: IsolationLevel
   /** Whether that level holds. */
   readonly verdict: Verdict
-  /** Everything found, whatever the level, the gravest first. */
+  /** All anomalies found, at any level, the most severe first. */
   readonly anomalies: readonly Anomaly[]
-  /** Those of them that the level forbids. */
+  /** The anomalies that the requested level forbids. */
   readonly violations: readonly Anomaly[]
-  /** Every level, each after all that it implies. */
+  /** The verdict on every level. Each level comes after those that it implies. */
   readonly ladder: readonly IsolationVerdict[]
-  /** Why levels are unknown, as one sentence; absent where none is. */
+  /** One sentence that says why some levels are unknown. It is absent if none is. */
   readonly unknown?: string
   readonly witnesses: readonly IsolationWitness[]
 }
@@ -63,7 +61,10 @@ export interface TransactionsOptions {
   readonly level?: IsolationLevel
 }
 
-/** The levels of which there are witnesses, by what they keep besides data; the strictest first. */
+/**
+ * The levels that need a witness, grouped by the orders that they preserve in addition to data dependencies. The
+ * strictest is first.
+ */
 const families = [
   {
     others: EdgeKind.process | EdgeKind.realtime,
@@ -112,7 +113,7 @@ const anomaliesOf = (ledger: VersionOrders, graph: DependencyGraph): readonly An
   return anomalies.sort((a, b) => (gravity.get(a.name) ?? 0) - (gravity.get(b.name) ?? 0))
 }
 
-/** Orders that show the strictest levels of each family to hold, played before they are believed. */
+/** Finds witnesses for the strictest possible serializable and snapshot levels, and verifies them by replay. */
 const witnessesOf = (
   ledger: VersionOrders,
   graph: DependencyGraph,
@@ -142,8 +143,8 @@ const witnessesOf = (
 }
 
 /**
- * Checks a history against a level, and tells what is known of the others. Throws where two operations have one id, or where
- * the checker finds itself wrong.
+ * Checks a history against a level, and reports the verdicts on all other levels too. Throws if two operations have the
+ * same id, or if the checker's own verification fails, which is a bug.
  */
 export const checkTransactions = (
   recorded: TransactionHistory,
@@ -173,7 +174,7 @@ export const checkTransactions = (
   const needWitness = new Set<IsolationLevel>(
     families.flatMap(({ serializable, snapshot }) => [serializable, snapshot]),
   )
-  // Else appends that nobody read can be put in an order in which no update is of an old version.
+  // Without such a cycle, the unread appends can be ordered so that no update is lost.
   if (hasCycle(graph, EdgeKind.ww | EdgeKind.wr | EdgeKind.update | EdgeKind.relay)) needWitness.add("cursor-stability")
   const ladder = isolationLevels.map((each): IsolationVerdict => {
     const anomaly = ruledOutBy.get(each)

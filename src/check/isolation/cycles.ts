@@ -1,19 +1,21 @@
 /**
- * Cycles of dependencies: in each strong component the shortest of the gravest kind.
+ * Finds dependency cycles, and turns them into evidence. For each strongly connected component it reports the shortest
+ * cycle of the most severe kind.
  *
- * There are four graphs, each within the next: of ww (G0), of ww and wr (G1c), the one of snapshot isolation (G-single and
- * G-nonadjacent), and of all data dependencies (G2); each alone, with sessions, and with sessions and real time. A component
- * of one of them that holds no graver component has cycles of its own kind only, so any shortest one will do.
+ * There are four nested graphs: ww edges (G0), ww and wr edges (G1c), the snapshot isolation graph (G-single and
+ * G-nonadjacent), and all data dependencies (G2). Each is searched alone, with session order, and with real-time order
+ * too. A component that contains no more severe component has cycles of only its own kind, so any shortest cycle will
+ * do.
  *
- * Snapshot isolation forbids the cycles without two rw in a row (Cerone & Gotsman, 2016). They are the cycles of the graph in
- * which each transaction begins and then commits: who appended first or was read committed before the other began, and who
- * missed an append began before the other committed.
+ * Snapshot isolation forbids cycles without two consecutive rw edges (Cerone & Gotsman, 2016). These are the cycles of
+ * a graph with a begin node and a commit node per transaction. There, ww and wr edges lead from a commit to a begin,
+ * and rw edges from a begin to a commit.
  */
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
 import { type Components, Edges, type Graph, strongComponents } from "./graph.ts"
 import { type Bounds, type Edge, type SearchBudget, PathSearch } from "./shortest.ts"
 
-/** A dependency in a cycle; transactions are places in the history, and the label is a key's. */
+/** One edge of a cycle. `from` and `to` are indexes into the history, and `label` is the index of a key. */
 export interface CycleStep {
   readonly from: number
   readonly to: number
@@ -23,17 +25,20 @@ export interface CycleStep {
 
 const data = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw
 
-/** The data dependencies of the four graphs; the third has begins and commits for nodes. */
+/** The data edges of the four graphs. The nodes of the third graph are begins and commits. */
 const graphs = [EdgeKind.ww, EdgeKind.ww | EdgeKind.wr, data, data] as const
 const snapshotGraph = 2
 
-/** What may link transactions besides data. */
+/** The additional edges of the three variants of each graph. */
 const variants = [0, EdgeKind.process, EdgeKind.process | EdgeKind.realtime] as const
 
-/** How many edges are looked at in search of shorter cycles, in all: a fraction of a second. */
+/** The total number of edges to visit while looking for shorter cycles. This takes a fraction of a second. */
 const maxEdgeVisits = 4_000_000
 
-/** Node 2n is the begin of n, and 2n + 1 its commit; of a relay, one passes on what led to a begin, one what led to a commit. */
+/**
+ * Builds the graph of begins (node 2n) and commits (node 2n + 1). A relay splits too: one copy leads to begins, the
+ * other to commits.
+ */
 export const eventsOf = ({ nodes, transactions, starts, targets, kinds, labels }: DependencyGraph): Graph => {
   const relays = kinds.filter((kind) => kind === EdgeKind.relay).length
   const edges = new Edges(nodes * 2, transactions + targets.length + relays)
@@ -51,7 +56,7 @@ export const eventsOf = ({ nodes, transactions, starts, targets, kinds, labels }
   return edges.graph()
 }
 
-/** The part of a graph that is in cycles, and what its nodes are in the whole. */
+/** The subgraph of nodes that are on cycles, and their numbers in the whole graph. */
 const cyclicPart = (
   graph: DependencyGraph,
   { of }: Components,
@@ -77,8 +82,8 @@ const cyclicPart = (
 }
 
 /**
- * The edges of data in bounds that lead back in an order of the nodes, or to a relay (nothing is known of its place): each
- * cycle has one. What leads back a little makes short cycles, and comes first; then what is early in the history.
+ * The data edges that point backwards in a node order, or to a relay (whose position is unknown). Every cycle has one.
+ * They are sorted by span, since short back edges make short cycles, and then by position in the history.
  */
 const backEdges = (
   graph: Graph,
@@ -99,7 +104,7 @@ const backEdges = (
   return edges.sort((a, b) => a.span - b.span || a.from - b.from)
 }
 
-/** The cycles of a graph, all of whose nodes are in one. */
+/** Finds the cycles to report, in a graph whose nodes are all on cycles. */
 const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => {
   const { transactions } = graph
   const events = eventsOf(graph)
@@ -128,7 +133,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
     return cycle && stepsOf(graph, cycle, (node) => node)
   }
 
-  /** A cycle of events without two rw in a row. */
+  /** Finds a cycle without two consecutive rw edges, in the graph of begins and commits. */
   const nonadjacent = (members: readonly number[], bounds: Bounds): readonly CycleStep[] | undefined => {
     const own = members.filter((event) => event >> 1 < transactions)
     const candidates = backEdges(events, own, bounds, (event) => (event >> 1 < transactions ? event >> 1 : undefined))
@@ -136,7 +141,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
     return cycle && stepsOf(events, cycle, (event) => event >> 1)
   }
 
-  /** A cycle with one rw, given each node's place in an order in which all other edges lead onwards. */
+  /** Finds a cycle with exactly one rw edge. `places` is a topological order of the graph without rw edges. */
   const single = (members: readonly number[], bounds: Bounds, places: Int32Array): readonly CycleStep[] | undefined => {
     const place = (node: number) => places[node] as number
     const enter = (node: number) => bounds.enter(2 * node) || bounds.enter(2 * node + 1)
@@ -164,7 +169,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
       }
       const graver = new Set<number>()
       for (const known of found) {
-        // Of a step that is not rw, the transaction's begin and what it begins with are both in the cycle.
+        // The target of an edge other than rw has its begin node on the cycle.
         const { to } = known.steps.find((step) => step.kind !== EdgeKind.rw) ?? (known.steps[0] as CycleStep)
         if (known.graph <= nth) graver.add(components.of[nth === snapshotGraph ? 2 * to : to] as number)
       }
@@ -180,7 +185,7 @@ const cyclesOf = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => 
   return found.map(({ steps }) => steps)
 }
 
-/** Cycles that show how grave each knot of a graph is; none if it has no cycle. */
+/** The most severe cycles of each strongly connected component. The result is empty if the graph is acyclic. */
 export const findCycles = (graph: DependencyGraph): readonly (readonly CycleStep[])[] => {
   const components = strongComponents(graph, data | EdgeKind.process | EdgeKind.realtime | EdgeKind.relay)
   if (components.members.length === 0) return []

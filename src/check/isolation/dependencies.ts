@@ -1,28 +1,34 @@
 /**
- * The graph of what must come before what (Adya's serialization graph, with sessions and real time as in Elle).
+ * Builds the dependency graph: Adya's serialization graph, with session order and real-time order as in Elle.
  *
- * It has a node for each transaction, and relays: one edge into a relay and one out of it make one dependency, of the kind
- * of the first. Relays keep the graph linear in the history where n transactions all come before m others: in time, and
- * where all read a key before any of many appends that nobody read.
+ * The nodes are transactions and *relays*. A path through relays stands for one dependency, whose kind is that of its
+ * first edge. Relays keep the graph linear in size when n transactions all precede m others. That happens in real-time
+ * order, and when many transactions read a key before many unread appends.
  */
 import type { History } from "#consistency"
 import { Edges, type Graph } from "./graph.ts"
 import { Status, type Key, type VersionOrders, type Append } from "./version-order.ts"
 
 /**
- * The kinds of edges, as bits. An `update` is an rw from one that appended to what it read: where nobody read what either
- * appended, the other came later, or the update was of an old version.
+ * The edge kinds, as bits. An `update` is an rw edge from a transaction that also appended to the key. If neither
+ * append was read, either the target appended later or an update was lost.
  */
 export const EdgeKind = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16, relay: 32, update: 64 } as const
 
 export interface DependencyGraph extends Graph {
-  /** Nodes below are transactions, the others relays. Labels of data dependencies are the keys' places. */
+  /**
+   * Nodes below this number are transactions, and the rest are relays. The label of a data edge is the index of its
+   * key.
+   */
   readonly transactions: number
-  /** How many dependencies of data there are, one into a relay counted once. */
+  /** The number of data dependencies. An edge into a relay counts once. */
   readonly dependencies: number
 }
 
-/** Some transactions wrote to a key only after one had written to it (if any did), and after others had read that. */
+/**
+ * Adds edges to each `unread` writer of a key, from the previous `writer` (if any) and from the `readers` of that
+ * version.
+ */
 export const linkLater = (
   edges: Edges,
   label: number,
@@ -31,7 +37,7 @@ export const linkLater = (
   readers: readonly number[],
 ): void => {
   const place = new Map(unread.map((transaction, nth) => [transaction, nth]))
-  // Two chains of relays: from one of the first, all unread from its place on are reached; from one of the second, all up to it.
+  // Two relay chains avoid self-edges: `onwards[i]` reaches the writers from i on, and `backwards[i]` those up to i.
   const onwards = unread.map(() => edges.node())
   const backwards = unread.map(() => edges.node())
   for (const [nth, transaction] of unread.entries()) {
@@ -65,7 +71,7 @@ const linkKey = (edges: Edges, key: Key, fates: Uint8Array): void => {
   for (const { by, seen, isPrefix } of key.reads) {
     const last = seen.at(-1)
     const writer = last === undefined ? undefined : key.appends.get(last)
-    // What it read of its own tells nothing that its append does not.
+    // A transaction's read of its own append adds no dependency.
     if (writer?.by === by) continue
     if (writer !== undefined && !writer.shared && fates[writer.by] === Status.committed) {
       edges.edge(writer.by, by, EdgeKind.wr, index)
@@ -76,13 +82,13 @@ const linkKey = (edges: Edges, key: Key, fates: Uint8Array): void => {
     else if (lacked.by !== by) edges.edge(by, lacked.by, EdgeKind.rw, index)
   }
   const unread = [...new Set(key.unread.map(({ by }) => by))]
-  // Those that were committed and never read come after all that was read.
+  // Committed appends that were never read come after all appends that were read.
   if (unread.length > 0) linkLater(edges, index, chain.at(-1)?.by, unread, [...new Set(latest)])
 }
 
 /**
- * Links each of some transactions, in the order of their calls, with those that had returned before it was called; in a
- * session, at the instant of its call too. A transaction of which nobody saw the end comes before none.
+ * Adds session or real-time edges among `members`, which must be in call order. A transaction precedes those called
+ * after its return, and within a session also those called at the same time. One without a response precedes nothing.
  */
 export const linkTime = (edges: Edges, history: History, members: readonly number[], kind: number): void => {
   const calledAt = (member: number): number => history[member]?.calledAt ?? 0
@@ -108,7 +114,7 @@ export const linkTime = (edges: Edges, history: History, members: readonly numbe
   }
 }
 
-/** Those of some transactions that each session called, in the order of their calls. */
+/** Groups transactions by session, keeping their order. */
 export const sessionsOf = (history: History, members: readonly number[]): readonly (readonly number[])[] => [
   ...Map.groupBy(members, (member) => history[member]?.process).values(),
 ]

@@ -1,4 +1,5 @@
-/** Puts a cycle in terms that need nothing but the operations they name: which append, which read, and who saw them. */
+// Evidence restates a cycle in terms of the operations alone: which append, which read, and which reader shows the
+// order.
 import type { Cycle, CycleName, Dependency } from "./anomaly.ts"
 import type { CycleStep } from "./cycles.ts"
 import { EdgeKind } from "./dependencies.ts"
@@ -13,7 +14,7 @@ const appendsOf = (ledger: VersionOrders, by: number, key: Key): readonly Append
     return written === undefined || written.shared ? [] : [written]
   })
 
-/** What a transaction read of a key, where it was answered. */
+/** The lists that a completed transaction read from a key. */
 const readsOf = (ledger: VersionOrders, by: number, key: Key): readonly (readonly Element[])[] =>
   ledger.history[by]?.outcome._tag !== "ok"
     ? []
@@ -22,14 +23,14 @@ const readsOf = (ledger: VersionOrders, by: number, key: Key): readonly (readonl
       )
 
 /**
- * Who shows the appends of a cycle: one that is in it if possible. So somebody shows each transaction of unknown outcome too
- * (else it need not have committed): nothing leads from it but what others read of it.
+ * Chooses the readers that show the appends of a cycle, preferring members of the cycle. These readers also prove that
+ * each transaction with an unknown outcome committed, because its only outgoing edges come from appends that were read.
  */
 class Observers {
   readonly #ledger: VersionOrders
-  /** For each key the longest read, of those that fit, in the cycle. */
+  /** For each key, the longest read by a member of the cycle that is a prefix of the version order. */
   readonly #longest = new Map<Key, { readonly by: number; readonly length: number }>()
-  /** All operations that the evidence rests on. */
+  /** All transactions in the evidence. */
   readonly operations: Set<number>
 
   constructor(ledger: VersionOrders, cycle: readonly number[]) {
@@ -46,7 +47,7 @@ class Observers {
     }
   }
 
-  /** The id of who reads up to an append that somebody read. */
+  /** The id of a transaction that read this append. */
   of(key: Key, { place }: Append): string {
     const longest = this.#longest.get(key)
     const seer = longest !== undefined && longest.length > place ? longest.by : (key.seenBy[place] as Read).by
@@ -55,7 +56,7 @@ class Observers {
   }
 }
 
-/** What makes a step a step; for one of data there is always something, else this is a defect. */
+/** Finds the operations behind an edge. Throws if there are none, which is a bug in the checker. */
 const reasonOf = (ledger: VersionOrders, step: CycleStep, seers: Observers): Dependency => {
   const { from, to, kind, label } = step
   const ends = { from: idOf(ledger, from), to: idOf(ledger, to) }
@@ -97,7 +98,7 @@ export const cycleNameOf = (steps: readonly CycleStep[]): CycleName => {
   return has(EdgeKind.realtime) ? `${name}-realtime` : has(EdgeKind.process) ? `${name}-process` : name
 }
 
-/** The evidence for a cycle, told from its earliest transaction on. */
+/** The evidence for a cycle, starting at its earliest transaction. */
 export const cycleOf = (ledger: VersionOrders, found: readonly CycleStep[]): Cycle => {
   const first = found.reduce((best, { from }, nth) => (from < (found[best] as CycleStep).from ? nth : best), 0)
   const steps = [...found.slice(first), ...found.slice(0, first)]

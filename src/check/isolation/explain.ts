@@ -1,6 +1,6 @@
 /**
- * A verdict on transactions, for people: what is wrong, which few transactions show it, why it cannot be, and what is left.
- * At most 30 lines of at most 80 columns, and the same for the same history.
+ * Formats a verdict on list-append transactions: the anomaly, its transactions, the argument, and the levels that still
+ * hold. The output is deterministic, and fits in 30 lines of 80 columns.
  */
 
 import type { Verdict } from "#consistency"
@@ -14,12 +14,12 @@ import type { RecordedTransaction, TransactionHistory } from "./transaction.ts"
 const width = 80
 const height = 30
 
-/** How many steps of a cycle are told, and at least. */
+/** The maximum and minimum number of steps to show of a long cycle. */
 const shownSteps = { most: 8, least: 3 }
 
 export const formatCount = (many: number): string => String(many).replace(/\B(?=(\d{3})+$)/g, ",")
 
-/** Words in lines, the first after `start` and the others as far to the right. */
+/** Wraps text after the prefix `start`, with a hanging indent. */
 export const wrap = (start: string, text: string): readonly string[] => {
   const lines: string[] = []
   let line = start
@@ -33,10 +33,10 @@ export const wrap = (start: string, text: string): readonly string[] => {
   return [...lines, line]
 }
 
-/** A line cut where it is too long, but never within a character. */
+/** Truncates a line to the width, without splitting a character. */
 export const cutLine = (line: string): string => cut(line, width)
 
-/** What a transaction did with the keys that matter. */
+/** Formats the micro-operations of a transaction on the given keys. */
 const formatSteps = ({ input, outcome }: RecordedTransaction, keys: ReadonlySet<string>): string => {
   const steps = outcome._tag === "ok" ? outcome.value : input
   const told = steps.flatMap((step) => {
@@ -58,7 +58,7 @@ const keysOf = (anomaly: Anomaly): ReadonlySet<string> =>
         : [anomaly.key],
   )
 
-/** Short names for some operations, in order: T1, T2, … */
+/** Assigns the aliases T1, T2, … to transactions, in order. */
 const aliasesOf = (history: TransactionHistory, ids: readonly string[]): Aliases => {
   const wanted = new Map([...new Set(ids)].map((id, nth) => [id, `T${nth + 1}`]))
   const operations = new Map(history.filter(({ id }) => wanted.has(id)).map((operation) => [operation.id, operation]))
@@ -72,7 +72,7 @@ const aliasesOf = (history: TransactionHistory, ids: readonly string[]): Aliases
   }
 }
 
-/** The transactions that an argument speaks of, and its numbered steps. */
+/** Formats the transactions that an argument mentions, and its numbered steps. */
 const formatArgument = (anomaly: Anomaly, cast: Aliases, { steps, contradiction }: Argument): readonly string[] => {
   const keys = keysOf(anomaly)
   const spoken = [...steps, contradiction].join(" ")
@@ -89,7 +89,7 @@ const formatArgument = (anomaly: Anomaly, cast: Aliases, { steps, contradiction 
   ]
 }
 
-/** The evidence for an anomaly in so few lines that the rest has room. */
+/** Formats the evidence for an anomaly, shortening a long cycle to fit in `room` lines. */
 const formatEvidence = (history: TransactionHistory, anomaly: Anomaly, room: number): readonly string[] => {
   const cast = aliasesOf(history, anomaly.operations)
   if (!("steps" in anomaly)) return formatArgument(anomaly, cast, argumentOf(cast, anomaly))
@@ -103,7 +103,7 @@ const formatEvidence = (history: TransactionHistory, anomaly: Anomaly, room: num
 
 const labelled = (label: string, text: string): readonly string[] => wrap(`   ${label}`.padEnd(15), text)
 
-/** Where the line runs between the levels: the weakest that are ruled out, and the strongest that hold. */
+/** Formats the weakest levels that are ruled out, the strongest that hold, and the weakest that are unknown. */
 export const formatBoundary = (ladder: TransactionsResult["ladder"]): readonly string[] => {
   const of = (verdict: Verdict) => ladder.filter((rung) => rung.verdict === verdict).map(({ level }) => level)
   const [weakest, strongest, unknown] = [weakestOf(of("violated")), strongestOf(of("holds")), weakestOf(of("unknown"))]
@@ -114,7 +114,6 @@ export const formatBoundary = (ladder: TransactionsResult["ladder"]): readonly s
   ]
 }
 
-/** How often each anomaly was found. */
 export const formatAnomalyCounts = (label: string, anomalies: readonly { readonly name: string }[]): readonly string[] => {
   const counts = new Map<string, number>()
   for (const { name } of anomalies) counts.set(name, (counts.get(name) ?? 0) + 1)
@@ -122,7 +121,7 @@ export const formatAnomalyCounts = (label: string, anomalies: readonly { readonl
   return list.length === 0 ? [] : labelled(label, list.join(", "))
 }
 
-/** What shows that a level holds. */
+/** One sentence that says why the level holds. */
 const formatProof = ({ level, witnesses }: TransactionsResult): string => {
   const witness = witnesses.find((each) => impliedBy(each.level).has(level))
   if (witness === undefined) return `Nothing that ${level} forbids shows in what was read.`
@@ -134,7 +133,7 @@ const formatProof = ({ level, witnesses }: TransactionsResult): string => {
 
 export const formatTransactionCount = (many: number): string => `${formatCount(many)} transaction${many === 1 ? "" : "s"}`
 
-/** A verdict in lines for people; the history is the one that was checked. */
+/** Formats a verdict as lines of text. `history` must be the history that was checked. */
 export const explainTransactions = (history: TransactionHistory, result: TransactionsResult): readonly string[] => {
   const { level, verdict, anomalies, violations, unknown } = result
   const title = level.toUpperCase()

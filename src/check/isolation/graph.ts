@@ -1,27 +1,27 @@
 /**
- * Directed graphs in typed arrays, and their strong components (Tarjan, 1972) without recursion.
- *
- * An edge has a kind, one bit, and a label; a mask says which kinds count.
+ * Directed graphs for cycle detection. `Graph` is compact and static, for large histories: each edge has a one-bit kind
+ * and a label, and a mask selects kinds. `LabeledGraph` can grow, and keeps a reason for each edge. Both use the same
+ * iterative version of Tarjan's algorithm (1972) for strongly connected components.
  */
 export interface Graph {
   readonly nodes: number
-  /** The edges of node n are those in [starts[n], starts[n + 1]), in the order in which they were added. */
+  /** The edges of node n have the indexes [starts[n], starts[n + 1]), in insertion order. */
   readonly starts: Int32Array
   readonly targets: Int32Array
   readonly kinds: Uint8Array
   readonly labels: Int32Array
 }
 
-/** How many numbers an edge takes: where from, where to, its kind and its label. */
+/** The numbers stored per edge: source, target, kind and label. */
 const size = 4
 
-/** Collects edges; nodes may be added too. */
+/** A builder for a `Graph`. */
 export class Edges {
   nodes: number
   #edges: Int32Array
   #end = 0
 
-  /** @param expected how many edges there will be, where that is known: to grow takes up to four times the memory. */
+  /** @param expected the number of edges, if it is known. Growing the buffer takes up to 4× the memory. */
   constructor(nodes: number, expected = 1024) {
     this.#edges = new Int32Array(Math.max(1, expected) * size)
     this.nodes = nodes
@@ -65,15 +65,15 @@ export class Edges {
 }
 
 export interface Components {
-  /** For each node the component of more than one node that it is in, or -1. */
+  /** The index of each node's component, or -1 if the node is alone in its component. */
   readonly of: Int32Array
-  /** The nodes of each such component. */
+  /** The nodes of each component that has more than one. */
   readonly members: readonly (readonly number[])[]
-  /** All nodes so that, where there is no such component, every edge points onwards. */
+  /** All nodes, in topological order of their components. */
   readonly order: Int32Array
 }
 
-/** The strong components of a graph with the kinds of edges in a mask. */
+/** The strongly connected components, using only edges whose kind is in `mask`. */
 export const strongComponents = (graph: Graph, mask: number): Components => {
   const { nodes, starts, targets, kinds } = graph
   const of = new Int32Array(nodes).fill(-1)

@@ -1,9 +1,8 @@
-/**
- * Anomalies that show in the steps of one transaction. It read otherwise than it had read or appended itself (the axiom INT
- * of Cerone, Bernardi & Gotsman, 2015); it read what it appended only later; it appended to what it had read, though somebody
- * had appended in between (Berenson et al., 1995; Adya's G-cursor); it saw one append of a transaction and missed another
- * (Bailis et al., 2014).
- */
+// Anomalies in the steps of one transaction:
+// - internal: a read contradicts its own reads or appends (axiom INT of Cerone, Bernardi & Gotsman, 2015);
+// - future read: it read an element that it appended only later;
+// - lost update: another transaction appended between its read and its append (Berenson et al., 1995; Adya's G-cursor);
+// - fractured read: it saw one append of another transaction and missed a second (Bailis et al., 2014).
 import type { DirectAnomaly } from "./anomaly.ts"
 import type { Element } from "./transaction.ts"
 import { microOperationsOf, Status, idOf, type Key, type VersionOrders, type Read, type Append } from "./version-order.ts"
@@ -17,9 +16,9 @@ interface Program {
   readonly steps: readonly ProgramStep[]
 }
 
-/** What each answered transaction did, with what is known of its reads. */
+/** Yields the steps of each completed transaction, with each read resolved to its `Read`. */
 function* programsOf({ history, statuses, key, keys }: VersionOrders): Generator<Program> {
-  // A key's sightings are in the order of the history, and so are we.
+  // A key's reads are in history order, so one cursor per key finds them.
   const cursors = new Int32Array(keys.length)
   for (const by of history.keys()) {
     if (statuses[by] !== Status.committed || history[by]?.outcome._tag !== "ok") continue
@@ -39,7 +38,7 @@ const contains = ({ seen, isPrefix }: Read, { place, element }: Append): boolean
 const endsIn = (list: readonly Element[], end: readonly Element[]): boolean =>
   list.length >= end.length && end.every((element, nth) => list[list.length - end.length + nth] === element)
 
-/** The first read that disagrees with what the transaction itself had read and appended before. */
+/** The first read that contradicts the transaction's own earlier reads and appends. */
 const internal = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const known = new Map<Key, { read: readonly Element[] | undefined; readonly own: Element[] }>()
   for (const step of steps) {
@@ -66,7 +65,7 @@ const internal = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly 
   return undefined
 }
 
-/** The first append that the transaction had read already. */
+/** The first append of an element that the transaction had already read. */
 const futureRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const reads = new Map<Key, Read[]>()
   for (const step of steps) {
@@ -84,7 +83,7 @@ const futureRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomal
   return undefined
 }
 
-/** A transaction of which this one read an append to one key and missed its last append to another. */
+/** Finds a writer whose append to one key this transaction read, while missing its last append to another key. */
 const fracturedRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const reads = new Map<Key, Read>()
   for (const { key, read } of steps) if (read !== undefined && !reads.has(key)) reads.set(key, read)
@@ -111,15 +110,15 @@ const fracturedRead = (ledger: VersionOrders, { by, steps }: Program): DirectAno
   return undefined
 }
 
-/** An append to what was read before. */
+/** An append to a key that the transaction had read before. */
 interface Update {
   readonly by: number
-  /** How long the list was that it read. */
+  /** The length of the list that was read. */
   readonly length: number
   readonly written: Append
 }
 
-/** The first append of the transaction to each key, if it had read the key before. */
+/** Yields the transaction's first append to each key that it had read before. */
 function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
   const first = new Map<Key, Read | undefined>()
   for (const step of steps) {
@@ -135,10 +134,10 @@ function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
   }
 }
 
-/** Updates of one version of a key by more than one transaction; one piece of evidence for each version. */
+/** Finds updates of a version that another transaction had overwritten. It reports each version once. */
 function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[]): Generator<DirectAnomaly> {
   const reported = new Set<number>()
-  /** For each length of a read, an append by a reader of it that nobody read. */
+  /** For each read length, an unread append by a transaction that read that version. */
   const unread = new Map<number, Append>()
   for (const { by, length, written } of updates) {
     if (reported.has(length)) continue
@@ -150,7 +149,7 @@ function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[
       other = next
       seenBy = (key.seenBy[Math.max(written.place, next.place)] as Read).by
     } else if (written.place < 0) {
-      // Both come after all that was read, and one of them before the other.
+      // Both appends follow everything that was read, so one of them came between the other's read and append.
       other = unread.get(length)
       unread.set(length, written)
     }
@@ -167,11 +166,11 @@ function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[
   }
 }
 
-/** What the steps of each transaction show. */
+/** Yields the anomalies that show in the steps of single transactions. */
 export function* anomaliesOfTransactions(ledger: VersionOrders): Generator<DirectAnomaly> {
   const updates = ledger.keys.map((): Update[] => [])
   for (const program of programsOf(ledger)) {
-    // Each of them takes a read, and something else.
+    // Each of these anomalies needs a read and one more step.
     if (program.steps.length < 2 || program.steps.every(({ read }) => read === undefined)) continue
     for (const find of [internal, futureRead, fracturedRead]) {
       const anomaly = find(ledger, program)

@@ -1,13 +1,13 @@
 /**
- * Isolation levels, what each forbids, and which imply which.
+ * The isolation levels, the anomalies that each forbids, and the implications between them.
  *
- * After Adya (1999), Bailis et al. (2014), Cerone & Gotsman (2016) and Daudjee & Salem (2006), as Elle relates them (Kingsbury
- * & Alvaro, 2020). The graph holds what can be told apart in a history of appends and reads of whole lists: it has no
- * predicates, so G-single and G2 are always of items.
+ * The definitions follow Adya (1999), Bailis et al. (2014), Cerone & Gotsman (2016) and Daudjee & Salem (2006), as Elle
+ * relates them (Kingsbury & Alvaro, 2020). Only levels that a list-append history can distinguish are included. There
+ * are no predicate reads, so G-single and G2 always mean their item variants.
  */
 import type { AnomalyName } from "./anomaly.ts"
 
-/** The levels, each after all that it implies. */
+/** The levels. Each comes after those that it implies. */
 export const isolationLevels = [
   "read-uncommitted",
   "read-committed",
@@ -29,9 +29,9 @@ export const isolationLevels = [
 export type IsolationLevel = (typeof isolationLevels)[number]
 
 interface Rule {
-  /** What holds wherever this level holds. */
+  /** The levels that this one directly implies. */
   readonly implies: readonly IsolationLevel[]
-  /** What it forbids besides what those forbid. */
+  /** The anomalies that it forbids in addition to theirs. */
   readonly forbids: readonly AnomalyName[]
 }
 
@@ -74,18 +74,18 @@ const rules: Readonly<Record<IsolationLevel, Rule>> = {
   },
 }
 
-/** The levels that a level implies, itself among them. */
+/** The levels that a level implies, including itself. */
 export const impliedBy = (level: IsolationLevel): ReadonlySet<IsolationLevel> =>
   new Set([level, ...rules[level].implies.flatMap((weaker) => [...impliedBy(weaker)])])
 
-/** All that may not be in a history at a level. */
+/** All anomalies that a level forbids. */
 export const forbiddenAt = (level: IsolationLevel): ReadonlySet<AnomalyName> =>
   new Set([...impliedBy(level)].flatMap((implied) => rules[implied].forbids))
 
-/** Those of some levels that none of the others implies. */
+/** The given levels that no other given level implies. */
 export const strongestOf = (some: readonly IsolationLevel[]): readonly IsolationLevel[] =>
   some.filter((level) => !some.some((other) => other !== level && impliedBy(other).has(level)))
 
-/** Those of some levels that imply none of the others. */
+/** The given levels that imply no other given level. */
 export const weakestOf = (some: readonly IsolationLevel[]): readonly IsolationLevel[] =>
   some.filter((level) => !some.some((other) => other !== level && impliedBy(level).has(other)))

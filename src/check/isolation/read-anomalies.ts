@@ -1,12 +1,12 @@
 /**
- * Anomalies that the reads of one key show by themselves: one piece of evidence for each element, not one for each read
- * that shows it again.
+ * Finds the anomalies that need no dependency cycle: those in the reads of one key, and those within one transaction.
+ * An element that many reads show is reported once.
  */
 import type { DirectAnomaly } from "./anomaly.ts"
 import type { Element } from "./transaction.ts"
 import { distinct, Status, idOf, isPrefix, type Key, type VersionOrders, type Read, type Append } from "./version-order.ts"
 
-/** All elements that were read, each once, with who read it. */
+/** Yields each distinct element that was read, with one of its readers. */
 function* elementsRead(key: Key): Generator<readonly [element: Element, reader: number]> {
   for (const [place, element] of key.order.entries()) yield [element, (key.seenBy[place] as Read).by]
   const known = new Set(key.order)
@@ -20,7 +20,7 @@ function* elementsRead(key: Key): Generator<readonly [element: Element, reader: 
   }
 }
 
-/** Elements that should never have been there: nobody appended them, or who did was refused. */
+/** Finds elements that were read although they were never appended, or their writer aborted. */
 function* garbageAndAbortedReads(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
   for (const [element, reader] of elementsRead(key)) {
     const written = key.appends.get(element)
@@ -47,7 +47,7 @@ function* duplicates(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> 
   }
 }
 
-/** Reads that end in an append after which the same transaction appended more. */
+/** Finds intermediate reads (G1b): the list ends with an append that is not its writer's last one to the key. */
 function* intermediate(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
   const reported = new Set<Append>()
   for (const { by, seen } of key.reads) {
@@ -60,7 +60,7 @@ function* intermediate(ledger: VersionOrders, key: Key): Generator<DirectAnomaly
   }
 }
 
-/** Committed appends on top of ones that were refused. Those between the two may be of anybody who cannot say. */
+/** Finds committed appends on top of aborted ones. Appends with unknown outcomes may lie in between. */
 function* dirtyUpdates(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
   let aborted: Append | undefined
   for (const [place, element] of key.order.entries()) {
@@ -80,7 +80,7 @@ function* dirtyUpdates(ledger: VersionOrders, key: Key): Generator<DirectAnomaly
   }
 }
 
-/** Who read appends of one transaction in another order than it did them, or a later one without an earlier one. */
+/** Finds a reader that saw one transaction's appends out of order, or a later append without an earlier one. */
 const findReorderedAppends = ({ chain, unread, seenBy }: Key): readonly [reader: number, writer: number] | undefined => {
   const latest = new Map<number, Append>()
   for (const written of [...chain, ...unread]) {
@@ -94,7 +94,7 @@ const findReorderedAppends = ({ chain, unread, seenBy }: Key): readonly [reader:
   return undefined
 }
 
-/** Reads that are not of one list, or not of the list that a transaction made. */
+/** Finds a read that diverges from the version order, or from the order of a transaction's appends. */
 function* incompatible(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
   const other = key.reads.find(({ seen, isPrefix: fits }) => !fits && !isPrefix(distinct(seen), key.order))
   const pair = other === undefined ? findReorderedAppends(key) : [other.by, (key.seenBy.at(-1) as Read).by]
@@ -102,7 +102,7 @@ function* incompatible(ledger: VersionOrders, key: Key): Generator<DirectAnomaly
   yield { name: "incompatible-order", operations: pair.map((by) => idOf(ledger, by)), key: key.name }
 }
 
-/** What the reads of each key show. */
+/** Yields the anomalies that show in the reads of each key. */
 export function* anomaliesOfReads(ledger: VersionOrders): Generator<DirectAnomaly> {
   for (const key of ledger.keys) {
     yield* garbageAndAbortedReads(ledger, key)

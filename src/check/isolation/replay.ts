@@ -1,6 +1,6 @@
 /**
- * Plays transactions again, in a store without failures in which each sees what was committed when it began, and answers
- * whether everybody reads what they did read. It shares nothing with what found the order.
+ * Verifies a witness for list-append transactions, by replaying it on an ideal snapshot store. It shares no code with
+ * the search that found the witness.
  */
 import type { Element, TransactionHistory } from "./transaction.ts"
 
@@ -9,21 +9,21 @@ export interface WitnessEvent {
   readonly id: string
 }
 
-/** What must keep its order besides. */
+/** The orders that a witness must preserve, in addition to explaining the reads. */
 export interface Precedence {
-  /** In each session, who had returned when another was called. */
+  /** Within a session, a transaction precedes those called at or after its return. */
   readonly sessions: boolean
-  /** Everywhere, who had returned strictly before another was called. */
+  /** A transaction precedes all those called strictly after its return. */
   readonly realtime: boolean
 }
 
 interface List {
   readonly elements: Element[]
-  /** When each element was committed. */
+  /** The commit time of each element. */
   readonly committedAt: number[]
 }
 
-/** How long a list was at an instant: its elements were committed one after the other. */
+/** The length of the list at a time. Commit times ascend, so this is a binary search. */
 const lengthAt = ({ committedAt }: List, instant: number): number => {
   let low = 0
   let high = committedAt.length
@@ -36,15 +36,16 @@ const lengthAt = ({ committedAt }: List, instant: number): number => {
 }
 
 /**
- * Whether begins and commits of all transactions that committed, and perhaps of some that nobody can say of, give the very
- * answers: no two that append to one key are under way at once, and what precedes another commits before it begins.
+ * Whether this order of begins and commits reproduces all responses. It must include every completed transaction, and
+ * may include unknown ones. Two writers of a key must not overlap, and a transaction must commit before its successors
+ * begin.
  */
 export const isValidWitness = (history: TransactionHistory, events: readonly WitnessEvent[], keeps: Precedence): boolean => {
   const places = new Map(history.map(({ id }, place) => [id, place]))
   const lists = new Map<string, List>()
   const begunAt = new Array<number | undefined>(history.length)
   const done = new Uint8Array(history.length)
-  /** The latest call of those that have begun, and in each session the last of them. */
+  /** The latest call time of any transaction that has begun, and the last one to begin in each session. */
   let lastCall = Number.NEGATIVE_INFINITY
   const lastOf = new Map<string, number>()
 
@@ -95,7 +96,7 @@ export const isValidWitness = (history: TransactionHistory, events: readonly Wit
     if (began === undefined || done[place] === 1 || !commits(place, began, now)) return false
     done[place] = 1
     if (outcome._tag !== "ok") continue
-    // Somebody began whom this one precedes.
+    // Reject the order if a transaction that must follow this one has already begun.
     if (keeps.realtime && Math.max(calledAt, returnedAt) < lastCall) return false
     const last = lastOf.get(process) as number
     if (keeps.sessions && last > place && returnedAt <= (history[last]?.calledAt ?? 0)) return false

@@ -1,18 +1,18 @@
 /**
- * Evidence in sentences: what an anomaly is called, and the steps of the argument, each following from the operations that it
- * names. Lists are shown where they matter, names are cut where they are long.
+ * Builds the argument for each anomaly as sentences. Every step follows from the transactions that it names. Long lists
+ * and names are abbreviated.
  */
 import type { AnomalyName, Cycle, Dependency, DirectAnomaly } from "./anomaly.ts"
 import type { Element, RecordedTransaction } from "./transaction.ts"
 
-/** How transactions are called in a text, and what they were. */
+/** The aliases of the transactions in an argument. */
 export interface Aliases {
-  /** The short name of an operation, by its id. */
+  /** The alias for an operation id, such as `T1`. */
   readonly name: (id: string) => string
   readonly operation: (id: string) => RecordedTransaction
 }
 
-/** Steps of an argument, and what is impossible about them. */
+/** The steps of an argument, and its concluding contradiction. */
 export interface Argument {
   readonly steps: readonly string[]
   readonly contradiction: string
@@ -41,7 +41,7 @@ const variants: Readonly<Record<string, string>> = {
   realtime: ", against real time",
 }
 
-/** An anomaly in a few words. */
+/** A short description of an anomaly. */
 export const describe = (name: AnomalyName): string => {
   const [, kind = name, variant = ""] = /^(.*?)-(process|realtime)$/.exec(name) ?? []
   return `${descriptions[kind] ?? kind}${variants[variant] ?? ""}`
@@ -49,13 +49,13 @@ export const describe = (name: AnomalyName): string => {
 
 const maxNameLength = 16
 
-/** A key, element or process of a stranger's history, fit for a line of text. */
+/** Formats an untrusted key, element or process name: it replaces control characters and truncates. */
 export const formatName = (name: Element): string => {
   const characters = [...String(name).replace(/\p{C}/gu, "?")]
   return characters.length > maxNameLength ? `${characters.slice(0, maxNameLength - 1).join("")}…` : characters.join("")
 }
 
-/** A list, with the elements that matter and what is beside them, or with its end. */
+/** Formats a list. Of a long list it shows only the end, and the elements in `matter` with their neighbours. */
 export const formatList = (list: readonly Element[], matter: readonly Element[] = []): string => {
   if (list.length === 0) return "nothing"
   const wanted = new Set([list.length - 1])
@@ -81,7 +81,7 @@ const readsOf = ({ outcome }: RecordedTransaction, key: string): readonly (reado
     ? []
     : outcome.value.flatMap((step) => (step._tag === "read" && step.key === key && step.seen ? [step.seen] : []))
 
-/** What an operation read of a key that is a case in point, in words. */
+/** Formats the first read of a key by this transaction that satisfies `inPoint`. */
 const formatRead = (
   cast: Aliases,
   id: string,
@@ -114,7 +114,7 @@ const argumentOfStep = (cast: Aliases, step: Dependency): string => {
   }
 }
 
-/** Why a cycle cannot be, in so many steps: of a longer one, the first are told and the last. */
+/** The argument for a cycle, in at most `most` steps. A longer cycle loses its middle steps. */
 export const argumentOfCycle = (cast: Aliases, { steps }: Cycle, most: number): Argument => {
   const tell = (step: Dependency) => `${argumentOfStep(cast, step)} So ${cast.name(step.from)} < ${cast.name(step.to)}.`
   const left = steps.length - most
@@ -127,21 +127,21 @@ export const argumentOfCycle = (cast: Aliases, { steps }: Cycle, most: number): 
   }
 }
 
-/** Whether an operation read one element, and not another before it. */
+/** Whether the transaction read `earlier` without `later` before it. */
 const shows = (cast: Aliases, id: string, key: string, earlier: Element, later: Element): boolean =>
   readsOf(cast.operation(id), key).some((list) => {
     const place = list.indexOf(earlier)
     return place >= 0 && !list.slice(0, place).includes(later)
   })
 
-/** What a transaction read of a key instead of what it should have. */
+/** Formats the read that differs from `expected`. */
 const contradicting = (cast: Aliases, id: string, key: string, expected: readonly Element[], whole: boolean): string =>
   formatRead(cast, id, key, expected, (list) => {
     const end = whole ? list : list.slice(Math.max(0, list.length - expected.length))
     return end.length !== expected.length || expected.some((element, nth) => end[nth] !== element)
   })
 
-/** Why two lists are not of one, or why a transaction's appends are in the wrong order. */
+/** The argument for `incompatible-order`: two lists diverge, or a transaction's appends are out of order. */
 const argumentOfOrders = (cast: Aliases, { operations, key }: DirectAnomaly): Argument => {
   const [reader = "", other = reader] = operations
   const lists = readsOf(cast.operation(reader), key)
@@ -171,7 +171,7 @@ const argumentOfOrders = (cast: Aliases, { operations, key }: DirectAnomaly): Ar
   }
 }
 
-/** Why what a few reads saw cannot be. */
+/** The argument for an anomaly that is not a cycle. */
 export const argumentOf = (cast: Aliases, anomaly: DirectAnomaly): Argument => {
   const [reader = "", other = reader, third = other] = anomaly.operations
   const key = formatName(anomaly.key)

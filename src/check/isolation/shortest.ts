@@ -1,34 +1,32 @@
-/**
- * Shortest cycles, by a breadth-first search from where an edge ends back to where it begins. Edges of relays take no step.
- */
+// Shortest cycles, by breadth-first search from the target of an edge back to its source. Relay edges have length 0.
 import { EdgeKind } from "./dependencies.ts"
 import type { Graph } from "./graph.ts"
 
 export interface Edge {
   readonly from: number
-  /** Its place in the graph. */
+  /** The index of the edge in the graph. */
   readonly edge: number
 }
 
-/** Where a search may go. */
+/** The edges and nodes that a search may use. */
 export interface Bounds {
-  /** The kinds of edges. */
+  /** The allowed edge kinds. */
   readonly mask: number
   readonly enter: (node: number) => boolean
 }
 
-/** How many edges may be looked at for the sake of a shorter cycle than the one at hand. */
+/** The number of edge visits that remain for finding shorter cycles. */
 export interface SearchBudget {
   left: number
 }
 
-/** Searches one graph again and again. */
+/** Runs repeated searches on one graph, reusing its buffers. */
 export class PathSearch {
   readonly #graph: Graph
   readonly #effort: SearchBudget
   readonly #round: Int32Array
   readonly #distance: Int32Array
-  /** By which edge, from which node a node was reached. */
+  /** The edge and the node from which each node was reached. */
   readonly #edge: Int32Array
   readonly #from: Int32Array
   #rounds = 0
@@ -43,8 +41,7 @@ export class PathSearch {
   }
 
   /**
-   * The shortest cycle that begins with one of some edges, as far as the effort lasts: the first of them is tried however
-   * little is left.
+   * The shortest cycle that starts with one of the candidates, within the budget. The first candidate is always tried.
    */
   cycle(candidates: readonly Edge[], boundsOf: (candidate: Edge) => Bounds): readonly Edge[] | undefined {
     const { kinds, targets } = this.#graph
@@ -61,7 +58,7 @@ export class PathSearch {
     return shortest
   }
 
-  /** The edges of a shortest path of at most `limit` steps, if there is one. */
+  /** A shortest path of at most `limit` steps, or undefined. */
   path(from: number, to: number, limit: number, { mask, enter }: Bounds): readonly Edge[] | undefined {
     const { starts, targets, kinds } = this.#graph
     this.#rounds++
@@ -69,7 +66,7 @@ export class PathSearch {
     let level = [from]
     for (let steps = 0; level.length > 0; steps++) {
       const later: number[] = []
-      // What a relay leads to joins the level while it is walked through.
+      // The target of a relay edge joins the current level during the iteration.
       for (const node of level) {
         if (node === to) return this.#walk(to)
         for (let edge = starts[node] as number; edge < (starts[node + 1] as number); edge++) {
@@ -89,7 +86,7 @@ export class PathSearch {
     return undefined
   }
 
-  /** Notes how a node was reached, unless it has been as fast already. */
+  /** Records how a node was reached, or returns false if it was already reached at most as far away. */
   #reach(node: number, distance: number, from: number, edge: number): boolean {
     if (this.#round[node] === this.#rounds && (this.#distance[node] as number) <= distance) return false
     this.#round[node] = this.#rounds

@@ -1,28 +1,31 @@
 /**
- * Transactions over lists: each appends elements to keys and reads whole keys.
+ * The types of list-append transactions and register transactions.
  *
- * A list remembers every append before it, so a read tells not only which version it saw but the order of all versions up
- * to that one (Kingsbury & Alvaro, VLDB 2020). For that, an element may be appended to a key only once.
+ * A list-append transaction appends elements to keys and reads whole lists. A read therefore shows the order of all
+ * versions up to the one that it saw (Kingsbury & Alvaro, VLDB 2020). That requires each element to be appended to a
+ * key only once.
  */
 import type { History, Recorded } from "#consistency"
 
-/** What is appended: compared with `===`, so 1 and "1" are two elements. */
+/** A list element. Elements are compared with `===`, so 1 and "1" differ. */
 export type Element = number | string
 
-/** One thing that a transaction does. */
+/** One append or read in a transaction. */
 export type MicroOperation =
   | { readonly _tag: "append"; readonly key: string; readonly element: Element }
   | {
       readonly _tag: "read"
       readonly key: string
-      /** All that the key held, oldest first, the transaction's own appends among it; absent where nobody knows what was read. */
+      /**
+       * The whole list, oldest first, including the transaction's own appends. It is absent if the result is unknown.
+       */
       readonly seen?: readonly Element[]
     }
 
-/** What one transaction does, in this order. */
+/** The micro-operations of one transaction, in program order. */
 export type Transaction = readonly MicroOperation[]
 
-/** The answer is what was asked, with what the reads saw. */
+/** The response repeats the request, with the results of the reads filled in. */
 export type RecordedTransaction = Recorded<Transaction, Transaction>
 
 export type TransactionHistory = History<Transaction, Transaction>

@@ -1,8 +1,8 @@
 /**
- * Looks at evidence again, without anything that found it: what an anomaly claims must follow from the operations that it
- * names, as their clients saw them.
+ * Verifies anomalies independently of the code that found them: each claim must follow from the transactions that it
+ * names.
  *
- * From the whole history it takes only who appended an element: evidence rests on there being one.
+ * The rest of the history is used only to confirm that an element has a single writer.
  */
 import type { Anomaly, Cycle, CycleName, Dependency, DirectAnomaly } from "./anomaly.ts"
 import type { Element, RecordedTransaction, Transaction, TransactionHistory } from "./transaction.ts"
@@ -20,7 +20,7 @@ const listsRead = ({ outcome }: Operation, key: string): readonly List[] =>
 const listAppended = (operation: Operation, key: string): List =>
   stepsOf(operation).flatMap((step) => (step._tag === "append" && step.key === key ? [step.element] : []))
 
-/** Whether a list shows that one element was there before another: it has the first, and not the other before it. */
+/** Whether a list contains `earlier` without `later` before it. */
 const shows = (list: List, earlier: Element, later: Element): boolean => {
   const place = list.indexOf(earlier)
   return place >= 0 && !list.slice(0, place).includes(later)
@@ -30,16 +30,16 @@ const startsWith = (list: List, start: List): boolean => start.every((element, n
 
 const isSame = (a: List, b: List): boolean => a.length === b.length && startsWith(a, b)
 
-/** The elements of a list, each where it is first. */
+/** The first occurrence of each element. */
 const once = (list: List): List => [...new Set(list)]
 
-/** Whether two lists cannot be states of one list that only grows. */
+/** Whether neither list is a prefix of the other. */
 const areApart = (a: List, b: List): boolean => (a.length < b.length ? !startsWith(b, a) : !startsWith(a, b))
 
 const isAnswered = ({ outcome }: Operation): boolean => outcome._tag === "ok"
 const isRefused = ({ outcome }: Operation): boolean => outcome._tag === "refused"
 
-/** The name of a cycle: how many rw it has, whether two are in a row, and which links it has besides data. */
+/** Names a cycle by its number of rw edges, whether two are consecutive, and its session or real-time edges. */
 const nameOfCycle = (kinds: readonly Dependency["kind"][]): CycleName => {
   const rw = kinds.filter((kind) => kind === "rw").length
   const inARow = kinds.some((kind, nth) => kind === "rw" && kinds[(nth + 1) % kinds.length] === "rw")
@@ -48,7 +48,7 @@ const nameOfCycle = (kinds: readonly Dependency["kind"][]): CycleName => {
   return kinds.includes("realtime") ? `${name}-realtime` : kinds.includes("process") ? `${name}-process` : name
 }
 
-/** For each key what a transaction did with it, up to each read: what it had read last and appended since, and what it read. */
+/** For each read of a key: what the transaction had last read and since appended, and what it then read. */
 const rereads = (operation: Operation, key: string): readonly { before: List; whole: boolean; seen: List }[] => {
   let read: List | undefined
   let own: List = []
@@ -63,7 +63,10 @@ const rereads = (operation: Operation, key: string): readonly { before: List; wh
   })
 }
 
-/** Whether evidence follows from the operations that it names. */
+/**
+ * Returns a function that checks whether an anomaly follows from the transactions that it names. That function throws
+ * if an id is not in the history.
+ */
 export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => boolean) => {
   const operations = new Map<string, { readonly operation: Operation; readonly place: number }>()
   const appends = new Map<string, Map<Element, Operation[]>>()
@@ -84,7 +87,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
     return known.operation
   }
   const appendsOf = (key: string, element: Element): readonly Operation[] => appends.get(key)?.get(element) ?? []
-  /** Whether an operation, and no other that may have committed, appended an element. */
+  /** Whether this transaction appended the element, and no other that may have committed did. */
   const appended = (operation: Operation, key: string, element: Element): boolean => {
     const others = appendsOf(key, element).filter((other) => !isRefused(other))
     return isRefused(operation)
@@ -120,7 +123,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
     }
   }
 
-  /** Those of some transactions that committed for certain: they were answered, or one of these read what they appended. */
+  /** The given transactions that certainly committed: they completed, or one of the given ones read their appends. */
   const committed = (some: ReadonlySet<Operation>): ReadonlySet<Operation> => {
     const seen = new Map<string, Set<Element>>()
     for (const { outcome } of some) {
@@ -152,7 +155,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
     )
   }
 
-  /** What a transaction read of a key before it appended an element to it, if it did so. */
+  /** The list that a transaction read from a key before it appended the element, if it did both. */
   const updated = (operation: Operation, key: string, element: Element): List | undefined => {
     const [read] = stepsOf(operation).filter((step) => step.key === key)
     return isAnswered(operation) && read?._tag === "read" && appended(operation, key, element) ? read.seen : undefined

@@ -1,60 +1,61 @@
 /**
- * Who appended what, who read what, and the order of the versions of each key.
+ * Infers the version order of each key from its appends and reads.
  *
- * The longest list read of a key is the order of its appends; every other read should be a prefix of it (Kingsbury & Alvaro,
- * 2020, section 4). What was committed and never read comes after all that was read, in an order that nobody knows: each
- * version up to the longest read is a prefix of that read, and holds none of it.
+ * The longest read of a key gives the order of its appends, and every other read should be a prefix of it (Kingsbury &
+ * Alvaro, 2020, section 4). Committed appends that were never read come after the longest read, in an unknown order.
  *
- * A transaction of unknown outcome committed if somebody read what it appended. If nobody did, it may have aborted, and it
- * constrains nothing.
+ * A transaction with an unknown outcome committed if one of its appends was read. Otherwise it may have aborted, and
+ * adds no constraints.
  */
 import type { Element, Transaction, TransactionHistory } from "./transaction.ts"
 
-/** An append. */
 export interface Append {
-  /** Who appended it, as a place in the history. */
+  /** The writer, as an index into the history. */
   readonly by: number
   readonly element: Element
-  /** Its place among the micro-operations of its transaction. */
+  /** The index among the transaction's micro-operations. */
   readonly at: number
-  /** Its place in the version order, or -1 if nobody read it. */
+  /** The index in the version order, or -1 if it was never read. */
   place: number
-  /** Appended more than once, by transactions that may both have committed: nobody can say whose append was read. */
+  /**
+   * Whether the element was appended more than once by transactions that may have committed, which makes its writer
+   * ambiguous.
+   */
   shared: boolean
 }
 
-/** A read, by a transaction that committed. */
+/** A read by a committed transaction. */
 export interface Read {
   readonly by: number
   readonly key: Key
   readonly seen: readonly Element[]
-  /** Whether it is a prefix of the version order. */
+  /** Whether the list is a prefix of the version order. */
   isPrefix: boolean
 }
 
-/** What is known of one key. */
+/** The appends, reads and version order of one key. */
 export interface Key {
   readonly name: string
-  /** Its place among the keys. */
+  /** The index among all keys. */
   readonly index: number
-  /** By element, in the order of the history. */
+  /** The append of each element, in history order. */
   readonly appends: Map<Element, Append>
   /** The last append of each transaction. */
   readonly finals: Map<number, Append>
   readonly reads: Read[]
-  /** The version order: the elements of the longest read, each once. */
+  /** The version order: the distinct elements of the longest read. */
   order: readonly Element[]
-  /** For each place in the version order, a read that shows it and what is before it. */
+  /** For each index in the version order, a read that includes it and everything before it. */
   seenBy: readonly Read[]
-  /** The committed appends in the version order. */
+  /** The committed appends, in version order. */
   chain: readonly Append[]
-  /** For each length of a read, which of `chain` is the first that it lacks. */
+  /** For each read length, the index in `chain` of the first append that such a read lacks. */
   next: Int32Array
-  /** The committed appends that nobody read. */
+  /** The committed appends that were never read. */
   unread: readonly Append[]
 }
 
-/** What became of a transaction: it did not happen, nobody can say, or it did. */
+/** Whether a transaction aborted, has an unknown outcome, or committed. */
 export const Status = { refused: 0, open: 1, committed: 2 } as const
 
 export interface VersionOrders {
@@ -62,21 +63,21 @@ export interface VersionOrders {
   readonly statuses: Uint8Array
   readonly keys: readonly Key[]
   readonly key: (name: string) => Key
-  /** The first element found that was appended more than once. */
+  /** The first element that was appended to a key more than once. */
   readonly ambiguous: { readonly key: string; readonly element: Element } | undefined
 }
 
-/** What a transaction did: its answer, or what it was asked where there is none. */
+/** The micro-operations of a transaction: its response, or its request if it has no response. */
 export const microOperationsOf = (history: TransactionHistory, transaction: number): Transaction => {
   const recorded = history[transaction]
   if (recorded === undefined) return []
   return recorded.outcome._tag === "ok" ? recorded.outcome.value : recorded.input
 }
 
-/** The id of an operation, by its place in the history. */
+/** The id of the transaction at an index of the history. */
 export const idOf = ({ history }: VersionOrders, transaction: number): string => history[transaction]?.id ?? ""
 
-/** The elements of a list, each where it is first. */
+/** The first occurrence of each element. Returns the same array if it has no duplicates. */
 export const distinct = (seen: readonly Element[]): readonly Element[] => {
   const elements = new Set(seen)
   return elements.size === seen.length ? seen : [...elements]
@@ -88,12 +89,12 @@ export const isPrefix = (short: readonly Element[], long: readonly Element[]): b
   return true
 }
 
-/** Notes an append, and whether it can be told from others. */
+/** Records an append, and marks it as shared if another transaction appended the same element. */
 const recordAppend = (key: Key, by: number, element: Element, at: number, fates: Uint8Array): Append => {
   const before = key.appends.get(element)
   const written: Append = { by, element, at, place: -1, shared: false }
   if (before === undefined || fates[before.by] === Status.refused) {
-    // Of two appends of which one was refused, only the other can have been read. It comes in its own place.
+    // If one of two appends aborted, only the other can have been read. Deleting first keeps the map in history order.
     key.appends.delete(element)
     key.appends.set(element, written)
   } else if (fates[by] !== Status.refused) {
@@ -104,7 +105,7 @@ const recordAppend = (key: Key, by: number, element: Element, at: number, fates:
   return written
 }
 
-/** The first read of the most elements; lists are rarely looked through, since few have an element twice. */
+/** The first read with the most distinct elements. Duplicates are rare, so it tries the raw lengths first. */
 const longestOf = (sightings: readonly Read[]): Read | undefined => {
   const longestBy = (length: (seen: readonly Element[]) => number): Read | undefined => {
     let longest: Read | undefined
@@ -122,7 +123,7 @@ const longestOf = (sightings: readonly Read[]): Read | undefined => {
   return isPlain ? longest : longestBy((seen) => distinct(seen).length)
 }
 
-/** Lays the versions of a key in a row and finds out who must have committed. */
+/** Sets the version order of a key, and marks the writers of the elements that were read as committed. */
 const orderVersions = (key: Key, fates: Uint8Array): void => {
   const longest = longestOf(key.reads)
   if (longest === undefined) {
@@ -149,7 +150,7 @@ const orderVersions = (key: Key, fates: Uint8Array): void => {
   key.seenBy = seenBy
 }
 
-/** Sorts the appends of a key into those that were read and those that were not, once it is known who committed. */
+/** Splits the committed appends of a key into read and unread ones. All statuses must be final. */
 const classifyAppends = (key: Key, fates: Uint8Array): void => {
   const chain: Append[] = []
   const next = new Int32Array(key.order.length + 1)

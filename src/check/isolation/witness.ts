@@ -1,7 +1,5 @@
-/**
- * Orders of a history that would have given its very answers: one transaction after the other, or, for snapshot isolation,
- * of their begins and commits. What was appended and never read is put where the order puts its transaction.
- */
+// Witnesses: a serial order of the transactions, or for snapshot isolation an order of begins and commits. An unread
+// append takes effect wherever the order puts its transaction.
 import { eventsOf } from "./cycles.ts"
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
 import { Edges, type Graph, strongComponents } from "./graph.ts"
@@ -10,7 +8,7 @@ import { Status, idOf, type VersionOrders } from "./version-order.ts"
 
 const witnessKinds = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw | EdgeKind.relay
 
-/** The ids of the committed transactions in an order that respects all dependencies, if there is one. */
+/** The ids of the committed transactions in topological order, or undefined if there is a cycle. */
 export const serialOrder = (ledger: VersionOrders, graph: DependencyGraph, others: number): readonly string[] | undefined => {
   const { members, order } = strongComponents(graph, witnessKinds | others)
   if (members.length > 0) return undefined
@@ -18,7 +16,7 @@ export const serialOrder = (ledger: VersionOrders, graph: DependencyGraph, other
   return Array.from(committed, (node) => idOf(ledger, node))
 }
 
-/** A graph with its edges turned round, and its nodes in another order. */
+/** Reverses the edges of a graph, and renumbers its nodes with `place`. */
 const reverseGraph = (graph: Graph, place: (node: number) => number): Graph => {
   const edges = new Edges(graph.nodes, graph.targets.length)
   for (let node = 0; node < graph.nodes; node++) {
@@ -30,10 +28,10 @@ const reverseGraph = (graph: Graph, place: (node: number) => number): Graph => {
 }
 
 /**
- * Begins and commits so that each transaction sees what had been committed when it began, if there is such an order.
+ * An order of begins and commits in which each transaction reads from its snapshot, or undefined if there is a cycle.
  *
- * Nothing begins before it must, so that few are under way at once: two that append to one key never may be, and where
- * nobody read their appends no dependency keeps them apart.
+ * Each transaction begins as late as possible. Two writers of a key must not overlap, and no dependency separates them
+ * if their appends were never read.
  */
 export const snapshotOrder = (
   ledger: VersionOrders,

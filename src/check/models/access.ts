@@ -1,21 +1,16 @@
-/**
- * Reads and writes as clients saw them: what session guarantees, causal, sequential and linearizable consistency are
- * judged by. They are those of the model `register`: a read is answered with the value it saw, and inputs without a key
- * all ask the one key "".
- *
- * A read names the write it saw by its value, so no two writes of a key should write the same one. A read of a value
- * that was written twice is left out and makes a verdict `unknown` that would be `holds`; it never makes one
- * `violated`.
- */
+// The input of all consistency models is a history of the `register` model. An input without a key has the key "".
+//
+// A read identifies its write by the value, so the writes to a key should be unique. A read of a value that was written
+// twice is ignored. That can turn `holds` into `unknown`, but never causes a violation.
 import type { History, RegisterInput, Value } from "#consistency"
 
 export type Access = RegisterInput
 
-/** Of each process, its accesses in the order in which it made them. */
+/** A history of reads and writes. Each process's accesses must be in program order. */
 export type AccessHistory = History<Access, unknown>
 
 export interface AccessOptions {
-  /** What every key holds at first; `null` unless said otherwise. */
+  /** The initial value of every key. Default: `null`. */
   readonly initial?: Value
 }
 

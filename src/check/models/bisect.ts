@@ -1,4 +1,4 @@
-/** The place of the first of a list, before `end`, that is so; all after it must be so, too. `end` if none is. */
+/** The first index below `end` whose item satisfies the predicate, or `end`. All later items must satisfy it too. */
 export const binarySearch = <A>(sorted: readonly A[], isSo: (each: A) => boolean, end = sorted.length): number => {
   let low = 0
   let high = end

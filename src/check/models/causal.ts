@@ -1,11 +1,12 @@
 /**
- * Causal consistency, in three strengths, by the bad patterns of Bouajjani, Enea, Guerraoui & Hamza (POPL 2017). An
- * operation's past is what its session did before, the writes that were read, and the pasts of these.
+ * Checks three variants of causal consistency, by the bad patterns of Bouajjani, Enea, Guerraoui & Hamza (POPL 2017).
+ * An operation's causal past is the transitive closure of session order and reads-from.
+ * - Weakly causal (their CC, named after Perrin et al., 2016): no read returns a value that its causal past has
+ *   overwritten.
+ * - Causal (their CM, causal memory of Ahamad et al., 1995): in addition, each session can totally order its past.
+ * - Causally convergent (their CCv): in addition to CC, all sessions agree on one order of the writes.
  *
- * Weakly causal (their CC; the name is Perrin et al.'s, 2016): no read returns what its own past has overwritten.
- * Causal (their CM: causal memory, Ahamad et al., 1995): moreover, each session can put its past into one order.
- * Causally convergent (their CCv): instead, all sessions can put the writes into the same order. Neither of these
- * implies the other.
+ * Neither CM nor CCv implies the other.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
 import { checkAcyclic } from "./circular.ts"
@@ -13,14 +14,14 @@ import type { Finding } from "./finding.ts"
 import { Precedence, type PrecedenceStep } from "./precedence.ts"
 import type { OrderOptions, Relations, VersionOrder } from "./relations.ts"
 
-/** A circle through a past, or through a read and what its past has overwritten. */
+/** Finds a cycle in the causal order, or a read of a value that its causal past has overwritten. */
 const findOverwrittenRead = (relations: Relations): readonly PrecedenceStep[] | undefined => {
   const precedence = new Precedence(relations)
   if (precedence.order() !== undefined) precedence.forceOverwritten(relations.reads)
   return precedence.cycle()
 }
 
-/** Otherwise what a session's own reads force, and what that forces in turn, for each session by itself. */
+/** For each session separately, adds the constraints of its reads until a fixed point, and looks for a cycle. */
 const findSessionCycle = (relations: Relations): readonly PrecedenceStep[] | undefined => {
   for (const session of relations.sessions) {
     const reads = session.filter(({ wrote }) => !wrote)
@@ -34,7 +35,7 @@ const findSessionCycle = (relations: Relations): readonly PrecedenceStep[] | und
   return undefined
 }
 
-/** Otherwise what all reads force of one order of the writes. */
+/** Adds the constraints of all reads on a single order of the writes, and looks for a cycle. */
 const findConflictCycle = (relations: Relations, order: VersionOrder | undefined): readonly PrecedenceStep[] | undefined => {
   const precedence = new Precedence(relations)
   precedence.order()
@@ -43,16 +44,16 @@ const findConflictCycle = (relations: Relations, order: VersionOrder | undefined
   return precedence.cycle()
 }
 
-/** No read returns what its own past has overwritten. */
+/** Checks that no read returns a value that its causal past has overwritten. */
 export const checkWeaklyCausal = (history: AccessHistory, options: AccessOptions = {}): Finding =>
   checkAcyclic(history, options, findOverwrittenRead)
 
-/** Each session can put its past into one order in which every read of its own returns the latest write. */
+/** Checks that each session can order its causal past so that each of its reads returns the latest write. */
 export const checkCausal = (history: AccessHistory, options: AccessOptions = {}): Finding =>
   checkAcyclic(history, options, (relations) => findOverwrittenRead(relations) ?? findSessionCycle(relations))
 
 /**
- * All sessions can put the writes into one order that keeps their pasts, in which every read returns the latest of its
+ * Checks that one order of the writes respects causality, and that each read returns the latest write in its causal
  * past.
  */
 export const checkCausalConvergence = (history: AccessHistory, options: OrderOptions = {}): Finding =>

@@ -1,6 +1,6 @@
 /**
- * Judges what forbids that an operation comes before itself: looks for a circle, finds the least part of the history
- * that has one, and tells it.
+ * Shared steps for the models that forbid cycles of operations: find a cycle, shrink the history around it, and explain
+ * it.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
 import { violation, type Finding, noViolation } from "./finding.ts"
@@ -9,10 +9,7 @@ import type { PrecedenceStep } from "./precedence.ts"
 import { isAnswered, type Operation, type Relations, relationsOf } from "./relations.ts"
 import { formatCycle, formatThinAir } from "./words.ts"
 
-/**
- * The operations of a circle, with what each read saw, and for a write without an answer a read that shows that it
- * happened.
- */
+/** The operations of a cycle, plus the write of each read, plus a reader for each write with an unknown outcome. */
 const operationsOf = (steps: readonly PrecedenceStep[], reads: readonly Operation[]): readonly Operation[] => {
   const involved = steps.flatMap(({ before, after, why: { read = before, write = after } }) => [
     before,
@@ -26,7 +23,7 @@ const operationsOf = (steps: readonly PrecedenceStep[], reads: readonly Operatio
   })
 }
 
-/** What is violated by a read of what nobody wrote, if there is one. */
+/** Returns a violation for the first read of a value that was never written, if there is one. */
 export const checkThinAirReads = (history: AccessHistory, { reads, thinAir }: Relations): Finding | undefined => {
   const [first] = thinAir
   if (first === undefined) return undefined
@@ -38,7 +35,7 @@ export const checkThinAirReads = (history: AccessHistory, { reads, thinAir }: Re
   )
 }
 
-/** Tells a circle by the least part of the history in which `find` still finds one. */
+/** Shrinks the history to a minimal part in which `find` still finds a cycle, and reports that cycle. */
 export const explainCycle = (
   history: AccessHistory,
   { reads }: Relations,
@@ -55,7 +52,7 @@ export const explainCycle = (
   return violation(reads.length, evidence, formatCycle(find(relationsOf(part, options)) ?? circle))
 }
 
-/** Violated where `find` finds a circle, or where something was read that nobody wrote. */
+/** Reports a violation if there is a thin-air read or `find` finds a cycle. */
 export const checkAcyclic = (
   history: AccessHistory,
   options: AccessOptions,

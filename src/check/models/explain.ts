@@ -1,4 +1,4 @@
-/** The ladder in a few lines, for people. */
+// Formatting of the verdicts.
 import { widthOf } from "#text"
 import type { HierarchyResult, Rung } from "./hierarchy.ts"
 
@@ -6,7 +6,7 @@ const width = 80
 
 const glyphs = { holds: "✔", violated: "✗", unknown: "?" } as const
 
-/** Words joined into lines that are no longer than `room`. */
+/** Joins words into lines of at most `room` columns. */
 const wrap = (words: readonly string[], joint: string, room: number): readonly string[] => {
   const [first = "", ...others] = words
   const lines: string[] = []
@@ -20,8 +20,8 @@ const wrap = (words: readonly string[], joint: string, room: number): readonly s
 }
 
 /**
- * One verdict for each rung, strongest first; then why the first violated rung is, a number for each step. At most 80
- * columns; the same text for the same ladder. `saySpan` tells a span of the history's time.
+ * Formats the verdict on each model, strongest first, and then the numbered argument for the first violation. The
+ * output is deterministic and at most 80 columns wide. `formatDuration` formats a duration in the history's unit.
  */
 export const explainLadder = (
   { rungs, staleness }: HierarchyResult,

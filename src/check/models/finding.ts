@@ -1,18 +1,23 @@
-/** What a checker found, and what proves it. */
+/** The result of checking one consistency model, and the minimization of its evidence. */
 import type { Verdict } from "#consistency"
 
 export interface Finding {
-  /** `unknown` where nothing was put to the test, or where the search was given up. */
+  /** The verdict is `unknown` if nothing was checked, a read was ambiguous, or the search gave up. */
   readonly verdict: Verdict
-  /** How often the invariant was put to the test. */
+  /** How often the guarantee was checked. */
   readonly exercised: number
-  /** Ids of what alone breaks the invariant: leaving out any of it leaves nothing broken. Empty unless violated. */
+  /**
+   * The ids of a minimal set of operations that violates the guarantee. It is empty unless the verdict is `violated`.
+   */
   readonly evidence: readonly string[]
-  /** Why it is violated, a sentence for each step, or what left it unknown. Empty where it holds. */
+  /**
+   * The argument for a violation, one sentence per step, or the reason for `unknown`. It is empty if the guarantee
+   * holds.
+   */
   readonly because: readonly string[]
 }
 
-/** A verdict without a violation. */
+/** A finding of `holds`, or of `unknown` if there are doubts or nothing was checked. */
 export const noViolation = (exercised: number, doubts: readonly string[] = []): Finding => {
   if (exercised === 0) return { verdict: "unknown", exercised, evidence: [], because: ["Nothing checked it."] }
   return { verdict: doubts.length > 0 ? "unknown" : "holds", exercised, evidence: [], because: doubts }

@@ -1,28 +1,26 @@
-/**
- * Tries orders of all operations, depth first, until every read returns the latest write of its key.
- *
- * How far each chain has come is all there is to remember of an order: a write may not come while a read still waits
- * for what its key has, and once none waits it doesn't matter what it has. A read that can come next, and a write that
- * nobody reads, spoil nothing and are placed at once; only writes that are read are a choice.
- */
+// A depth-first search for an order of all operations in which every read returns the latest write to its key.
+//
+// The search state is only the position in each chain. A write must wait until all reads of the current value are
+// placed, and after that the value no longer matters. Reads and unread writes never block anything, so they are placed
+// at once. Only writes that are read cause branching.
 import type { Precedence } from "./precedence.ts"
 import type { Operation, Relations } from "./relations.ts"
 
 /** An order, or why none was found. */
 export type Decision = readonly Operation[] | "impossible" | "given up"
 
-/** Orders that are built one operation at a time. */
+/** A partial order that is extended and undone one operation at a time. */
 class Frontier {
   readonly order: Operation[] = []
   readonly #chains: readonly (readonly Operation[])[]
   readonly #next: readonly (readonly number[])[]
-  /** How many of each chain are placed. */
+  /** The number of placed operations in each chain. */
   readonly #placed: number[]
-  /** Of each operation, how many must still be placed before it. */
+  /** The number of unplaced predecessors of each operation. */
   readonly #waits: number[]
-  /** Of each write, how many reads of it are still to be placed. */
+  /** The number of unplaced reads of each write. */
   readonly #unread: number[]
-  /** Of each key, the writes that are placed. */
+  /** The placed writes of each key. */
   readonly #written = new Map<string, Operation[]>()
 
   constructor({ operations, chains, reads }: Relations, precedence: Precedence) {
@@ -36,12 +34,12 @@ class Frontier {
     for (const { source } of reads) addTo(this.#unread, source.index, 1)
   }
 
-  /** How far each chain has come. */
+  /** The position in each chain, as a key for the visited set. */
   get reached(): string {
     return this.#placed.join()
   }
 
-  /** What can be placed next. */
+  /** The operations that can be placed next. */
   ready(): readonly Operation[] {
     return this.#chains.flatMap((chain, nth) => {
       const operation = chain[this.#placed[nth] as number]
@@ -52,7 +50,7 @@ class Frontier {
     })
   }
 
-  /** Whether it spoils nothing to place it: a read, or a write that nobody reads. */
+  /** Whether placing the operation cannot block another: it is a read, or a write that is never read. */
   isHarmless({ wrote, index }: Operation): boolean {
     return !wrote || this.#unread[index] === 0
   }
@@ -80,7 +78,7 @@ const addTo = (counts: number[], index: number, by: number): void => {
   counts[index] = (counts[index] as number) + by
 }
 
-/** `steps` is how many operations may be placed before it is given up. */
+/** Gives up after placing `steps` operations. */
 export const searchOrder = (relations: Relations, precedence: Precedence, steps: number): Decision => {
   const frontier = new Frontier(relations, precedence)
   const tried = new Set<string>()

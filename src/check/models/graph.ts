@@ -1,6 +1,4 @@
-/**
- * A directed graph whose edges say why they are there; its cycles are contradictions, and a short one explains best.
- */
+// A graph whose edges carry reasons. A cycle in it is a contradiction, and a short cycle gives the best explanation.
 import { Edges, strongComponents } from "../isolation/graph.ts"
 
 export interface LabeledEdge<Why> {
@@ -16,7 +14,7 @@ export class LabeledGraph<Why> {
     return this.#leaving.length
   }
 
-  /** A new node; nodes are numbered from 0. */
+  /** Adds a node and returns its number, from 0. */
   node(): number {
     return this.#leaving.push([]) - 1
   }
@@ -29,7 +27,7 @@ export class LabeledGraph<Why> {
     return this.#leaving[node] ?? []
   }
 
-  /** The strongly connected components of more than one node (Tarjan, 1972), without recursion. */
+  /** The strongly connected components that have more than one node. */
   components(): readonly (readonly number[])[] {
     const edges = new Edges(
       this.size,
@@ -39,14 +37,14 @@ export class LabeledGraph<Why> {
     return strongComponents(edges.graph(), 1).members.map((component) => component.toReversed())
   }
 
-  /** A shortest way from a node to another, or nothing. */
+  /** A shortest path that uses only edges accepted by `via`, or undefined. */
   path(from: number, to: number, via: (edge: LabeledEdge<Why>) => boolean = () => true): readonly LabeledEdge<Why>[] | undefined {
     return this.#search(from, to, via, () => true)
   }
 
   /**
-   * A short circle through at least two nodes that count, or nothing if there is none: of the circles through the nodes
-   * of one circle, the shortest.
+   * A short cycle through at least two nodes that satisfy `counts`, or undefined. For each component it finds one
+   * cycle, then tries the shortest cycle through each of that cycle's nodes.
    */
   cycle(counts: (node: number) => boolean = () => true): readonly LabeledEdge<Why>[] | undefined {
     let shortest: readonly LabeledEdge<Why>[] | undefined
@@ -61,7 +59,9 @@ export class LabeledGraph<Why> {
     return shortest
   }
 
-  /** Breadth first; each node is visited at most twice: before something that counts was passed, and after. */
+  /**
+   * Breadth-first search. It visits each node at most twice: before and after the path has passed a node that counts.
+   */
   #search(
     from: number,
     to: number,

@@ -1,7 +1,8 @@
 /**
- * The whole ladder for one history: from linearizable down to what a session may expect, each rung with a verdict.
- * Names and implications are those of Viotti & Vukolić (2016); that PRAM does not imply writes follow reads, and
- * neither form of causality the other, is Brzezinski et al. (2004) and Bouajjani et al. (2017).
+ * Checks a history against the hierarchy of consistency models, from linearizability down to the session guarantees.
+ *
+ * The names and implications follow Viotti & Vukolić (2016). PRAM does not imply writes follow reads (Brzezinski et
+ * al., 2004), and causal consistency and causal convergence are incomparable (Bouajjani et al., 2017).
  */
 import { checkLinearizable, register } from "#consistency"
 import type { AccessHistory } from "./access.ts"
@@ -18,7 +19,7 @@ import {
 import { checkStaleness, type StalenessFinding, type StalenessOptions } from "./staleness.ts"
 import { formatAccess } from "./words.ts"
 
-/** From the strongest down. */
+/** The models, from the strongest to the weakest. */
 export const rungNames = [
   "linearizable",
   "sequential",
@@ -34,7 +35,7 @@ export const rungNames = [
 ] as const
 export type RungName = (typeof rungNames)[number]
 
-/** What each rung implies at once. */
+/** The models that each model directly implies. */
 export const implied: Readonly<Record<RungName, readonly RungName[]>> = {
   linearizable: ["sequential", "bounded staleness"],
   sequential: ["causally convergent", "causal"],
@@ -50,7 +51,7 @@ export const implied: Readonly<Record<RungName, readonly RungName[]>> = {
 }
 
 export interface HierarchyOptions extends StalenessOptions {
-  /** How much each search may do before it answers `unknown`. */
+  /** The step budget of each search. When it runs out, the verdict is `unknown`. */
   readonly steps?: number
 }
 
@@ -60,7 +61,7 @@ export interface Rung extends Finding {
 
 export interface HierarchyResult {
   readonly rungs: readonly Rung[]
-  /** How stale reads were, in the history's unit of time. */
+  /** The maximum staleness of a read, in the history's unit of time. */
   readonly staleness: number
 }
 
@@ -91,7 +92,7 @@ const formatInterval = (
 
 export type Findings = Readonly<Record<RungName, Finding>> & { readonly "bounded staleness": StalenessFinding }
 
-/** What each checker finds by itself. */
+/** The finding of each checker, before implications are applied. */
 export const findings = (history: AccessHistory, options: HierarchyOptions = {}): Findings => ({
   linearizable: linearizableFinding(history, options),
   sequential: checkSequential(history, options),
@@ -107,8 +108,8 @@ export const findings = (history: AccessHistory, options: HierarchyOptions = {})
 })
 
 /**
- * What follows where a checker gave up, or where clocks are too coarse to tell that an operation returned before its
- * session went on: a rung is violated if what it implies is, and what is implied by a rung that holds, holds.
+ * Propagates verdicts along implications: a model is violated if a weaker one is, and holds if a stronger one does.
+ * This matters if a search gave up, or if the clock is too coarse to order the operations of a session.
  */
 const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly<Record<RungName, Finding>> => {
   const known: Record<RungName, Finding> = { ...found }
@@ -126,7 +127,7 @@ const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly
   return known
 }
 
-/** Judges every rung. */
+/** Checks every consistency model, and returns the verdicts from the strongest to the weakest. */
 export const ladder = (history: AccessHistory, options: HierarchyOptions = {}): HierarchyResult => {
   const found = findings(history, options)
   const known = applyImplications(found)

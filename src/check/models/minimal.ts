@@ -1,7 +1,5 @@
-/**
- * The least part of a history that still breaks an invariant: one-minimal (Zeller & Hildebrandt, 2002). A write leaves
- * only together with every read that may have seen it; without that, leaving out a write would make violations up.
- */
+// Delta debugging to a 1-minimal history (Zeller & Hildebrandt, 2002). A write is removed only together with all reads
+// that may have seen it, because removing it alone would invent a violation.
 import { type Access, type AccessHistory, keyOf } from "./access.ts"
 
 type Part = AccessHistory[number]
@@ -14,7 +12,10 @@ const without = (history: AccessHistory, removed: ReadonlySet<Part>): AccessHist
   return history.filter((each) => !removed.has(each) && !writes.some((write) => maySee(each, write)))
 }
 
-/** Throws where the history as a whole does not break the invariant: then the proof was wrong, which is our defect. */
+/**
+ * Shrinks a history while `breaks` stays true. Throws if it is false for the whole history, which is a bug in the
+ * caller.
+ */
 export const minimize = (history: AccessHistory, breaks: (part: AccessHistory) => boolean): AccessHistory => {
   if (!breaks(history)) throw new Error("What was taken for evidence breaks nothing.")
   let kept = history

@@ -1,35 +1,35 @@
 /**
- * What must come before what: session order and reads-from to begin with, and what they force.
+ * The precedence graph of operations: session order, reads-from, and the constraints that follow from them.
  *
- * Each operation carries a vector clock (Fidge, Mattern, 1988): how much of each chain comes before it. So whether one
- * operation comes before another is one comparison, and only the last write of each chain before a read, and the first
- * after what it read, can force anything that the others don't (AWDIT, arXiv 2504.06975).
+ * Each operation has a vector clock (Fidge, Mattern, 1988) with one entry per chain, so a precedence test is one
+ * comparison. In each chain, only the last write before a read and the first write after its source can add new
+ * constraints (AWDIT, arXiv 2504.06975).
  */
 import { binarySearch } from "./bisect.ts"
 import { type LabeledEdge, LabeledGraph } from "./graph.ts"
 import { type Operation, type Relations, groupByRank, type VersionOrder } from "./relations.ts"
 
-/** Why one operation comes before another. */
+/** The reason why one operation precedes another. */
 export interface PrecedenceReason {
   readonly _tag:
     | "session"
-    /** The other read what the one wrote. */
+    /** The second operation read the first one's write. */
     | "read"
-    /** A write came before a read that did not return it: so it came before what the read returned. */
+    /** A write precedes a read that returned another write, so it also precedes that other write. */
     | "not returned"
-    /** A write came after what a read returned: so it came after the read. */
+    /** A write follows the write that a read returned, so it also follows the read. */
     | "not yet"
-    /** The order of versions that is given. */
+    /** The caller supplied this version order. */
     | "given"
-  /** What is added is numbered, and follows from what was `known` then: from what has no higher number than that. */
+  /** Inferred edges are numbered by `nth`. Each follows from the edges numbered up to `known`. */
   readonly nth: number
   readonly known: number
-  /** The read that forces it, and the write that it did not return. */
+  /** The read that forces the edge, and the write that it did not return. */
   readonly read?: Operation
   readonly write?: Operation
 }
 
-/** One operation before another. */
+/** One edge of the precedence graph. */
 export interface PrecedenceStep {
   readonly before: Operation
   readonly after: Operation
@@ -44,10 +44,10 @@ export class Precedence {
   readonly #chains: number
   readonly #graph = new LabeledGraph<PrecedenceReason>()
   readonly #clocks: Int32Array
-  /** Of each key, the writes of each chain in order. */
+  /** The writes to each key, by chain and in order. */
   readonly #writes = new Map<string, Map<number, Operation[]>>()
   #added = 0
-  /** How much of what was added the clocks tell. */
+  /** The number of inferred edges that the clocks reflect. */
   #known = 0
 
   constructor({ operations, chains }: Relations) {
@@ -68,7 +68,7 @@ export class Precedence {
     }
   }
 
-  /** Adds the order of versions that is given. */
+  /** Adds the edges of a known version order. */
   addVersionOrder(order: VersionOrder): void {
     for (const ofKey of this.#writes.values()) {
       const rungs = groupByRank([...ofKey.values()].flat(), order)
@@ -78,9 +78,7 @@ export class Precedence {
     }
   }
 
-  /**
-   * The operations in an order that keeps all that is known, or nothing if there is none. Brings the clocks up to date.
-   */
+  /** Returns a topological order, or undefined if there is a cycle. It also updates the vector clocks. */
   order(): readonly Operation[] | undefined {
     const waits = new Int32Array(this.#operations.length)
     for (const { index } of this.#operations)
@@ -108,12 +106,12 @@ export class Precedence {
     return before !== after && this.#counts(after, before.chain) > before.place
   }
 
-  /** How many links of a chain come before an operation, itself included. */
+  /** The number of operations in a chain that precede or equal this operation. */
   #counts(operation: Operation, chain: number): number {
     return this.#clocks[operation.index * this.#chains + chain] as number
   }
 
-  /** Of each chain the last write of a read's key before the read, but not what it read. */
+  /** Yields each chain's last write to the key that precedes the read, except the read's source. */
   *#before(operation: Operation): Generator<Operation> {
     for (const [chain, writes] of this.#writes.get(operation.key) ?? []) {
       const counted = this.#counts(operation, chain)
@@ -122,7 +120,7 @@ export class Precedence {
     }
   }
 
-  /** Of each chain the first write of a key after a write of it. */
+  /** Yields each chain's first write to the key that follows this write. */
   *#after(write: Operation): Generator<Operation> {
     for (const writes of this.#writes.get(write.key)?.values() ?? []) {
       const next = writes[binarySearch(writes, (each) => this.precedes(write, each))]
@@ -130,12 +128,12 @@ export class Precedence {
     }
   }
 
-  /** Adds that writes came before what was read instead of them. Tells whether there was any. */
+  /** Adds the "not returned" edges of these reads, and returns whether it added any. */
   forceNotReturned(reads: readonly Operation[]): boolean {
     return this.#forceBefore(reads, (write, source) => !this.precedes(write, source))
   }
 
-  /** Does so where the write is known to have come after what was read: each of them closes a circle. */
+  /** Like `forceNotReturned`, but only for writes that follow the read's source. Each such edge closes a cycle. */
   forceOverwritten(reads: readonly Operation[]): boolean {
     return this.#forceBefore(reads, (write, source) => this.precedes(source, write))
   }
@@ -150,7 +148,7 @@ export class Precedence {
     return this.#added > before
   }
 
-  /** Adds that reads came before the writes that followed what they read. Tells whether there was any. */
+  /** Adds the "not yet" edges of these reads, and returns whether it added any. */
   forceNotYet(reads: readonly Operation[]): boolean {
     const before = this.#added
     for (const each of reads) {
@@ -165,12 +163,12 @@ export class Precedence {
     this.#graph.add(before.index, after.index, { ...why, nth: ++this.#added, known: this.#known })
   }
 
-  /** The operations, by index, that are known to come later at once. */
+  /** The indexes of an operation's direct successors. */
   next(operation: Operation): readonly number[] {
     return this.#graph.leaving(operation.index).map(({ to }) => to)
   }
 
-  /** A short circle, each step after those that it follows from; nothing if there is none. */
+  /** A short cycle, or undefined. Each inferred step comes after the steps that justify it. */
   cycle(): readonly PrecedenceStep[] | undefined {
     const shortest = this.#graph.cycle()
     return shortest === undefined ? undefined : this.#explain(shortest)

@@ -1,60 +1,60 @@
 /**
- * A history as operations, session order and reads-from: ⟨O, so, wr⟩ of Bouajjani et al. (POPL 2017).
+ * Converts a history to operations, session order and reads-from: ⟨O, so, wr⟩ in Bouajjani et al. (POPL 2017).
  *
- * What was refused did not happen, and a read without an answer tells nothing. A write whose end is unknown happened if
- * somebody read it; its session's earlier operations came before it, but nothing came after it, for it may have taken
- * effect at any time. The value a key holds at first is a write before all others.
+ * Refused operations and reads without a response are dropped. A write with an unknown outcome is kept only if it was
+ * read. It follows its session's earlier operations but precedes none of the later ones, because it may take effect at
+ * any time. A key's initial value is a synthetic write before all others.
  */
 import { type Recorded, formatValue, type Value } from "#consistency"
 import { type Access, type AccessHistory, type AccessOptions, keyOf } from "./access.ts"
 
-/** The place of a version among those of its key, from old to new, where something knows it. */
+/** The rank of a value among the versions of its key, from old to new, or undefined if it is unknown. */
 export type VersionOrder = (key: string, value: Value) => number | undefined
 
 export interface OrderOptions extends AccessOptions {
-  /** The order of the versions, where it is known. */
+  /** The version order, if it is known. */
   readonly order?: VersionOrder
 }
 
 export interface Operation {
-  /** Its place in `Relations.operations`. */
+  /** The index in `Relations.operations`. */
   readonly index: number
-  /** Absent for a write that is only thought: of the value that a key holds at first. */
+  /** Undefined for the synthetic write of an initial value. */
   readonly recorded: Recorded<Access, unknown> | undefined
   readonly wrote: boolean
   readonly key: string
-  /** The value that it wrote or saw. */
+  /** The value that was written or read. */
   readonly value: Value
-  /** The chain it is a link of, and which. A chain is ordered: one session, or one write whose end is unknown. */
+  /** The operation's chain, and its index there. A chain is one session, or a single write with an unknown outcome. */
   readonly chain: number
   readonly place: number
-  /** What came right before it in session order; absent only for the first of all. */
+  /** The direct predecessor in session order. Only the very first operation has none. */
   readonly after: Operation | undefined
-  /** The write that a read saw; of a write itself. */
+  /** For a read, the write that it returned. For a write, the write itself. */
   readonly source: Operation
 }
 
-/** A read of what nobody wrote. */
+/** A read of a value that was never written. */
 export interface ThinAir {
   readonly read: Recorded<Access, unknown>
-  /** The write of that value that was refused. */
+  /** A refused write of that value, if there is one. */
   readonly refused: Recorded<Access, unknown> | undefined
 }
 
 export interface Relations {
-  /** First values first, then in the order of their calls. */
+  /** The initial writes, then the other operations in call order. */
   readonly operations: readonly Operation[]
-  /** The first holds the first values. */
+  /** The first chain holds the initial writes. */
   readonly chains: readonly (readonly Operation[])[]
-  /** Of each process all that happened, a write whose end is unknown where it was called. */
+  /** The operations of each process in call order, including its writes with unknown outcomes. */
   readonly sessions: readonly (readonly Operation[])[]
   readonly reads: readonly Operation[]
   readonly thinAir: readonly ThinAir[]
-  /** Why not all that was read could be judged. */
+  /** One sentence for each read that was too ambiguous to check. */
   readonly doubts: readonly string[]
 }
 
-/** The chain of the first values. */
+/** The chain of the initial writes. */
 export const firstChain = 0
 
 type Mutable<A> = { -readonly [Key in keyof A]: A[Key] }
@@ -68,7 +68,7 @@ const nested = <A>(map: Map<string, Map<Value, A>>, key: string): Map<Value, A> 
   return inner
 }
 
-/** Who wrote which value, and whose write of it was refused. */
+/** Indexes the possible writers and the refused writers of each key and value. */
 const sourcesOf = (history: AccessHistory) => {
   const written = new Map<string, Map<Value, Recorded<Access, unknown>[]>>()
   const refused = new Map<string, Map<Value, Recorded<Access, unknown>>>()
@@ -88,7 +88,7 @@ const sourcesOf = (history: AccessHistory) => {
   }
 }
 
-/** Relates the operations of a history. Of what was read only that is there which names its write for certain. */
+/** Builds the relations of a history. A read is included only if its value identifies exactly one write. */
 export const relationsOf = (history: AccessHistory, { initial = null }: AccessOptions = {}): Relations => {
   const { writers, refused } = sourcesOf(history)
   const operations: Operation[] = []
@@ -182,17 +182,14 @@ export const relationsOf = (history: AccessHistory, { initial = null }: AccessOp
   }
 }
 
-/** Ids of operations, in the order of the history. */
+/** The ids of the operations, in history order. */
 export const idsOf = (operations: Iterable<Operation>): readonly string[] =>
   [...new Set(operations)].sort((a, b) => a.index - b.index).flatMap(({ recorded }) => recorded?.id ?? [])
 
-/** Whether a session was told that its operation had happened. */
+/** Whether the operation was acknowledged. */
 export const isAnswered = ({ recorded }: Operation): boolean => recorded?.outcome._tag === "ok"
 
-/**
- * Writes of one key from old to new, as an order gives them; those of one place in it together, those without one left
- * out.
- */
+/** Groups the writes to one key by rank, from old to new. Writes without a rank are omitted. */
 export const groupByRank = (writes: readonly Operation[], order: VersionOrder): readonly (readonly Operation[])[] => {
   const rungs = new Map<number, Operation[]>()
   for (const write of writes) {

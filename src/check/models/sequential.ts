@@ -1,8 +1,10 @@
 /**
- * Sequential consistency (Lamport, 1979): one order of all operations that keeps each session's, in which every read
- * returns the latest write of its key. Deciding it is NP-complete (Gibbons & Korach, 1997), so it is tried in two
- * steps: what the reads force is added until nothing new follows, and a circle is a no; then orders are tried that keep
- * what is forced.
+ * Checks sequential consistency (Lamport, 1979): one order of all operations respects session order, and each read
+ * returns the latest write to its key.
+ *
+ * The problem is NP-complete (Gibbons & Korach, 1997), so the check has two phases. First it adds the constraints that
+ * the reads force, up to a fixed point, and a cycle is a violation. Then it searches the orders that respect those
+ * constraints.
  */
 import type { AccessHistory } from "./access.ts"
 import { checkThinAirReads, explainCycle } from "./circular.ts"
@@ -14,23 +16,23 @@ import { type OrderOptions, type Relations, relationsOf, type VersionOrder } fro
 import { formatOperation } from "./words.ts"
 
 export interface SequentialOptions extends OrderOptions {
-  /** How many operations the search may place, all in all, before it answers `unknown`. */
+  /** The total number of operations that the search may place before the verdict is `unknown`. Default: 200,000. */
   readonly steps?: number
 }
 
 export interface SequentialFinding extends Finding {
-  /** Ids in an order that explains every read; there if it holds. */
+  /** If the verdict is `holds`, the operation ids in an order that explains every read. */
   readonly witness?: readonly string[]
 }
 
 const defaultSteps = 200_000
 
-/** All that the reads force. */
+/** Adds the constraints that the reads force, until a fixed point or a cycle. */
 const saturate = (relations: Relations, order: VersionOrder | undefined): Precedence => {
   const precedence = new Precedence(relations)
   if (order !== undefined) precedence.addVersionOrder(order)
   while (precedence.order() !== undefined) {
-    // The simplest contradictions explain best.
+    // Try the simplest contradiction first, because it gives the shortest explanation.
     if (precedence.forceOverwritten(relations.reads)) break
     const earlier = precedence.forceNotReturned(relations.reads)
     const later = precedence.forceNotYet(relations.reads)
@@ -39,7 +41,10 @@ const saturate = (relations: Relations, order: VersionOrder | undefined): Preced
   return precedence
 }
 
-/** One order of all operations keeps each session's, and every read returns the latest write of its key. */
+/**
+ * Checks that one order of all operations respects session order, and that each read returns the latest write to its
+ * key.
+ */
 export const checkSequential = (history: AccessHistory, options: SequentialOptions = {}): SequentialFinding => {
   const { steps = defaultSteps, order } = options
   const relations = relationsOf(history, options)

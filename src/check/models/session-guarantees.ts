@@ -1,16 +1,15 @@
 /**
- * Read your writes, monotonic reads, monotonic writes, writes follow reads (Terry et al., 1994), and PRAM, which is the
- * first three at once (Brzezinski et al., 2004). Each says what becomes visible to a session; from then on the session
- * reads no older version of that key.
+ * Checks the session guarantees: read your writes, monotonic reads, monotonic writes and writes follow reads (Terry et
+ * al., 1994). PRAM is the first three combined (Brzezinski et al., 2004). Each guarantee makes some versions visible to
+ * a session, which must not read an older version afterwards.
  *
- * Which version is older may be given. Where it isn't, this much is inferred: the first value is the oldest; what a
- * session writes is newer than what it was told it had written before; and for the session itself, also newer than what
- * it had read before. All else is open: a guarantee is violated only if no order explains what a session saw. Each
- * session may have an order of its own, for no guarantee says that sessions agree (that is convergence), nor that one
- * knows what another had read (that is causality).
+ * The caller may supply the version order. Otherwise the initial value is the oldest, and a session's write is newer
+ * than its earlier acknowledged writes. For that session alone, the write is also newer than what it had read. A
+ * guarantee is violated only if no order explains a session's reads. Each session may use its own order, because these
+ * guarantees require neither convergence nor causality.
  *
- * Monotonic writes and writes follow reads are invariants about what others see first. Only a session whose reads don't
- * go back by themselves can show that; the others are not asked.
+ * Monotonic writes and writes follow reads constrain what other sessions see. They are checked only for sessions with
+ * monotonic reads.
  */
 
 import { Memory, ownReads, ownWrites, type SessionRule } from "#consistency"
@@ -30,25 +29,25 @@ import { type VersionPath, type Visibility, VersionGraph } from "./version-graph
 import { formatList, formatVersionPath, formatVersion } from "./words.ts"
 
 interface Guarantee {
-  /** What of its own operations a session remembers. */
+  /** The rules for which of a session's own operations become visible to it. */
   readonly own: readonly SessionRule[]
-  /** Whether with a write a session sees what the writer had written before. */
+  /** Whether reading a write makes the writer's earlier writes visible. */
   readonly writes: boolean
-  /** Whether with a write a session sees what the writer had read before. */
+  /** Whether reading a write makes the writer's earlier reads visible. */
   readonly reads: boolean
-  /** Asked only of sessions that keep this one. */
+  /** A precondition: only sessions that satisfy this guarantee are checked. */
   readonly given?: Guarantee
 }
 
 const monotonic: Guarantee = { own: [ownReads], writes: false, reads: false }
 
-/** What a session saw: how often the guarantee was put to the test, and a contradiction, if there is one. */
+/** How often the guarantee was checked for one session, and a contradiction if there is one. */
 interface SessionResult {
   readonly exercised: number
   readonly contradiction: readonly VersionPath[] | undefined
 }
 
-/** Follows what becomes visible to a session, and what it reads then. */
+/** Tracks the versions that become visible to a session, and checks its reads against them. */
 const checkSession = (
   relations: Relations,
   session: readonly Operation[],
@@ -73,7 +72,7 @@ const checkSession = (
     if (guarantee.given === undefined || sight.with !== undefined) tested.add(key)
   }
 
-  /** What a read brings along: of every session up to the write that was seen, each operation once. */
+  /** Makes the predecessors of a read's source visible. Each operation is processed once. */
   const bring = (by: Operation) => {
     const writes: { readonly write: Operation; readonly sight: Visibility | undefined }[] = [
       { write: by.source, sight: undefined },
@@ -110,7 +109,7 @@ const checkSession = (
   return { exercised, contradiction: versions.contradiction() }
 }
 
-/** What a session did that made a version visible to it, and what others had done for that. */
+/** The chain of operations that made a version visible to a session. */
 const operationsOfVisibility = (sight: Visibility): readonly Operation[] => {
   const operations = [sight.version, sight.by]
   for (let brought = sight.with; brought !== undefined; brought = brought.sight?.with) {
@@ -119,7 +118,7 @@ const operationsOfVisibility = (sight: Visibility): readonly Operation[] => {
   return operations
 }
 
-/** The operations that say that one version is not newer than another. */
+/** The operations that show that one version is not newer than another. */
 const operationsOf = ({ older, newer, edges }: VersionPath): readonly Operation[] => [
   older,
   newer,
@@ -162,22 +161,22 @@ const check = (history: AccessHistory, guarantee: Guarantee, options: OrderOptio
   return violation(exercised, evidence, [...runs.map(formatVersionPath), `No order of ${versions} allows that.`])
 }
 
-/** A session never reads a key older than its own acknowledged write of it. */
+/** Checks that a session never reads a version older than its own acknowledged write. */
 export const checkReadYourWrites = (history: AccessHistory, options: OrderOptions = {}): Finding =>
   check(history, { own: [ownWrites], writes: false, reads: false }, options)
 
-/** A session never reads a key older than it has read it before. */
+/** Checks that a session never reads a version older than one that it has read. */
 export const checkMonotonicReads = (history: AccessHistory, options: OrderOptions = {}): Finding =>
   check(history, monotonic, options)
 
-/** Whoever has seen a write reads nothing older than what its session had been told it had written before. */
+/** Checks that a session that read a write never reads versions older than the writer's earlier acknowledged writes. */
 export const checkMonotonicWrites = (history: AccessHistory, options: OrderOptions = {}): Finding =>
   check(history, { own: [ownReads], writes: true, reads: false, given: monotonic }, options)
 
-/** Whoever has seen a write reads nothing older than what its session had read before. */
+/** Checks that a session that read a write never reads versions older than those that the writer had read. */
 export const checkWritesFollowReads = (history: AccessHistory, options: OrderOptions = {}): Finding =>
   check(history, { own: [ownReads], writes: false, reads: true, given: monotonic }, options)
 
-/** Read your writes, monotonic reads and monotonic writes, in one order for each session. */
+/** Checks read your writes, monotonic reads and monotonic writes together, with one version order per session. */
 export const checkPram = (history: AccessHistory, options: OrderOptions = {}): Finding =>
   check(history, { own: [ownWrites, ownReads], writes: true, reads: false }, options)

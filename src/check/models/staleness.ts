@@ -1,10 +1,10 @@
 /**
- * Bounded staleness: how stale were reads, as one number. It is the least Δ for which the history is Δ-atomic (Golab,
- * Li & Shah, PODC 2011): linearizable, if every read might have begun Δ earlier. So 0 is linearizable.
+ * Checks bounded staleness. The staleness of a history is the least Δ for which it is Δ-atomic (Golab, Li & Shah, PODC
+ * 2011): linearizable if every read may start Δ earlier. A staleness of 0 means linearizable.
  *
- * A write and the reads of it form a cluster. Its zone reaches from the first return to the last call among them; if Δ
- * is too small, two zones are in each other's way (Gibbons & Korach, 1997): each cluster has an operation that was over
- * before one of the other's began, so neither can come first.
+ * A write and its reads form a *cluster*, whose *zone* spans its first return and its last call. If Δ is too small, two
+ * zones conflict (Gibbons & Korach, 1997): each cluster has an operation that returned before one of the other was
+ * called.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
 import { binarySearch } from "./bisect.ts"
@@ -15,26 +15,29 @@ import { idsOf, type Operation, type Relations, relationsOf } from "./relations.
 import { formatOperation, formatVersion } from "./words.ts"
 
 export interface StalenessOptions extends AccessOptions {
-  /** How stale a read may be, in the history's unit of time; without it any finite staleness will do. */
+  /** The maximum staleness, in the history's unit of time. Default: any finite staleness. */
   readonly bound?: number
-  /** How an instant is told to people, and how a span of time. */
+  /** Formatters for the times and durations in explanations. */
   readonly formatTime?: (instant: number) => string
   readonly formatDuration?: (span: number) => string
 }
 
 export interface StalenessFinding extends Finding {
-  /** The least Δ, in the history's unit of time; `Infinity` if a read returned what was written later or never. */
+  /**
+   * The least Δ, in the history's unit of time. It is `Infinity` if a read returned a value that was written later or
+   * never.
+   */
   readonly staleness: number
 }
 
-/** A write and the reads of it. */
+/** A write and its reads. */
 interface Cluster {
   readonly write: Operation
   readonly calledAt: number
-  /** What returned first, and when. */
+  /** The operation that returned first, and its return time. */
   readonly first: Operation
   readonly firstReturn: number
-  /** The read that was called last, and when. */
+  /** The read that was called last, and its call time. */
   readonly lastRead: Operation | undefined
   readonly lastCall: number
 }
@@ -62,16 +65,16 @@ const clusterOf = (write: Operation, reads: readonly Operation[]): Cluster => {
   }
 }
 
-/** The least Δ for which no operation of the later cluster has to begin after the earlier one's first return. */
+/** The least Δ for which no operation of `later` must start after the first return of `earlier`. */
 const minDelta = (earlier: Cluster, later: Cluster): number => {
   if (later.calledAt > earlier.firstReturn) return Number.POSITIVE_INFINITY
   return Math.max(0, later.lastCall - earlier.firstReturn)
 }
 
-/** Two clusters in each other's way, and the least Δ that lets them pass. */
+/** Two clusters, and the least Δ that resolves their conflict. */
 interface Conflict {
   readonly staleness: number
-  /** What was read too late, and what should have been read. */
+  /** The cluster that was read too late, and the one that should have been read. */
   readonly stale: Cluster
   readonly fresh: Cluster
 }
@@ -82,18 +85,18 @@ const conflictOf = (a: Cluster, b: Cluster): Conflict => {
 }
 
 /**
- * The conflict that needs the largest Δ; nothing if none needs any. For each cluster only one rival has to be looked
- * at: of those that returned first no later, the one whose zone ends last. If another needed more, it and that rival
- * would need as much.
+ * The conflict that needs the largest Δ, or undefined if there is none. Each cluster is compared with one rival only:
+ * among the clusters with an earlier or equal first return, the one whose zone ends last. If another cluster needed
+ * more, its conflict with that rival would need as much.
  */
 const worstConflict = (clusters: readonly Cluster[]): Conflict | undefined => {
   const sorted = [...clusters].sort((a, b) => a.firstReturn - b.firstReturn)
   const end = ({ calledAt, lastCall }: Cluster) => Math.max(calledAt, lastCall)
-  /** Of the clusters up to each, the one whose zone ends last. */
+  /** For each prefix of `sorted`, the cluster whose zone ends last. */
   const reaching: Cluster[] = []
   let found: Conflict | undefined
   for (const [nth, cluster] of sorted.entries()) {
-    // In the way is only what returned first before this one's zone ends.
+    // Only a cluster whose first return precedes the end of this zone can conflict with it.
     const rivals = binarySearch(sorted, ({ firstReturn }) => firstReturn >= end(cluster), nth)
     const rival = reaching[rivals - 1]
     const conflict = rival === undefined ? undefined : conflictOf(rival, cluster)
@@ -104,7 +107,7 @@ const worstConflict = (clusters: readonly Cluster[]): Conflict | undefined => {
   return found
 }
 
-/** A read that returned before what it read was even called for. */
+/** Finds a read that returned before its write was called. */
 const findFutureRead = (reads: readonly Operation[]): Operation | undefined =>
   reads.find((read) => returnedAt(read) < calledAt(read.source))
 
@@ -144,7 +147,7 @@ const formatConflict = (
   ]
 }
 
-/** No read is staler than the bound. */
+/** Measures the staleness of a history, and checks it against `options.bound`. */
 export const checkStaleness = (history: AccessHistory, options: StalenessOptions = {}): StalenessFinding => {
   const { bound = Number.POSITIVE_INFINITY } = options
   const relations = relationsOf(history, options)

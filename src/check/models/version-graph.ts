@@ -1,8 +1,8 @@
 /**
- * Which version must not be newer than which, for one session: a graph of versions and of bounds above several of them.
- * It can be satisfied by an order of the versions if no two of them lie on a circle.
+ * The constraints on the version order for one session. The nodes are versions and upper bounds of versions, and an
+ * edge means "is not newer than". A valid order exists unless two versions lie on a cycle.
  *
- * What is there from the start is what is given of the order of versions or, where nothing is, what may be inferred.
+ * The graph starts with the supplied version order, or else with the order that session order implies.
  */
 import { type LabeledEdge, LabeledGraph } from "./graph.ts"
 import { type Operation, groupByRank, type VersionOrder } from "./relations.ts"
@@ -10,29 +10,29 @@ import { type Operation, groupByRank, type VersionOrder } from "./relations.ts"
 /** How a version became visible to a session. */
 export interface Visibility {
   readonly version: Operation
-  /** What the session did: it wrote the version, read it, or read what brought it along. */
+  /** The session's operation: it wrote the version, read it, or read a write that depends on it. */
   readonly by: Operation
-  /** The write that brought it along, what its session had done before, and what had brought that write along. */
+  /** The dependent write, the earlier operation of its session, and how that write itself became visible. */
   readonly with?: { readonly write: Operation; readonly had: Operation; readonly sight: Visibility | undefined }
 }
 
-/** Why something must not be newer than something else. */
+/** The reason for an edge. */
 export type VersionReason =
-  /** The first value of a key is its oldest version. */
+  /** The initial value of a key is its oldest version. */
   | { readonly _tag: "first" }
-  /** The order is given. */
+  /** The caller supplied this order. */
   | { readonly _tag: "given" }
-  /** One session wrote the one and then the other. */
+  /** One session wrote both versions, in this order. */
   | { readonly _tag: "session" }
-  /** The session had read the one when it wrote the other. */
+  /** The session read the first version before it wrote the second. */
   | { readonly _tag: "had read"; readonly read: Operation }
-  /** The session had seen the one when it read the other. */
+  /** The first version was visible to the session when it read the second. */
   | { readonly _tag: "visible"; readonly sight: Visibility }
   | { readonly _tag: "returned"; readonly read: Operation }
-  /** A bound is not older than what lies below it. */
+  /** A bound is not older than the nodes below it. */
   | { readonly _tag: "bound" }
 
-/** Why one version must not be newer than another. */
+/** A path that shows that one version is not newer than another. */
 export interface VersionPath {
   readonly older: Operation
   readonly newer: Operation
@@ -45,7 +45,7 @@ export class VersionGraph {
   readonly #versions = new Map<number, Operation>()
   readonly #infers: boolean
 
-  /** Of these writes of some keys, in the order of their calls. */
+  /** `writes` must be in call order, with the initial write of each key first. */
   constructor(writes: readonly Operation[], order: VersionOrder | undefined) {
     this.#infers = order === undefined
     for (const [first, ...others] of Map.groupBy(writes, ({ key }) => key).values()) {
@@ -74,7 +74,7 @@ export class VersionGraph {
     })
   }
 
-  /** The node of a version. */
+  /** The node of a version, which is created on first use. */
   of(version: Operation): number {
     let node = this.#nodes.get(version)
     if (node === undefined) {
@@ -85,30 +85,30 @@ export class VersionGraph {
     return node
   }
 
-  /** A new bound above a version. */
+  /** Adds a bound above a version, and returns its node. */
   above(version: Operation, why: VersionReason): number {
     const bound = this.#graph.node()
     this.#graph.add(this.of(version), bound, why)
     return bound
   }
 
-  /** Lifts a new bound above another. */
+  /** Puts the bound `learnt` above the bound `known`, and returns it. */
   join = (known: number, learnt: number): number => {
     this.#graph.add(known, learnt, { _tag: "bound" })
     return learnt
   }
 
-  /** A read returned its version where nothing older than the bound may be read. */
+  /** Records that a read's version must not be older than the bound. */
   returned(bound: number, read: Operation): void {
     this.#graph.add(bound, this.of(read.source), { _tag: "returned", read })
   }
 
-  /** A session wrote after it had read what is below the bound. */
+  /** Records that a session wrote a version after reading those below the bound. */
   overwritten(bound: number, write: Operation): void {
     if (this.#infers) this.#graph.add(bound, this.of(write), { _tag: "bound" })
   }
 
-  /** A short circle of versions each of which must not be newer than the next; what a read returned first. */
+  /** A short cycle of versions, or undefined. It starts with a path that ends in a read. */
   contradiction(): readonly VersionPath[] | undefined {
     const cycle = this.#graph.cycle((node) => this.#versions.has(node)) ?? []
     const starts = cycle.flatMap(({ from }, nth) => (this.#versions.has(from) ? [nth] : []))

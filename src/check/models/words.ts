@@ -1,18 +1,18 @@
-/** How accesses are told to people. */
+/** Formats reads, writes and cycles as the sentences of an explanation. */
 import { formatValue } from "#consistency"
 import { type AccessHistory, keyOf } from "./access.ts"
 import type { PrecedenceStep } from "./precedence.ts"
 import type { Operation, ThinAir } from "./relations.ts"
 import type { VersionPath, Visibility } from "./version-graph.ts"
 
-/** `x=3`, or `3` where there is but the one key "". */
+/** Formats `x=3`, or `3` if the key is "". */
 const formatKeyed = ({ key = "" }: { readonly key?: string }, value: unknown): string =>
   key === "" ? formatValue(value) : `${key}=${formatValue(value)}`
 
-/** `x=3`. */
+/** Formats a version as `x=3`. */
 export const formatVersion = (version: Operation): string => formatKeyed(version, version.value)
 
-/** `c1 wrote x=3 (o7)`. */
+/** Formats an access as `c1 wrote x=3 (o7)`. */
 export const formatAccess = ({ id, process, input, outcome }: AccessHistory[number]): string => {
   if (input._tag === "write") return `${process} wrote ${formatKeyed(input, input.value)} (${id})`
   return `${process} read ${outcome._tag === "ok" ? formatKeyed(input, outcome.value) : keyOf(input)} (${id})`
@@ -21,7 +21,7 @@ export const formatAccess = ({ id, process, input, outcome }: AccessHistory[numb
 export const formatOperation = (operation: Operation): string =>
   operation.recorded === undefined ? `${formatVersion(operation)} came first` : formatAccess(operation.recorded)
 
-/** Several items as a sentence lists them. */
+/** Formats items as `a, b and c`. */
 export const formatList = (items: readonly string[]): string =>
   items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`
 
@@ -49,14 +49,14 @@ const formatStep = ({ before, after, why: { _tag, read, write } }: PrecedenceSte
 
 const idOf = (operation: Operation | undefined): string => operation?.recorded?.id ?? ""
 
-/** A circle of operations, a sentence for each step. */
+/** Formats a cycle of operations, with one sentence per step. */
 export const formatCycle = (steps: readonly PrecedenceStep[]): readonly string[] => {
   const last = steps.at(-1)?.after
   const end = last === undefined ? [] : [`So ${last.wrote ? formatVersion(last) : idOf(last)} would come before itself.`]
   return [...new Set(steps.map(formatStep)), ...end]
 }
 
-/** How a version became visible. */
+/** Formats how a version became visible. */
 const formatVisibility = ({ by, with: brought, version }: Visibility): string => {
   if (brought === undefined) return formatOperation(by)
   const { write, had, sight } = brought
@@ -65,7 +65,7 @@ const formatVisibility = ({ by, with: brought, version }: Visibility): string =>
   return `${sight === undefined ? formatOperation(by) : formatVisibility(sight)}; ${before}`
 }
 
-/** Why one version is not newer than another. */
+/** Formats the reason why one version is not newer than another. */
 export const formatVersionPath = ({ older, newer, edges }: VersionPath): string => {
   const [first, last] = [edges[0]?.why, edges.at(-1)?.why]
   if (first?._tag === "first") return `${formatVersion(older)} is what there was before any write.`

@@ -1,4 +1,4 @@
-/** Services of which each answer can be judged by itself or beside the others: unique ids, and echoes. */
+/** The unique-ids and echo workloads. */
 import { type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
 import { responseOf, type WorkloadViolation, isOk, nameOf, type Workload } from "./tally.ts"
 

@@ -1,18 +1,21 @@
-/** Accounts between which money is moved: whoever reads them all finds as much as everybody else, and nobody in debt. */
+/**
+ * The bank workload: transfers move money between accounts. Every read must see the same total, and no negative
+ * balance.
+ */
 import { type History, type Recorded, formatOutcome } from "#consistency"
 import { type WorkloadViolation, isOk, nameOf, type Workload } from "./tally.ts"
 
 export type BankInput =
   | { readonly _tag: "transfer"; readonly from: string; readonly to: string; readonly amount: number }
-  /** Answered with what each account has. */
+  /** The response has the balance of each account. */
   | { readonly _tag: "read" }
 
 export type Balances = Readonly<Record<string, number | null>>
 
 export interface BankOptions {
-  /** What all accounts have together; by default what most reads found. */
+  /** The expected total of all accounts. Default: the total that most reads saw. */
   readonly total?: number
-  /** Whether an account may be in debt. */
+  /** Whether negative balances are allowed. */
   readonly mayOwe?: boolean
 }
 
@@ -27,7 +30,7 @@ const checkBank = (
   { total, mayOwe = false }: BankOptions,
 ): ReturnType<Workload<BankInput>["check"]> => {
   const reads = history.filter((operation) => operation.input._tag === "read" && isOk(operation))
-  // Who has read nil for an account does not know the sum.
+  // A read with a nil balance has no meaningful total.
   const whole = reads.filter((read) => !Object.values(balancesOf(read)).includes(null))
   const sums = Map.groupBy(whole, (read) => sumOf(balancesOf(read)))
   const [usual] = [...sums.values()].sort((a, b) => b.length - a.length)

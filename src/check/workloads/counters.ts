@@ -1,6 +1,6 @@
 /**
- * Counters. A read is the sum of all that was added before it, and of some of what was being added meanwhile. Where some reads
- * are marked as final, as Maelstrom does, the others may be old, and only these count.
+ * The counter workload. A read must equal the sum of all earlier additions and some of the concurrent ones. If some
+ * reads are marked as final, as in Maelstrom, only those are checked.
  */
 import { type History, type Recorded, formatOutcome } from "#consistency"
 import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./tally.ts"
@@ -11,10 +11,10 @@ export type CounterInput =
 
 type Operation = Recorded<CounterInput>
 
-/** Sums of more are only looked at from both ends. */
+/** With more distinct subset sums than this, only the minimum and maximum are checked. */
 const maxSums = 10_000
 
-/** Says whether some of these numbers sum up to one; where there are too many sums, whether it lies between them. */
+/** Whether a subset of the numbers adds up to `wanted`. If there are too many sums, any value in their range passes. */
 const isSum = (numbers: readonly number[], wanted: number): boolean => {
   const least = numbers.reduce((sum, number) => sum + Math.min(0, number), 0)
   const most = numbers.reduce((sum, number) => sum + Math.max(0, number), 0)

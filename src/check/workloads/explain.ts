@@ -1,11 +1,11 @@
-/** A verdict on a promise, for people: what was broken, who shows it, drawn, and why. */
+// Formatting of a verdict: the violation, a timeline of its operations, and the argument.
 
 import { drawTimeline, type History, type Recorded } from "#consistency"
 import { cut, padEnd } from "#text"
 import { formatCount, wrap } from "../isolation/explain.ts"
 import type { WorkloadResult, Workload } from "./tally.ts"
 
-/** More operations don't fit. */
+/** The maximum number of operations in the timeline. */
 const maxLanes = 10
 
 const formatOperationCount = (many: number): string => `${formatCount(many)} operation${many === 1 ? "" : "s"}`

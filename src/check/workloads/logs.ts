@@ -1,6 +1,6 @@
 /**
- * Logs as Kafka has them: whoever sends a message to a key is told its offset, and whoever polls gets messages with their
- * offsets, in order. The rules are those of Jepsen's kafka workload, but for its cycles of transactions.
+ * The kafka workload: a send returns the message's offset, and a poll returns messages with their offsets, in order.
+ * The rules are those of Jepsen's kafka workload, without its transaction cycles.
  */
 
 import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
@@ -10,14 +10,14 @@ import { type WorkloadViolation, isOk, isRefused, nameOf, type Workload } from "
 export interface Message {
   readonly key: string
   readonly value: Value
-  /** Null where nobody was told. */
+  /** Null if the offset is unknown. */
   readonly offset: number | null
 }
 
 export type LogInput =
-  /** Sends messages, and perhaps polls; answered with what was sent and what was polled. */
+  /** Sends messages and may poll. The response lists the sent and the polled messages. */
   | { readonly _tag: "log"; readonly sent: readonly Message[] }
-  /** From now on, it polls other keys, or from elsewhere. */
+  /** The client may poll other keys or offsets from now on. */
   | { readonly _tag: "assign" }
 
 export interface LogAnswer {
@@ -110,7 +110,7 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
   return { exercised, breaches: [...breaches, ...pollOrderViolations(history, atOffset)] }
 }
 
-/** Polls of one client that go back, or pass over what is there, without a new assignment in between. */
+/** Finds polls of one client that go back or skip a message, without an `assign` in between. */
 function* pollOrderViolations(history: History<LogInput>, atOffset: ReadonlyMap<string, Place>): Generator<WorkloadViolation> {
   const offsets = new Map<string, number[]>()
   for (const { message } of atOffset.values()) {

@@ -1,14 +1,14 @@
 /**
- * Sets to which elements are only added, such as the messages of a broadcast. Nothing that was acknowledged may be lost: as
- * Jepsen's set-full has it, an element is lost if it was there, for somebody knew of it, and the last read does not have it.
- * A linearizable set besides is read as it is: then all reads are beginnings of one order of the elements.
+ * The grow-only set workloads, which also cover broadcast. As in Jepsen's set-full, an element is lost if it was
+ * acknowledged or read, and the last read lacks it. In a linearizable set, all reads must also be current prefixes of
+ * one order of the elements.
  */
 import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
 import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./tally.ts"
 
 export type SetInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: Value }
-  /** Answered with all elements. */
+  /** The response has all elements. */
   | { readonly _tag: "read"; readonly key?: string }
 
 type Operation = Recorded<SetInput>
@@ -17,7 +17,7 @@ const seenBy = ({ outcome }: Operation): readonly Value[] =>
   outcome._tag === "ok" ? (outcome.value as readonly Value[]) : []
 
 interface Facts {
-  /** By element: who added it; of several, one that was not refused, and the first to return. */
+  /** The addition of each element. Among several, it prefers one that was not refused, and then the first to return. */
   readonly adds: ReadonlyMap<Value, Operation>
   readonly reads: readonly Operation[]
 }
@@ -34,7 +34,7 @@ const factsOf = (history: History<SetInput>): Facts => {
   return { adds, reads: history.filter((operation) => operation.input._tag === "read" && isOk(operation)) }
 }
 
-/** What a read shows by itself. */
+/** Finds elements in a read that are duplicated, were never added, or were refused. */
 function* unexpectedElements({ adds, reads }: Facts): Generator<WorkloadViolation> {
   for (const read of reads) {
     const seen = new Set<Value>()
@@ -60,7 +60,7 @@ function* unexpectedElements({ adds, reads }: Facts): Generator<WorkloadViolatio
   }
 }
 
-/** Elements that were there and that the last read does not have. */
+/** Finds elements that were acknowledged or read, and that the last read lacks. */
 function* lostElements({ adds, reads }: Facts): Generator<WorkloadViolation> {
   const last = reads.reduce<Operation | undefined>(
     (latest, read) => (latest === undefined || read.calledAt >= latest.calledAt ? read : latest),
@@ -90,7 +90,7 @@ function* lostElements({ adds, reads }: Facts): Generator<WorkloadViolation> {
   }
 }
 
-/** Reads that are no beginnings of one order of the elements, or not at their time. */
+/** Finds reads that fit no single order of the elements, or that contradict real-time order. */
 function* orderViolations({ adds, reads }: Facts): Generator<WorkloadViolation> {
   const sizes = new Map(reads.map((read) => [read, new Set(seenBy(read))]))
   const elements = (read: Operation) => sizes.get(read) as ReadonlySet<Value>
@@ -113,7 +113,7 @@ function* orderViolations({ adds, reads }: Facts): Generator<WorkloadViolation> 
     yield { name: "long fork", operations: [...new Set(operations)], because }
     return
   }
-  /** Elements by the first read that has them, and then that read; what is in no read comes last. */
+  /** Order the reads by size, each after the additions that it is the first to contain. Unread additions come last. */
   const placed = new Set<Value>()
   const steps: { readonly operation: Operation; readonly group: number }[] = []
   for (const [nth, read] of sorted.entries()) {
@@ -148,7 +148,7 @@ function* orderViolations({ adds, reads }: Facts): Generator<WorkloadViolation> 
   }
 }
 
-/** One operation returned before another was called, but by what was read it came after it. */
+/** Explains a pair in which `early` returned before `late` was called, although the reads order it after `late`. */
 const realTimeViolation = (
   early: Operation,
   late: Operation,
@@ -159,7 +159,7 @@ const realTimeViolation = (
   const before = `${nameOf(early)} had returned when ${nameOf(late)} was called.`
   const addedBy = ({ input }: Operation): Value | undefined => (input._tag === "add" ? input.value : undefined)
   const added = addedBy(early)
-  // An element that the later did not see, or that somebody read without it.
+  // A read that shows the inversion: `late` itself, or the first read that contains its element.
   const witness = late.input._tag === "read" ? late : sorted.find((read) => elements(read).has(addedBy(late) as Value))
   const value =
     added ?? [...elements(early)].find((each) => witness !== undefined && !elements(witness).has(each)) ?? null
@@ -191,7 +191,7 @@ const formatOperation = ({ input, outcome }: Operation): string => {
 
 const exercised = ({ adds, reads }: Facts): number => (adds.size === 0 ? 0 : reads.length)
 
-/** Nothing is lost, but reads may be old. */
+/** A set that loses no element, but may serve stale reads. */
 export const sets: Workload<SetInput> = {
   guarantee: "nothing that was added is lost, and nothing else is read",
   format: formatOperation,
@@ -201,7 +201,7 @@ export const sets: Workload<SetInput> = {
   }),
 }
 
-/** Reads are never old. */
+/** A set whose reads are never stale. */
 export const linearizableSets: Workload<SetInput> = {
   guarantee: "every read has all that had been added, in one order for all",
   format: formatOperation,

@@ -1,22 +1,22 @@
 /**
- * What a service promises of all its answers together, where no order of operations is asked for: that nothing is lost, that
- * sums are right, that ids are unique. One pass over a history tells.
+ * The interface of a workload checker. It checks a guarantee about all responses together, such as no lost elements or
+ * unique ids, without searching for an order of the operations.
  */
 import type { History, Recorded, Verdict } from "#consistency"
 
-/** A promise that was not kept, and the operations that show it by themselves. */
+/** A violation, and the operations that prove it on their own. */
 export interface WorkloadViolation {
-  /** Such as `lost element`. */
+  /** The name of the anomaly, such as `lost element`. */
   readonly name: string
   readonly operations: readonly Recorded[]
-  /** A sentence for each step of the argument; operations are called by `nameOf`. */
+  /** One sentence per step of the argument. Operations are named with `nameOf`. */
   readonly because: readonly string[]
 }
 
 export interface Workload<Input> {
-  /** What is promised, as one sentence without its full stop. */
+  /** The guarantee, as one sentence without a full stop. */
   readonly guarantee: string
-  /** What was broken, the gravest first, and how many answers were put to the test. */
+  /** Returns the violations, the most severe first, and the number of responses checked. */
   readonly check: (history: History<Input>) => { readonly exercised: number; readonly breaches: readonly WorkloadViolation[] }
   readonly format: (operation: Recorded<Input>) => string
 }
@@ -27,7 +27,9 @@ export interface WorkloadResult {
   readonly violations: readonly WorkloadViolation[]
 }
 
-/** Judges a history. Throws where the evidence does not show by itself what it is said to show, which is our defect. */
+/**
+ * Checks a history against a workload. Throws if the evidence alone does not reproduce the violation, which is a bug.
+ */
 export const checkWorkload = <Input>(tally: Workload<Input>, history: History<Input>): WorkloadResult => {
   const { exercised, breaches: violations } = tally.check(history)
   const [gravest] = violations
@@ -40,18 +42,18 @@ export const checkWorkload = <Input>(tally: Workload<Input>, history: History<In
   return { verdict: "violated", exercised, violations }
 }
 
-/** How an operation is called in an argument: by its process and its id. */
+/** The name of an operation in an argument: its process and its id. */
 export const nameOf = ({ process, id }: Recorded): string => `${process} (${id})`
 
 export const isOk = ({ outcome }: Recorded): boolean => outcome._tag === "ok"
 export const isRefused = ({ outcome }: Recorded): boolean => outcome._tag === "refused"
 export const responseOf = ({ outcome }: Recorded): unknown => (outcome._tag === "ok" ? outcome.value : undefined)
 
-/** When something was known to have happened. */
+/** The time at which an operation was acknowledged, or `Infinity`. */
 export const knownAt = ({ outcome, returnedAt }: Recorded): number =>
   outcome._tag === "ok" ? returnedAt : Number.POSITIVE_INFINITY
 
-/** Judges each of several objects by itself. */
+/** Makes a checker that checks each key separately. */
 export const byKey =
   <Input extends { readonly key?: string }>(judge: Workload<Input>["check"]): Workload<Input>["check"] =>
   (history) => {

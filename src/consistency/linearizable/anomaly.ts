@@ -1,19 +1,20 @@
-/**
- * What a violation is called. The names are those of the literature as far as it has some; they follow from what would
- * make the evidence possible: a read that would have been right earlier is stale.
- */
+// Anomaly names follow the literature where it has one. A name depends on what would make the evidence linearizable:
+// for example, a read that would have been legal earlier is a stale read.
 import type { History, Recorded } from "../history.ts"
 import type { Evidence } from "./evidence.ts"
 import type { Model } from "./model.ts"
 import { isImpossible } from "./verify.ts"
 
-/** The operation of the evidence that contradicts the others: the last of those that only observe, or else the last. */
+/**
+ * The operation that contradicts the rest of the evidence: the last read-only one to return, or else the last one to
+ * return.
+ */
 export const contradictingOperation = (model: Model, evidence: readonly Recorded[]): Recorded => {
   const byReturn = evidence.filter(({ outcome }) => outcome._tag === "ok").sort((a, b) => a.returnedAt - b.returnedAt)
   return byReturn.findLast(({ input, outcome }) => model.observes?.(input, outcome)) ?? (byReturn.at(-1) as Recorded)
 }
 
-/** Operations to which an operation may owe what it was answered, whenever they came and however they ended. */
+/** The operations that could explain an operation's response, regardless of their times and outcomes. */
 export const possibleSources = (model: Model, history: History, { input, outcome, id }: Recorded): readonly Recorded[] => {
   const owes = model.dependsOn?.(input, outcome)
   const key = model.keyOf?.(input)
@@ -32,7 +33,7 @@ export const anomalyOf = (model: Model, history: History, evidence: Evidence): s
     if (before.length > 0) {
       return before.every(({ outcome }) => outcome._tag === "refused") ? "aborted read" : "impossible answer"
     }
-    // What was refused later explains nothing.
+    // A later write that was refused does not make this a future read.
     return from.some(({ outcome }) => outcome._tag !== "refused") ? "future read" : "thin-air read"
   }
   const earlier = { ...last, calledAt: Number.NEGATIVE_INFINITY }

@@ -1,18 +1,18 @@
-/**
- * A few operations put in an order that explains their answers, by trying one after the other. Quick where the order
- * they come in is nearly right, and no more than an attempt: that it finds none says nothing.
- */
+// A bounded depth-first search for a linearization of a few operations. It is fast if they are nearly in order, and
+// incomplete: a failure proves nothing.
 import type { Recorded } from "../history.ts"
 import { illegal, type Model } from "./model.ts"
 import { stateAfter } from "./verify.ts"
 
-/** How many operations there may be: each is a bit of a number. */
+/** The maximum number of operations, because a set of them is a 31-bit mask. */
 export const maxArrangeSize = 31
 
-/** How many steps of the model are tried. */
+/** The maximum number of model steps in one search. */
 const maxArrangeSteps = 300
 
-/** Arranges operations of one key from a state on. Those without an answer have a place only if another needs it. */
+/**
+ * Orders operations of one key, starting in state `from`. Pending operations are included only where they are needed.
+ */
 export const findLocalOrder = <State, Input, Output>(
   model: Model<State, Input, Output>,
   from: State,
@@ -21,7 +21,7 @@ export const findLocalOrder = <State, Input, Output>(
   const count = operations.length
   const order: Recorded<Input, Output>[] = []
   let tried = 0
-  /** Goes on with the operations whose bits are set. */
+  /** Extends the order with the operations in the bit mask `left`. */
   const goOn = (state: State, left: number): boolean => {
     let firstReturn = Number.POSITIVE_INFINITY
     for (let i = 0; i < count; i++) {

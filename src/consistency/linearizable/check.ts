@@ -1,6 +1,7 @@
 /**
- * Is a history linearizable? Every "holds" comes with an order that was replayed, every "violated" with evidence that
- * was found impossible by trying everything; whoever does that knows nothing of the engines (`verify.ts`).
+ * The entry points of the linearizability checker. A "holds" verdict comes with an order that was replayed, and a
+ * "violated" verdict with evidence that a brute-force search confirmed. `verify.ts` does both, independently of the
+ * algorithms that found them.
  */
 import type { History, Recorded } from "../history.ts"
 import type { Verdict } from "../invariant.ts"
@@ -13,55 +14,58 @@ import { isImpossible, type KeyOrder, replays } from "./verify.ts"
 
 export interface CheckOptions {
   /**
-   * How much the search may do before it answers `unknown`: about so many transitions of the model. By default ten million, and a
-   * hundred for each operation. Where that leaves a long history open, about as many more go into looking for a short part of it that
-   * is impossible by itself.
+   * The search budget, roughly in model transitions. When it runs out, the verdict is `unknown`. Default: 10 million,
+   * plus 100 per operation. If a long history is still undecided, the checker spends about as much again looking for a
+   * short part that is not linearizable.
    */
   readonly steps?: number
 }
 
 interface CheckStats {
-  /** How many operations were answered: at 0 nothing was put to the test. */
+  /** The number of operations that completed. At 0 nothing was checked. */
   readonly exercised: number
-  /** How much the search did. */
+  /** The number of search steps used. */
   readonly steps: number
 }
 
 export interface Linearizable extends CheckStats {
   readonly verdict: "holds"
-  /** For each key an order that explains every answer. */
+  /** A linearization for each key. */
   readonly witness: readonly KeyOrder[]
 }
 
 export interface NotLinearizable<Input = unknown, Output = unknown> extends CheckStats {
   readonly verdict: "violated"
   readonly key: string
-  /** What the violation is called, such as `stale read`. */
+  /** The name of the anomaly, such as `stale read`. */
   readonly anomaly: string
   /**
-   * Operations that cannot have happened like that, as few as were found, in the order of their calls: at most four
-   * where versions are unique.
+   * The smallest set of operations found that is not linearizable, in call order. With unique versions it has at most
+   * 4.
    */
   readonly evidence: readonly Recorded<Input, Output>[]
-  /** Others that made what the evidence saw, in the order of their calls; what counts is that they are all. */
+  /** All other operations that wrote what the evidence read, in call order. */
   readonly written: readonly Recorded<Input, Output>[]
-  /** Whether all orders of evidence and written were tried; else there were too many. */
+  /** Whether brute force tried all orders of `evidence` and `written`. It is false if there were too many. */
   readonly confirmed: boolean
 }
 
 export interface Undecided extends CheckStats {
   readonly verdict: "unknown"
-  /** The keys that were not decided. */
+  /** The keys that remain undecided. */
   readonly keys: readonly string[]
 }
 
 export type Linearizability<Input = unknown, Output = unknown> =
   Linearizable | NotLinearizable<Input, Output> | Undecided
 
-/** However easy a history is, each of its operations takes some steps. */
+/** The budget grows with the history, because even an easy operation takes some steps. */
 const defaultSteps = ({ length }: History): number => 10_000_000 + 100 * length
 
-/** The verdict with all that proves it. Throws an Error where the proof fails, which is our defect. */
+/**
+ * Checks a history, and returns the verdict with a witness or with evidence. Throws a RangeError if an operation
+ * returns before its call, and an Error if the proof fails verification, which is a bug in the checker.
+ */
 export const checkLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
@@ -99,7 +103,7 @@ export const checkLinearizable = <State, Input, Output>(
   }
 }
 
-/** The verdict alone. */
+/** Like `checkLinearizable`, but returns only the verdict. */
 export const decideLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
@@ -117,14 +121,14 @@ type KeysDecision = CheckStats &
     | { readonly verdict: "unknown"; readonly keys: readonly string[] }
   )
 
-/** What each key that is still open may do in the first round, and how much more in each round after it. */
+/** The step budget of each key in the first round, and the factor by which it grows in each later round. */
 const firstRoundSteps = 10_000
 const roundGrowth = 8
 
-/** With more operations, a key that is not decided may be so for its length alone. */
+/** A key with more operations than this may be undecided only because of its length. */
 const longHistory = 1000
 
-/** Goes round the keys, so that a hard one does not keep an easy one from being refuted. */
+/** Checks the keys in rounds with growing budgets, so that a hard key cannot hide a violation on an easy one. */
 const decideKeys = (model: Model, history: History, steps: number): KeysDecision => {
   const parts = partitionByKey(model, history)
   const exercised = parts.reduce((sum, { operations, pendingCount }) => sum + operations.length - pendingCount, 0)

@@ -1,26 +1,26 @@
-/**
- * Instants from which on a history may be told without what was before: every way to order what returned until then
- * leaves the object as it was at first, but for operations that are still open and may take effect later just as well.
- *
- * This makes evidence small where nothing is known of a model but its steps. All configurations are followed from
- * return to return, as long as they are few.
- */
+// A cut point is a time before which the history can be dropped: every linearization of the completed operations leaves
+// the object in its initial state, except for open operations that could equally take effect later.
+//
+// Cut points shrink the evidence for models that define only their steps. The search tracks all configurations from
+// return to return, until there are too many.
 import type { Recorded } from "../history.ts"
 import { identityOf } from "./identity.ts"
 import { illegal, type Model } from "./model.ts"
 import { deadline } from "./prune.ts"
 
-/** How many configurations may be met, again and again, and of how many operations all orders are tried. */
+/** The maximum work spent on configurations, and the maximum number of open operations whose orders are all tried. */
 const maxCutConfigurations = 200_000
 const maxOpenAtCut = 5
 
-/** Operations that took effect but haven't returned, and the state after all that took effect. */
+/** The operations that took effect but have not returned, and the resulting state. */
 interface Configuration {
   readonly open: readonly number[]
   readonly state: unknown
 }
 
-/** What is left of operations of one key, in the order of their calls, from each such instant on; the latest first. */
+/**
+ * Yields the operations that remain after each cut point, shortest suffix first. They are of one key, in call order.
+ */
 export function* suffixesAfterCuts(model: Model, operations: readonly Recorded[]): Generator<readonly Recorded[]> {
   const returns = operations
     .flatMap(({ outcome }, i) => (outcome._tag === "ok" ? [i] : []))
@@ -32,7 +32,7 @@ export function* suffixesAfterCuts(model: Model, operations: readonly Recorded[]
   }
 }
 
-/** After how many of the returns such instants are. */
+/** The cut points, each as the number of returns before it. */
 const findCutPoints = (model: Model, operations: readonly Recorded[], returns: readonly number[]): number[] => {
   const identity = model.identity?.bind(model) ?? identityOf
   const name = ({ open, state }: Configuration): string => `${open.join()} ${identity(state)}`
@@ -40,7 +40,7 @@ const findCutPoints = (model: Model, operations: readonly Recorded[], returns: r
     const { input, outcome } = operations[operation] as Recorded
     return outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
   }
-  /** Whether operations can take effect in some order, and then lead to a state. */
+  /** Whether some order of the open operations leads from one state to the other. */
   const lead = (open: readonly number[], from: unknown, to: unknown): boolean =>
     from !== illegal &&
     open.length <= maxOpenAtCut &&

@@ -1,6 +1,6 @@
 /**
- * Which engine judges the operations of a key: those that don't overlap are replayed, unique versions ordered, all else
- * is searched.
+ * Chooses the algorithm for one key: a replay if no operations overlap, a polynomial check if values are unique, and
+ * otherwise the search.
  */
 import type { Recorded } from "../history.ts"
 import { illegal, type Model } from "./model.ts"
@@ -10,24 +10,22 @@ import { checkZones } from "./register-checker.ts"
 import { search } from "./search.ts"
 
 export type Decision =
-  /** With the operations in the order in which they take effect; the pending that are missing never do. */
+  /** `order` is the linearization. Pending operations that it omits never take effect. */
   | { readonly verdict: "holds"; readonly steps: number; readonly order: Int32Array }
-  /**
-   * With operations among which the impossible ones are, or the one at whose return, at the latest, it was impossible.
-   */
+  /** `clash` contains the conflicting operations. `stuck` is an operation by whose return no linearization is left. */
   | { readonly verdict: "violated"; readonly steps: number; readonly clash: readonly number[] }
   | { readonly verdict: "violated"; readonly steps: number; readonly stuck: number }
-  /** With the operation past whose return the search has not come. */
+  /** `stuck` is the operation whose return the search did not get past. */
   | { readonly verdict: "unknown"; readonly steps: number; readonly stuck: number }
 
-/** Judges operations of one key in so many steps of the search. */
+/** Decides the operations of one key, with a budget of `steps` for the search. */
 export const decide = (model: Model, part: Partition, steps: number): Decision => {
   if (isSequential(part)) return replay(model, part)
   const ordered = decideWithoutSearch(model, part)
   return ordered === undefined ? search(model, part, steps) : { steps: 0, ...ordered }
 }
 
-/** What can be told without a search. */
+/** Decides with a polynomial algorithm, or returns undefined if none applies. */
 export const decideWithoutSearch = (model: Model, part: Partition): DirectDecision | undefined => {
   const versions = model.versions?.(part.operations)
   return versions === undefined ? model.order?.(part) : checkZones(part, versions)

@@ -1,6 +1,7 @@
 /**
- * The smallest evidence that can be found: of a violated history the beginning that is already impossible, and of that
- * as few operations as are impossible by themselves. What can be left out of it is another matter (`debts.ts`).
+ * Minimizes and names the evidence for a linearizability violation. It finds the shortest prefix that is not
+ * linearizable, then the fewest operations of that prefix that still are not. `dependencies.ts` says which operations
+ * may be removed.
  */
 import type { Recorded } from "../history.ts"
 import { suffixesAfterCuts } from "./cut.ts"
@@ -10,13 +11,13 @@ import { type Partition, partitionOf } from "./part.ts"
 import { Dependencies, deadline } from "./prune.ts"
 
 export interface Evidence {
-  /** Operations that cannot have happened like that, in the order of their calls. */
+  /** Operations that are not linearizable, in call order. */
   readonly operations: readonly Recorded[]
-  /** Others that made what these saw. */
+  /** Other operations that wrote what `operations` read. */
   readonly written: readonly Recorded[]
 }
 
-/** Operations, and as much of them as was known at some instant. */
+/** A history up to `instant`. In `known`, operations that are still open at that time have an unknown outcome. */
 interface Prefix {
   readonly instant: number
   readonly whole: readonly Recorded[]
@@ -25,20 +26,17 @@ interface Prefix {
 
 type Refuted = Extract<Decision, { verdict: "violated" }>
 
-/** More operations are too many to try all subsets of, or to be shown. */
+/** A larger clash has too many subsets to try, and is too large to show. */
 const maxClashSize = 12
 
-/**
- * Finds evidence among the operations of one key, of which it was decided that they are impossible, in about so many
- * steps.
- */
+/** Finds minimal evidence among the operations of one key that were refuted, with a budget of about `steps`. */
 export const evidenceOf = (model: Model, part: Partition, decision: Refuted, steps: number): Evidence => {
   const work = new BudgetedChecker(model, steps)
-  // To look for the earliest of all clashes, a long history would have to be judged again and again.
+  // Looking for the earliest clash would mean checking a long history many times.
   if ("clash" in decision && decision.clash.length <= maxClashSize && minStepsPerOperation * part.operations.length > steps / decisionsPerBudget) {
     return smallestSubset(work, part.operations, decision.clash)
   }
-  // Beginnings are nearly as hard as the whole, and must leave something for the few operations that are to be chosen from.
+  // Prefixes are nearly as hard as the whole history. They get their own budget, so that some is left for minimizing.
   const beginning = shortestImpossiblePrefix(new BudgetedChecker(model, Math.max(steps, decisionsPerBudget * decision.steps)), part.operations, decision)
   const clash = clashOf(model, beginning.known)
   if (clash !== undefined && clash.length <= maxClashSize) return smallestSubset(work, beginning.whole, clash)
@@ -47,13 +45,13 @@ export const evidenceOf = (model: Model, part: Partition, decision: Refuted, ste
   return { operations: rest === undefined ? few : deltaDebug(work, rest, all(rest)), written: [] }
 }
 
-/** What is left of impossible operations from the last instant on at which they may as well begin, if there is one. */
+/** The shortest suffix after a cut point that is still not linearizable, if there is one. */
 const impossibleSuffix = (work: BudgetedChecker, operations: readonly Recorded[]): readonly Recorded[] | undefined => {
   const { model } = work
   const debts = new Dependencies(model, operations)
   for (const rest of suffixesAfterCuts(model, operations)) {
     const stays = new Set(rest)
-    /** Whether it is seen why something was answered so: it owes that to what is left, or to how all things begin. */
+    /** Whether the suffix or the initial state still explains the operation's response. */
     const isSeen = ({ input, outcome }: Recorded, i: number): boolean =>
       debts.of(i).sources.every((creditor) => stays.has(operations[creditor] as Recorded)) ||
       outcome._tag !== "ok" ||
@@ -64,13 +62,11 @@ const impossibleSuffix = (work: BudgetedChecker, operations: readonly Recorded[]
   return undefined
 }
 
-/**
- * How many steps it takes at least to decide on an operation, and into how many decisions the steps must suffice for.
- */
+/** The minimum cost of one operation in steps, and the number of checks that a budget must cover. */
 const minStepsPerOperation = 64
 const decisionsPerBudget = 16
 
-/** Decisions on parts of a history, as long as there are steps left. */
+/** Checks subsets of a history until its step budget runs out. */
 class BudgetedChecker {
   readonly model: Model
   readonly #steps: number
@@ -98,13 +94,13 @@ class BudgetedChecker {
   }
 }
 
-/** Operations among which those are that are impossible, where that takes no search. */
+/** A set that contains the conflicting operations, if a polynomial algorithm finds one. */
 const clashOf = (model: Model, operations: readonly Recorded[]): readonly number[] | undefined => {
   const judged = decideWithoutSearch(model, partitionOf(operations))
   return judged?.verdict === "violated" ? judged.clash : undefined
 }
 
-/** The shortest beginning of a history that is impossible. */
+/** Finds the shortest prefix that is not linearizable, by binary search. */
 const shortestImpossiblePrefix = (work: BudgetedChecker, operations: readonly Recorded[], decision: Refuted): Prefix => {
   const answered = operations.filter(({ outcome }) => outcome._tag === "ok")
   const instants = Float64Array.from(answered, deadline)
@@ -119,14 +115,14 @@ const shortestImpossiblePrefix = (work: BudgetedChecker, operations: readonly Re
     if (work.isImpossible(prefixUntil(work.model, operations, instants[next] as number).known)) impossible = next
     else possible = next
   }
-  // Mostly that is it.
+  // The guess is usually right, so probe around it first.
   probe(guess)
   probe(guess - 1)
   while (possible < impossible - 1 && !work.isExhausted) probe((possible + impossible) >> 1)
   return prefixUntil(work.model, operations, instants[impossible] ?? Number.POSITIVE_INFINITY)
 }
 
-/** What was known of a history at some instant. */
+/** The history as it was known at `instant`. */
 const prefixUntil = (model: Model, operations: readonly Recorded[], instant: number): Prefix => {
   const whole: Recorded[] = []
   const known: Recorded[] = []
@@ -143,7 +139,7 @@ const prefixUntil = (model: Model, operations: readonly Recorded[], instant: num
 
 const all = (operations: readonly Recorded[]): readonly number[] => [...operations.keys()]
 
-/** Of a beginning, impossible operations among the last, if some are found. */
+/** Looks for a tail of the prefix that is not linearizable, doubling its size on each attempt. */
 const impossibleTail = (work: BudgetedChecker, { instant, whole }: Prefix): readonly number[] | undefined => {
   const debts = new Dependencies(work.model, whole)
   const isNeeded = (i: number): boolean => deadline(whole[i] as Recorded) === instant || !debts.isRemovable(i)
@@ -161,8 +157,8 @@ const impossibleTail = (work: BudgetedChecker, { instant, whole }: Prefix): read
 }
 
 /**
- * Where a search has got stuck: some operations there that are impossible by themselves, if they are found in so many steps. That spares
- * it to try every order of all that came before. Found or not, it says how many steps that took.
+ * Looks for a non-linearizable subset near the operation where the search got stuck, which avoids trying every order of
+ * the earlier operations. Returns the subset, if any, and the number of steps used.
  */
 export const impossibleNear = (model: Model, part: Partition, stuck: number, steps: number) => {
   const work = new BudgetedChecker(model, steps)
@@ -172,8 +168,8 @@ export const impossibleNear = (model: Model, part: Partition, stuck: number, ste
 }
 
 /**
- * As few as can be left of impossible operations, of which these are enough: without any one of them, and what can't
- * stay without it, an order exists.
+ * Shrinks the non-linearizable subset `enough` by delta debugging. If the budget lasts, removing any further operation
+ * (with its dependents) makes the result linearizable.
  */
 const deltaDebug = (work: BudgetedChecker, operations: readonly Recorded[], enough: readonly number[]): readonly Recorded[] => {
   const debts = new Dependencies(work.model, operations)
@@ -196,17 +192,14 @@ const deltaDebug = (work: BudgetedChecker, operations: readonly Recorded[], enou
   return left.map((i) => operations[i] as Recorded)
 }
 
-/**
- * The fewest among some operations that are impossible together with all that they may owe something to, and these, and
- * so on.
- */
+/** The smallest subset of a clash that is not linearizable together with its transitive dependencies. */
 const smallestSubset = (work: BudgetedChecker, operations: readonly Recorded[], clash: readonly number[]): Evidence => {
   const debts = new Dependencies(work.model, operations)
   const fixed = [...operations.keys()].filter((i) => !debts.isRemovable(i))
   const creditors = (some: readonly number[]): readonly number[] => {
     const all = new Set(some)
     for (const debtor of all) for (const creditor of debts.of(debtor).sources) all.add(creditor)
-    // What can't be left out may have done anything until the last of these returned.
+    // An operation that cannot be removed matters if it was called before the last of these returned.
     let latest = Number.NEGATIVE_INFINITY
     for (const i of all) {
       const until = deadline(operations[i] as Recorded)
@@ -220,7 +213,7 @@ const smallestSubset = (work: BudgetedChecker, operations: readonly Recorded[], 
   let best = { chosen: candidates, all: together }
   for (let size = 1; size < best.chosen.length; size++) {
     for (const chosen of subsets(candidates, size)) {
-      // What was never answered contradicts nothing.
+      // Pending operations alone cannot conflict.
       if (chosen.every((i) => operations[i]?.outcome._tag !== "ok")) continue
       const all = creditors(chosen)
       const isBetter = size < best.chosen.length || all.length < best.all.length
@@ -231,7 +224,7 @@ const smallestSubset = (work: BudgetedChecker, operations: readonly Recorded[], 
   return { operations: those(best.chosen), written: those(best.all.filter((i) => !best.chosen.includes(i))) }
 }
 
-/** All subsets of a size, in the order of what they are subsets of. */
+/** All subsets of the given size, each in the order of `all`. */
 const subsets = (all: readonly number[], size: number): readonly (readonly number[])[] => {
   const found: (readonly number[])[] = []
   const add = (some: readonly number[], from: number): void => {

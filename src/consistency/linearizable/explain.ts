@@ -1,6 +1,6 @@
 /**
- * A verdict on linearizability, for people: what is wrong, which few operations show it, drawn, and why it can't be,
- * step by step. At most 30 lines of at most 80 columns, without colour, and the same for the same history.
+ * Formats a linearizability verdict: the anomaly, a timeline of the evidence, and a step-by-step argument. The output
+ * is deterministic, has no colour, and fits in 30 lines of 80 columns.
  */
 import { cut, padEnd, widthOf } from "#text"
 import type { History, Recorded } from "../history.ts"
@@ -14,10 +14,10 @@ import { drawTimeline, instantsOf } from "./timeline.ts"
 
 const width = 80
 const height = 30
-/** More operations don't fit. */
+/** The maximum number of operations in the timeline. */
 const maxLanes = 10
 
-/** The text, line by line. `sayTime` spells an instant, which is in the history's unit. */
+/** Formats a verdict as lines of text. `formatTime` formats a time in the history's unit. */
 export const explainLinearizability = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
@@ -59,7 +59,7 @@ const formatUnknown = (history: History, { steps, keys }: Undecided): readonly s
   ...(keys.length > 1 || keys[0] !== "" ? wrap("  still open: ", keys.slice(0, 20).map(formatKey).join(", ")) : []),
 ]
 
-/** Text in lines; all but the first begin under the text of the first. */
+/** Wraps text after the prefix `start`, with a hanging indent. */
 const wrap = (start: string, text: string): readonly string[] => {
   const lines: string[] = []
   let line = start
@@ -73,15 +73,15 @@ const wrap = (start: string, text: string): readonly string[] => {
   return [...lines, line].map((each) => cut(each, width))
 }
 
-/** Tells one violation. */
+/** Formats one violation. */
 class ViolationReport {
   readonly #model: Model
   readonly #history: History
   readonly #result: NotLinearizable
   readonly #sayTime: (instant: number) => string
-  /** The evidence and what it saw, in the order of their calls. */
+  /** The evidence and the writes that it read, in call order. */
   readonly #all: readonly Recorded[]
-  /** The operation that contradicts the others, and what the object can have been according to these. */
+  /** The operation that contradicts the others, and the states that the others allow. */
   readonly #last: Recorded
   readonly #moments: Moments | undefined
 
@@ -124,7 +124,7 @@ class ViolationReport {
     return [...drawTimeline(drawn, row, this.#sayTime), ...before]
   }
 
-  /** The argument in steps, in at most so many lines: of one that is too long the middle is left out. */
+  /** Formats the argument in at most `room` lines, omitting the middle if it is too long. */
   #why(room: number): readonly string[] {
     const steps = this.#steps().map((step, i) =>
       wrap(`${i === 0 ? "  why" : "     "} ${String(i + 1).padStart(2)}  `, step),
@@ -148,7 +148,7 @@ class ViolationReport {
     return [...others.map((operation) => this.#step(operation, moments)), this.#contradiction(moments)]
   }
 
-  /** Why an operation is impossible by itself. */
+  /** Explains evidence that consists of a single operation. */
   #alone(): string {
     const returnedAt = deadline(this.#last)
     const what = `${this.#whose(this.#last)} returned at ${this.#sayTime(returnedAt)}.`
@@ -160,7 +160,7 @@ class ViolationReport {
     return `${what} But ${this.#whose(source)} was called only at ${this.#sayTime(source.calledAt)}.`
   }
 
-  /** What follows from one of the operations that explain each other. */
+  /** States what follows from one of the operations that are consistent with each other. */
   #step(operation: Recorded, { instants, states, isUndetermined }: Moments): string {
     const instant = deadline(operation)
     const at = instants.indexOf(instant)
@@ -193,7 +193,7 @@ class ViolationReport {
     return `${when} ${why}: contradiction.${this.#elsewhere()}`
   }
 
-  /** Of what else may seem to explain the contradiction. */
+  /** Adds a note if operations outside the evidence seem to explain the response. */
   #elsewhere(): string {
     const told = new Set(this.#all.map(({ id }) => id))
     const others = possibleSources(this.#model, this.#history, this.#last).filter(
@@ -224,7 +224,7 @@ class ViolationReport {
     return cut(this.#model.formatState?.(state) ?? JSON.stringify(state), 40)
   }
 
-  /** States, if they are few. */
+  /** Lists the states, or returns "" if there are more than 3. */
   #sayStates(states: readonly unknown[]): string {
     const words = [...new Set(states.map((state) => this.#sayState(state)))]
     return words.length > 3 ? "" : formatAlternatives(words)

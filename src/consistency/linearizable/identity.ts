@@ -1,11 +1,9 @@
-/** Tells plain data apart by what it contains. */
 
-/** Two things of one identity are the same thing. */
+/** A key for comparing values: two values with the same identity are equal. */
 export type Identity = string | number | boolean | null
 
 /**
- * What is primitive is its own identity; else it is a text that no other contents have. Throws a TypeError on what
- * isn't plain data.
+ * A primitive is its own identity, and other plain data gets a canonical string. Throws a TypeError for anything else.
  */
 export const identityOf = (value: unknown): Identity => {
   switch (typeof value) {
@@ -19,7 +17,7 @@ export const identityOf = (value: unknown): Identity => {
   }
 }
 
-/** Keeps texts that stand for something else apart from texts. */
+/** Distinguishes encoded values from ordinary strings. */
 const encodedPrefix = "\u0000"
 
 const canonical = (value: unknown): string => {

@@ -1,6 +1,8 @@
-/** Sorts what is nearly sorted: by insertion, as long as little has to be moved, else as usual. */
 
-/** Sorts the first so many; those that compare equal keep their order. */
+/**
+ * Stable sort of the first `count` items, which should be nearly sorted. It falls back to the built-in sort after 16
+ * moves per item.
+ */
 export const insertionSort = (items: Int32Array, count: number, isBefore: (a: number, b: number) => boolean): void => {
   let moves = count * 16
   for (let i = 1; i < count; i++) {

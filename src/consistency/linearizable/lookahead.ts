@@ -1,31 +1,31 @@
 /**
- * Sees in time that a search is lost: the next observation that has yet to take effect can't be met from the state that
- * is, and no reset that may still come before it helps. Only narrow models can tell.
+ * Prunes the search early. A configuration is a dead end if the next read cannot be satisfied from its state, or after
+ * any reset that may still precede that read. This needs a narrowed model with `canReach`.
  */
 import type { Recorded } from "../history.ts"
 import type { Model } from "./model.ts"
 import { never, withCapacity, type Stages } from "./stages.ts"
 import { noState, type Transitions } from "./transitions.ts"
 
-/** Where a search is. */
+/** The current position of the search. */
 export interface Configuration {
   readonly stage: number
   readonly state: number
-  /** Whether an operation that returns took effect, and whether a pending one did. */
+  /** Whether a completed operation has taken effect, and whether a pending one has. */
   isDone(operation: number): boolean
   isUsed(turn: number): boolean
 }
 
-/** For one search at a time. */
+/** Serves one search at a time. */
 export class Lookahead {
   steps = 0
 
   readonly #stages: Stages
   readonly #transitions: Transitions
   #classOf = new Int32Array(0)
-  /** The first stage, from a stage on, at which an observation returns. */
+  /** For each stage, the first stage from there on at which a read-only operation returns. */
   #observation = new Int32Array(64)
-  /** Resets that return, in the order of their calls, and the last stage at which one of those up to each returns. */
+  /** The completed resets in call order, and the running maximum of the stages at which they return. */
   readonly #resets: number[] = []
   readonly #until: number[] = []
   readonly #pending: number[] = []
@@ -35,7 +35,7 @@ export class Lookahead {
     this.#transitions = transitions
   }
 
-  /** Starts over, with operations whose stages, classes and transitions are known. */
+  /** Prepares for a new search. The stages and transitions must already be reset. */
   reset(model: Model, operations: readonly Recorded[], classOf: Int32Array<ArrayBuffer>, observes: Uint8Array): void {
     this.steps = 0
     if (!this.#transitions.looksAhead) return
@@ -65,7 +65,7 @@ export class Lookahead {
     }
   }
 
-  /** Whether something may come of a configuration. */
+  /** Returns false if the configuration is certainly a dead end. */
   isViable(at: Configuration): boolean {
     if (!this.#transitions.looksAhead) return true
     const { count, returns } = this.#stages
@@ -77,7 +77,7 @@ export class Lookahead {
     return this.#transitions.canReach(at.state, observation) || this.#resetLeads(at, observation, stage)
   }
 
-  /** Whether a reset that may still come before a stage leads to an observation. */
+  /** Whether a reset that may still take effect before `stage` can make the observation legal. */
   #resetLeads(at: Configuration, observation: number, stage: number): boolean {
     const { calledBefore, pendingBefore, turnOf } = this.#stages
     const leads = (reset: number): boolean => {

@@ -1,10 +1,11 @@
 /**
- * A sequential model: what an object does when its operations come one after the other. A history is linearizable if
- * the model allows some order of its operations in which each takes effect between its call and its return (Herlihy &
- * Wing, 1990).
+ * The interface of a sequential model, with helpers for comparing and formatting its values. A history is linearizable
+ * if the model allows an order in which each operation takes effect between its call and its return (Herlihy & Wing,
+ * 1990).
  *
- * A model is `name`, `initial`, `step`, `unseen` and `say`. The rest is what a model knows about itself, so that the
- * search can be quick and the evidence small; leaving it out costs time, never truth. `models/mutex.ts` is a whole one.
+ * A model needs only `name`, `initial`, `step`, `stepUnknown` and `format`. The other members are hints that speed up
+ * the search and shrink the evidence. Omitting them costs time, but never gives a wrong verdict. `models/mutex.ts` is a
+ * short example.
  */
 import type { Outcome, Recorded } from "../history.ts"
 import type { Identity } from "./identity.ts"
@@ -13,79 +14,77 @@ import type { Versions } from "./versions.ts"
 
 export const illegal: unique symbol = Symbol("illegal")
 
-/** Says that the model would never have answered so. */
+/** The result of a step that the model does not allow. */
 export type Illegal = typeof illegal
 
-/** What is written into registers, lists and queues. */
+/** A value that registers, lists and queues can hold. */
 export type Value = string | number | boolean | null
 
 export interface Model<State = unknown, Input = unknown, Output = unknown> {
-  /** In kebab case. */
+  /** The name, in kebab case. */
   readonly name: string
   readonly initial: State
   /**
-   * The state after an operation that was answered so in this state, or `illegal` where it is answered otherwise. Pure.
+   * The state after an operation with this response, or `illegal` if the model would respond differently. Must be pure.
    */
   step(state: State, input: Input, output: Output): State | Illegal
-  /**
-   * The state after an operation took effect whose answer nobody saw, or `illegal` where it can't take effect. Pure.
-   */
+  /** The state after an operation with an unknown response, or `illegal` if it cannot take effect. Must be pure. */
   stepUnknown(state: State, input: Input): State | Illegal
-  /** The operation and how it ended in a few words: `write 3`, `read → 4`, `cas 1 2 → false`. */
+  /** Formats an operation and its outcome: `write 3`, `read → 4`, `cas 1 2 → false`. */
   say(input: Input, outcome: Outcome<Output>): string
 
-  /** A state in a few words. Without it: its JSON. */
+  /** Formats a state. Default: JSON. */
   formatState?(state: State): string
-  /** Tells states apart. Without it: their contents, if they are plain data. */
+  /** The key by which states are compared. Default: their contents, which must be plain data. */
   identity?(state: State): Identity
-  /** Which of several independent objects is asked; each is judged by itself. Without it: all ask the one object "". */
+  /** The independent object that an operation accesses. Each key is checked separately. Default: "". */
   keyOf?(input: Input): string
-  /** Whether the operation leaves every state as it is. Without it: none does. */
+  /** Whether the operation is read-only in every state. Default: false. */
   observes?(input: Input, outcome: Outcome<Output>): boolean
-  /** Whether the state after the operation is the same whatever it was before. Without it: that of none is. */
+  /** Whether the operation is a reset: its resulting state does not depend on the previous state. Default: false. */
   resets?(input: Input, outcome: Outcome<Output>): boolean
   /**
-   * Tells operations apart; those of one class can stand in for each other. Without it: their contents, if they are
-   * plain data.
+   * The equivalence class of an operation. Operations of one class are interchangeable. Default: their contents, which
+   * must be plain data.
    */
   classOf?(input: Input, outcome: Outcome<Output>): Identity
   /**
-   * To which mutations an operation that comes after them may owe it that it ended so, or undefined if to none.
-   * Evidence goes without a mutation only if it goes without all that may owe it something. Without it: to all.
+   * Returns a predicate for the earlier mutations that may explain this outcome, or undefined if it depends on none.
+   * Shrinking removes a mutation only together with its dependents. Default: every operation depends on all mutations.
    */
   dependsOn?(input: Input, outcome: Outcome<Output>): ((mutation: Input) => boolean) | undefined
   /**
-   * Mutations that evidence can go without if it goes without all of one tie, such as what was put in and taken out;
-   * undefined if it can't.
+   * The group of mutations that shrinking may remove only together, such as the enqueue and dequeue of one value.
+   * Undefined means that the operation has no group.
    */
   groupOf?(input: Input, outcome: Outcome<Output>): Identity | undefined
-  /** This model for these operations alone, all of one key and none refused. Without it: itself. */
+  /** Specializes the model for these operations, which have one key and were not refused. Default: the model itself. */
   narrow?(operations: readonly Recorded<Input, Output>[]): NarrowedModel<Input, Output>
   /**
-   * The versions of the state that these operations, all of one key and none refused, made and saw; undefined where one
-   * version may have been made twice. Without it: the search.
+   * The versions that these operations (of one key, none refused) wrote and read. Returns undefined if a version may
+   * have been written twice, and the checker then searches.
    */
   versions?(operations: readonly Recorded<Input, Output>[]): Versions | undefined
   /**
-   * An order of operations of one key, or what contradicts each other among them, where that can be told without a search;
-   * undefined where it can't. Without it: the versions or the search.
+   * Decides the operations of one key with a model-specific algorithm, or returns undefined to leave them to the
+   * search. It is used only if `versions` gives no result.
    */
   order?(operations: TimedOperations): DirectDecision | undefined
 }
 
 /**
- * A model narrowed to the operations of one history: states that none of these can tell apart become one, which makes a
- * search among them so much smaller. What is legal stays as it is.
+ * A model specialized for one history. States that none of its operations can distinguish are merged, which shrinks the
+ * search space without changing what is legal.
  */
 export interface NarrowedModel<Input = unknown, Output = unknown, State extends Identity = Identity> {
   readonly initial: State
   step(state: State, input: Input, output: Output): State | Illegal
   stepUnknown(state: State, input: Input): State | Illegal
   classOf(input: Input, outcome: Outcome<Output>): Identity
-  /** A state in which nothing is legal but what is legal in every state, and which only a reset leaves. */
+  /** A state that only a reset can leave, and that allows only the operations that are legal in every state. */
   readonly dead?: State
-  /** One of the operations that cannot be explained whatever the others do. */
+  /** The index of an operation that is illegal in every order. */
   readonly impossible?: number | undefined
-  /** Whether operations other than resets may lead from a state to one in which this observation is legal. */
+  /** Whether operations other than resets may lead from `state` to a state in which this read is legal. */
   canReach?(state: State, input: Input, output: Output): boolean
 }

@@ -1,26 +1,26 @@
-/**
- * What some operations that explain each other say of the object, moment by moment: the states of all configurations
- * that can be reached and lead to the end. Moments are the instants at which something was called or returned, and the
- * times between them.
- */
+// The possible states of the object at each moment, over all linearizations of a few operations. A moment is the time
+// of a call or a return, or the interval between two such times.
 import type { Recorded } from "../history.ts"
 import { identityOf } from "./identity.ts"
 import { illegal, type Model } from "./model.ts"
 import { deadline } from "./prune.ts"
 
-/** How many configurations are followed before it is too much. */
+/** The maximum number of configurations to explore. */
 const maxConfigurations = 20_000
 
 export interface Moments {
-  /** The instants, in order. */
+  /** The times of all calls and returns, in ascending order. */
   readonly instants: readonly number[]
-  /** The states at each instant and, after it, until the next one: twice as many as there are instants. */
+  /** The states at each instant and in the interval after it, so there are two entries per instant. */
   readonly states: readonly (readonly unknown[])[]
-  /** Where it may be that nothing changed the state yet; what it is then, these operations do not tell. */
+  /** For each moment, whether it may precede all mutations. These operations then do not determine the state. */
   readonly isUndetermined: readonly boolean[]
 }
 
-/** The moments of operations of one key; undefined where nothing explains them, or too much. */
+/**
+ * Computes the moments for operations of one key. Returns undefined if they are not linearizable or the limit is
+ * reached.
+ */
 export const momentsOf = (
   model: Model,
   operations: readonly Recorded[],
@@ -41,7 +41,7 @@ export const momentsOf = (
   const mutates = operations.map(({ input, outcome }) => model.observes?.(input, outcome) !== true)
   const isUndetermined = states.map(() => false)
   const known = new Map<string, boolean>()
-  /** Whether a configuration at a moment leads to the end; notes the states of those that do. */
+  /** Whether the configuration extends to a full linearization. If so, its state is recorded for the moment. */
   const leads = (moment: number, done: readonly number[], state: unknown): boolean => {
     if (moment === count) return operations.every(({ outcome }, i) => outcome._tag !== "ok" || done.includes(i))
     const name = `${moment} ${done.join()} ${identity(state)}`

@@ -1,49 +1,48 @@
 /**
- * Linearizability while it happens: calls and returns are told one by one, and the return at which the history stops
- * being linearizable is known at once.
+ * An online linearizability checker. It receives calls and returns one by one, and reports the first return that makes
+ * the history non-linearizable.
  *
- * What is still open may have taken effect already, or may yet: it counts as unknown. So only a return can break
- * anything, and what is broken stays so.
+ * An open operation counts as unknown, because it may take effect at any time. Therefore only a return can cause a
+ * violation, and no later event can undo one.
  */
 import { type Outcome, type Recorded, unknown } from "../history.ts"
 import { type CheckOptions, checkLinearizable, type NotLinearizable } from "./check.ts"
 import type { Model } from "./model.ts"
 import { Witness } from "./witness.ts"
 
-/** An operation that returns later. */
+/** An operation whose return is filled in later. */
 type Open<Input, Output> = { -readonly [Field in keyof Recorded]: Recorded<Input, Output>[Field] }
 
-/** What happened to one key. */
 interface KeyState<State, Input, Output> {
   readonly key: string
-  /** In the order of the calls. */
+  /** The key's operations, in call order. */
   readonly history: Recorded<Input, Output>[]
   readonly witness: Witness<State, Input, Output>
-  /** Whether it is violated, or too hard to judge. */
+  /** Whether checking has stopped, because of a violation or an exhausted budget. */
   isOver: boolean
 }
 
 const open = unknown("still open") as Outcome<never>
 
 export class LinearizabilityMonitor<State, Input, Output> {
-  /** How many answers were put to the test: at 0 nothing was. */
+  /** The number of responses checked. At 0 nothing was checked. */
   exercised = 0
-  /** The keys that were too hard to judge: of what happened to them since, nothing is known. */
+  /** The keys that exhausted the search budget. Their later operations are not checked. */
   readonly undecided: string[] = []
   readonly #model: Model<State, Input, Output>
   readonly #options: CheckOptions
   readonly #watched = new Map<string, KeyState<State, Input, Output>>()
   readonly #open = new Map<string, Open<Input, Output>>()
 
-  /** The options are for each search, and few returns need one. */
+  /** The options apply to each search. Most returns need no search. */
   constructor(model: Model<State, Input, Output>, options: CheckOptions = {}) {
     this.#model = model
     this.#options = options
   }
 
   /**
-   * An operation was called. Instants never go back, and a call told after a return of the same instant came too late to
-   * explain it.
+   * Records a call. Times must not decrease. A call recorded after a return with the same time cannot explain that
+   * return.
    */
   called(id: string, process: string, at: number, input: Input): void {
     const operation = { id, process, calledAt: at, returnedAt: Number.POSITIVE_INFINITY, input, outcome: open }
@@ -54,15 +53,15 @@ export class LinearizabilityMonitor<State, Input, Output> {
   }
 
   /**
-   * An operation returned. Says what `checkLinearizable` says of its key's history so far, if that is violated now; from
-   * then on the key is left alone.
+   * Records a return. If the key's history is no longer linearizable, returns the result of `checkLinearizable` and
+   * stops checking that key. Throws a RangeError if the operation is not open.
    */
   returned(id: string, at: number, outcome: Outcome<Output>): NotLinearizable<Input, Output> | undefined {
     const operation = this.#open.get(id)
     if (operation === undefined) throw new RangeError(`${id} returned, but was not open`)
     this.#open.delete(id)
     const watched = this.#watch(operation.input)
-    // It may be part of the evidence, which stays as it was.
+    // The operation may be part of reported evidence, which must not change.
     if (watched.isOver) return undefined
     operation.returnedAt = at
     operation.outcome = outcome

@@ -1,19 +1,18 @@
-/** What can be said of operations of one key without a search. */
 import type { Recorded } from "../history.ts"
 import type { Clash } from "./versions.ts"
 
-/** Operations of one key in the order of their calls, and their times. */
+/** The operations of one key in call order, with their times. */
 export interface TimedOperations {
   readonly operations: readonly Recorded[]
   readonly calledAt: readonly number[]
-  /** When each has taken effect at the latest. */
+  /** The latest time at which each operation can take effect. */
   readonly deadline: readonly number[]
-  /** Whether each has no answer. */
+  /** Whether each operation has an unknown outcome. */
   readonly isPending: readonly boolean[]
 }
 
 export type DirectDecision =
-  /** With the operations in the order in which they take effect; the pending that are missing never do. */
+  /** `order` is the linearization. Pending operations that it omits never take effect. */
   | { readonly verdict: "holds"; readonly order: Int32Array }
-  /** With operations among which those are that make it impossible. */
+  /** `clash` contains the conflicting operations. */
   | { readonly verdict: "violated"; readonly clash: Clash }

@@ -1,22 +1,22 @@
 /**
- * A history taken apart: the operations of each key that can matter, each key to be judged by itself (locality, Herlihy
- * & Wing, 1990).
+ * Partitions a history by key, and sorts operations by time. Linearizability is a local property (Herlihy & Wing,
+ * 1990), so each key can be checked separately.
  */
 import type { History, Recorded } from "../history.ts"
 import type { Model } from "./model.ts"
 
 /**
- * Operations of one key in the order of their calls. Those without an answer are pending: they take effect at any time
- * after their call, or never.
+ * The operations of one key, in call order. An operation with an unknown outcome is *pending*: it takes effect at any
+ * time after its call, or never.
  */
 export class Partition {
   readonly key: string
-  // Most parts are small, and there are many: typed arrays would take longer to make than to judge.
+  // Most partitions are small, so allocating typed arrays would take longer than checking them.
   readonly operations: Recorded[] = []
-  /** Where each is in the history. */
+  /** The index of each operation in the history. */
   readonly places: number[] = []
   readonly calledAt: number[] = []
-  /** When each has taken effect at the latest. */
+  /** The latest time at which each operation can take effect. */
   readonly deadline: number[] = []
   readonly isPending: boolean[] = []
   pendingCount = 0
@@ -26,8 +26,7 @@ export class Partition {
   }
 
   /**
-   * Adds an operation that wasn't called before those that are there. Throws a RangeError if it returned before it was
-   * called.
+   * Appends an operation, which must be next in call order. Throws a RangeError if it returned before it was called.
    */
   add(operation: Recorded, place: number): void {
     const { calledAt, outcome } = operation
@@ -45,14 +44,14 @@ export class Partition {
   }
 }
 
-/** Operations of one key that can matter, in the order of their calls, as a part. */
+/** Makes a partition from operations of one key that are already filtered and in call order. */
 export const partitionOf = (operations: readonly Recorded[], key = ""): Partition => {
   const part = new Partition(key)
   for (let i = 0; i < operations.length; i++) part.add(operations[i] as Recorded, i)
   return part
 }
 
-/** The parts of a history, in the order of their first operations. */
+/** Partitions a history, in order of each key's first operation. Refused operations and pending reads are dropped. */
 export const partitionByKey = (model: Model, history: History, order?: readonly number[]): readonly Partition[] => {
   const parts = new Map<string, Partition>()
   let part: Partition | undefined
@@ -74,6 +73,6 @@ export const partitionByKey = (model: Model, history: History, order?: readonly 
   return [...parts.values()]
 }
 
-/** The places of a history in the order of the calls there. */
+/** The indexes of a history, sorted by call time. */
 const byCall = (history: History): readonly number[] =>
   [...history.keys()].sort((a, b) => (history[a] as Recorded).calledAt - (history[b] as Recorded).calledAt)

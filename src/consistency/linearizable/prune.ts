@@ -1,42 +1,43 @@
 /**
- * What can be left out of a history such that an order of all of it would be one of the rest too.
+ * Which operations shrinking may remove without making a linearizable history non-linearizable. Plain delta debugging
+ * ignores these rules and invents violations.
  *
- * What leaves every state as it is can always be left out. A mutation can be left out with every operation that may owe
- * it that it ended as it did (`Model.owes`): that returned after the mutation was called, unless a reset came in
- * between for certain. Where only overwritten mutations explain an answer, one of them stays with it, for who is told
- * of a stale read has to see what it saw. Plain delta debugging knows no such rules, and invents violations.
+ * A read-only operation can always be removed. A mutation can be removed together with every operation that may depend
+ * on it (`Model.dependsOn`). A dependent returned after the mutation was called, with no reset certainly in between. If
+ * only overwritten mutations explain a response, one of them is kept, so that the report of a stale read shows the
+ * write that was read.
  */
 import type { Recorded } from "../history.ts"
 import type { Identity } from "./identity.ts"
 import { illegal, type Model } from "./model.ts"
 
-/** When an operation has taken effect at the latest. */
+/** The latest time at which an operation can take effect. */
 export const deadline = ({ outcome, returnedAt }: Recorded): number =>
   outcome._tag === "ok" ? returnedAt : Number.POSITIVE_INFINITY
 
 export interface Dependency {
-  /** The operations that stay if the debtor does. */
+  /** The operations that must be kept if the dependent operation is kept. */
   readonly sources: readonly number[]
-  /** A reset that came, for certain, after all of them and before the debtor. */
+  /** A reset that certainly came after all sources and before the dependent operation. */
   readonly overwrittenBy?: number
 }
 
 const noDependency: Dependency = { sources: [] }
 
-/** The debts of the operations of one key, which are in the order of their calls. */
+/** The dependencies among the operations of one key, which must be in call order. */
 export class Dependencies {
   readonly #model: Model
   readonly #operations: readonly Recorded[]
   readonly #known = new Map<number, Dependency>()
-  /** Mutations that returned, in the order of their calls, and the latest return of those up to each. */
+  /** The completed mutations in call order, and the running maximum of their return times. */
   readonly #answered: number[] = []
   readonly #latest: number[] = []
-  /** Those without an answer, in the order of their calls. */
+  /** The pending mutations, in call order. */
   readonly #pending: number[] = []
-  /** Resets that returned, in the order of their returns, and which of those up to each was called last. */
+  /** The completed resets in return order, and for each prefix of that list the reset that was called last. */
   readonly #resets: number[] = []
   readonly #covers: number[] = []
-  /** Of a mutation with a tie, the next one with it, and of the last the first. */
+  /** Links the mutations of each group in a ring. */
   readonly #tied = new Map<number, number>()
 
   constructor(model: Model, operations: readonly Recorded[]) {
@@ -62,7 +63,7 @@ export class Dependencies {
     this.#tie()
   }
 
-  /** Whether an operation can be left out at all. */
+  /** Whether the model's hints allow shrinking to remove this operation. */
   isRemovable(operation: number): boolean {
     const { input, outcome } = this.#operations[operation] as Recorded
     return (
@@ -90,7 +91,7 @@ export class Dependencies {
     const sources = this.#pending.filter((i) => this.#calledAt(i) <= until && owesTo(i))
     const returned = firstIndexWhere(this.#resets.length, (i) => this.#deadline(this.#resets[i] as number) >= calledAt)
     const cover = this.#covers[returned - 1]
-    // What returned before that was overwritten.
+    // A mutation that returned before this time was overwritten.
     const from = cover === undefined ? Number.NEGATIVE_INFINITY : this.#calledAt(cover)
     const called = firstIndexWhere(this.#answered.length, (i) => this.#calledAt(this.#answered[i] as number) > until)
     for (let i = called - 1; i >= 0 && (this.#latest[i] as number) >= from; i--) {
@@ -102,7 +103,7 @@ export class Dependencies {
     return overwritten.length === 0 ? noDependency : { sources: this.#enough(debtor, overwritten), overwrittenBy: cover }
   }
 
-  /** Of overwritten mutations to which an operation may owe its answer, as many as it takes to see what it saw. */
+  /** Selects enough of the overwritten mutations to show where the operation's response came from. */
   #enough(debtor: number, overwritten: readonly number[]): readonly number[] {
     const owesNothing = (i: number): boolean => {
       const { input, outcome } = this.#operations[i] as Recorded
@@ -141,7 +142,7 @@ export class Dependencies {
   }
 }
 
-/** The first number from which on something is so. */
+/** Binary search for the first index below `count` that satisfies the predicate. */
 const firstIndexWhere = (count: number, isSo: (i: number) => boolean): number => {
   let low = 0
   let high = count

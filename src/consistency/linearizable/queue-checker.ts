@@ -1,28 +1,30 @@
 /**
- * Queues in polynomial time, where each value is put in once (Henzinger, Sezgin & Vafeiadis, "Aspect-oriented
- * linearizability proofs", 2013).
+ * Checks the linearizability of a queue with unique values in O(n log n) (Henzinger, Sezgin & Vafeiadis,
+ * "Aspect-oriented linearizability proofs", 2013).
  *
- * A value stays from its enqueue to its dequeue. An order exists unless a value came out twice, or before it went in, or
- * nobody had put it in; or the queue was empty for somebody though something was in it all the time; or, first in, first
- * out, one value overtook another. Where nobody saw what a dequeue took, it took what must be gone. O(n log n).
+ * A history is linearizable unless one of these happened:
+ * - a value was dequeued twice, before its enqueue, or without an enqueue;
+ * - a dequeue found the queue empty although it held a value throughout;
+ * - in a FIFO queue, one value overtook another.
+ *
+ * A dequeue with an unknown response is assumed to take a value that must have left the queue.
  */
 import type { DirectDecision, TimedOperations } from "./ordered.ts"
 import { type Clash, none } from "./versions.ts"
 
-/** What the operations of a queue say, by their places. */
+/** Accessors for queue operations, by index. */
 interface QueueAccessors {
-  /** Whether each put something in. */
   readonly isEnqueue: (operation: number) => boolean
-  /** What each put in or took out; undefined where the queue was empty. */
+  /** The value that was enqueued or dequeued, or undefined if the queue was empty. */
   readonly itemOf: (operation: number) => unknown
   readonly isFifo: boolean
 }
 
-/** A value in the queue; what is here are places of operations, and instants. */
+/** The time that one value spends in the queue. `enqueue` and `dequeue` are operation indexes. */
 interface Lifetime {
   enqueue: number
   dequeue: number
-  /** From when on it may be in the queue, and is for certain; from when on it may be out, and is for certain. */
+  /** The earliest and latest time of the enqueue, then the earliest and latest time of the dequeue. */
   called: number
   surely: number
   until: number
@@ -38,7 +40,7 @@ const violated = (...clash: readonly number[]): DirectDecision => ({
 
 const operationsOf = ({ enqueue, dequeue }: Lifetime): Clash => [enqueue, dequeue]
 
-/** An order that explains the answers, or operations that contradict each other; undefined where only a search can tell. */
+/** Returns a linearization or the conflicting operations, or undefined if only the search can decide. */
 export const checkQueue = (part: TimedOperations, queued: QueueAccessors): DirectDecision | undefined => {
   const { calledAt, deadline, isPending, operations } = part
   const { isEnqueue, itemOf, isFifo } = queued
@@ -72,10 +74,10 @@ export const checkQueue = (part: TimedOperations, queued: QueueAccessors): Direc
     stay.until = Math.max(calledAt[i] as number, stay.called)
     stay.surely = Math.min(stay.surely, stay.returned)
   }
-  // What nobody saw go in or come out need not have been there.
+  // Assume that a pending enqueue did not take effect if its value was never dequeued.
   const all = [...stays.values()].filter(({ surely }) => surely < never)
   const isLeft = all.some(({ dequeue }) => dequeue === none)
-  // They may have emptied it for somebody: which of them did takes a search.
+  // Pending dequeues may have emptied the queue, and finding out which of them did needs the search.
   if (takers.length > 0 && isLeft && empties.length > 0) return undefined
   const clash = isFifo ? (assignPendingDequeues(all, takers, calledAt) ?? findFifoViolation(all)) : undefined
   if (clash !== undefined) return violated(...clash)
@@ -91,8 +93,8 @@ export const checkQueue = (part: TimedOperations, queued: QueueAccessors): Direc
 }
 
 /**
- * Gives what must be gone, since a later value is, to dequeues of which nobody saw the answer; or says which operations are
- * too many for these.
+ * Assigns pending dequeues to the values that must have left because a later value did. Returns a clash if there are
+ * too few pending dequeues.
  */
 const assignPendingDequeues = (all: readonly Lifetime[], takers: readonly number[], calledAt: readonly number[]): Clash | undefined => {
   const byCall = all.toSorted((a, b) => a.called - b.called)
@@ -120,7 +122,7 @@ const assignPendingDequeues = (all: readonly Lifetime[], takers: readonly number
   return undefined
 }
 
-/** Two values of which one surely went in first and surely came out last. */
+/** Finds two values of which one was certainly enqueued first and certainly dequeued last. */
 const findFifoViolation = (all: readonly Lifetime[]): Clash | undefined => {
   const byCall = all.toSorted((a, b) => a.called - b.called)
   const bySurely = all.toSorted((a, b) => a.surely - b.surely)
@@ -136,7 +138,7 @@ const findFifoViolation = (all: readonly Lifetime[]): Clash | undefined => {
   return undefined
 }
 
-/** The first instant from one on at which nothing is surely in the queue. */
+/** The first time at or after `from` at which the queue may be empty. */
 const emptyAt = (all: readonly Lifetime[], from: number): number => {
   let instant = from
   for (const { surely, until } of all.toSorted((a, b) => a.surely - b.surely)) {
@@ -146,7 +148,7 @@ const emptyAt = (all: readonly Lifetime[], from: number): number => {
   return instant
 }
 
-/** As few values as keep a queue from being empty between two instants. */
+/** The operations of the fewest values that keep the queue non-empty between two times. */
 const covering = (all: readonly Lifetime[], from: number, to: number): Clash => {
   const chosen: number[] = []
   for (let instant = from; instant <= to; ) {
@@ -159,13 +161,13 @@ const covering = (all: readonly Lifetime[], from: number, to: number): Clash => 
   return chosen
 }
 
-/** An operation and the instant at which it takes effect. */
+/** An operation and its linearization point. */
 interface Effect {
   readonly operation: number
   readonly at: number
 }
 
-/** Puts everything at the first instant that its order allows; undefined where that is too late for somebody. */
+/** Linearizes each operation as early as the order allows. Returns undefined if that is too late for an operation. */
 const buildOrder = (
   all: readonly Lifetime[],
   empties: readonly number[],
@@ -213,8 +215,8 @@ const buildOrder = (
 }
 
 /**
- * Values in an order in which they can go in and come out: whatever surely did either before another comes first. As long
- * as no two contradict each other, one of those that are left can always be next.
+ * Orders the values so that one that was certainly enqueued or dequeued before another comes first. If no two values
+ * conflict, one of the remaining values can always be next.
  */
 const fifoOrder = (stays: readonly Lifetime[]): readonly Lifetime[] | undefined => {
   const byCall = stays.toSorted((a, b) => a.called - b.called)
@@ -222,7 +224,7 @@ const fifoOrder = (stays: readonly Lifetime[]): readonly Lifetime[] | undefined 
   const byReturn = stays.toSorted((a, b) => a.returned - b.returned)
   const placed = new Set<Lifetime>()
   const order: Lifetime[] = []
-  /** Those that nothing left surely went in before, the first to come out last. */
+  /** The values that no remaining value certainly precedes, by descending earliest dequeue time. */
   const ready: Lifetime[] = []
   let [called, surely, returned] = [0, 0, 0]
   while (order.length < stays.length) {
@@ -240,7 +242,7 @@ const fifoOrder = (stays: readonly Lifetime[]): readonly Lifetime[] | undefined 
   return order
 }
 
-/** Keeps those that can come out first at the end. */
+/** Inserts in order, so that the value that can be dequeued first is at the end. */
 const insert = (ready: Lifetime[], stay: Lifetime): void => {
   let [low, high] = [0, ready.length]
   while (low < high) {

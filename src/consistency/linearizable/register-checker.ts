@@ -1,11 +1,13 @@
 /**
- * Linearizability in polynomial time, where versions are unique (Gibbons & Korach, "Testing shared memories", 1997).
+ * Checks the linearizability of a history with unique versions in O(n log n) (Gibbons & Korach, "Testing shared
+ * memories", 1997).
  *
- * Versions that are known to follow each other, and all that saw them, form a block, which nothing else can interrupt.
- * Its zone is from the first return to the last call in it. If the return comes first, the zone is forward: the block
- * is in effect throughout. Otherwise it is backward: one instant in it is enough. An order exists if each block has
- * one, forward zones don't overlap, and no backward zone lies within a forward one. Gibbons & Korach have one write to
- * a block; here it has those that a compare-and-set or a list that was read ties together. O(n log n).
+ * A *block* is a chain of consecutive versions with their writers and readers. No other operation can interleave with
+ * it. Its *zone* spans its first return and its last call. If that return comes first, the zone is *forward* and the
+ * block covers all of it. Otherwise the zone is *backward* and the block needs only one point in it. A history is
+ * linearizable if each block is, no forward zones overlap, and no backward zone lies within a forward one.
+ *
+ * In the paper a block has one write. Here it has all writes that a compare-and-set or a list read chains together.
  */
 
 import { insertionSort } from "./insertion-sort.ts"
@@ -13,18 +15,18 @@ import type { DirectDecision } from "./ordered.ts"
 import type { Partition } from "./part.ts"
 import { type Clash, none, type Versions } from "./versions.ts"
 
-/** Judges operations of one key by their versions. */
+/** Decides the operations of one key from their versions. */
 export const checkZones = (part: Partition, versions: Versions): DirectDecision => {
   const clash = versions.clash ?? resolvePending(part, versions)
   const judged: DirectDecision = clash === undefined ? new Blocks(part, versions).check() : { verdict: "violated", clash }
   if (judged.verdict === "holds") return judged
-  // What is pending contradicts something only because somebody saw it.
+  // A pending write conflicts only because it was read, so add its reader.
   return { verdict: "violated", clash: [...new Set(judged.clash.flatMap((i) => [i, versions.seenBy.get(i) ?? i]))] }
 }
 
 /**
- * Finds out which of the pending operations took effect, and forgets what the others made. What a compare-and-set says
- * of versions is noted too.
+ * Links the versions of each compare-and-set, and drops the versions of pending writes that were never read. Returns a
+ * clash if two links conflict.
  */
 const resolvePending = ({ operations, isPending, pendingCount }: Partition, versions: Versions): Clash | undefined => {
   const { made, saw, writer } = versions
@@ -57,11 +59,10 @@ const resolvePending = ({ operations, isPending, pendingCount }: Partition, vers
   return undefined
 }
 
-/** So many clashes are looked at for the smallest evidence, and so many operations are taken from them. */
+/** The maximum number of clashes to collect, and the maximum number of operations to take from them. */
 const maxClashes = 32
 const maxClashOperations = 12
 
-/** The operations of the smallest of some clashes. */
 const smallestClashes = (clashes: readonly Clash[]): Clash => {
   const chosen = new Set<number>()
   for (const clash of clashes.map((each) => new Set(each)).sort((a, b) => a.size - b.size)) {
@@ -71,20 +72,23 @@ const smallestClashes = (clashes: readonly Clash[]): Clash => {
   return [...chosen]
 }
 
-/** Blocks are called by their first versions. */
+/** The blocks of one key. A block's id is its first version. */
 class Blocks {
   readonly #calledAt: readonly number[]
   readonly #deadline: readonly number[]
   readonly #versions: Versions
-  /** Of each version: the first that only saw it; and of that, the next, in the order of their calls. */
+  /**
+   * A linked list of each version's read-only operations, in call order: the head per version, and the next per
+   * operation.
+   */
   readonly #seer: Int32Array
   readonly #nextSeer: Int32Array
   readonly #blocks: Int32Array
   #count = 0
-  /** Of each block: its first return and its last call. */
+  /** The first return time and the last call time of each block. */
   readonly #first: Float64Array
   readonly #last: Float64Array
-  /** How many versions and operations are in blocks. */
+  /** The numbers of versions and of operations that are in blocks. */
   #placed = 0
   #operations = 0
 
@@ -116,11 +120,11 @@ class Blocks {
     return (this.#placed < count ? this.#findCycle() : undefined) ?? this.#sweep()
   }
 
-  /** Adds the block that begins with a version, unless its own order contradicts that of its calls and returns. */
+  /** Adds the block that starts with this version. Returns a clash if its internal order contradicts real time. */
   #addBlock(block: number): Clash | undefined {
     const { writer } = this.#versions
     const operations = this.#operations
-    // What is there at first was always there.
+    // The initial version precedes every operation.
     let first = block === 0 ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY
     let last = Number.NEGATIVE_INFINITY
     let latest = none
@@ -154,7 +158,7 @@ class Blocks {
     return undefined
   }
 
-  /** Versions that each come right after another of them. */
+  /** Finds a cycle of versions. Its members are in no block, because none of them comes first. */
   #findCycle(): DirectDecision | undefined {
     const { count, writer } = this.#versions
     const isPlaced = new Uint8Array(count)
@@ -173,7 +177,7 @@ class Blocks {
     return { verdict: "violated", clash }
   }
 
-  /** Orders the blocks by when their zones begin, and looks for those that can't be ordered. */
+  /** Sorts the blocks by the start of their zones, and collects the conflicts between zones. */
   #sweep(): DirectDecision {
     const [first, last, blocks] = [this.#first, this.#last, this.#blocks]
     const isForward = (block: number): boolean => (first[block] as number) < (last[block] as number)
@@ -214,18 +218,15 @@ class Blocks {
     return order
   }
 
-  /**
-   * The operations that show that two blocks can't be ordered: each block has one that returned before one of the other
-   * was called.
-   */
+  /** The evidence that two blocks conflict: each has an operation that returned before one of the other was called. */
   #between(one: number, other: number): Clash {
     return this.#among([...this.#against(one, other), ...this.#against(other, one)])
   }
 
   /**
-   * Those of a block that can't all come before another block, or not all after it. First of all the one that returned
-   * first and the one that was called last; but one that is both too early and too late says as much, and who made a
-   * version says more than who saw it.
+   * The operations that keep `block` from being entirely before or after `other`. The first return and the last call
+   * always suffice. The others may give smaller evidence: a single operation that does both, or a write instead of a
+   * read.
    */
   #against(block: number, other: number): Clash {
     let [earliest, latest, early, middle] = [none, none, none, none]
@@ -248,7 +249,7 @@ class Blocks {
     }
   }
 
-  /** With those who told which versions come before these operations. */
+  /** Adds the operations that link these operations' versions to their predecessors. */
   #among(operations: Clash): Clash {
     const { made, saw } = this.#versions
     const all = operations.flatMap((operation) => {

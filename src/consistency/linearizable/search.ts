@@ -1,16 +1,16 @@
 /**
- * The search: just-in-time linearization, depth first.
+ * The general linearizability search: depth-first, just-in-time linearization (Lowe, "Testing for linearizability",
+ * 2017).
  *
- * At the stage at which an operation returns it must have taken effect, perhaps after others that are open then;
- * nothing is tried before a return asks for it (Lowe, "Testing for linearizability", 2017). What keeps the
- * configurations few:
- *
- * - an open operation that leaves every state as it is takes effect as soon as that is legal;
- * - a pending one is tried last, only if it changes the state, and never to reach the dead state of a narrow model;
- * - nothing is tried again with more pending operations used (`visited.ts`);
- * - of the open operations of one class only the first to return is tried, of the pending ones the first to have been
- *   called;
- * - a configuration is left where a narrow model says that an observation to come cannot be met any more.
+ * An operation must have taken effect by the stage at which it returns, possibly after other open operations. The
+ * search linearizes an operation only when a return forces it. These rules keep the number of configurations small:
+ * - An open read-only operation takes effect as soon as it is legal.
+ * - A pending operation is tried last, only if it changes the state, and never to reach the dead state of a narrowed
+ *   model.
+ * - A configuration is not retried with more pending operations used (`visited.ts`).
+ * - Within a class, only the open operation that returns first is tried, and only the pending one that was called
+ *   first.
+ * - A configuration is abandoned if a later read can no longer be satisfied (`lookahead.ts`).
  */
 import type { Recorded } from "../history.ts"
 import { type Configuration, Lookahead } from "./lookahead.ts"
@@ -21,20 +21,20 @@ import { noState, Transitions } from "./transitions.ts"
 import { Visited } from "./visited.ts"
 
 export type SearchResult =
-  /** With the operations in the order in which they take effect; the pending that are missing never do. */
+  /** `order` is the linearization. Pending operations that it omits never take effect. */
   | { readonly verdict: "holds"; readonly steps: number; readonly order: Int32Array }
-  /** With the operation at whose return, at the latest, no configuration was left. */
+  /** `stuck` is an operation by whose return no configuration was left. */
   | { readonly verdict: "violated"; readonly steps: number; readonly stuck: number }
-  /** With the operation past whose return no configuration has come. */
+  /** `stuck` is the operation whose return no configuration got past. */
   | { readonly verdict: "unknown"; readonly steps: number; readonly stuck: number }
 
-/** Searches for an order of the operations of one key, in so many steps: transitions tried and comparisons made. */
+/** Searches for a linearization of one key. The budget `steps` counts transitions and comparisons. */
 export const search = (model: Model, part: Partition, steps: number): SearchResult => {
   const impossible = justInTime.prepare(model, part)
   return impossible === undefined ? justInTime.run(steps) : { verdict: "violated", steps: 0, stuck: impossible }
 }
 
-/** On the trail, instead of an operation: a stage was passed. */
+/** The trail entry that records advancing by one stage. */
 const passed = -1
 
 class JustInTime implements Configuration {
@@ -46,31 +46,28 @@ class JustInTime implements Configuration {
   #classOf = new Int32Array(64)
   #observes = new Uint8Array(64)
   /**
-   * The operation of the same class before an operation: by return among those that return, by call among the pending.
+   * The previous operation of the same class: in return order for completed operations, in call order for pending ones.
    */
   #sameBefore = new Int32Array(64)
-  /** The last operation of a class so far. */
+  /** The last operation of each class, while `#sameBefore` is built. */
   #last = new Int32Array(64)
 
-  // The configuration.
+  // The current configuration.
   stage = 0
   state = 0
-  /**
-   * Slots of the open operations that have yet to take effect: of those that can change a state, and of those that
-   * can't.
-   */
+  /** Bit sets of the slots whose operations have not taken effect yet: mutations, and read-only operations. */
   #movers = new Int32Array(1)
   #watchers = new Int32Array(1)
   #words = 0
-  /** Which pending operations took effect. */
+  /** A bit set of the pending operations that took effect. */
   #used = new Int32Array(1)
-  /** The operation in a slot. */
+  /** The operation in each slot. */
   #open = new Int32Array(64)
-  /** How the search came here: operations that took effect, and stages `passed`. */
+  /** The undo log: the operations that took effect, and a `passed` entry for each stage. */
   #trail = new Int32Array(128)
   #trod = 0
 
-  // The configurations on the way here in which something is left to be tried.
+  // The stack of configurations that may still have untried choices.
   #depth = 0
   #cursors = new Int32Array(64)
   #marks = new Int32Array(64)
@@ -78,7 +75,7 @@ class JustInTime implements Configuration {
 
   #steps = 0
 
-  /** Starts over, and says which operation is plainly impossible, if one is. */
+  /** Prepares a new search. Returns an operation that is illegal in every order, if the narrowed model knows one. */
   prepare(model: Model, part: Partition): number | undefined {
     const { operations } = part
     const size = operations.length
@@ -133,7 +130,7 @@ class JustInTime implements Configuration {
     return this.#trail.subarray(0, this.#trod).filter((step) => step !== passed)
   }
 
-  /** Whether nothing that can do as much was here before. */
+  /** Records the configuration, and returns false if a visited one dominates it. */
   #isNew(): boolean {
     return this.#visited.add(this.stage, this.state, this.#movers, this.#watchers, this.#used)
   }
@@ -146,8 +143,8 @@ class JustInTime implements Configuration {
   }
 
   /**
-   * Goes back to the configuration entered last, and from there on with the next operation that may take effect: the
-   * one that returns, the others that are open, the pending. Says whether there was one.
+   * Backtracks to the top of the stack and applies its next choice: first the returning operation, then the other open
+   * ones, then the pending ones. Returns false if no choice is left.
    */
   #tryNext(): boolean {
     const here = this.#depth - 1
@@ -210,7 +207,7 @@ class JustInTime implements Configuration {
     return (((this.#used[turn >> 5] as number) >>> turn) & 1) === 1
   }
 
-  /** Whether no operation of its class is open that returns earlier. */
+  /** Whether no open operation of the same class returns earlier. */
   #isFirst(operation: number): boolean {
     const { stageOf, turnOf, slotOf, calledBefore } = this.#stages
     const called = calledBefore[this.stage] as number
@@ -225,7 +222,7 @@ class JustInTime implements Configuration {
     return true
   }
 
-  /** An open operation takes effect. */
+  /** Marks an open operation as having taken effect. */
   #take(operation: number): void {
     const slot = this.#stages.slotOf[operation] as number
     const set = this.#observes[operation] === 1 ? this.#watchers : this.#movers
@@ -241,7 +238,7 @@ class JustInTime implements Configuration {
     this.#pass()
   }
 
-  /** What only observes takes effect as soon as that is legal. */
+  /** Linearizes every open read-only operation that is legal in the current state. */
   #absorb(): void {
     for (let word = 0; word < this.#words; word++) {
       for (let slots = this.#watchers[word] as number; slots !== 0; slots &= slots - 1) {
@@ -255,7 +252,7 @@ class JustInTime implements Configuration {
     if (this.#transitions.from(this.state, this.#classOf[operation] as number) !== noState) this.#take(operation)
   }
 
-  /** Passes the stages at which what returns has taken effect. */
+  /** Advances past each stage whose returning operation has taken effect. */
   #pass(): void {
     const { count, returns, slotOf } = this.#stages
     while (this.stage < count) {
@@ -268,7 +265,7 @@ class JustInTime implements Configuration {
     }
   }
 
-  /** Opens what is called before this stage, but not before the last. */
+  /** Opens the operations that were called since the previous stage. */
   #openCalled(): void {
     const { count, called, calledBefore, slotOf } = this.#stages
     const stage = this.stage
@@ -285,7 +282,7 @@ class JustInTime implements Configuration {
     }
   }
 
-  /** Undoes what was done since the trail was so long, but for the state. */
+  /** Unwinds the trail to length `mark`. The caller restores the state. */
   #goBack(mark: number): void {
     const { count, returns, called, calledBefore, slotOf, stageOf, turnOf } = this.#stages
     while (this.#trod > mark) {
@@ -311,7 +308,7 @@ class JustInTime implements Configuration {
     }
   }
 
-  /** Of each class, which operation comes before which. */
+  /** Fills `#sameBefore`. */
   #chainClasses(): void {
     const { count, pendingCount, returns, pending } = this.#stages
     const { classes } = this.#transitions
@@ -327,7 +324,7 @@ class JustInTime implements Configuration {
     this.#last[itsClass] = operation
   }
 
-  /** Whether an operation that returns has taken effect. */
+  /** Whether a completed operation has taken effect. */
   isDone(operation: number): boolean {
     const { stageOf, turnOf, slotOf, calledBefore } = this.#stages
     if ((stageOf[operation] as number) < this.stage) return true

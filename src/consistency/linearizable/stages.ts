@@ -1,50 +1,49 @@
 /**
- * When operations are open, told by their returns: the stages. An operation that returned is open from its call to its
- * stage; one without an answer is pending from its call on. What returns at the instant of a call is still open then.
+ * Divides a history into *stages*, one per return. A completed operation is open from its call to its stage, and a
+ * pending one from its call on. An operation that returns at the time of a call is still open at that call.
  *
- * Every operation that returns has a slot while it is open, so that a set of open operations is a set of few bits.
+ * Each completed operation occupies a *slot* while it is open, so that a set of open operations is a short bit set.
  */
 import { insertionSort } from "./insertion-sort.ts"
 import type { Partition } from "./part.ts"
 
-/** Of an operation that never returns. */
+/** The stage of an operation that never returns. */
 export const never = -1
 
 type Ints = Int32Array<ArrayBuffer>
 
-/** A buffer with this much room, with the same contents where there is a choice. */
+/** Returns `buffer` if it has room for `length` items, and otherwise a new, empty buffer. */
 export const withCapacity = (buffer: Ints, length: number): Ints =>
   buffer.length >= length ? buffer : new Int32Array(1 << (32 - Math.clz32(length)))
 
-/** For one search at a time. Its buffers are kept from search to search. */
+/** Serves one search at a time, and reuses its buffers between searches. */
 export class Stages {
-  /** How many operations return. */
+  /** The number of completed operations. */
   count = 0
-  /** How many operations are pending. */
   pendingCount = 0
-  /** How many slots there are: the most operations that are open at a time. */
+  /** The number of slots, which is the maximum number of operations that are open at once. */
   slots = 0
 
-  /** The operation that returns at a stage. */
+  /** The operation that returns at each stage. */
   returns = new Int32Array(64)
-  /** How many operations of those that return have been called before that, and how many of the pending. */
+  /** For each stage, how many completed operations and how many pending ones were called before it. */
   calledBefore = new Int32Array(64)
   pendingBefore = new Int32Array(64)
 
-  /** The operations that return, and the pending, in the order of their calls. */
+  /** The completed operations and the pending ones, in call order. */
   called = new Int32Array(64)
   pending = new Int32Array(64)
 
   /** The stage at which an operation returns, or `never`. */
   stageOf = new Int32Array(64)
-  /** The place of an operation in `called` or `pending`. */
+  /** The index of each operation in `called` or `pending`. */
   turnOf = new Int32Array(64)
-  /** The slot of an operation that returns. */
+  /** The slot of each completed operation. */
   slotOf = new Int32Array(64)
 
   #free = new Int32Array(64)
 
-  /** Starts over. */
+  /** Computes the stages of a partition. */
   reset(part: Partition): void {
     const size = part.operations.length
     this.returns = withCapacity(this.returns, size)

@@ -1,6 +1,6 @@
 /**
- * A few operations, drawn: one lane each, from call to return, and under them what the object must be. Time runs from
- * left to right, but only the order of instants counts, so that what is far apart need not be.
+ * Draws a text timeline: one lane per operation from call to return, and a row with the state that the object must
+ * have. The time axis shows only the order of events and is not to scale.
  */
 import { cellsOf, cut, padEnd, widthOf, writeCells } from "#text"
 import type { Recorded } from "../history.ts"
@@ -13,18 +13,18 @@ const indent = 2
 export interface Lane {
   readonly label: string
   readonly operation: Recorded
-  /** Stands behind the bar. */
+  /** A marker to draw after the bar. */
   readonly mark?: string
 }
 
-/** The row under the lanes. */
+/** The row of states under the lanes. */
 export interface TimelineRow {
   readonly label: string
   readonly moments: Moments
   readonly formatState: (state: unknown) => string
 }
 
-/** All instants at which something was called or returned, in order. */
+/** The distinct times of all calls and returns, in ascending order. */
 export const instantsOf = (operations: readonly Recorded[]): readonly number[] =>
   [...new Set(operations.flatMap((operation) => [operation.calledAt, deadline(operation)]))]
     .filter(Number.isFinite)

@@ -1,32 +1,32 @@
 /**
- * A model as a table: states and classes of operations are small numbers, and what a class does to a state is worked
- * out once. Each row and column has one place in a table of fixed size, where it may push out another.
+ * A memoized transition table for a model. States and operation classes are numbered, and their transitions are kept in
+ * a fixed-size, direct-mapped cache.
  */
 import type { Recorded } from "../history.ts"
 import { type Identity, identityOf } from "./identity.ts"
 import { illegal, type Model, type NarrowedModel } from "./model.ts"
 
-/** What `Transitions.from` answers where nothing is legal. */
+/** The result of `Transitions.from` for an illegal transition. */
 export const noState = -1
 
 const cacheSize = 1 << 16
 
-/** What is common to a model and to a narrow one. */
+/** The members that a model and a narrowed model share. */
 interface Steps {
   readonly initial: unknown
   step(state: unknown, input: unknown, output: unknown): unknown
   stepUnknown(state: unknown, input: unknown): unknown
 }
 
-/** For one check at a time. Its tables are kept from check to check. */
+/** Serves one check at a time, and reuses its tables between checks. */
 export class Transitions {
-  /** How many classes there are. */
+  /** The number of operation classes. */
   classes = 0
-  /** How many states have been met. State 0 is the initial one. */
+  /** The number of states seen so far. State 0 is the initial state. */
   states = 0
-  /** Steps that went into telling large states apart. */
+  /** The cost of computing the identities of large states, in search steps. */
   work = 0
-  /** The dead state of a narrow model, or `nowhere`. */
+  /** The dead state of a narrowed model, or `noState`. */
   dead = noState
 
   #narrow: NarrowedModel | undefined
@@ -37,11 +37,11 @@ export class Transitions {
   readonly #state: unknown[] = []
   readonly #examples: Recorded[] = []
   readonly #to = new Int32Array(cacheSize)
-  /** Which row and column a place holds, counted on from check to check, so that nothing need be cleared. */
+  /** The tag of each cache entry. Tags keep increasing between checks, so the cache needs no clearing. */
   readonly #holds = new Float64Array(cacheSize).fill(-1)
   #counted = 0
 
-  /** Starts over, with the operations of one key, and writes down the class of each. */
+  /** Prepares for the operations of one key, and writes the class of each into `classOf`. */
   reset(model: Model, operations: readonly Recorded[], classOf: Int32Array): void {
     this.#counted += this.states * this.classes
     if (this.#counted > 2 ** 52) {
@@ -63,17 +63,17 @@ export class Transitions {
     this.dead = narrow?.dead === undefined ? noState : this.#number(narrow.dead)
   }
 
-  /** An operation that a narrow model knows to be impossible. */
+  /** An operation that is illegal in every order, if the narrowed model knows one. */
   get impossible(): number | undefined {
     return this.#narrow?.impossible
   }
 
-  /** Whether the model is narrow and can see from a state which observations are out of reach. */
+  /** Whether the narrowed model implements `canReach`. */
   get looksAhead(): boolean {
     return this.#narrow?.canReach !== undefined
   }
 
-  /** The state to which an operation of a class leads, or `nowhere`. */
+  /** The state after an operation of this class, or `noState`. */
   from(state: number, itsClass: number): number {
     const cell = state * this.classes + itsClass
     const place = cell & (cacheSize - 1)
@@ -84,10 +84,7 @@ export class Transitions {
     return to
   }
 
-  /**
-   * Whether a narrow model says that operations other than resets may lead from a state to where an observation is
-   * legal.
-   */
+  /** Whether operations other than resets may lead from `state` to a state in which the observation is legal. */
   canReach(state: number, observation: number): boolean {
     const { input, outcome } = this.#examples[observation] as Recorded
     return (

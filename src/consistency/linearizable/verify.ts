@@ -1,21 +1,19 @@
 /**
- * Checks an answer without knowing how it was found: what is here uses nothing of a model but its steps, and nothing of
- * the engines.
+ * Verifies witnesses and evidence independently. This file uses only the model's steps, and none of the checking
+ * algorithms.
  */
 import type { History, Recorded } from "../history.ts"
 import { identityOf } from "./identity.ts"
 import { type Illegal, illegal, type Model } from "./model.ts"
 
-/** How the operations of one key can have happened, one after the other. */
+/** A linearization of the operations of one key. */
 export interface KeyOrder {
   readonly key: string
-  /**
-   * Places in the history, in the order in which the operations took effect; the unanswered that are missing never did.
-   */
+  /** Indexes into the history, in linearization order. Pending operations that it omits never took effect. */
   readonly order: readonly number[]
 }
 
-/** The last instant at which an operation can have taken effect. */
+/** The latest time at which an operation can take effect. */
 const deadline = ({ outcome, returnedAt }: Recorded): number =>
   outcome._tag === "ok" ? returnedAt : Number.POSITIVE_INFINITY
 
@@ -26,9 +24,7 @@ export const stateAfter = <State, Input, Output>(
   { input, outcome }: Recorded<Input, Output>,
 ): State | Illegal => (outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input))
 
-/**
- * Whether a witness has every answered operation once, respects all calls and returns, and is what the model allows.
- */
+/** Whether a witness contains each completed operation once, respects real-time order, and is legal in the model. */
 export const replays = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
@@ -58,12 +54,12 @@ export const replays = <State, Input, Output>(
   return true
 }
 
-/** How many operations may be looked at in all. */
+/** The work limit of the brute-force search, in operations visited. */
 const maxVisits = 2_000_000
 
 /**
- * Whether no order at all explains the operations of one key, by trying them all: undefined where there are too many to
- * try.
+ * Whether the operations of one key have no linearization, by brute force. Returns undefined if there are too many
+ * orders.
  */
 export const isImpossible = <State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -1,25 +1,25 @@
 /**
- * What a history says of the versions of one object, where each can have been made only once. Whoever saw a version
- * then names who made it, and a compare-and-set or a list that was read tells which version came right before another.
+ * The versions of one object in a history whose writes are unique. A read then identifies its writer, and a
+ * compare-and-set or a list read links a version to its direct predecessor.
  */
 
-/** In place of a version or an operation. */
+/** The index that stands for no version or no operation. */
 export const none = -1
 
-/** Operations, by their places among those asked about, whose answers contradict each other whatever their times. */
+/** The indexes of operations that conflict with each other. */
 export type Clash = readonly number[]
 
 export class Versions {
-  /** How many there are. Version 0 is the initial one, which nobody made. */
+  /** The number of versions. Version 0 is the initial one, and has no writer. */
   count = 1
-  /** Of each operation: the version that it made, if it took effect, and the version that it saw. */
+  /** For each operation: the version that it wrote if it took effect, and the version that it read. */
   readonly made: Int32Array
   readonly saw: Int32Array
-  /** Of each version: who made it. */
+  /** The operation that wrote each version. */
   readonly writer: Int32Array
-  /** Of pending operations that took effect: one that saw it. */
+  /** For each pending operation that took effect, an operation that read its version. */
   readonly seenBy = new Map<number, number>()
-  /** Found while they were written down. */
+  /** A conflict that was found while the versions were recorded. */
   clash: Clash | undefined
   #isLinked = false
   #before = nothing
@@ -32,7 +32,7 @@ export class Versions {
     this.writer = new Int32Array(operations + 1).fill(none)
   }
 
-  /** A new version. */
+  /** Creates the version that an operation wrote. */
   make(operation: number): number {
     const version = this.count++
     this.writer[version] = operation
@@ -40,7 +40,10 @@ export class Versions {
     return version
   }
 
-  /** The version right before another, who told so, and the version right after, if anybody told. */
+  /**
+   * The direct predecessor of a version, the operation that showed that link, and the direct successor. Each may be
+   * `none`.
+   */
   before(version: number): number {
     return this.#isLinked ? (this.#before[version] as number) : none
   }
@@ -53,7 +56,10 @@ export class Versions {
     return this.#isLinked ? (this.#after[version] as number) : none
   }
 
-  /** An operation tells that one version came right after another. */
+  /**
+   * Records that `operation` shows `after` directly following `before`. Returns a clash if an earlier link contradicts
+   * that.
+   */
   link(before: number, after: number, operation: number): Clash | undefined {
     if (!this.#isLinked) {
       this.#isLinked = true

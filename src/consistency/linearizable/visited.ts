@@ -1,24 +1,24 @@
 /**
- * The configurations from which a search has found no way out. A configuration is a stage, the open operations left to
- * do, a state, and the pending operations used. One that used more of these than another, and is otherwise the same,
- * can do no more. When there is no room left, all are forgotten: that costs steps, and changes no verdict.
+ * The set of configurations that the search has visited. A configuration is a stage, a state, the open operations that
+ * remain, and the pending operations used. It dominates an otherwise equal one that used more pending operations. When
+ * the set is full it is cleared, which costs steps but never causes a wrong verdict.
  *
- * An open-addressed table would move entries; here they lie one after the other in one buffer, and a table of heads
- * chains them.
+ * This is a chained hash table whose entries lie consecutively in one buffer, because open addressing would move
+ * entries.
  */
 import { mix } from "#sim"
 
 const minBuckets = 256
-/** In words of four bytes: the room for a search that has to go back, and for one that gets ahead and will hardly need what it has passed. */
+/** The capacity in 4-byte words while the search backtracks, and while it advances and rarely needs old entries. */
 const maxWords = 1 << 24
 const maxWordsAhead = 1 << 22
 
-/** Words before the bit sets: the next entry of the chain, the stage, the state. */
+/** The words before an entry's bit sets: the next entry of the chain, the stage and the state. */
 const header = 3
 
-/** For one search at a time. Its buffers are kept from search to search, if they aren't huge. */
+/** Serves one search at a time, and reuses its buffers between searches unless they are very large. */
 export class Visited {
-  /** Entries looked at so far. */
+  /** The number of entries compared so far. */
   compared = 0
 
   #entries = new Int32Array(1 << 12)
@@ -30,7 +30,7 @@ export class Visited {
   #left = 0
   #used = 0
 
-  /** Starts over, for bit sets of so many words. */
+  /** Clears the set. `left` and `used` are the sizes of the bit sets, in words. */
   reset(left: number, used: number): void {
     if (this.#entries.length > 1 << 20) this.#entries = new Int32Array(1 << 12)
     if (this.#heads.length > 1 << 16) this.#heads = new Int32Array(minBuckets)
@@ -49,8 +49,8 @@ export class Visited {
   }
 
   /**
-   * Adds a configuration unless one is there that could do as much; says whether it did. The words left are those of
-   * two disjoint sets.
+   * Adds a configuration, or returns false if a visited one dominates it. The remaining open operations are the union
+   * of `left` and `alsoLeft`.
    */
   add(stage: number, state: number, left: Int32Array, alsoLeft: Int32Array, used: Int32Array): boolean {
     let hash = mix(stage ^ Math.imul(state, 0x9e3779b1))
@@ -97,7 +97,7 @@ export class Visited {
     this.#entries = larger
   }
 
-  /** Shares the entries among twice as many chains. */
+  /** Doubles the number of buckets and rehashes. */
   #spread(): void {
     const heads = (this.#mask + 1) * 2
     this.#mask = heads - 1

@@ -1,24 +1,24 @@
 /**
- * An order that explains the answers of one key, kept while more of them come.
+ * Maintains a linearization of one key incrementally, for the online monitor.
  *
- * What returns may come last, for nobody was called after it returned. Where that does not explain its answer, the last
- * few operations change places. Where that is of no use either, nothing is said: somebody has to search for an order.
+ * An operation that just returned can go last, because no call came after its return. If the model rejects its response
+ * there, the last few operations are reordered. If that fails too, the caller must run the full search.
  */
 import type { Recorded } from "../history.ts"
 import { findLocalOrder, maxArrangeSize } from "./arrange.ts"
 import { illegal, type Model } from "./model.ts"
 import { stateAfter } from "./verify.ts"
 
-/** How many operations change places. */
+/** How many of the latest operations may be reordered. */
 const rearrangeWindow = 8
 
 export class Witness<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
-  /** The last operations in the order in which they took effect, and the state before each. */
+  /** The tail of the linearization, and the state before each of its operations. */
   readonly #order: Recorded<Input, Output>[] = []
   readonly #before: State[] = []
   #state: State
-  /** Operations without an answer that need no place in the order, in that of their calls. */
+  /** The operations without a response that the linearization does not need, in call order. */
   readonly #idle = new Set<Recorded<Input, Output>>()
 
   constructor(model: Model<State, Input, Output>) {
@@ -31,15 +31,15 @@ export class Witness<State, Input, Output> {
     this.#idle.add(operation)
   }
 
-  /** Whether an order was found that explains how this operation returned, too. */
+  /** Tries to extend the linearization with an operation that just returned. False does not prove a violation. */
   explains(operation: Recorded<Input, Output>): boolean {
     const { input, outcome } = operation
     if (outcome._tag === "unknown") {
-      // Nobody will ever need it.
+      // A read without a response can never explain another operation.
       if (this.#model.observes?.(input, outcome)) this.#idle.delete(operation)
       return true
     }
-    // It took effect before it returned, for somebody saw that: now its answer must fit there.
+    // The operation is already linearized, because another one observed it. Its response must be legal there.
     if (!this.#idle.delete(operation)) return this.#rearrange(this.#order.lastIndexOf(operation), [])
     if (outcome._tag === "refused") return true
     const next = this.#model.step(this.#state, input, outcome.value)
@@ -48,7 +48,7 @@ export class Witness<State, Input, Output> {
     return true
   }
 
-  /** Begins anew with all operations so far, and an order of those that took effect. */
+  /** Replaces the linearization with the result of a full search over `all` operations. */
   restart(all: readonly Recorded<Input, Output>[], order: readonly Recorded<Input, Output>[]): void {
     this.#replace(0, this.#model.initial, order)
     const placed = new Set(order)
@@ -58,7 +58,7 @@ export class Witness<State, Input, Output> {
     }
   }
 
-  /** Takes another order from a place on, where the object was in this state. */
+  /** Replaces the linearization from index `from` on, where the object is in `state`. */
   #replace(from: number, state: State, order: readonly Recorded<Input, Output>[]): void {
     for (const operation of this.#order.splice(from)) {
       if (operation.outcome._tag === "unknown") this.#idle.add(operation)
@@ -81,12 +81,12 @@ export class Witness<State, Input, Output> {
     this.#state = next
   }
 
-  /** Looks for another order from a place on, with more operations in it. */
+  /** Looks for another order from index `from` on that also includes the operations in `more`. */
   #rearrange(from: number, more: readonly Recorded<Input, Output>[]): boolean {
     if (from === -1) return false
     const placed = [...this.#order.slice(from), ...more].filter(({ outcome }) => outcome._tag !== "refused")
     if (placed.length > maxArrangeSize) return false
-    // Of the others, those called last are the likeliest to be needed.
+    // The idle operations that were called last are the most likely to be needed.
     const idle = [...this.#idle].reverse().slice(0, maxArrangeSize - placed.length)
     const state = from === this.#order.length ? this.#state : (this.#before[from] as State)
     const order = findLocalOrder(this.#model, state, [...placed, ...idle])

@@ -1,10 +1,10 @@
 /**
- * Checks a history of transactions over registers against the isolation levels.
+ * Checks transactions over read/write registers against the isolation levels.
  *
- * Serializability and snapshot isolation, each alone, with sessions and with real time, are decided by an order that is played
- * again, or by transactions of which every order was tried; read committed by who read what. What lies between is known only
- * where it follows: registers do not tell the order of their versions, and in general these questions are NP-complete
- * (Biswas & Enea, 2019).
+ * Serializability and snapshot isolation (plain, with session order, and with real-time order) hold if an order is
+ * found and replayed. They are violated if a small set of transactions has no valid order. Read committed is decided
+ * from the reads-from relation. Other levels are known only by implication, because registers do not reveal their
+ * version order and the general problems are NP-complete (Biswas & Enea, 2019).
  */
 import type { Value, Verdict } from "#consistency"
 import type { AnomalyName } from "../anomaly.ts"
@@ -22,24 +22,27 @@ export type RegisterAnomaly = ReadAnomaly | OrderAnomaly
 export interface RegisterTransactionsResult {
   readonly level: IsolationLevel
   readonly verdict: Verdict
-  /** What rules the level out, the gravest first. */
+  /** The anomalies that rule the level out, the most severe first. */
   readonly violations: readonly RegisterAnomaly[]
-  /** Every level, each after all that it implies; what was not asked for only as far as it follows. */
+  /**
+   * The verdict on every level, each after those that it implies. Levels that were not checked are known only by
+   * implication.
+   */
   readonly ladder: readonly IsolationVerdict[]
-  /** Why the level is unknown, as one sentence. */
+  /** One sentence that says why the level is unknown. */
   readonly unknown?: string
 }
 
 export interface RegisterTransactionsOptions {
   /** Default `strict-serializable`. */
   readonly level?: IsolationLevel
-  /** Whether to judge every level, and not only the one asked for. */
+  /** Whether to check every level, not only the requested one. */
   readonly ladder?: boolean
 }
 
 const all = EdgeKind.process | EdgeKind.realtime
 
-/** The levels that are decided by an order, the strictest first. */
+/** The levels that the solver decides, the strictest first. */
 const queries: Partial<Readonly<Record<IsolationLevel, Query>>> = {
   "strict-serializable": { by: "order", others: all },
   "strong-session-serializable": { by: "order", others: EdgeKind.process },
@@ -52,7 +55,7 @@ const queries: Partial<Readonly<Record<IsolationLevel, Query>>> = {
   "read-committed": { by: "commits", others: 0 },
 }
 
-/** Whether an order that was found gives all answers. */
+/** Whether replaying the order reproduces all responses. */
 const isValidOrder = ({ history, committed }: Facts, order: readonly number[], question: Query): boolean => {
   if (question.by === "commits") return true
   const isCommitted = new Set(committed)
@@ -82,7 +85,7 @@ class Levels {
       const gravest = facts.anomalies.find(({ name }) => forbiddenAt(level).has(name))
       if (gravest !== undefined) this.#verdicts.set(level, { level, verdict: "violated", anomaly: gravest.name })
     }
-    // Writes that nobody sees undone can be put in any order.
+    // Read uncommitted holds, because writes can be put in any order if no read constrains it.
     if (this.verdict("strong-read-uncommitted") === "unknown") this.#hold("strong-read-uncommitted")
   }
 
@@ -94,7 +97,7 @@ class Levels {
     return isolationLevels.map((level) => this.#verdicts.get(level) ?? { level, verdict: "unknown" })
   }
 
-  /** Judges a level, if it is one that is decided by an order and is not known yet. */
+  /** Checks a level, if the solver can decide it and its verdict is still unknown. */
   check(level: IsolationLevel): void {
     const question = queries[level]
     if (question === undefined || this.verdict(level) !== "unknown" || this.#tried.has(level)) return
@@ -108,7 +111,7 @@ class Levels {
     } else if (answer.verdict === "holds" && isValidOrder(this.#facts, answer.order, question)) this.#hold(level)
   }
 
-  /** What rules out a level, the gravest first. */
+  /** The anomalies that rule out a level, the most severe first. */
   violationsOf(level: IsolationLevel): readonly RegisterAnomaly[] {
     const implied = impliedBy(level)
     const reads = this.#facts.anomalies.filter(({ name }) => forbiddenAt(level).has(name))
@@ -136,7 +139,7 @@ const unknownBecause = (ambiguous: { readonly key: string; readonly value: Value
     ? "neither an order of the writes was found that explains the reads, nor that there is none"
     : `${ambiguous.value} was written to ${ambiguous.key} more than once, so a read of it does not tell whose write it saw`
 
-/** Checks a history against a level. Throws where the checker finds itself wrong. */
+/** Checks a history against a level. Throws if the checker's own verification fails, which is a bug. */
 export const checkRegisterTransactions = (
   recorded: RegisterTransactionHistory,
   { level = "strict-serializable", ladder = false }: RegisterTransactionsOptions = {},
@@ -147,7 +150,7 @@ export const checkRegisterTransactions = (
   levels.check(level)
   const isOpen = levels.verdict(level) !== "holds"
   if (ladder || isOpen) {
-    // From both ends, for what is between follows.
+    // Check the middle levels first, because their verdicts imply many others.
     for (const each of ["snapshot-isolation", "serializable"] as const) levels.check(each)
     for (const each of isolationLevels) levels.check(each)
   }

@@ -1,4 +1,4 @@
-/** A verdict on transactions over registers, for people: as one on lists is told (`../explain.ts`). */
+/** Formats a verdict on register transactions, in the layout of `../explain.ts`. */
 import type { Value } from "#consistency"
 import type { CycleStep } from "../cycles.ts"
 import { EdgeKind } from "../dependencies.ts"
@@ -10,7 +10,7 @@ import type { Order } from "./orders.ts"
 import type { OrderAnomaly } from "./proof.ts"
 import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
-/** More steps are too many to follow. */
+/** The maximum number of steps to show. */
 const maxSteps = 10
 
 const formatRegisterValue = (value: Value | undefined): string => (value == null ? "nil" : formatName(String(value)))
@@ -20,7 +20,7 @@ const descriptions: Partial<Readonly<Record<RegisterAnomaly["name"], string>>> =
   "garbage-read": "a read of what nobody had written",
 }
 
-/** An argument in steps, the last of which is the contradiction. */
+/** The steps of the argument for a read anomaly. The last step is the contradiction. */
 const argumentOfRead = ({ name, key, saw, expected }: ReadAnomaly, isRefused: boolean): readonly string[] => {
   const [what, where] = [formatRegisterValue(saw), formatName(key)]
   switch (name) {
@@ -46,7 +46,7 @@ const argumentOfRead = ({ name, key, saw, expected }: ReadAnomaly, isRefused: bo
   }
 }
 
-/** Tells why a few transactions have no order. */
+/** Builds the argument for why a few transactions have no valid order. */
 class Argument {
   readonly #anomaly: OrderAnomaly
   readonly #told = new Set<string>()
@@ -76,7 +76,7 @@ class Argument {
     this.#told.add(sentence)
   }
 
-  /** One step of a cycle, after what it rests on. */
+  /** Adds one step of a cycle, after the steps that it depends on. */
   #tell({ from, to, kind, label }: CycleStep): void {
     const [one, other] = [`T${from + 1}`, `T${to + 1}`]
     const key = this.#anomaly.keys[label] ?? ""
@@ -105,14 +105,14 @@ class Argument {
     )
   }
 
-  /** Why one transaction wrote before another. */
+  /** Adds the steps that show why one transaction wrote a key before another. */
   #tellOrder({ register, first, second, path, reader }: Order): void {
     const key = this.#anomaly.keys[register] ?? ""
     const name = `${register} ${first} ${second}`
     if (this.#told.has(name)) return
     this.#told.add(name)
     for (const step of path) this.#tell(step)
-    // That one read what the other wrote says it already.
+    // A single edge between the two writers needs no conclusion.
     if (path.length === 1 && reader === undefined) return
     const [one, other] = [`T${first + 1}`, `T${second + 1}`]
     const why = reader === undefined ? "" : `T${reader + 1} came after ${one} and read ${other}'s ${formatName(key)}: `
@@ -152,7 +152,7 @@ const formatEvidence = (history: RegisterTransactionHistory, anomaly: RegisterAn
   ]
 }
 
-/** A verdict in lines for people; the history is the one that was checked. */
+/** Formats a verdict as lines of text. `history` must be the history that was checked. */
 export const explainRegisterTransactions = (
   history: RegisterTransactionHistory,
   { level, verdict, violations, ladder, unknown }: RegisterTransactionsResult,

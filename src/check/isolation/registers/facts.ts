@@ -1,10 +1,12 @@
-/** Who wrote which version, who read it, and what is wrong with a read whatever the order of versions was. */
+/**
+ * Derives the reads-from relation of register transactions, and the read anomalies that hold under any version order.
+ */
 import type { Value } from "#consistency"
 import { type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
-/** What one transaction left in a key. */
+/** The last value that one transaction wrote to a key. */
 export interface Version {
-  /** Places in the history. */
+  /** The writer and the readers, as indexes into the history. */
   readonly by: number
   readonly readers: number[]
   readonly value: Value
@@ -12,35 +14,35 @@ export interface Version {
 
 export interface Register {
   readonly name: string
-  /** Who read that nobody had written. */
+  /** The transactions that read the initial value. */
   readonly firstReaders: number[]
-  /** By who wrote them: the last write of each transaction that committed. */
+  /** The version of each committed writer, by its index. */
   readonly versions: Map<number, Version>
 }
 
-/** What a read shows by itself; `operations` are the ids of the reader and, if there is one, the writer. */
+/** An anomaly in a single read. `operations` has the ids of the reader and, if there is one, the writer. */
 export interface ReadAnomaly {
   readonly name: "garbage-read" | "G1a" | "G1b" | "internal" | "future-read"
   readonly operations: readonly string[]
   readonly key: string
   readonly saw: Value
-  /** What it should have been, where the transaction itself had read or written it. */
+  /** For `internal`: the value that the transaction itself had read or written. */
   readonly expected?: Value
 }
 
 export interface Facts {
   readonly history: RegisterTransactionHistory
-  /** Places of the transactions that committed: they were answered, or somebody read what they wrote. */
+  /** The indexes of the committed transactions: those that completed, and those whose writes were read. */
   readonly committed: readonly number[]
   readonly registers: readonly Register[]
   readonly anomalies: readonly ReadAnomaly[]
-  /** The first value found that was written to a key more than once. */
+  /** The first value that was written to a key more than once. */
   readonly ambiguous: { readonly key: string; readonly value: Value } | undefined
-  /** By reader and key: who wrote the version that was read, or `nobody`. */
+  /** For each reader and key, the writer of the version that it read, or `initialWriter`. */
   readonly readsFrom: ReadonlyMap<number, ReadonlyMap<string, number>>
 }
 
-/** Who wrote what a key held at first. */
+/** The writer of a key's initial value. */
 export const initialWriter = -1
 
 interface Write {
@@ -104,7 +106,7 @@ export const factsOf = (history: RegisterTransactionHistory): Facts => {
         continue
       }
       if (write?.isShared === true) continue
-      // What was refused later explains nothing.
+      // An aborted write that was called after the read returned cannot be its source.
       if (write === undefined || (refused(write.by) && (history[write.by]?.calledAt ?? 0) > returnedAt)) {
         const operations = write === undefined ? [idOf(by)] : [idOf(by), idOf(write.by)]
         anomalies.push({ name: "garbage-read", operations, key, saw })

@@ -1,10 +1,11 @@
 /**
- * Looks for an order of the versions of each key that explains the reads, and so for one of the transactions.
+ * Searches for a version order of each key that explains the reads, which also gives an order of the transactions.
  *
- * What is known makes a graph: who read a version comes after who wrote it, and who read that nobody had written before all who
- * did; besides, sessions and real time. Versions are put in an order that agrees with it. Where that closes a cycle, each
- * two writers of a key in it are looked at: of two orders, one that would close a cycle with what is known is out. If both
- * are, there is none; if one is, the other is known, and all begins anew. What is left open after that is guessed.
+ * The known constraints form a graph: a reader follows its writer, a reader of the initial value precedes all writers,
+ * and session and real-time edges are added as required. The solver orders the versions in agreement with this graph.
+ * If that creates a cycle, it examines each pair of writers of a key in the cycle. An order of the pair that
+ * contradicts the known edges is ruled out, the opposite order becomes known, and the solver starts over. If it learns
+ * nothing, it guesses.
  */
 import { type CycleStep, eventsOf } from "../cycles.ts"
 import { type DependencyGraph, EdgeKind, linkLater, linkTime, sessionsOf } from "../dependencies.ts"
@@ -13,12 +14,12 @@ import { type Edge, type SearchBudget, PathSearch } from "../shortest.ts"
 import type { Facts, Register } from "./facts.ts"
 import { schedule } from "./schedule.ts"
 
-/** One of two transactions wrote to a key before the other. */
+/** Transaction `first` wrote a key before transaction `second`. */
 export interface Order {
   readonly register: number
   readonly first: number
   readonly second: number
-  /** Why it cannot be otherwise: what leads from the first to the second, or to one that read what the second wrote. */
+  /** The reason: a path from `first` to `second`, or to a `reader` of the second's version. */
   readonly path: readonly CycleStep[]
   readonly reader?: number
 }
@@ -26,25 +27,25 @@ export interface Order {
 type Pair = Pick<Order, "register" | "first" | "second">
 
 export interface Query {
-  /**
-   * What isolates the transactions: that one comes after the other, that each sees a snapshot, or only that nobody reads what
-   * is not committed.
-   */
+  /** The kind of isolation: a serial order, snapshot isolation, or read committed. */
   readonly by: "order" | "snapshots" | "commits"
-  /** What must keep its order besides: `Kind.process`, `Kind.realtime` or both. */
+  /** The additional orders to preserve: `EdgeKind.process`, `EdgeKind.realtime` or both. */
   readonly others: number
 }
 
 export type Solution =
-  /** With the transactions in order; for snapshots their begins (2n) and commits (2n + 1); for commits with none. */
+  /**
+   * `order` has the transactions, or for snapshots their begins (2n) and commits (2n + 1). It is empty for read
+   * committed.
+   */
   | { readonly verdict: "holds"; readonly order: readonly number[] }
-  /** With a cycle, and the orders of versions that were known when it was found. */
+  /** `known` has the version orders that were inferred when the cycle was found. */
   | { readonly verdict: "violated"; readonly cycle: readonly CycleStep[]; readonly known: readonly Order[] }
   | { readonly verdict: "unknown" }
 
 const allKinds = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw | EdgeKind.process | EdgeKind.realtime | EdgeKind.relay
 
-/** How often versions are ordered anew, and how many edges are looked at for that in all. */
+/** The maximum number of solver rounds, and of edge visits over all rounds. */
 const maxRounds = 200
 const maxEdgeVisits = 60_000_000
 
@@ -73,7 +74,7 @@ const addOrder = (edges: Edges, registers: readonly Register[], { register, firs
 
 export const solve = (facts: Facts, { by: isolated, others }: Query): Solution => {
   const isSnapshot = isolated === "snapshots"
-  // Where reads may be of old versions, the order of writes can follow whatever else is known.
+  // Read committed allows stale reads, so it ignores rw edges.
   const mask = isolated === "commits" ? allKinds & ~EdgeKind.rw : allKinds
   const { history, registers } = facts
   const known = new Map<string, Order>()
@@ -91,7 +92,7 @@ export const solve = (facts: Facts, { by: isolated, others }: Query): Solution =
     const whole: DependencyGraph = { ...edges.graph(), transactions: history.length, dependencies: 0 }
     return isSnapshot ? eventsOf(whole) : whole
   }
-  /** What some edges say of transactions; the last leads to one too. */
+  /** Converts a path that ends at node `last` to steps between transactions. */
   const stepsOf = ({ kinds, labels }: Graph, path: readonly Edge[], last: number): readonly CycleStep[] => {
     const direct = path.filter(({ edge }) => kinds[edge] !== EdgeKind.relay)
     return direct.map(({ from, edge }, nth) => ({
@@ -138,7 +139,7 @@ export const solve = (facts: Facts, { by: isolated, others }: Query): Solution =
       const path = search.path(from, to, Number.POSITIVE_INFINITY, { mask: allKinds, enter })
       return path && stepsOf(graph, path, to)
     }
-    /** The other order, where one writer of a key cannot be before another. */
+    /** Returns the opposite order if the known edges rule out this one. */
     const against = ({ register, first, second }: Pair): Order | undefined => {
       const other = { register, first: second, second: first }
       const path = lead(begin(second), commit(first))
@@ -181,18 +182,18 @@ export const solve = (facts: Facts, { by: isolated, others }: Query): Solution =
     }
     if (known.size > before) continue
     if (open === undefined) return { verdict: "unknown" }
-    // What was chosen did not do.
+    // The tentative order caused a cycle, so guess the opposite.
     isGuessed = true
     known.set(pairKey(open), { ...open, first: open.second, second: open.first, path: [] })
   }
   return { verdict: "unknown" }
 }
 
-/** The same for both orders. */
+/** A map key that is the same for both orders of a pair. */
 const pairKey = ({ register, first, second }: Pair): string =>
   `${register} ${Math.min(first, second)} ${Math.max(first, second)}`
 
-/** Writers of one key that are in one component, or of which somebody in it read what they wrote. */
+/** Groups the writers of each key by the components that contain them or their readers. */
 function* conflictingWriters(
   registers: readonly Register[],
   componentOf: (transaction: number) => number,

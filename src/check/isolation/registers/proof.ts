@@ -1,4 +1,4 @@
-/** Of transactions that no order explains, as few as can be; and what to call it. */
+/** Shrinks a set of register transactions that has no valid order, and names the anomaly. */
 import type { CycleName } from "../anomaly.ts"
 import type { CycleStep } from "../cycles.ts"
 import { EdgeKind } from "../dependencies.ts"
@@ -9,12 +9,12 @@ import { type Solution, type Order, type Query, solve } from "./orders.ts"
 import { isImpossible } from "./replay.ts"
 import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
-/** A cycle among a few transactions, and why the versions that it speaks of are in this order. */
+/** A cycle among a few transactions, with the reasons for the version orders that it uses. */
 export interface OrderAnomaly {
   readonly name: CycleName | "lost-update"
-  /** The ids of all operations that it rests on. */
+  /** The ids of the transactions in the evidence. */
   readonly operations: readonly string[]
-  /** These operations alone, with nothing but the keys that matter; places in the steps are places here. */
+  /** These transactions, restricted to the relevant keys. The steps index into this history. */
   readonly history: RegisterTransactionHistory
   readonly keys: readonly string[]
   readonly cycle: readonly CycleStep[]
@@ -29,8 +29,8 @@ export const precedenceOf = ({ others }: Query): Precedence => ({
 })
 
 /**
- * Some transactions of a history without the rest. Reads of what one of the rest wrote are left out too, so that whatever
- * order explains the whole explains these.
+ * Restricts a history to some transactions and keys. Reads of removed writers are dropped, so an order that explains
+ * the whole history also explains the result.
  */
 const subHistory = (
   { history, readsFrom }: Facts,
@@ -46,7 +46,7 @@ const subHistory = (
         if (keys?.has(step.key) === false) return false
         if (step._tag === "write") return true
         const writer = left.get(step.key)
-        // Only what it read first is somebody else's.
+        // Only the first read of a key can come from another transaction.
         left.delete(step.key)
         return writer !== undefined && (writer === initialWriter || some.has(writer))
       })
@@ -56,7 +56,7 @@ const subHistory = (
         : { ...operation, input: steps }
     })
 
-/** Places of all who have to do with a cycle: those in it, those that order its versions, and who wrote these. */
+/** The transactions behind a cycle: its members, those that order its versions, and the writers of what they read. */
 const involved = ({ registers }: Facts, { cycle, known }: Violated): ReadonlySet<number> => {
   const all = new Set<number>()
   const addSteps = (steps: readonly CycleStep[]): void => {
@@ -81,7 +81,7 @@ const involved = ({ registers }: Facts, { cycle, known }: Violated): ReadonlySet
   return all
 }
 
-/** Whether two of some transactions read one version of a key and wrote over it. */
+/** Whether two transactions read the same version of a key and both overwrote it. */
 const hasLostUpdate = ({ registers }: Facts): boolean =>
   registers.some(({ firstReaders, versions }) =>
     [firstReaders, ...[...versions.values()].map(({ readers }) => readers)].some(
@@ -89,7 +89,10 @@ const hasLostUpdate = ({ registers }: Facts): boolean =>
     ),
   )
 
-/** The fewest transactions that are found to be impossible by themselves. Throws where they are not, which is our defect. */
+/**
+ * Shrinks a violation by delta debugging, and confirms it by brute force. Throws if that finds an order, which is a
+ * bug.
+ */
 export const prove = (facts: Facts, violated: Violated, question: Query): OrderAnomaly => {
   const isViolated = (some: ReadonlySet<number>, keys?: ReadonlySet<string>): boolean =>
     solve(factsOf(subHistory(facts, some, keys)), question).verdict === "violated"
@@ -122,7 +125,7 @@ export const prove = (facts: Facts, violated: Violated, question: Query): OrderA
   const { cycle, known } = answer
   const paths = [cycle, ...known.map(({ path }) => path)].flat()
   const name = cycleNameOf([...cycle, ...paths.filter(({ kind }) => kind === EdgeKind.process || kind === EdgeKind.realtime)])
-  // Where only reads tell which version came first, one of them saw half of somebody.
+  // A version order that was inferred from reads means that a reader saw part of a transaction, which is G-single.
   const ofReads = question.by === "commits" ? name : (name.replace(/^G(?:0|1c)/, "G-single") as CycleName)
   return {
     name: hasLostUpdate(fewFacts) ? "lost-update" : ofReads,

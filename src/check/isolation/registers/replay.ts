@@ -1,18 +1,18 @@
 /**
- * Plays transactions in a store without failures in which each sees what was committed when it began. It shares nothing with
- * what looks for orders.
+ * Verifies witnesses and evidence for register transactions, by replaying them on an ideal snapshot store. It shares no
+ * code with the solver.
  */
 import type { Value } from "#consistency"
 import type { Precedence } from "../replay.ts"
 import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
-/** A begin or a commit of the operation at a place of the history. */
+/** The begin or the commit of the transaction at an index of the history. */
 export interface Event {
   readonly place: number
   readonly isCommit: boolean
 }
 
-/** Whether reads that see a key as it was, and then as the transaction itself left it, give what was read. */
+/** Whether the transaction's reads match the snapshot `held` and its own writes. */
 const reads = (operation: RecordedRegisterTransaction, held: (key: string) => Value): boolean => {
   if (operation.outcome._tag !== "ok") return true
   const own = new Map<string, Value>()
@@ -26,10 +26,7 @@ const reads = (operation: RecordedRegisterTransaction, held: (key: string) => Va
 const writesOf = (operation: RecordedRegisterTransaction): ReadonlyMap<string, Value> =>
   new Map(stepsOf(operation).flatMap((step) => (step._tag === "write" ? [[step.key, step.value] as const] : [])))
 
-/**
- * Whether one precedes another: it returned before the other was called; in a session, at that instant too, if it is before
- * it in the history.
- */
+/** Whether one transaction returned before the other was called. Within a session, the history's order breaks a tie. */
 const precedes = (history: RegisterTransactionHistory, one: number, other: number, keeps: Precedence): boolean => {
   const [first, second] = [history[one], history[other]]
   if (first === undefined || second === undefined || first.outcome._tag !== "ok") return false
@@ -38,7 +35,10 @@ const precedes = (history: RegisterTransactionHistory, one: number, other: numbe
   return keeps.sessions && first.process === second.process && one < other && returnedAt <= second.calledAt
 }
 
-/** Whether events in this order give all answers, keep what must be kept, and never let two overwrite each other. */
+/**
+ * Whether this order of events reproduces all responses, preserves the required orders, and has no write-write
+ * conflict.
+ */
 export const isValidWitness = (history: RegisterTransactionHistory, events: readonly Event[], keeps: Precedence): boolean => {
   const held = new Map<string, { readonly value: Value; readonly at: number }[]>()
   const begunAt = new Map<number, number>()
@@ -68,7 +68,7 @@ export const isValidWitness = (history: RegisterTransactionHistory, events: read
     }
     done.add(place)
     if (outcome._tag !== "ok") continue
-    // Somebody began whom this one precedes.
+    // Reject the order if a transaction that must follow this one has already begun.
     if (keeps.realtime && Math.max(calledAt, returnedAt) < lastCall) return false
     const last = lastOf.get(process) as number
     if (keeps.sessions && last > place && returnedAt <= (history[last]?.calledAt ?? 0)) return false
@@ -76,11 +76,12 @@ export const isValidWitness = (history: RegisterTransactionHistory, events: read
   return history.every(({ outcome }, place) => outcome._tag !== "ok" || done.has(place))
 }
 
-/** More transactions have too many orders. */
+/** The maximum number of transactions for the brute-force search. */
 const maxTransactions = 10
 
 /**
- * Whether no order of some transactions that all committed gives their answers, by trying every one: undefined where there are too many.
+ * Whether no order of these committed transactions reproduces their responses, by brute force. Returns undefined if
+ * there are too many.
  */
 export const isImpossible = (
   history: RegisterTransactionHistory,
@@ -90,7 +91,7 @@ export const isImpossible = (
   if (history.length > maxTransactions) return undefined
   const all = [...history.keys()]
   const tried = new Set<string>()
-  /** Goes on with who has committed, who is under way and which keys have been overwritten since, and what the keys hold. */
+  /** `begun` maps each running transaction to the keys that were overwritten since it began. `held` is the store. */
   const isExplained = (
     committed: readonly number[],
     begun: ReadonlyMap<number, readonly string[]>,

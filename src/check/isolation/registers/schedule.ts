@@ -1,22 +1,23 @@
-/**
- * An order of transactions that agrees with what is known, and, as far as it can be seen, with what they read: next is whoever
- * returned first of those that read what is there and overwrite nothing that others have yet to read.
- */
+// A greedy topological sort of the known graph. It prefers the transaction that returned first, among those whose reads
+// match the current versions and that overwrite no version with outstanding readers.
 import { EdgeKind } from "../dependencies.ts"
 import type { Graph } from "../graph.ts"
 import { type Facts, initialWriter } from "./facts.ts"
 
-/** How many are looked at for one that fits. */
+/** How many ready transactions are examined in each step. */
 const maxCandidates = 64
 
-/** The place of each node. Nodes are transactions, or begins (2n) and commits (2n + 1), and then relays. */
+/**
+ * Returns the position of each node. The nodes are the transactions (or their begins 2n and commits 2n + 1), then the
+ * relays.
+ */
 export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32Array => {
   const { history, registers, readsFrom } = facts
   const { nodes, starts, targets, kinds } = graph
   const transactions = isSnapshot ? 2 * history.length : history.length
   const numbers = new Map(registers.map(({ name }, register) => [name, register]))
   const writes: number[][] = history.map(() => [])
-  /** Of each key: who wrote what it holds, how many have yet to read each version, and how many writers are under way. */
+  /** For each key: the current writer, the outstanding readers of each version, and the number of running writers. */
   const holds = new Int32Array(registers.length).fill(initialWriter)
   const unread = registers.map(({ firstReaders, versions }, register) => {
     for (const by of versions.keys()) writes[by]?.push(register)
@@ -31,7 +32,7 @@ export const schedule = (facts: Facts, graph: Graph, isSnapshot: boolean): Int32
   for (let edge = 0; edge < targets.length; edge++) {
     if (kinds[edge] !== EdgeKind.update) waits[targets[edge] as number] = (waits[targets[edge] as number] as number) + 1
   }
-  /** The first to return at the end. */
+  /** Sorted by descending return time. */
   const ready: number[] = []
   const relays: number[] = []
   const by = (node: number): number => (isSnapshot ? node >> 1 : node)

@@ -1,27 +1,25 @@
-/**
- * Transactions over registers: each writes values to keys and reads what keys hold. A register forgets what it held before,
- * so that the order of its versions has to be inferred; for that, a value may be written to a key only once.
- */
+// Transactions over registers write and read single values. A read does not show earlier values, so the version order
+// must be inferred. That requires each value to be written to a key only once.
 import type { History, Recorded, Value } from "#consistency"
 
-/** One thing that a transaction does. */
+/** One read or write in a transaction. */
 export type RegisterStep =
   | { readonly _tag: "write"; readonly key: string; readonly value: Value }
   | {
       readonly _tag: "read"
       readonly key: string
-      /** What the key held, null if nobody had written to it; absent where nobody knows what was read. */
+      /** The value that was read, or null for an unwritten key. It is absent if the result is unknown. */
       readonly saw?: Value
     }
 
-/** What one transaction does, in this order. */
+/** The steps of one transaction, in program order. */
 export type RegisterTransaction = readonly RegisterStep[]
 
-/** The answer is what was asked, with what the reads saw. */
+/** The response repeats the request, with the results of the reads filled in. */
 export type RecordedRegisterTransaction = Recorded<RegisterTransaction, RegisterTransaction>
 
 export type RegisterTransactionHistory = History<RegisterTransaction, RegisterTransaction>
 
-/** What a transaction did: its answer, or what it was asked where there is none. */
+/** The steps of a transaction: its response, or its request if it has no response. */
 export const stepsOf = ({ input, outcome }: RecordedRegisterTransaction): RegisterTransaction =>
   outcome._tag === "ok" ? outcome.value : input

@@ -1,4 +1,4 @@
-/** A register with compare-and-set. A cas that failed says what the register did not hold. */
+/** The models of a read/write register and of a register with compare-and-set (cas). */
 import type { Outcome, Recorded } from "../../history.ts"
 import { illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
 import { none, Versions } from "../versions.ts"
@@ -6,14 +6,17 @@ import { ValueIndex } from "./directory.ts"
 import { formatOutcome, formatValue } from "./words.ts"
 
 export type CasRegisterInput =
-  /** Answered with the value. */
+  /** The response is the value. */
   | { readonly _tag: "read"; readonly key?: string }
-  /** The answer says nothing. */
+  /** The response is ignored. */
   | { readonly _tag: "write"; readonly key?: string; readonly value: Value }
-  /** Answered with whether the register held what was expected, and so was set. */
+  /**
+   * The response is whether the register held `expected` and was set. A failed cas shows what the register did not
+   * hold.
+   */
   | { readonly _tag: "cas"; readonly key?: string; readonly expected: Value; readonly value: Value }
 
-/** As many registers as inputs name keys. */
+/** A register with compare-and-set for each key. */
 export const casRegister = (initial: Value = null): Model<Value, CasRegisterInput, unknown> => ({
   name: "cas-register",
   initial,
@@ -65,21 +68,20 @@ export const casRegister = (initial: Value = null): Model<Value, CasRegisterInpu
   versions: (operations) => versions(initial, operations),
 })
 
-/** The value that the register holds after a mutation. */
 const writtenValue = (mutation: CasRegisterInput): Value | undefined => (mutation._tag === "read" ? undefined : mutation.value)
 
 const failed = (outcome: Outcome): boolean => outcome._tag === "ok" && outcome.value === false
 
 const kinds = { read: 0, write: 1, set: 2, failed: 3, unseen: 4 }
 
-/** Values that no operation tells apart are one, with the number 0. */
+/** Numbers the values. All values that no operation reads or expects share the number 0. */
 const narrow = (
   initial: Value,
   operations: readonly Recorded<CasRegisterInput>[],
 ): NarrowedModel<CasRegisterInput, unknown, number> => {
   const numbers = new Map<unknown, number>()
   const numberOf = (value: unknown): number => numbers.get(value) ?? 0
-  /** Of each number: an operation that needs the register to hold its value. */
+  /** For each value number, an operation that requires the register to hold that value. */
   const needed: (number | undefined)[] = [undefined]
   let anyFailed = false
   operations.forEach(({ input, outcome }, i) => {
@@ -129,12 +131,12 @@ const narrow = (
       }
     },
     impossible: needed.find((operation) => operation !== undefined),
-    // What failed to set anything is legal in every state but one.
+    // A failed cas is legal in every state but one, so there is no dead state if a cas failed.
     ...(!anyFailed && { dead: 0 }),
   }
 }
 
-/** Each value is a version. A cas that failed saw none in particular. */
+/** Each written value is a version. This fails if a cas failed, because a failed cas reads no particular version. */
 const versions = (initial: Value, operations: readonly Recorded<CasRegisterInput>[]): Versions | undefined => {
   const versionOf = new ValueIndex(operations.length)
   versionOf.add(initial, 0)

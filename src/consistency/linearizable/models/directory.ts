@@ -1,27 +1,24 @@
-/**
- * A number for each of many values. Whole numbers, as most values that are made to be unique, are found without
- * hashing.
- */
+// A map from values to numbers. Small non-negative integers, which most unique values are, are found without hashing.
 import { none } from "../versions.ts"
 
-/** A page has the numbers of 2^10 whole numbers that follow each other; from 2^24 on there are no pages. */
+/** A page covers 2^10 consecutive integers. Values from 2^24 on go to a `Map`. */
 const pageBits = 10
 const pageMask = (1 << pageBits) - 1
 const maxPagedValue = 1 << 24
 
 export class ValueIndex {
-  /** One more than the number of each value, or 0. */
+  /** Each slot holds the value's number plus 1, or 0 if the value is absent. */
   readonly #pages: (Int32Array | undefined)[] = []
-  /** How many more pages there may be. */
+  /** How many more pages may be allocated. */
   #pagesLeft: number
   readonly #others = new Map<unknown, number>()
 
-  /** For about so many values. */
+  /** `size` is the expected number of values. */
   constructor(size: number) {
     this.#pagesLeft = size >> 6
   }
 
-  /** Says whether the value had no number before. */
+  /** Adds a value, or returns false if it is already present. */
   add(value: unknown, number: number): boolean {
     const page = this.#page(value, true)
     if (page !== undefined) {

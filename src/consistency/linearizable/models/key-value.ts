@@ -1,4 +1,4 @@
-/** A map from keys to texts, each "" at first. */
+/** The model of a map from keys to strings. Each key starts as "". */
 import type { Recorded } from "../../history.ts"
 import { illegal, type Model, type NarrowedModel } from "../model.ts"
 import { Versions } from "../versions.ts"
@@ -6,9 +6,9 @@ import { noPrefix, PrefixTrie } from "./prefixes.ts"
 import { formatOutcome, formatValue } from "./words.ts"
 
 export type KeyValueInput =
-  /** Answered with the text. */
+  /** The response is the string. */
   | { readonly _tag: "get"; readonly key: string }
-  /** The answers of these say nothing. */
+  /** The responses to `put` and `append` are ignored. */
   | { readonly _tag: "put"; readonly key: string; readonly value: string }
   | { readonly _tag: "append"; readonly key: string; readonly value: string }
 
@@ -84,7 +84,7 @@ const narrow = (operations: readonly Recorded<KeyValueInput>[]): NarrowedModel<K
   }
 }
 
-/** Each text that was written is a version: the text up to it. Which ones a text consists of must be plain to see. */
+/** Each written string is a version. This requires that a read can be split into the written strings unambiguously. */
 const versions = (operations: readonly Recorded<KeyValueInput>[]): Versions | undefined => {
   const found = new Versions(operations.length)
   const versionOf = new Map<string, number>()
@@ -97,7 +97,7 @@ const versions = (operations: readonly Recorded<KeyValueInput>[]): Versions | un
   const written = [...versionOf.keys()].sort((a, b) => (a < b ? -1 : 1))
   if (written.some((text, i) => i > 0 && text.startsWith(written[i - 1] as string))) return undefined
   const lengths = [...new Set(written.map(({ length }) => length))]
-  /** The version that is written at a place of a text. */
+  /** The version whose string starts at index `from` of `text`. */
   const at = (text: string, from: number): number | undefined => {
     for (const length of lengths) {
       const version = versionOf.get(text.slice(from, from + length))
@@ -108,7 +108,7 @@ const versions = (operations: readonly Recorded<KeyValueInput>[]): Versions | un
   const isPut = (version: number): boolean =>
     (operations[found.writer[version] as number] as Recorded<KeyValueInput>).input._tag === "put"
 
-  /** Texts that were taken apart, with their last versions. */
+  /** The last version of each string that was already split. */
   const known = new Map<string, number>([["", 0]])
   let latest = ""
   for (let i = 0; i < operations.length && found.clash === undefined; i++) {

@@ -1,4 +1,4 @@
-/** Lists, each empty at first, that only grow at their end. */
+/** The model of an append-only list, which starts empty. */
 import type { Recorded } from "../../history.ts"
 import { illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
 import { Versions } from "../versions.ts"
@@ -6,12 +6,12 @@ import { noPrefix, PrefixTrie } from "./prefixes.ts"
 import { formatOutcome, formatValue } from "./words.ts"
 
 export type ListAppendInput =
-  /** Answered with the list. */
+  /** The response is the list. */
   | { readonly _tag: "read"; readonly key?: string }
-  /** The answer says nothing. */
+  /** The response is ignored. */
   | { readonly _tag: "append"; readonly key?: string; readonly value: Value }
 
-/** As many lists as inputs name keys. */
+/** An append-only list for each key. */
 export const listAppend = (): Model<readonly Value[], ListAppendInput, unknown> => ({
   name: "list-append",
   initial: [],
@@ -73,12 +73,12 @@ const narrow = (operations: readonly Recorded<ListAppendInput>[]): NarrowedModel
   }
 }
 
-/** Writes lists as texts, each element as two characters. */
+/** Encodes lists as strings, with two characters per element. */
 class Alphabet {
   readonly #letters = new Map<Value, string>()
   readonly #words = new Map<readonly Value[], string>()
 
-  /** Of a list that stays as it is. */
+  /** The result is cached by identity, so the list must not change. */
   word(list: readonly Value[]): string {
     let word = this.#words.get(list)
     if (word === undefined) {
@@ -99,7 +99,7 @@ class Alphabet {
   }
 }
 
-/** Each element is a version: the list up to it. Every list that was read is the beginning of the longest one. */
+/** Each appended element is a version. Every read must be a prefix of the longest read. */
 const versions = (operations: readonly Recorded<ListAppendInput>[]): Versions | undefined => {
   const found = new Versions(operations.length)
   const versionOf = new Map<Value, number>()

@@ -1,14 +1,14 @@
-/** A lock that nobody holds at first, and that one at a time may hold. */
+/** The model of a mutex, which starts free. */
 import { illegal, type Model } from "../model.ts"
 import { formatOutcome } from "./words.ts"
 
-/** The answers say nothing: what was answered was granted. */
+/** Responses are ignored: an operation that completed was granted. */
 export interface MutexInput {
   readonly _tag: "acquire" | "release"
   readonly key?: string
 }
 
-/** As many locks as inputs name keys. */
+/** A mutex for each key. */
 export const mutex = (): Model<"free" | "held", MutexInput, unknown> => {
   const stepUnknown = (state: "free" | "held", { _tag }: MutexInput) => {
     if (_tag === "acquire") return state === "free" ? "held" : illegal

@@ -1,18 +1,17 @@
 /**
- * Texts that grow at their end, told apart only as far as some text that was observed begins with them: the nodes of
- * the trie of what was observed. A node is a range of these texts, sorted, that have their first so many characters in
- * common.
+ * A trie of the strings that were read, which the narrowed key-value and list models use as their states. A node is a
+ * range of the sorted strings, together with the length of their common prefix.
  */
 
-/** The text that no text observed begins with. */
+/** The node of any string that is not a prefix of an observed string. */
 export const noPrefix = -1
 
 export class PrefixTrie {
-  /** Each text observed once, sorted by code units. */
+  /** The distinct observed strings, sorted by code unit. */
   readonly #observed: readonly string[]
   readonly #rank = new Map<string, number>()
   readonly #radix: number
-  /** Of each node: the first text of its range, the one after the last, and how many characters are in common. */
+  /** For each node: the start and the exclusive end of its range, and the length of its prefix. */
   readonly #from: number[] = []
   readonly #to: number[] = []
   readonly #length: number[] = []
@@ -26,7 +25,7 @@ export class PrefixTrie {
     this.#radix = this.#observed.reduce((most, { length }) => Math.max(most, length), 0) + 1
   }
 
-  /** The node of a text, or `lost`. */
+  /** The node of a string, or `noPrefix`. */
   of(text: string): number {
     const size = this.#observed.length
     const from = this.#first(0, size, (observed) => observed >= text)
@@ -37,7 +36,7 @@ export class PrefixTrie {
     )
   }
 
-  /** The node of the text of a node with more at its end, or `lost`. */
+  /** The node after appending `more`, or `noPrefix`. */
   append(node: number, more: string): number {
     if (node === noPrefix) return noPrefix
     const length = this.#length[node] as number
@@ -51,19 +50,19 @@ export class PrefixTrie {
     )
   }
 
-  /** Whether a node is that of a text that was observed. */
+  /** Whether the node's string equals the observed string. */
   is(node: number, observed: string): boolean {
     return node !== noPrefix && this.#length[node] === observed.length && this.isPrefixOf(node, observed)
   }
 
-  /** Whether a text that was observed begins with the text of a node. */
+  /** Whether the node's string is a prefix of the observed string. */
   isPrefixOf(node: number, observed: string): boolean {
     if (node === noPrefix) return false
     const rank = this.rank(observed)
     return (this.#from[node] as number) <= rank && rank < (this.#to[node] as number)
   }
 
-  /** A number for each text that was observed. */
+  /** The index of an observed string in sorted order. */
   rank(observed: string): number {
     return this.#rank.get(observed) as number
   }
@@ -82,7 +81,7 @@ export class PrefixTrie {
     return node
   }
 
-  /** The first place in a range from which on something is so. */
+  /** Binary search for the first index in a range that satisfies the predicate. */
   #first(from: number, to: number, isSo: (observed: string) => boolean): number {
     let low = from
     let high = to

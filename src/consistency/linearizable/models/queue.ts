@@ -1,4 +1,4 @@
-/** Queues: one that is first in, first out, and one that gives back what was put in, each once, in whatever order. */
+/** The models of a FIFO queue and of an unordered queue, which returns each element once in any order. */
 import type { Outcome, Recorded } from "../../history.ts"
 import { illegal, type Model, type Value } from "../model.ts"
 import type { DirectDecision, TimedOperations } from "../ordered.ts"
@@ -7,16 +7,16 @@ import { formatOutcome, formatValue } from "./words.ts"
 
 export type QueueInput =
   | { readonly _tag: "enqueue"; readonly key?: string; readonly value: Value }
-  /** Answered with the value, or with `empty`. */
+  /** The response is the value, or `empty`. */
   | { readonly _tag: "dequeue"; readonly key?: string }
 
-/** The answer of a queue that has nothing in it. */
+/** The response to a dequeue from an empty queue. */
 export const empty = { _tag: "empty" } as const
 
 const isEmpty = (output: unknown): boolean =>
   typeof output === "object" && output !== null && "_tag" in output && output._tag === "empty"
 
-/** What a dequeue took, if anybody saw it. */
+/** The value that a dequeue returned, if it completed and the queue was not empty. */
 const dequeuedValue = (outcome: Outcome): Value | undefined =>
   outcome._tag === "ok" && !isEmpty(outcome.value) ? (outcome.value as Value) : undefined
 
@@ -53,14 +53,14 @@ export const queue = (): Model<readonly Value[], QueueInput, unknown> => ({
   order: (part) => order(part, true),
 })
 
-/** Stands for a dequeue of which nobody saw the answer: one of the values before it is gone. */
+/** Marks a dequeue with an unknown response: one of the values before the marker was removed. */
 const gone = { _tag: "gone" } as const
 
 type Bag = readonly (Value | typeof gone)[]
 
 const isValue = (item: Bag[number]): item is Value => item !== gone && (typeof item !== "object" || item === null)
 
-/** How many values are surely left; negative where there were too few for those that are gone. */
+/** The number of values that remain. It is negative if a marker has no value before it to remove. */
 const remainingCount = (bag: Bag): number => {
   let values = 0
   for (const item of bag) {
@@ -70,14 +70,14 @@ const remainingCount = (bag: Bag): number => {
   return values
 }
 
-/** A queue that promises no order. */
+/** A queue for each key that guarantees no order. */
 export const unorderedQueue = (): Model<Bag, QueueInput, unknown> => ({
   ...queue(),
   name: "unordered-queue",
   step: (state, input, output) => {
     if (input._tag === "enqueue") return [...state, input.value]
     if (isEmpty(output)) return remainingCount(state) === 0 ? [] : illegal
-    // Of two that are the same, the earlier may be the one that is gone.
+    // Remove the later of two equal values, because an unknown dequeue may have taken the earlier one.
     const place = state.lastIndexOf(output as Value)
     const rest = state.toSpliced(place, 1)
     return place >= 0 && remainingCount(rest) >= 0 ? rest : illegal
@@ -87,7 +87,7 @@ export const unorderedQueue = (): Model<Bag, QueueInput, unknown> => ({
     return remainingCount(state) === 0 ? [] : [...state, gone]
   },
   formatState: (state) => formatValue(state.map((item) => (isValue(item) ? item : "?"))),
-  // Between two that took nobody knows what, the order of values means nothing.
+  // The order of the values between two markers is irrelevant.
   identity: (state) => {
     const parts: string[][] = [[]]
     for (const item of state) {

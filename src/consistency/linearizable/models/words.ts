@@ -1,9 +1,7 @@
-/** How inputs, answers and values are told to people. */
 import type { Outcome } from "../../history.ts"
 
 /**
- * A value as people write it: text in quotes where it would be taken for something else, and with nothing in it that
- * moves the cursor or takes more than one column.
+ * Formats a value for display. Ambiguous strings are quoted, and control characters and wide characters are escaped.
  */
 export const formatValue = (value: unknown): string => {
   if (value === null) return "nil"
@@ -16,7 +14,7 @@ export const formatValue = (value: unknown): string => {
   )
 }
 
-/** `words → answer`, or what came instead of an answer. */
+/** Formats an operation as `words → answer`, `words → refused` or `words → ?`. */
 export const formatOutcome = (words: string, outcome: Outcome, answer?: string): string => {
   switch (outcome._tag) {
     case "ok":
