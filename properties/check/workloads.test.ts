@@ -158,9 +158,9 @@ const buildHistory = <Input>(
   }))
 
 /** The name and the operation ids of each violation. */
-const violationsOf = <Input>(tally: Workload<Input>, history: History<Input>): readonly (readonly [string, ...string[]])[] => {
-  const result = checkWorkload(tally, history)
-  for (const line of explainWorkload(tally, history, result)) expect(line.length).toBeLessThanOrEqual(80)
+const violationsOf = <Input>(workload: Workload<Input>, history: History<Input>): readonly (readonly [string, ...string[]])[] => {
+  const result = checkWorkload(workload, history)
+  for (const line of explainWorkload(workload, history, result)) expect(line.length).toBeLessThanOrEqual(80)
   return result.violations.map(({ name, operations }) => [name, ...operations.map(({ id }) => id)])
 }
 
@@ -219,22 +219,22 @@ describe("the checker", () => {
       [process, { _tag: "log", sent: [] }, { sent: [], polled }] as const
     const one = send("a", 1, 0)
     const two = send("a", 2, 1)
-    const judge = (...steps: readonly (readonly [string, LogInput, unknown])[]) => violationsOf(logs, buildHistory(...steps))
-    expect(judge(one, two, poll("b", message(1, 0)), poll("b", message(2, 1)))).toEqual([])
-    expect(judge(one, two, poll("b", message(2, 1)))).toEqual([["lost write", "1", "3"]])
-    expect(judge(one, poll("b", message(2, 0)))).toEqual(
+    const checkLog = (...steps: readonly (readonly [string, LogInput, unknown])[]) => violationsOf(logs, buildHistory(...steps))
+    expect(checkLog(one, two, poll("b", message(1, 0)), poll("b", message(2, 1)))).toEqual([])
+    expect(checkLog(one, two, poll("b", message(2, 1)))).toEqual([["lost write", "1", "3"]])
+    expect(checkLog(one, poll("b", message(2, 0)))).toEqual(
       [
         ["inconsistent offset", "1", "2"],
         ["thin-air message", "2"],
         ["lost write", "1", "2"],
       ].slice(0, 2),
     )
-    expect(judge(one, poll("b", message(1, 3)))).toContainEqual(["duplicate message", "1", "2"])
+    expect(checkLog(one, poll("b", message(1, 3)))).toContainEqual(["duplicate message", "1", "2"])
     const back = [poll("b", message(1, 0), message(2, 1)), poll("b", message(1, 0))] as const
-    expect(judge(one, two, ...back)).toEqual([["nonmonotonic poll", "3", "4"]])
-    expect(judge(one, two, back[0], ["b", { _tag: "assign" }, true], back[1])).toEqual([])
+    expect(checkLog(one, two, ...back)).toEqual([["nonmonotonic poll", "3", "4"]])
+    expect(checkLog(one, two, back[0], ["b", { _tag: "assign" }, true], back[1])).toEqual([])
     const all = poll("c", message(1, 0), message(2, 1), message(3, 2))
-    expect(judge(one, two, send("a", 3, 2), all, poll("b", message(1, 0)), poll("b", message(3, 2)))).toEqual([
+    expect(checkLog(one, two, send("a", 3, 2), all, poll("b", message(1, 0)), poll("b", message(3, 2)))).toEqual([
       ["skipped message", "5", "6", "2"],
     ])
   })

@@ -11,9 +11,9 @@ interface ClientEvent {
   readonly outcome?: Outcome
 }
 
-const traceOf = (told: readonly ClientEvent[]): Trace => {
+const traceOf = (events: readonly ClientEvent[]): Trace => {
   const trace = new Trace()
-  for (const { at, node, id, outcome } of told) {
+  for (const { at, node, id, outcome } of events) {
     const call = { words: id }
     const value: Called | Returned = outcome === undefined ? { id, call } : { id, call, outcome }
     trace.append(at, outcome === undefined ? Kind.call : Kind.return, 0, node, -1, 0, -1, value)

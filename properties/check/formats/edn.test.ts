@@ -156,9 +156,9 @@ describe("a text", () => {
     ["\u0000", "line 1: '\\u{0}' is no EDN"],
     ['#"a"', "line 1: '#' is no EDN"],
     ["#=(f)", "line 1: '#=' is no EDN"],
-  ])("%j is rejected with its line number", (text, says) => {
+  ])("%j is rejected with its line number", (text, message) => {
     expect(() => elements(text)).toThrow(Malformed)
-    expect(() => elements(text)).toThrow(says)
+    expect(() => elements(text)).toThrow(message)
   })
 
   it.each(["[", "(", "{:a ", "#{", "#_", "#a ", "^"])("of a million nested %s is rejected without a stack overflow", (opened) => {

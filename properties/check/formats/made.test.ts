@@ -14,8 +14,8 @@ const where =
 
 const checkFile = (file: string) => {
   const reading = Result.getOrThrow(parseRecording(readFileSync(join(folder ?? "", "made", file), "utf8")))
-  const judgement = judgeRecording(reading.recording, { unit: reading.unit })
-  return { ...judgement, notes: otherwise(reading, judgement) }
+  const result = judgeRecording(reading.recording, { unit: reading.unit })
+  return { ...result, notes: otherwise(reading, result) }
 }
 
 describe.skipIf(folder === undefined)(`the expected verdict (${where})`, () => {

@@ -362,8 +362,8 @@ describe("Jepsen's EDN", () => {
       `${op(0, "invoke", "append", "1")}${op(1, "invoke", "txn", "[]")}`,
       "line 2: line 2 is a transaction and line 1 does not",
     ],
-  ])("%j is rejected", (text, says) => {
-    expect(refusal(text)).toContain(says)
+  ])("%j is rejected", (text, message) => {
+    expect(refusal(text)).toContain(message)
   })
 })
 
@@ -414,8 +414,8 @@ describe("Porcupine's logs", () => {
     [log("0 :invoke :read nil", "0 :invoke :read nil"), "line 2: process 'p0' invokes again"],
     [log("0 :ok :read nil"), "line 1: process 'p0' ends something (ok) that it never invoked"],
     [log("0 :invoke :cas 3"), "line 1: 'cas' has the value '3'"],
-  ])("%j is rejected", (text, says) => {
-    expect(refusal(text)).toContain(says)
+  ])("%j is rejected", (text, message) => {
+    expect(refusal(text)).toContain(message)
   })
 })
 
@@ -482,7 +482,7 @@ describe("JSON Lines", () => {
     expect(spans(lines({ ...begin, f: "read" }, { ...end, value: 1 }))).toEqual([[1, 2]])
   })
 
-  it.each<readonly [text: string, says: string]>([
+  it.each<readonly [text: string, message: string]>([
     ['{"process"', "line 1: '{\"process\"' is no JSON; there is one event a line, and each is an object"],
     [`${lines({ ...begin, f: "read" })}{"process":`, "line 2: '{\"process\":' is no JSON"],
     [`[${JSON.stringify(begin)},\n3]`, "line 2: this is '3'; there is one event a line"],
@@ -524,8 +524,8 @@ describe("JSON Lines", () => {
       "line 2: mutex has no operation 'read'; it has acquire, release",
     ],
     [lines({ ...begin, f: "read" }, { model: "mutex" }), "line 2: process is missing"],
-  ])("%j is rejected", (text, says) => {
-    expect(refusal(text)).toContain(says)
+  ])("%j is rejected", (text, message) => {
+    expect(refusal(text)).toContain(message)
   })
 })
 
@@ -712,8 +712,8 @@ describe("a text that is no history", () => {
     ["hello", "line 1: this is no history: JSON Lines begin with"],
     ["\u0000\u0001", "line 1: this is no history"],
     ["<html>", "line 1: this is no history"],
-  ])("%j is rejected", (text, says) => {
-    expect(refusal(text)).toContain(says)
+  ])("%j is rejected", (text, message) => {
+    expect(refusal(text)).toContain(message)
   })
 })
 
@@ -740,9 +740,9 @@ describe("a model", () => {
     ["", "unknown model ''"],
     ["toString", "unknown model 'toString'"],
     ["mutex:0", "mutex takes no initial value; only register and cas-register do, like cas-register:0"],
-  ])("is not parsed from %j", (text, says) => {
+  ])("is not parsed from %j", (text, message) => {
     const result = parseModel(text)
-    expect(Result.isFailure(result) && result.failure).toContain(says)
+    expect(Result.isFailure(result) && result.failure).toContain(message)
   })
 
   it("that the user names overrides inference", () => {

@@ -59,29 +59,29 @@ describe("the verdict on a history", () => {
   ]
 
   it.each(orders)("agrees at %s with a brute-force search over begins and commits", async (level, demand) => {
-    const said = { holds: 0, violated: 0 }
+    const counts = { holds: 0, violated: 0 }
     await fc.assert(
       fc.property(small, (history) => {
         const { ladder, unknown } = checkTransactions(history)
         const verdict = ladder.find((rung) => rung.level === level)?.verdict
         const isExplained = explains(history, demand)
         if (verdict === "holds" || verdict === "violated") {
-          said[verdict]++
+          counts[verdict]++
           expect(verdict).toBe(isExplained ? "holds" : "violated")
         } else if (demand.serial && unknown?.includes("more than once") !== true) expect(isExplained).toBe(true)
       }),
       { numRuns: 700 },
     )
-    expect(said.holds).toBeGreaterThan(100)
-    expect(said.violated).toBeGreaterThan(50)
+    expect(counts.holds).toBeGreaterThan(100)
+    expect(counts.violated).toBeGreaterThan(50)
   })
 
   it("agrees at the weaker levels with a brute-force search over the orders of unread appends", { tags: "slow" }, async () => {
-    const judged: Readonly<Record<string, (way: ReturnType<typeof waysOf>[number]) => boolean>> = {
+    const definitions: Readonly<Record<string, (way: ReturnType<typeof waysOf>[number]) => boolean>> = {
       "read-uncommitted": (way) => !way.writeCycle,
       "read-committed": (way) => !way.informationCycle && !way.dirtyRead && !way.turned,
-      "cursor-stability": (way) => judged["read-committed"]?.(way) === true && !way.lostUpdate,
-      "repeatable-read": (way) => judged["cursor-stability"]?.(way) === true && !way.anyCycle,
+      "cursor-stability": (way) => definitions["read-committed"]?.(way) === true && !way.lostUpdate,
+      "repeatable-read": (way) => definitions["cursor-stability"]?.(way) === true && !way.anyCycle,
     }
     const strange: readonly AnomalyName[] = ["garbage-read", "duplicate-elements", "incompatible-order"]
     await fc.assert(
@@ -91,7 +91,7 @@ describe("the verdict on a history", () => {
         fc.pre(result.unknown?.includes("more than once") !== true)
         fc.pre(history.flatMap(({ input }) => input).filter(({ _tag }) => _tag === "append").length <= 6)
         const ways = waysOf(history)
-        const expected = Object.entries(judged).map(([level, isFine]) => [level, ways.some(isFine)])
+        const expected = Object.entries(definitions).map(([level, isFine]) => [level, ways.some(isFine)])
         for (const [level, holds] of [...expected, ["read-atomic", readsAtomically(history)]]) {
           const verdict = verdictAt(result, level as IsolationLevel)
           if (verdict !== "unknown") expect([level, verdict]).toEqual([level, holds ? "holds" : "violated"])
@@ -137,7 +137,7 @@ describe("the verdict on a history", () => {
 })
 
 describe("with incomplete information", () => {
-  const judge = (...texts: readonly string[]) => checkTransactions(inTurn(texts))
+  const check = (...texts: readonly string[]) => checkTransactions(inTurn(texts))
 
   it("the verdict is unknown if no transaction depends on another", () => {
     const none = [
@@ -149,42 +149,42 @@ describe("with incomplete information", () => {
       ["0:info:ax1", "1:ok:rx"],
     ]
     for (const texts of none) {
-      const { verdict, unknown, ladder } = judge(...texts)
+      const { verdict, unknown, ladder } = check(...texts)
       expect([verdict, unknown]).toEqual(["unknown", "no transaction read what another appended, or missed it"])
       expect(ladder.every((rung) => rung.verdict === "unknown")).toBe(true)
     }
     // A read of an aborted append is not a dependency either.
-    expect(verdictAt(judge("0:fail:ax1", "1:ok:rx1"), "read-uncommitted")).toBe("unknown")
-    expect(judge("0:ok:ax1", "1:ok:rx1")).toMatchObject({ verdict: "holds" })
-    expect(judge("0:ok:rx", "1:ok:ax1")).toMatchObject({ verdict: "holds" })
+    expect(verdictAt(check("0:fail:ax1", "1:ok:rx1"), "read-uncommitted")).toBe("unknown")
+    expect(check("0:ok:ax1", "1:ok:rx1")).toMatchObject({ verdict: "holds" })
+    expect(check("0:ok:rx", "1:ok:ax1")).toMatchObject({ verdict: "holds" })
   })
 
   it("an element appended twice makes the verdict unknown, but other anomalies are still found", () => {
-    const twice = judge("0:ok:ax1", "1:ok:ax1", "2:ok:rx1")
+    const twice = check("0:ok:ax1", "1:ok:ax1", "2:ok:rx1")
     expect(twice).toMatchObject({ verdict: "unknown", anomalies: [] })
     expect(twice.unknown).toBe("1 was appended to x more than once, so a read of it does not tell whose append it saw")
-    expect(namesOf(judge("0:ok:ax1", "1:ok:ax1", "2:ok:rx11", "3:ok:ay1", "4:ok:ry12"))).toEqual(["garbage-read"])
-    expect(judge("0:ok:ax1ax1", "1:ok:rx1").verdict).toBe("unknown")
+    expect(namesOf(check("0:ok:ax1", "1:ok:ax1", "2:ok:rx11", "3:ok:ay1", "4:ok:ry12"))).toEqual(["garbage-read"])
+    expect(check("0:ok:ax1ax1", "1:ok:rx1").verdict).toBe("unknown")
   })
 
   it("an element is unambiguous if all but one of its writers aborted", () => {
-    expect(judge("0:fail:ax1", "1:ok:ax1", "2:ok:rx1").verdict).toBe("holds")
-    expect(judge("0:ok:ax1", "1:fail:ax1", "2:ok:rx1").verdict).toBe("holds")
-    expect(namesOf(judge("0:fail:ax1", "1:fail:ax1", "2:ok:rx1"))).toEqual(["G1a"])
+    expect(check("0:fail:ax1", "1:ok:ax1", "2:ok:rx1").verdict).toBe("holds")
+    expect(check("0:ok:ax1", "1:fail:ax1", "2:ok:rx1").verdict).toBe("holds")
+    expect(namesOf(check("0:fail:ax1", "1:fail:ax1", "2:ok:rx1"))).toEqual(["G1a"])
   })
 
   it("a transaction with an unknown outcome counts as committed only if it was read", () => {
     // The append was not read. If it had committed earlier, the later read would be stale.
-    expect(judge("0:info:ax1", "1:ok:ay1", "2:ok:rxry1").verdict).toBe("holds")
-    expect(namesOf(judge("0:info:ax1ay1", "1:ok:rx1", "2:ok:ry"))).toEqual(["G-single-realtime"])
+    expect(check("0:info:ax1", "1:ok:ay1", "2:ok:rxry1").verdict).toBe("holds")
+    expect(namesOf(check("0:info:ax1ay1", "1:ok:rx1", "2:ok:ry"))).toEqual(["G-single-realtime"])
     // The append may take effect long after its client timed out.
-    expect(judge("0:info:ax1", "0:ok:rx", "1:ok:rx1").verdict).toBe("holds")
+    expect(check("0:info:ax1", "0:ok:rx", "1:ok:rx1").verdict).toBe("holds")
     // It cannot take effect before its call.
-    expect(namesOf(judge("0:ok:rx1", "1:info:ax1"))).toEqual(["G1c-realtime"])
+    expect(namesOf(check("0:ok:rx1", "1:info:ax1"))).toEqual(["G1c-realtime"])
   })
 
   it("reads without a response or without a result are ignored", () => {
-    expect(judge("0:ok:ax1", "1:info:rx", "2:ok:rx1").verdict).toBe("holds")
+    expect(check("0:ok:ax1", "1:info:rx", "2:ok:rx1").verdict).toBe("holds")
     const [first, second, third] = inTurn(["0:ok:ax1", "1:ok:rx", "2:ok:rx1"])
     const silent = { ...second, outcome: { _tag: "ok", value: [{ _tag: "read", key: "x" }] } }
     expect(checkTransactions([first, second, third] as TransactionHistory).verdict).toBe("violated")

@@ -73,10 +73,10 @@ describe("the cycles of a history", () => {
     await fc.assert(
       fc.property(histories, (history) => {
         const shortest = shortestOf(history)
-        const [gravest] = anomalyNames.filter((name) => shortest.has(name))
+        const [mostSevere] = anomalyNames.filter((name) => shortest.has(name))
         const cycles = cyclesOf(history)
         const [first] = cycles
-        expect(first?.name).toBe(gravest)
+        expect(first?.name).toBe(mostSevere)
         if (first === undefined) return
         kinds.add(first.name)
         const lengths = cycles.filter(({ name }) => name === first.name).map(({ steps }) => steps.length)

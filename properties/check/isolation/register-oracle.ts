@@ -20,9 +20,9 @@ export type Time = "" | "strong-session-" | "strong-"
 const keys = ["x", "y"]
 
 /** Each transaction reads from a snapshot or from the latest commit, and commits without conflict detection. */
-export const toys: fc.Arbitrary<readonly Toy[]> = fc.array(fc.nat(59), { minLength: 60, maxLength: 60 }).map((dice) => {
+export const toys: fc.Arbitrary<readonly Toy[]> = fc.array(fc.nat(59), { minLength: 60, maxLength: 60 }).map((numbers) => {
   let thrown = 0
-  const random = (below: number): number => (dice[thrown++ % dice.length] as number) % below
+  const random = (below: number): number => (numbers[thrown++ % numbers.length] as number) % below
   const size = 3 + random(3)
   const isSnapshot = random(2) === 0
   const committed = new Map<string, number>()
@@ -124,12 +124,12 @@ const isCyclic = (all: readonly Toy[], level: ToyLevel, time: Time, order: Order
 
 /** Whether some total version order of each key creates no cycle. */
 export const isPossible = (all: readonly Toy[], level: ToyLevel, time: Time): boolean => {
-  const goOn = (nth: number, order: Order): boolean => {
+  const extend = (nth: number, order: Order): boolean => {
     const key = keys[nth]
     if (key === undefined) return !isCyclic(all, level, time, order)
     const place = (left: readonly number[], placed: readonly number[]): boolean =>
       left.length === 0
-        ? goOn(nth + 1, [...order, ...placed.flatMap((b, i) => placed.slice(0, i).map((a) => [key, a, b] as const))])
+        ? extend(nth + 1, [...order, ...placed.flatMap((b, i) => placed.slice(0, i).map((a) => [key, a, b] as const))])
         : left.some((next) =>
             place(
               left.filter((other) => other !== next),
@@ -141,5 +141,5 @@ export const isPossible = (all: readonly Toy[], level: ToyLevel, time: Time): bo
       [],
     )
   }
-  return goOn(0, [])
+  return extend(0, [])
 }

@@ -128,9 +128,9 @@ describe("an anomaly", () => {
 })
 
 it("a transaction with an unknown outcome counts as committed if its write was read", () => {
-  const judged = (...texts: Parameters<typeof buildHistory>[1][]) => checkRegisterTransactions(buildHistory(false, ...texts)).verdict
-  expect(judged(["w x 1", "unknown"], ["r x"], ["r x 1"])).toBe("holds")
-  expect(judged(["w x 1", "unknown"], ["r x 1"], ["r x"])).toBe("violated")
+  const verdictOf = (...texts: Parameters<typeof buildHistory>[1][]) => checkRegisterTransactions(buildHistory(false, ...texts)).verdict
+  expect(verdictOf(["w x 1", "unknown"], ["r x"], ["r x 1"])).toBe("holds")
+  expect(verdictOf(["w x 1", "unknown"], ["r x 1"], ["r x"])).toBe("violated")
 })
 
 it("a read of a value that was written twice gives an unknown verdict", () => {

@@ -51,14 +51,14 @@ describe("a witness", () => {
         histories.filter((history) => history.filter(({ outcome }) => outcome._tag === "ok").length <= 4),
         (history) => {
           // Assume that no transaction with an unknown outcome committed.
-          const told = history.filter(({ outcome }) => outcome._tag !== "unknown")
-          const orders = ordersOf(told.filter(({ outcome }) => outcome._tag === "ok").map(({ id }) => id))
+          const known = history.filter(({ outcome }) => outcome._tag !== "unknown")
+          const orders = ordersOf(known.filter(({ outcome }) => outcome._tag === "ok").map(({ id }) => id))
           for (const keeps of [loosely, { sessions: true, realtime: false }, strictly]) {
-            const inSnapshots = orders.some((events) => isValidWitness(told, events, keeps))
-            const inTurn = orders.some((events) => isSerial(events) && isValidWitness(told, events, keeps))
+            const inSnapshots = orders.some((events) => isValidWitness(known, events, keeps))
+            const inTurn = orders.some((events) => isSerial(events) && isValidWitness(known, events, keeps))
             expect([inSnapshots, inTurn]).toEqual([
-              explains(told, { serial: false, ...keeps }),
-              explains(told, { serial: true, ...keeps }),
+              explains(known, { serial: false, ...keeps }),
+              explains(known, { serial: true, ...keeps }),
             ])
           }
         },

@@ -105,11 +105,11 @@ describe("the explanation of the hierarchy", () => {
   it("uses the given formatters for times and durations", () => {
     const formatTime = (instant: number) => `line ${instant}`
     const formatDuration = (span: number) => `${span} lines`
-    const told = ladder(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, formatTime, formatDuration })
-    const lines = explainLadder(told, formatDuration)
+    const result = ladder(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, formatTime, formatDuration })
+    const lines = explainLadder(result, formatDuration)
     expect(lines).toContain("monotonic reads ? · read your writes ? · bounded staleness ✗ (5 lines)")
     expect(lines).toContain(" 1  p wrote x=1 (w1), from line 0 to line 5.")
-    expect(told.rungs.at(-1)?.because).toEqual([
+    expect(result.rungs.at(-1)?.because).toEqual([
       "p wrote x=2 (w2), and that was over at line 15.",
       "q read x=1 (r3), and that began at line 20.",
       "p wrote x=1 (w1), and that was over at line 5.",
@@ -132,13 +132,13 @@ describe("the explanation of the hierarchy", () => {
   })
 
   it("wraps lines at 80 columns", () => {
-    const tell = (...words: readonly number[]) => {
+    const explain = (...words: readonly number[]) => {
       const because = [words.map((length) => "a".repeat(length)).join(" ")]
       const rung = { name: "sequential", verdict: "violated", exercised: 1, evidence: [], because } as const
       return explainLadder({ rungs: [rung], staleness: 0 }).slice(2)
     }
-    expect(tell(38, 37)).toEqual([` 1  ${"a".repeat(38)} ${"a".repeat(37)}`])
-    expect(tell(38, 38)).toEqual([` 1  ${"a".repeat(38)}`, `    ${"a".repeat(38)}`])
+    expect(explain(38, 37)).toEqual([` 1  ${"a".repeat(38)} ${"a".repeat(37)}`])
+    expect(explain(38, 38)).toEqual([` 1  ${"a".repeat(38)}`, `    ${"a".repeat(38)}`])
   })
 
   it("fits in 80 columns and is deterministic", { tags: "slow" }, async () => {

@@ -46,9 +46,9 @@ const context: JudgeContext = { name: (node) => `p${node}`, core: [], parameters
 /** Whether an invariant's checker reports a violation for these observations, with one call each. */
 const isViolated = (
   judge: Judge,
-  told: readonly { readonly node: number; readonly observed: Observation }[],
+  observations: readonly { readonly node: number; readonly observed: Observation }[],
 ): boolean =>
-  told.some(({ node, observed }, index) => {
+  observations.some(({ node, observed }, index) => {
     const value = { id: `o${index + 1}`, call: observed, outcome: { _tag: "ok", value: observed } }
     const entry: Entry = { index, at: index, kind: Kind.return, detail: 0, node, peer: -1, n: 0, cause: -1, value }
     return judge.see(entry) !== undefined
@@ -71,7 +71,7 @@ describe("the version order of a log", () => {
               : [],
           ),
         )
-        const told = history.map(({ process, input, outcome }) => {
+        const observations = history.map(({ process, input, outcome }) => {
           const wrote = input._tag === "write"
           const value = wrote ? input.value : outcome._tag === "ok" ? outcome.value : null
           return {
@@ -85,7 +85,7 @@ describe("the version order of a log", () => {
           [monotonicReads(observe), checkMonotonicReads],
         ] as const) {
           const judge = invariant.judge(context)
-          const expected = isViolated(judge, told)
+          const expected = isViolated(judge, observations)
           const { verdict, exercised } = check(history, { order })
           expect(verdict === "violated").toBe(expected)
           if (!expected) expect(exercised).toBe(judge.exercised())

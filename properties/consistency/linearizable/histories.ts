@@ -281,13 +281,13 @@ const simulate = <Input extends { readonly _tag: string }>(
   plan: readonly OperationPlan[],
 ): History<Input, unknown> => {
   const clocks = new Map<number, number>()
-  const planned = plan.map((fate, nth) => {
-    const calledAt = (clocks.get(fate.process) ?? 0) + fate.wait
-    const returnedAt = calledAt + fate.takes
-    clocks.set(fate.process, returnedAt)
-    const isAnswered = fate.end === "answered" || fate.end === "lied"
-    const at = calledAt + (isAnswered ? Math.min(fate.effect, fate.takes) : 3 * fate.effect)
-    return { ...fate, nth, calledAt, returnedAt, at, input: toy.input(fate.pick, nth) }
+  const planned = plan.map((step, nth) => {
+    const calledAt = (clocks.get(step.process) ?? 0) + step.wait
+    const returnedAt = calledAt + step.takes
+    clocks.set(step.process, returnedAt)
+    const isAnswered = step.end === "answered" || step.end === "lied"
+    const at = calledAt + (isAnswered ? Math.min(step.effect, step.takes) : 3 * step.effect)
+    return { ...step, nth, calledAt, returnedAt, at, input: toy.input(step.pick, nth) }
   })
   const ask = toy.create()
   const answers = new Map<number, unknown>()

@@ -170,7 +170,7 @@ describe("a custom model", () => {
       ["b", "x", 5, 15, 2],
     ]) as never
     expect(() => checkLinearizable(bag, history)).toThrow(TypeError)
-    const told2 = { ...bag, identity: (state: Map<string, number>) => [...state].join() }
-    expect(checkLinearizable(told2, history).verdict).toBe("holds")
+    const withIdentity = { ...bag, identity: (state: Map<string, number>) => [...state].join() }
+    expect(checkLinearizable(withIdentity, history).verdict).toBe("holds")
   })
 })

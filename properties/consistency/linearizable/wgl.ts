@@ -14,12 +14,12 @@ interface Event {
 const isAnswered = (history: History, operation: number): boolean => history[operation]?.outcome._tag === "ok"
 
 /**
- * Whether the operations of one object are linearizable, or undefined if that takes more than `most` configurations.
+ * Whether the operations of one object are linearizable, or undefined if that takes more than `maxConfigurations` configurations.
  */
 export const isLinearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
-  most = Number.POSITIVE_INFINITY,
+  maxConfigurations = Number.POSITIVE_INFINITY,
 ): boolean | undefined => {
   const events: Event[] = history.flatMap(({ calledAt, returnedAt, outcome }, operation) =>
     outcome._tag === "refused"
@@ -50,7 +50,7 @@ export const isLinearizable = <State, Input, Output>(
         const configuration = JSON.stringify([done, after])
         if (!seen.has(configuration)) {
           seen.add(configuration)
-          if (seen.size > most) return undefined
+          if (seen.size > maxConfigurations) return undefined
           trail.push({ operation: event.operation, state, event: next })
           lifted.add(event.operation)
           state = after

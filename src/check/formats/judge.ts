@@ -168,12 +168,12 @@ const fromTransactionsResult = (
   { level, verdict, violations, ladder }: TransactionsResult | RegisterTransactionsResult,
   explanation: readonly string[],
 ): CheckerResult => {
-  const [gravest] = violations
+  const [mostSevere] = violations
   return {
     level,
     verdict,
-    anomaly: gravest?.name,
-    evidence: history.filter(({ id }) => gravest?.operations.includes(id)),
+    anomaly: mostSevere?.name,
+    evidence: history.filter(({ id }) => mostSevere?.operations.includes(id)),
     ladder: ladder.map((rung) => ({ name: rung.level, verdict: rung.verdict })),
     explanation,
   }
@@ -192,15 +192,15 @@ const checkRegisterHistory = (
   return fromTransactionsResult(history, result, explainRegisterTransactions(history, result))
 }
 
-const checkWorkloadHistory = <Input>(tally: Workload<Input>, history: History<Input>, { unit }: RecordingCheckOptions): CheckerResult => {
-  const result = checkWorkload(tally, history)
-  const [gravest] = result.violations
+const checkWorkloadHistory = <Input>(workload: Workload<Input>, history: History<Input>, { unit }: RecordingCheckOptions): CheckerResult => {
+  const result = checkWorkload(workload, history)
+  const [mostSevere] = result.violations
   return {
     verdict: result.verdict,
-    anomaly: gravest?.name,
-    evidence: gravest?.operations ?? [],
+    anomaly: mostSevere?.name,
+    evidence: mostSevere?.operations ?? [],
     ladder: [],
-    explanation: explainWorkload(tally, history, result, timeFormatter(unit)),
+    explanation: explainWorkload(workload, history, result, timeFormatter(unit)),
   }
 }
 

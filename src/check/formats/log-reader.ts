@@ -62,9 +62,9 @@ export class LogReader {
       if (process === undefined) continue
       if (this.#isEmpty) this.isPorcupine = printed === " -"
       this.#isEmpty = false
-      const told = rest.trim()
-      const forms = this.#known.get(told) ?? formsOf(told)
-      if (this.#known.size < 100_000) this.#known.set(told, forms)
+      const trimmed = rest.trim()
+      const forms = this.#known.get(trimmed) ?? formsOf(trimmed)
+      if (this.#known.size < 100_000) this.#known.set(trimmed, forms)
       const [value, error] = forms
       return {
         line,

@@ -87,10 +87,10 @@ export const drawDiagram = ({ history, evidence, format, formatTime, title, text
   const scale: string[] = []
   let free = 0
   for (const instant of instants) {
-    const said = formatTime(instant)
+    const timeLabel = formatTime(instant)
     if (x(instant) < free) continue
-    scale.push(`<text class="time" x="${x(instant).toFixed(1)}" y="${top - 8}">${escapeXml(said)}</text>`)
-    free = x(instant) + said.length * charWidth + 10
+    scale.push(`<text class="time" x="${x(instant).toFixed(1)}" y="${top - 8}">${escapeXml(timeLabel)}</text>`)
+    free = x(instant) + timeLabel.length * charWidth + 10
   }
   const lines = text.map((line, nth) => `<text x="12" y="${bottom + 34 + 17 * nth}">${escapeXml(line)}</text>`)
   // Draw the highlighted bars last, so that they are on top.

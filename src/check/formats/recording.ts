@@ -286,8 +286,8 @@ export class RecordingReader {
   #push(piece: Uint8Array): void {
     if (this.#reader === undefined) {
       this.#head.push(piece)
-      const told = piece.subarray(this.#start.length > 0 ? 0 : countLeadingBlanks(piece))
-      this.#start = concatBytes(this.#start, told.subarray(0, sniffBytes))
+      const content = piece.subarray(this.#start.length > 0 ? 0 : countLeadingBlanks(piece))
+      this.#start = concatBytes(this.#start, content.subarray(0, sniffBytes))
       if (this.#start.length >= sniffBytes) this.#begin()
     } else this.#reader.push(piece)
     this.#pairUp()

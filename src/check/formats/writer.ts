@@ -69,8 +69,8 @@ export const writeRecording = (recording: Recording): string => {
   const pending = new Map<string, Json>()
   const records: readonly Recorded<Input>[] = recording.history
   for (const { process, input, outcome, calledAt, returnedAt } of records) {
-    const said = pending.get(process)
-    if (said !== undefined) lines.push({ at: calledAt, json: said })
+    const infoEvent = pending.get(process)
+    if (infoEvent !== undefined) lines.push({ at: calledAt, json: infoEvent })
     pending.delete(process)
     lines.push({ at: calledAt, json: { process, type: "invoke", ...invocationFields(input), time: calledAt } })
     const ended = { process, type: types[outcome._tag] }

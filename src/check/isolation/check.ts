@@ -97,33 +97,33 @@ const inOrderOfCalls = (history: TransactionHistory): TransactionHistory =>
     ? history
     : [...history].sort((a, b) => a.calledAt - b.calledAt)
 
-const anomaliesOf = (ledger: VersionOrders, graph: DependencyGraph): readonly Anomaly[] => {
+const anomaliesOf = (orders: VersionOrders, graph: DependencyGraph): readonly Anomaly[] => {
   const anomalies: Anomaly[] = [
-    ...anomaliesOfReads(ledger),
-    ...anomaliesOfTransactions(ledger),
-    ...findCycles(graph).map((steps) => cycleOf(ledger, steps)),
+    ...anomaliesOfReads(orders),
+    ...anomaliesOfTransactions(orders),
+    ...findCycles(graph).map((steps) => cycleOf(orders, steps)),
   ]
   if (anomalies.length > 0) {
-    const follows = verifier(ledger.history)
+    const follows = verifier(orders.history)
     for (const anomaly of anomalies) {
       if (!follows(anomaly)) defect(`${anomaly.name} does not follow from ${anomaly.operations.join(", ")}`)
     }
   }
-  const gravity = new Map(anomalyNames.map((name, nth) => [name, nth]))
-  return anomalies.sort((a, b) => (gravity.get(a.name) ?? 0) - (gravity.get(b.name) ?? 0))
+  const severity = new Map(anomalyNames.map((name, nth) => [name, nth]))
+  return anomalies.sort((a, b) => (severity.get(a.name) ?? 0) - (severity.get(b.name) ?? 0))
 }
 
 /** Finds witnesses for the strictest possible serializable and snapshot levels, and verifies them by replay. */
 const witnessesOf = (
-  ledger: VersionOrders,
+  orders: VersionOrders,
   graph: DependencyGraph,
   isPossible: (level: IsolationLevel) => boolean,
 ): readonly IsolationWitness[] => {
-  const { history } = ledger
+  const { history } = orders
   const serial = families.find(({ serializable }) => isPossible(serializable))
   const witnesses: IsolationWitness[] = []
   if (serial !== undefined) {
-    const order = serialOrder(ledger, graph, serial.others) ?? defect("a cycle without an anomaly")
+    const order = serialOrder(orders, graph, serial.others) ?? defect("a cycle without an anomaly")
     const events = order.flatMap((id): readonly WitnessEvent[] => [
       { event: "begin", id },
       { event: "commit", id },
@@ -134,7 +134,7 @@ const witnessesOf = (
   for (const family of families) {
     if (family === serial) break
     if (!isPossible(family.snapshot)) continue
-    const events = snapshotOrder(ledger, graph, family.others)
+    const events = snapshotOrder(orders, graph, family.others)
     if (events === undefined || !isValidWitness(history, events, family.keeps)) continue
     witnesses.push({ level: family.snapshot, events })
     break
@@ -152,24 +152,24 @@ export const checkTransactions = (
 ): TransactionsResult => {
   const history = inOrderOfCalls(recorded)
   if (new Set(history.map(({ id }) => id)).size < history.length) throw new Error("two operations have the same id")
-  const ledger = versionOrdersOf(history)
-  const graph = dependenciesOf(ledger)
-  const anomalies = anomaliesOf(ledger, graph)
+  const orders = versionOrdersOf(history)
+  const graph = dependenciesOf(orders)
+  const anomalies = anomaliesOf(orders, graph)
   const ruledOutBy = new Map<IsolationLevel, AnomalyName>()
   for (const each of isolationLevels) {
     const forbidden = forbiddenAt(each)
-    const gravest = anomalies.find(({ name }) => forbidden.has(name))
-    if (gravest !== undefined) ruledOutBy.set(each, gravest.name)
+    const mostSevere = anomalies.find(({ name }) => forbidden.has(name))
+    if (mostSevere !== undefined) ruledOutBy.set(each, mostSevere.name)
   }
   const isPossible = (each: IsolationLevel) => !ruledOutBy.has(each)
 
-  const { ambiguous } = ledger
-  const untold = ambiguous
+  const { ambiguous } = orders
+  const unknownReason = ambiguous
     ? `${formatName(ambiguous.element)} was appended to ${formatName(ambiguous.key)} more than once, so a read of it does not tell whose append it saw`
     : graph.dependencies === 0
       ? "no transaction read what another appended, or missed it"
       : undefined
-  const witnesses = untold === undefined ? witnessesOf(ledger, graph, isPossible) : []
+  const witnesses = unknownReason === undefined ? witnessesOf(orders, graph, isPossible) : []
   const proved = new Set(witnesses.flatMap((witness) => [...impliedBy(witness.level)]))
   const needWitness = new Set<IsolationLevel>(
     families.flatMap(({ serializable, snapshot }) => [serializable, snapshot]),
@@ -179,12 +179,12 @@ export const checkTransactions = (
   const ladder = isolationLevels.map((each): IsolationVerdict => {
     const anomaly = ruledOutBy.get(each)
     if (anomaly !== undefined) return { level: each, verdict: "violated", anomaly }
-    const isKnown = untold === undefined && (proved.has(each) || !needWitness.has(each))
+    const isKnown = unknownReason === undefined && (proved.has(each) || !needWitness.has(each))
     return { level: each, verdict: isKnown ? "holds" : "unknown" }
   })
   const isOpen = ladder.some(({ verdict }) => verdict === "unknown")
   const unknown =
-    untold ?? "nobody read some appends, and no order of them was found in which none is to an old version"
+    unknownReason ?? "nobody read some appends, and no order of them was found in which none is to an old version"
   return {
     level,
     verdict: ladder.find((rung) => rung.level === level)?.verdict ?? defect(`no level ${level}`),

@@ -60,7 +60,7 @@ export const linkLater = (
   }
 }
 
-const linkKey = (edges: Edges, key: Key, fates: Uint8Array): void => {
+const linkKey = (edges: Edges, key: Key, statuses: Uint8Array): void => {
   const { chain, next, index } = key
   for (let nth = 1; nth < chain.length; nth++) {
     const from = (chain[nth - 1] as Append).by
@@ -73,7 +73,7 @@ const linkKey = (edges: Edges, key: Key, fates: Uint8Array): void => {
     const writer = last === undefined ? undefined : key.appends.get(last)
     // A transaction's read of its own append adds no dependency.
     if (writer?.by === by) continue
-    if (writer !== undefined && !writer.shared && fates[writer.by] === Status.committed) {
+    if (writer !== undefined && !writer.shared && statuses[writer.by] === Status.committed) {
       edges.edge(writer.by, by, EdgeKind.wr, index)
     }
     if (!isPrefix) continue
@@ -119,10 +119,10 @@ export const sessionsOf = (history: History, members: readonly number[]): readon
   ...Map.groupBy(members, (member) => history[member]?.process).values(),
 ]
 
-export const dependenciesOf = (ledger: VersionOrders): DependencyGraph => {
-  const { history, statuses } = ledger
+export const dependenciesOf = (orders: VersionOrders): DependencyGraph => {
+  const { history, statuses } = orders
   const edges = new Edges(history.length)
-  for (const key of ledger.keys) linkKey(edges, key, statuses)
+  for (const key of orders.keys) linkKey(edges, key, statuses)
   for (const session of sessionsOf(history, [...history.keys()])) linkTime(edges, history, session, EdgeKind.process)
   linkTime(edges, history, [...history.keys()], EdgeKind.realtime)
   const graph = edges.graph()

@@ -7,18 +7,18 @@ import type { Element } from "./transaction.ts"
 import { microOperationsOf, idOf, isPrefix, type Key, type VersionOrders, type Read, type Append } from "./version-order.ts"
 
 /** The appends of a transaction to a key. */
-const appendsOf = (ledger: VersionOrders, by: number, key: Key): readonly Append[] =>
-  microOperationsOf(ledger.history, by).flatMap((operation) => {
+const appendsOf = (orders: VersionOrders, by: number, key: Key): readonly Append[] =>
+  microOperationsOf(orders.history, by).flatMap((operation) => {
     if (operation._tag !== "append" || operation.key !== key.name) return []
     const written = key.appends.get(operation.element)
     return written === undefined || written.shared ? [] : [written]
   })
 
 /** The lists that a completed transaction read from a key. */
-const readsOf = (ledger: VersionOrders, by: number, key: Key): readonly (readonly Element[])[] =>
-  ledger.history[by]?.outcome._tag !== "ok"
+const readsOf = (orders: VersionOrders, by: number, key: Key): readonly (readonly Element[])[] =>
+  orders.history[by]?.outcome._tag !== "ok"
     ? []
-    : microOperationsOf(ledger.history, by).flatMap((operation) =>
+    : microOperationsOf(orders.history, by).flatMap((operation) =>
         operation._tag === "read" && operation.key === key.name && operation.seen !== undefined ? [operation.seen] : [],
       )
 
@@ -27,19 +27,19 @@ const readsOf = (ledger: VersionOrders, by: number, key: Key): readonly (readonl
  * each transaction with an unknown outcome committed, because its only outgoing edges come from appends that were read.
  */
 class Observers {
-  readonly #ledger: VersionOrders
+  readonly #orders: VersionOrders
   /** For each key, the longest read by a member of the cycle that is a prefix of the version order. */
   readonly #longest = new Map<Key, { readonly by: number; readonly length: number }>()
   /** All transactions in the evidence. */
   readonly operations: Set<number>
 
-  constructor(ledger: VersionOrders, cycle: readonly number[]) {
-    this.#ledger = ledger
+  constructor(orders: VersionOrders, cycle: readonly number[]) {
+    this.#orders = orders
     this.operations = new Set(cycle)
     for (const by of cycle) {
-      if (ledger.history[by]?.outcome._tag !== "ok") continue
-      for (const step of microOperationsOf(ledger.history, by)) {
-        const key = ledger.key(step.key)
+      if (orders.history[by]?.outcome._tag !== "ok") continue
+      for (const step of microOperationsOf(orders.history, by)) {
+        const key = orders.key(step.key)
         if (step._tag === "append" || step.seen === undefined || !isPrefix(step.seen, key.order)) continue
         const { length } = step.seen
         if (length > (this.#longest.get(key)?.length ?? 0)) this.#longest.set(key, { by, length })
@@ -50,40 +50,40 @@ class Observers {
   /** The id of a transaction that read this append. */
   of(key: Key, { place }: Append): string {
     const longest = this.#longest.get(key)
-    const seer = longest !== undefined && longest.length > place ? longest.by : (key.seenBy[place] as Read).by
-    this.operations.add(seer)
-    return idOf(this.#ledger, seer)
+    const observer = longest !== undefined && longest.length > place ? longest.by : (key.seenBy[place] as Read).by
+    this.operations.add(observer)
+    return idOf(this.#orders, observer)
   }
 }
 
 /** Finds the operations behind an edge. Throws if there are none, which is a bug in the checker. */
-const reasonOf = (ledger: VersionOrders, step: CycleStep, seers: Observers): Dependency => {
+const reasonOf = (orders: VersionOrders, step: CycleStep, observers: Observers): Dependency => {
   const { from, to, kind, label } = step
-  const ends = { from: idOf(ledger, from), to: idOf(ledger, to) }
+  const ends = { from: idOf(orders, from), to: idOf(orders, to) }
   if (kind === EdgeKind.process) return { kind: "process", ...ends }
   if (kind === EdgeKind.realtime) return { kind: "realtime", ...ends }
-  const key = ledger.keys[label] as Key
+  const key = orders.keys[label] as Key
   const { chain, next, name } = key
   const of = { ...ends, key: name }
   if (kind === EdgeKind.ww) {
-    for (const later of appendsOf(ledger, to, key)) {
+    for (const later of appendsOf(orders, to, key)) {
       const unread = later.place < 0
       const earlier = unread ? chain.at(-1) : chain[(next[later.place] as number) - 1]
       if (earlier?.by !== from) continue
-      const seenBy = seers.of(key, unread ? earlier : later)
+      const seenBy = observers.of(key, unread ? earlier : later)
       return { kind: "ww", ...of, earlier: earlier.element, later: later.element, seenBy }
     }
   } else if (kind === EdgeKind.wr) {
-    for (const seen of readsOf(ledger, to, key)) {
+    for (const seen of readsOf(orders, to, key)) {
       const element = seen.at(-1)
       const written = element === undefined ? undefined : key.appends.get(element)
       if (written?.by === from && !written.shared) return { kind: "wr", ...of, element: written.element }
     }
   } else {
-    for (const seen of readsOf(ledger, from, key)) {
+    for (const seen of readsOf(orders, from, key)) {
       if (!isPrefix(seen, key.order)) continue
       const lacked = chain[next[seen.length] as number]
-      const missed = lacked ?? appendsOf(ledger, to, key).find(({ place }) => place < 0)
+      const missed = lacked ?? appendsOf(orders, to, key).find(({ place }) => place < 0)
       if (missed?.by === to) return { kind: "rw", ...of, element: missed.element }
     }
   }
@@ -99,11 +99,11 @@ export const cycleNameOf = (steps: readonly CycleStep[]): CycleName => {
 }
 
 /** The evidence for a cycle, starting at its earliest transaction. */
-export const cycleOf = (ledger: VersionOrders, found: readonly CycleStep[]): Cycle => {
+export const cycleOf = (orders: VersionOrders, found: readonly CycleStep[]): Cycle => {
   const first = found.reduce((best, { from }, nth) => (from < (found[best] as CycleStep).from ? nth : best), 0)
   const steps = [...found.slice(first), ...found.slice(0, first)]
   const cycle = steps.map(({ from }) => from)
-  const seers = new Observers(ledger, cycle)
-  const reasons = steps.map((step) => reasonOf(ledger, step, seers))
-  return { name: cycleNameOf(steps), steps: reasons, operations: Array.from(seers.operations, (by) => idOf(ledger, by)) }
+  const observers = new Observers(orders, cycle)
+  const reasons = steps.map((step) => reasonOf(orders, step, observers))
+  return { name: cycleNameOf(steps), steps: reasons, operations: Array.from(observers.operations, (by) => idOf(orders, by)) }
 }

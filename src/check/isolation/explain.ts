@@ -39,12 +39,12 @@ export const cutLine = (line: string): string => cut(line, width)
 /** Formats the micro-operations of a transaction on the given keys. */
 const formatSteps = ({ input, outcome }: RecordedTransaction, keys: ReadonlySet<string>): string => {
   const steps = outcome._tag === "ok" ? outcome.value : input
-  const told = steps.flatMap((step) => {
+  const relevant = steps.flatMap((step) => {
     if (!keys.has(step.key)) return []
     if (step._tag === "append") return [`append ${formatName(step.element)} to ${formatName(step.key)}`]
     return [step.seen === undefined ? `read ${formatName(step.key)}` : `read ${formatName(step.key)} = ${formatList(step.seen)}`]
   })
-  return [...told, ...(told.length < steps.length ? ["…"] : [])].join(", ")
+  return [...relevant, ...(relevant.length < steps.length ? ["…"] : [])].join(", ")
 }
 
 export const endings = { ok: "", refused: " (refused)", unknown: " (unknown)" } as const
@@ -138,8 +138,8 @@ export const explainTransactions = (history: TransactionHistory, result: Transac
   const { level, verdict, anomalies, violations, unknown } = result
   const title = level.toUpperCase()
   const all = formatTransactionCount(history.length)
-  const [gravest] = violations
-  if (gravest === undefined) {
+  const [mostSevere] = violations
+  if (mostSevere === undefined) {
     return [
       ...wrap(
         ` ${verdict === "holds" ? title : `${title}?`}   `,
@@ -152,19 +152,19 @@ export const explainTransactions = (history: TransactionHistory, result: Transac
       ...formatAnomalyCounts("found", anomalies),
     ]
   }
-  const few = new Set(gravest.operations).size
+  const few = new Set(mostSevere.operations).size
   const after = [
     "",
     ...formatBoundary(result.ladder),
     ...formatAnomalyCounts(
       "found too",
-      anomalies.filter((each) => each !== gravest),
+      anomalies.filter((each) => each !== mostSevere),
     ),
   ]
   const before = [
-    ...wrap(` NOT ${title}   `, `${gravest.name}: ${describe(gravest.name)}`),
+    ...wrap(` NOT ${title}   `, `${mostSevere.name}: ${describe(mostSevere.name)}`),
     ...wrap("   ", `${formatCount(few)} of ${all} ${few === 1 ? "is" : "are"} enough`),
     "",
   ]
-  return [...before, ...formatEvidence(history, gravest, height - before.length - after.length), ...after]
+  return [...before, ...formatEvidence(history, mostSevere, height - before.length - after.length), ...after]
 }

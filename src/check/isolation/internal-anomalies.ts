@@ -39,7 +39,7 @@ const endsIn = (list: readonly Element[], end: readonly Element[]): boolean =>
   list.length >= end.length && end.every((element, nth) => list[list.length - end.length + nth] === element)
 
 /** The first read that contradicts the transaction's own earlier reads and appends. */
-const internal = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
+const internal = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const known = new Map<Key, { read: readonly Element[] | undefined; readonly own: Element[] }>()
   for (const step of steps) {
     const { key } = step
@@ -57,7 +57,7 @@ const internal = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly 
         seen.length === start + own.length && endsIn(seen, own) && (read?.every((e, i) => e === seen[i]) ?? true)
       if (!agrees) {
         const expected = [...(read ?? []), ...own]
-        return { name: "internal", operations: [idOf(ledger, by)], key: key.name, expected, whole: read !== undefined }
+        return { name: "internal", operations: [idOf(orders, by)], key: key.name, expected, whole: read !== undefined }
       }
     }
     known.set(key, { read: seen, own: [] })
@@ -66,7 +66,7 @@ const internal = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly 
 }
 
 /** The first append of an element that the transaction had already read. */
-const futureRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
+const futureRead = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const reads = new Map<Key, Read[]>()
   for (const step of steps) {
     const { key, read } = step
@@ -77,14 +77,14 @@ const futureRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomal
     } else {
       const written = key.appends.get(step.appended)
       if (written === undefined || written.shared || !before?.some((earlier) => contains(earlier, written))) continue
-      return { name: "future-read", operations: [idOf(ledger, by)], key: key.name, element: step.appended }
+      return { name: "future-read", operations: [idOf(orders, by)], key: key.name, element: step.appended }
     }
   }
   return undefined
 }
 
 /** Finds a writer whose append to one key this transaction read, while missing its last append to another key. */
-const fracturedRead = (ledger: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
+const fracturedRead = (orders: VersionOrders, { by, steps }: Program): DirectAnomaly | undefined => {
   const reads = new Map<Key, Read>()
   for (const { key, read } of steps) if (read !== undefined && !reads.has(key)) reads.set(key, read)
   const others = new Set<number>()
@@ -93,16 +93,16 @@ const fracturedRead = (ledger: VersionOrders, { by, steps }: Program): DirectAno
     const written = seen === undefined ? undefined : seenKey.appends.get(seen)
     if (seen === undefined || written === undefined || written.shared) continue
     const other = written.by
-    if (other === by || ledger.statuses[other] !== Status.committed || others.has(other)) continue
+    if (other === by || orders.statuses[other] !== Status.committed || others.has(other)) continue
     others.add(other)
-    const appends = microOperationsOf(ledger.history, other)
-    const both = appends.length < reads.size ? appends.map(({ key }) => ledger.key(key)) : reads.keys()
+    const appends = microOperationsOf(orders.history, other)
+    const both = appends.length < reads.size ? appends.map(({ key }) => orders.key(key)) : reads.keys()
     for (const key of both) {
       const missed = key.finals.get(other)
-      const sighting = reads.get(key)
-      if (key === seenKey || missed === undefined || missed.shared || sighting === undefined) continue
-      if (contains(sighting, missed)) continue
-      const operations = [idOf(ledger, by), idOf(ledger, other)]
+      const keyRead = reads.get(key)
+      if (key === seenKey || missed === undefined || missed.shared || keyRead === undefined) continue
+      if (contains(keyRead, missed)) continue
+      const operations = [idOf(orders, by), idOf(orders, other)]
       const { element } = missed
       return { name: "fractured-read", operations, key: key.name, element, seenKey: seenKey.name, seen }
     }
@@ -135,7 +135,7 @@ function* updatesOf({ by, steps }: Program): Generator<readonly [Key, Update]> {
 }
 
 /** Finds updates of a version that another transaction had overwritten. It reports each version once. */
-function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[]): Generator<DirectAnomaly> {
+function* lostUpdates(orders: VersionOrders, key: Key, updates: readonly Update[]): Generator<DirectAnomaly> {
   const reported = new Set<number>()
   /** For each read length, an unread append by a transaction that read that version. */
   const unread = new Map<number, Append>()
@@ -158,7 +158,7 @@ function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[
     const operations = [by, other.by, ...(seenBy === undefined ? [] : [seenBy])]
     yield {
       name: "lost-update",
-      operations: [...new Set(operations)].map((transaction) => idOf(ledger, transaction)),
+      operations: [...new Set(operations)].map((transaction) => idOf(orders, transaction)),
       key: key.name,
       element: written.element,
       lost: other.element,
@@ -167,16 +167,16 @@ function* lostUpdates(ledger: VersionOrders, key: Key, updates: readonly Update[
 }
 
 /** Yields the anomalies that show in the steps of single transactions. */
-export function* anomaliesOfTransactions(ledger: VersionOrders): Generator<DirectAnomaly> {
-  const updates = ledger.keys.map((): Update[] => [])
-  for (const program of programsOf(ledger)) {
+export function* anomaliesOfTransactions(orders: VersionOrders): Generator<DirectAnomaly> {
+  const updates = orders.keys.map((): Update[] => [])
+  for (const program of programsOf(orders)) {
     // Each of these anomalies needs a read and one more step.
     if (program.steps.length < 2 || program.steps.every(({ read }) => read === undefined)) continue
     for (const find of [internal, futureRead, fracturedRead]) {
-      const anomaly = find(ledger, program)
+      const anomaly = find(orders, program)
       if (anomaly !== undefined) yield anomaly
     }
     for (const [key, update] of updatesOf(program)) updates[key.index]?.push(update)
   }
-  for (const key of ledger.keys) yield* lostUpdates(ledger, key, updates[key.index] ?? [])
+  for (const key of orders.keys) yield* lostUpdates(orders, key, updates[key.index] ?? [])
 }

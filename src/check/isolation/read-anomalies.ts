@@ -21,19 +21,19 @@ function* elementsRead(key: Key): Generator<readonly [element: Element, reader: 
 }
 
 /** Finds elements that were read although they were never appended, or their writer aborted. */
-function* garbageAndAbortedReads(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* garbageAndAbortedReads(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
   for (const [element, reader] of elementsRead(key)) {
     const written = key.appends.get(element)
     if (written === undefined) {
-      yield { name: "garbage-read", operations: [idOf(ledger, reader)], key: key.name, element }
-    } else if (ledger.statuses[written.by] === Status.refused) {
-      const operations = [idOf(ledger, reader), idOf(ledger, written.by)]
+      yield { name: "garbage-read", operations: [idOf(orders, reader)], key: key.name, element }
+    } else if (orders.statuses[written.by] === Status.refused) {
+      const operations = [idOf(orders, reader), idOf(orders, written.by)]
       yield { name: "G1a", operations, key: key.name, element }
     }
   }
 }
 
-function* duplicates(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* duplicates(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
   const reported = new Set<Element>()
   for (const { by, seen, isPrefix: fits } of key.reads) {
     const once = new Set<Element>()
@@ -42,36 +42,36 @@ function* duplicates(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> 
       once.add(element)
       if (!twice || key.appends.get(element)?.shared === true) continue
       reported.add(element)
-      yield { name: "duplicate-elements", operations: [idOf(ledger, by)], key: key.name, element }
+      yield { name: "duplicate-elements", operations: [idOf(orders, by)], key: key.name, element }
     }
   }
 }
 
 /** Finds intermediate reads (G1b): the list ends with an append that is not its writer's last one to the key. */
-function* intermediate(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* intermediate(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
   const reported = new Set<Append>()
   for (const { by, seen } of key.reads) {
     const written = seen.length === 0 ? undefined : key.appends.get(seen.at(-1) as Element)
     if (written === undefined || written.by === by || written.shared || reported.has(written)) continue
-    if (ledger.statuses[written.by] === Status.refused || key.finals.get(written.by) === written) continue
+    if (orders.statuses[written.by] === Status.refused || key.finals.get(written.by) === written) continue
     reported.add(written)
-    const operations = [idOf(ledger, by), idOf(ledger, written.by)]
+    const operations = [idOf(orders, by), idOf(orders, written.by)]
     yield { name: "G1b", operations, key: key.name, element: written.element }
   }
 }
 
 /** Finds committed appends on top of aborted ones. Appends with unknown outcomes may lie in between. */
-function* dirtyUpdates(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* dirtyUpdates(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
   let aborted: Append | undefined
   for (const [place, element] of key.order.entries()) {
     const written = key.appends.get(element)
-    const outcome = written && ledger.history[written.by]?.outcome._tag
+    const outcome = written && orders.history[written.by]?.outcome._tag
     if (outcome === "refused") aborted ??= written
     if (written === undefined || written.shared || outcome !== "ok" || aborted === undefined) continue
     const reader = (key.seenBy[place] as Read).by
     yield {
       name: "dirty-update",
-      operations: [idOf(ledger, reader), idOf(ledger, aborted.by), idOf(ledger, written.by)],
+      operations: [idOf(orders, reader), idOf(orders, aborted.by), idOf(orders, written.by)],
       key: key.name,
       aborted: aborted.element,
       committed: element,
@@ -95,20 +95,20 @@ const findReorderedAppends = ({ chain, unread, seenBy }: Key): readonly [reader:
 }
 
 /** Finds a read that diverges from the version order, or from the order of a transaction's appends. */
-function* incompatible(ledger: VersionOrders, key: Key): Generator<DirectAnomaly> {
+function* incompatible(orders: VersionOrders, key: Key): Generator<DirectAnomaly> {
   const other = key.reads.find(({ seen, isPrefix: fits }) => !fits && !isPrefix(distinct(seen), key.order))
   const pair = other === undefined ? findReorderedAppends(key) : [other.by, (key.seenBy.at(-1) as Read).by]
   if (pair === undefined) return
-  yield { name: "incompatible-order", operations: pair.map((by) => idOf(ledger, by)), key: key.name }
+  yield { name: "incompatible-order", operations: pair.map((by) => idOf(orders, by)), key: key.name }
 }
 
 /** Yields the anomalies that show in the reads of each key. */
-export function* anomaliesOfReads(ledger: VersionOrders): Generator<DirectAnomaly> {
-  for (const key of ledger.keys) {
-    yield* garbageAndAbortedReads(ledger, key)
-    yield* duplicates(ledger, key)
-    yield* intermediate(ledger, key)
-    yield* dirtyUpdates(ledger, key)
-    yield* incompatible(ledger, key)
+export function* anomaliesOfReads(orders: VersionOrders): Generator<DirectAnomaly> {
+  for (const key of orders.keys) {
+    yield* garbageAndAbortedReads(orders, key)
+    yield* duplicates(orders, key)
+    yield* intermediate(orders, key)
+    yield* dirtyUpdates(orders, key)
+    yield* incompatible(orders, key)
   }
 }

@@ -114,15 +114,15 @@ const argumentOfStep = (cast: Aliases, step: Dependency): string => {
   }
 }
 
-/** The argument for a cycle, in at most `most` steps. A longer cycle loses its middle steps. */
-export const argumentOfCycle = (cast: Aliases, { steps }: Cycle, most: number): Argument => {
-  const tell = (step: Dependency) => `${argumentOfStep(cast, step)} So ${cast.name(step.from)} < ${cast.name(step.to)}.`
-  const left = steps.length - most
-  const told =
-    left > 0 ? [...steps.slice(0, most - 2).map(tell), `And so on, ${left + 1} steps more.`] : steps.map(tell)
+/** The argument for a cycle, in at most `maxSteps` steps. A longer cycle loses its middle steps. */
+export const argumentOfCycle = (cast: Aliases, { steps }: Cycle, maxSteps: number): Argument => {
+  const formatStep = (step: Dependency) => `${argumentOfStep(cast, step)} So ${cast.name(step.from)} < ${cast.name(step.to)}.`
+  const left = steps.length - maxSteps
+  const sentences =
+    left > 0 ? [...steps.slice(0, maxSteps - 2).map(formatStep), `And so on, ${left + 1} steps more.`] : steps.map(formatStep)
   const last = steps.at(-1)
   return {
-    steps: left > 0 && last !== undefined ? [...told, tell(last)] : told,
+    steps: left > 0 && last !== undefined ? [...sentences, formatStep(last)] : sentences,
     contradiction: `${cast.name(steps[0]?.from ?? "")} would come before itself: a contradiction.`,
   }
 }

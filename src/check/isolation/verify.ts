@@ -221,7 +221,7 @@ export const verifier = (history: TransactionHistory): ((anomaly: Anomaly) => bo
         if (version === undefined || version.includes(lost) || !appended(second, key, lost) || first === second)
           return false
         const other = updated(second, key, lost)
-        const inBetween = all.flatMap((seer) => listsRead(seer, key)).some((list) => shows(list, lost, element))
+        const inBetween = all.flatMap((observer) => listsRead(observer, key)).some((list) => shows(list, lost, element))
         return inBetween || (other !== undefined && isSame(version, other))
       }
       case "fractured-read": {

@@ -90,14 +90,14 @@ export const isPrefix = (short: readonly Element[], long: readonly Element[]): b
 }
 
 /** Records an append, and marks it as shared if another transaction appended the same element. */
-const recordAppend = (key: Key, by: number, element: Element, at: number, fates: Uint8Array): Append => {
+const recordAppend = (key: Key, by: number, element: Element, at: number, statuses: Uint8Array): Append => {
   const before = key.appends.get(element)
   const written: Append = { by, element, at, place: -1, shared: false }
-  if (before === undefined || fates[before.by] === Status.refused) {
+  if (before === undefined || statuses[before.by] === Status.refused) {
     // If one of two appends aborted, only the other can have been read. Deleting first keeps the map in history order.
     key.appends.delete(element)
     key.appends.set(element, written)
-  } else if (fates[by] !== Status.refused) {
+  } else if (statuses[by] !== Status.refused) {
     before.shared = true
     written.shared = true
   }
@@ -106,15 +106,15 @@ const recordAppend = (key: Key, by: number, element: Element, at: number, fates:
 }
 
 /** The first read with the most distinct elements. Duplicates are rare, so it tries the raw lengths first. */
-const longestOf = (sightings: readonly Read[]): Read | undefined => {
+const longestOf = (keyReads: readonly Read[]): Read | undefined => {
   const longestBy = (length: (seen: readonly Element[]) => number): Read | undefined => {
     let longest: Read | undefined
-    let most = 0
-    for (const sighting of sightings) {
-      const elements = length(sighting.seen)
-      if (elements <= most) continue
-      longest = sighting
-      most = elements
+    let maxLength = 0
+    for (const keyRead of keyReads) {
+      const elements = length(keyRead.seen)
+      if (elements <= maxLength) continue
+      longest = keyRead
+      maxLength = elements
     }
     return longest
   }
@@ -124,23 +124,23 @@ const longestOf = (sightings: readonly Read[]): Read | undefined => {
 }
 
 /** Sets the version order of a key, and marks the writers of the elements that were read as committed. */
-const orderVersions = (key: Key, fates: Uint8Array): void => {
+const orderVersions = (key: Key, statuses: Uint8Array): void => {
   const longest = longestOf(key.reads)
   if (longest === undefined) {
-    for (const sighting of key.reads) sighting.isPrefix = true
+    for (const keyRead of key.reads) keyRead.isPrefix = true
     return
   }
   key.order = distinct(longest.seen)
   const commit = (element: Element): Append | undefined => {
     const written = key.appends.get(element)
-    if (written !== undefined && fates[written.by] === Status.open) fates[written.by] = Status.committed
+    if (written !== undefined && statuses[written.by] === Status.open) statuses[written.by] = Status.committed
     return written
   }
   const seenBy: Read[] = []
-  for (const sighting of key.reads) {
-    sighting.isPrefix = isPrefix(sighting.seen, key.order)
-    if (!sighting.isPrefix) for (const element of sighting.seen) commit(element)
-    else while (seenBy.length < sighting.seen.length) seenBy.push(sighting)
+  for (const keyRead of key.reads) {
+    keyRead.isPrefix = isPrefix(keyRead.seen, key.order)
+    if (!keyRead.isPrefix) for (const element of keyRead.seen) commit(element)
+    else while (seenBy.length < keyRead.seen.length) seenBy.push(keyRead)
   }
   for (const [place, element] of key.order.entries()) {
     const written = commit(element)
@@ -151,18 +151,18 @@ const orderVersions = (key: Key, fates: Uint8Array): void => {
 }
 
 /** Splits the committed appends of a key into read and unread ones. All statuses must be final. */
-const classifyAppends = (key: Key, fates: Uint8Array): void => {
+const classifyAppends = (key: Key, statuses: Uint8Array): void => {
   const chain: Append[] = []
   const next = new Int32Array(key.order.length + 1)
   for (const [place, element] of key.order.entries()) {
     next[place] = chain.length
     const written = key.appends.get(element)
-    if (written !== undefined && !written.shared && fates[written.by] === Status.committed) chain.push(written)
+    if (written !== undefined && !written.shared && statuses[written.by] === Status.committed) chain.push(written)
   }
   next[key.order.length] = chain.length
   const unread: Append[] = []
   for (const written of key.appends.values()) {
-    if (written.place < 0 && !written.shared && fates[written.by] === Status.committed) unread.push(written)
+    if (written.place < 0 && !written.shared && statuses[written.by] === Status.committed) unread.push(written)
   }
   key.chain = chain
   key.next = next

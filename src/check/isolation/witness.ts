@@ -9,11 +9,11 @@ import { Status, idOf, type VersionOrders } from "./version-order.ts"
 const witnessKinds = EdgeKind.ww | EdgeKind.wr | EdgeKind.rw | EdgeKind.relay
 
 /** The ids of the committed transactions in topological order, or undefined if there is a cycle. */
-export const serialOrder = (ledger: VersionOrders, graph: DependencyGraph, others: number): readonly string[] | undefined => {
+export const serialOrder = (orders: VersionOrders, graph: DependencyGraph, others: number): readonly string[] | undefined => {
   const { members, order } = strongComponents(graph, witnessKinds | others)
   if (members.length > 0) return undefined
-  const committed = order.filter((node) => ledger.statuses[node] === Status.committed)
-  return Array.from(committed, (node) => idOf(ledger, node))
+  const committed = order.filter((node) => orders.statuses[node] === Status.committed)
+  return Array.from(committed, (node) => idOf(orders, node))
 }
 
 /** Reverses the edges of a graph, and renumbers its nodes with `place`. */
@@ -34,7 +34,7 @@ const reverseGraph = (graph: Graph, place: (node: number) => number): Graph => {
  * if their appends were never read.
  */
 export const snapshotOrder = (
-  ledger: VersionOrders,
+  orders: VersionOrders,
   graph: DependencyGraph,
   others: number,
 ): readonly WitnessEvent[] | undefined => {
@@ -49,7 +49,7 @@ export const snapshotOrder = (
     .reverse()
     .flatMap((event): readonly WitnessEvent[] => {
       const node = serial[event >> 1] as number
-      if (ledger.statuses[node] !== Status.committed) return []
-      return [{ event: event % 2 === 0 ? "begin" : "commit", id: idOf(ledger, node) }]
+      if (orders.statuses[node] !== Status.committed) return []
+      return [{ event: event % 2 === 0 ? "begin" : "commit", id: idOf(orders, node) }]
     })
 }

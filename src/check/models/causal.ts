@@ -29,8 +29,8 @@ const findSessionCycle = (relations: Relations): readonly PrecedenceStep[] | und
     while (precedence.order() !== undefined) {
       if (!precedence.forceNotReturned(reads)) break
     }
-    const circle = precedence.cycle()
-    if (circle !== undefined) return circle
+    const cycle = precedence.cycle()
+    if (cycle !== undefined) return cycle
   }
   return undefined
 }

@@ -40,16 +40,16 @@ export const explainCycle = (
   history: AccessHistory,
   { reads }: Relations,
   options: AccessOptions,
-  circle: readonly PrecedenceStep[],
+  cycle: readonly PrecedenceStep[],
   find: (relations: Relations) => readonly PrecedenceStep[] | undefined,
 ): Finding => {
-  const involved = new Set(operationsOf(circle, reads).flatMap(({ recorded }) => recorded ?? []))
+  const involved = new Set(operationsOf(cycle, reads).flatMap(({ recorded }) => recorded ?? []))
   const part = minimize(
     history.filter((each) => involved.has(each)),
     (each) => find(relationsOf(each, options)) !== undefined,
   )
   const evidence = part.map(({ id }) => id)
-  return violation(reads.length, evidence, formatCycle(find(relationsOf(part, options)) ?? circle))
+  return violation(reads.length, evidence, formatCycle(find(relationsOf(part, options)) ?? cycle))
 }
 
 /** Reports a violation if there is a thin-air read or `find` finds a cycle. */
@@ -61,7 +61,7 @@ export const checkAcyclic = (
   const relations = relationsOf(history, options)
   const thinAir = checkThinAirReads(history, relations)
   if (thinAir !== undefined) return thinAir
-  const circle = find(relations)
-  if (circle === undefined) return noViolation(relations.reads.length, relations.doubts)
-  return explainCycle(history, relations, options, circle, find)
+  const cycle = find(relations)
+  if (cycle === undefined) return noViolation(relations.reads.length, relations.doubts)
+  return explainCycle(history, relations, options, cycle, find)
 }

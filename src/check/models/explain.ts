@@ -25,19 +25,19 @@ const wrap = (words: readonly string[], joint: string, room: number): readonly s
  */
 export const explainLadder = (
   { rungs, staleness }: HierarchyResult,
-  saySpan: (span: number) => string = String,
+  formatDuration: (span: number) => string = String,
 ): readonly string[] => {
   const verdicts = rungs.map(({ name, verdict }) => {
     const spelled =
-      name === "bounded staleness" && verdict !== "unknown" && staleness > 0 ? ` (${formatStaleness(staleness, saySpan)})` : ""
+      name === "bounded staleness" && verdict !== "unknown" && staleness > 0 ? ` (${formatStaleness(staleness, formatDuration)})` : ""
     return `${name} ${glyphs[verdict]}${spelled}`
   })
   const first = rungs.find(({ verdict }) => verdict === "violated")
   return [...wrap(verdicts, " · ", width), ...(first === undefined ? [] : formatReasons(first))]
 }
 
-const formatStaleness = (staleness: number, saySpan: (span: number) => string): string =>
-  Number.isFinite(staleness) ? saySpan(staleness) : "no bound"
+const formatStaleness = (staleness: number, formatDuration: (span: number) => string): string =>
+  Number.isFinite(staleness) ? formatDuration(staleness) : "no bound"
 
 const formatReasons = ({ name, because }: Rung): readonly string[] => [
   `${name} ${glyphs.violated} because`,

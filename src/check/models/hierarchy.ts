@@ -84,11 +84,11 @@ const linearizableFinding = (history: AccessHistory, { initial, steps, formatTim
 
 const formatInterval = (
   { calledAt, returnedAt, outcome }: AccessHistory[number],
-  sayInstant: (instant: number) => string,
+  formatTime: (instant: number) => string,
 ): string =>
   outcome._tag === "ok"
-    ? `from ${sayInstant(calledAt)} to ${sayInstant(returnedAt)}`
-    : `at ${sayInstant(calledAt)} or at any time after`
+    ? `from ${formatTime(calledAt)} to ${formatTime(returnedAt)}`
+    : `at ${formatTime(calledAt)} or at any time after`
 
 export type Findings = Readonly<Record<RungName, Finding>> & { readonly "bounded staleness": StalenessFinding }
 

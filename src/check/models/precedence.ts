@@ -71,9 +71,9 @@ export class Precedence {
   /** Adds the edges of a known version order. */
   addVersionOrder(order: VersionOrder): void {
     for (const ofKey of this.#writes.values()) {
-      const rungs = groupByRank([...ofKey.values()].flat(), order)
-      rungs.forEach((rung, nth) => {
-        for (const before of rungs[nth - 1] ?? []) for (const after of rung) this.#add(before, after, { _tag: "given" })
+      const groups = groupByRank([...ofKey.values()].flat(), order)
+      groups.forEach((group, nth) => {
+        for (const before of groups[nth - 1] ?? []) for (const after of group) this.#add(before, after, { _tag: "given" })
       })
     }
   }

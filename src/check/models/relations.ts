@@ -191,10 +191,10 @@ export const isAnswered = ({ recorded }: Operation): boolean => recorded?.outcom
 
 /** Groups the writes to one key by rank, from old to new. Writes without a rank are omitted. */
 export const groupByRank = (writes: readonly Operation[], order: VersionOrder): readonly (readonly Operation[])[] => {
-  const rungs = new Map<number, Operation[]>()
+  const groups = new Map<number, Operation[]>()
   for (const write of writes) {
     const place = write.recorded === undefined ? undefined : order(write.key, write.value)
-    if (place !== undefined) rungs.set(place, [...(rungs.get(place) ?? []), write])
+    if (place !== undefined) groups.set(place, [...(groups.get(place) ?? []), write])
   }
-  return [...rungs].sort(([a], [b]) => a - b).map(([, rung]) => rung)
+  return [...groups].sort(([a], [b]) => a - b).map(([, group]) => group)
 }

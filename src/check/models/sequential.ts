@@ -52,9 +52,9 @@ export const checkSequential = (history: AccessHistory, options: SequentialOptio
   if (thinAir !== undefined) return thinAir
   const exercised = relations.reads.length
   const precedence = saturate(relations, order)
-  const circle = precedence.cycle()
-  if (circle !== undefined) {
-    return explainCycle(history, relations, options, circle, (part) => saturate(part, order).cycle())
+  const cycle = precedence.cycle()
+  if (cycle !== undefined) {
+    return explainCycle(history, relations, options, cycle, (part) => saturate(part, order).cycle())
   }
   const decision = searchOrder(relations, precedence, steps)
   if (decision === "given up") return noViolation(exercised, [`Gave up after ${steps} steps.`])

@@ -133,7 +133,7 @@ const findContradiction = (history: AccessHistory, guarantee: Guarantee, options
   const { order } = options
   const relations = relationsOf(history, options)
   let exercised = 0
-  let least: { readonly runs: readonly VersionPath[]; readonly operations: readonly Operation[] } | undefined
+  let smallest: { readonly runs: readonly VersionPath[]; readonly operations: readonly Operation[] } | undefined
   for (const session of relations.sessions) {
     if (guarantee.given !== undefined && checkSession(relations, session, guarantee.given, order).contradiction !== undefined) {
       continue
@@ -142,20 +142,20 @@ const findContradiction = (history: AccessHistory, guarantee: Guarantee, options
     exercised += often
     if (runs === undefined) continue
     const operations = [...new Set(runs.flatMap(operationsOf).flatMap((each) => [each, each.source]))]
-    if (least === undefined || operations.length < least.operations.length) least = { runs, operations }
+    if (smallest === undefined || operations.length < smallest.operations.length) smallest = { runs, operations }
   }
-  return { exercised, least, doubts: relations.doubts }
+  return { exercised, smallest, doubts: relations.doubts }
 }
 
 const check = (history: AccessHistory, guarantee: Guarantee, options: OrderOptions): Finding => {
-  const { exercised, least, doubts } = findContradiction(history, guarantee, options)
-  if (least === undefined) return noViolation(exercised, doubts)
-  const involved = new Set(least.operations.flatMap(({ recorded }) => recorded ?? []))
+  const { exercised, smallest, doubts } = findContradiction(history, guarantee, options)
+  if (smallest === undefined) return noViolation(exercised, doubts)
+  const involved = new Set(smallest.operations.flatMap(({ recorded }) => recorded ?? []))
   const part = minimize(
     history.filter((each) => involved.has(each)),
-    (each) => findContradiction(each, guarantee, options).least !== undefined,
+    (each) => findContradiction(each, guarantee, options).smallest !== undefined,
   )
-  const { runs } = findContradiction(part, guarantee, options).least ?? least
+  const { runs } = findContradiction(part, guarantee, options).smallest ?? smallest
   const evidence = part.map(({ id }) => id)
   const versions = formatList([...new Set(runs.map(({ older }) => formatVersion(older)))])
   return violation(exercised, evidence, [...runs.map(formatVersionPath), `No order of ${versions} allows that.`])

@@ -68,9 +68,9 @@ export class VersionGraph {
     }
   }
 
-  #follow(rungs: readonly (readonly Operation[])[]): void {
-    rungs.forEach((rung, nth) => {
-      for (const older of rungs[nth - 1] ?? []) for (const newer of rung) this.#older(older, newer, { _tag: "given" })
+  #follow(groups: readonly (readonly Operation[])[]): void {
+    groups.forEach((group, nth) => {
+      for (const older of groups[nth - 1] ?? []) for (const newer of group) this.#older(older, newer, { _tag: "given" })
     })
   }
 

@@ -12,17 +12,17 @@ export const uniqueIds: Workload<GenerateInput> = {
   check: (history) => {
     const answered = history.filter(isOk)
     const givenTo = new Map<unknown, Recorded>()
-    const breaches: WorkloadViolation[] = []
+    const violations: WorkloadViolation[] = []
     for (const operation of answered) {
       const id = responseOf(operation)
       const before = givenTo.get(id)
       if (before === undefined) givenTo.set(id, operation)
       else {
         const because = [`${nameOf(before)} was given ${formatValue(id)}.`, `${nameOf(operation)} was given it too.`]
-        breaches.push({ name: "duplicate id", operations: [before, operation], because })
+        violations.push({ name: "duplicate id", operations: [before, operation], because })
       }
     }
-    return { exercised: answered.length, breaches }
+    return { exercised: answered.length, violations }
   },
 }
 
@@ -40,7 +40,7 @@ export const echoes: Workload<EchoInput> = {
     const wrong = answered.filter((operation) => responseOf(operation) !== operation.input.value)
     return {
       exercised: answered.length,
-      breaches: wrong.map((operation) => ({
+      violations: wrong.map((operation) => ({
         name: "wrong echo",
         operations: [operation],
         because: [

@@ -33,18 +33,18 @@ const checkBank = (
   // A read with a nil balance has no meaningful total.
   const whole = reads.filter((read) => !Object.values(balancesOf(read)).includes(null))
   const sums = Map.groupBy(whole, (read) => sumOf(balancesOf(read)))
-  const [usual] = [...sums.values()].sort((a, b) => b.length - a.length)
-  const sample = usual?.[0]
+  const [majority] = [...sums.values()].sort((a, b) => b.length - a.length)
+  const sample = majority?.[0]
   const expected = total ?? (sample === undefined ? 0 : sumOf(balancesOf(sample)))
-  const breaches: WorkloadViolation[] = []
+  const violations: WorkloadViolation[] = []
   for (const read of reads) {
     const balances = balancesOf(read)
     const sum = sumOf(balances)
     const missing = Object.entries(balances).find(([, balance]) => balance === null)
-    const debtor = Object.entries(balances).find(([, balance]) => balance !== null && balance < 0)
+    const overdrawn = Object.entries(balances).find(([, balance]) => balance !== null && balance < 0)
     if (missing !== undefined) {
       const because = [`${nameOf(read)} read nil as what account ${missing[0]} has.`]
-      breaches.push({ name: "missing balance", operations: [read], because })
+      violations.push({ name: "missing balance", operations: [read], because })
     } else if (sum !== expected) {
       const others = total === undefined && sample !== undefined ? [sample] : []
       const because = [
@@ -53,13 +53,13 @@ const checkBank = (
           : `${nameOf(sample as Recorded)} read ${expected} in all, as most did.`,
         `But ${nameOf(read)} read ${sum} in all.`,
       ]
-      breaches.push({ name: "wrong total", operations: [...others, read], because })
-    } else if (debtor !== undefined && !mayOwe) {
-      const because = [`${nameOf(read)} read that account ${debtor[0]} has ${debtor[1]}.`]
-      breaches.push({ name: "negative balance", operations: [read], because })
+      violations.push({ name: "wrong total", operations: [...others, read], because })
+    } else if (overdrawn !== undefined && !mayOwe) {
+      const because = [`${nameOf(read)} read that account ${overdrawn[0]} has ${overdrawn[1]}.`]
+      violations.push({ name: "negative balance", operations: [read], because })
     }
   }
-  return { exercised: reads.length, breaches }
+  return { exercised: reads.length, violations }
 }
 
 export const banks = (options: BankOptions = {}): Workload<BankInput> => ({

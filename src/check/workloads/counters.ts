@@ -16,9 +16,9 @@ const maxSums = 10_000
 
 /** Whether a subset of the numbers adds up to `wanted`. If there are too many sums, any value in their range passes. */
 const isSum = (numbers: readonly number[], wanted: number): boolean => {
-  const least = numbers.reduce((sum, number) => sum + Math.min(0, number), 0)
-  const most = numbers.reduce((sum, number) => sum + Math.max(0, number), 0)
-  if (wanted < least || wanted > most) return false
+  const min = numbers.reduce((sum, number) => sum + Math.min(0, number), 0)
+  const max = numbers.reduce((sum, number) => sum + Math.max(0, number), 0)
+  if (wanted < min || wanted > max) return false
   let sums = new Set([0])
   for (const number of numbers) {
     sums = new Set([...sums, ...[...sums].map((sum) => sum + number)])
@@ -35,7 +35,7 @@ const checkCounter = (history: History<CounterInput>): ReturnType<Workload<Count
   const final = answered.filter(({ input }) => input._tag === "read" && input.isFinal === true)
   const reads = (final.length > 0 ? final : answered).toSorted((a, b) => a.calledAt - b.calledAt)
   const byReturn = adds.filter(isOk).sort((a, b) => a.returnedAt - b.returnedAt)
-  const breaches: WorkloadViolation[] = []
+  const violations: WorkloadViolation[] = []
   let [over, sum] = [0, 0]
   const open = new Set<Operation>()
   let next = 0
@@ -57,7 +57,7 @@ const checkCounter = (history: History<CounterInput>): ReturnType<Workload<Count
     const meanwhile = [...open].filter(({ calledAt }) => final.length > 0 || calledAt <= read.returnedAt)
     if (isSum(meanwhile.map(amount), answer - sum)) continue
     const counted = byReturn.slice(0, over)
-    breaches.push({
+    violations.push({
       name: "wrong count",
       operations: [...counted, ...meanwhile, read],
       because: [
@@ -67,7 +67,7 @@ const checkCounter = (history: History<CounterInput>): ReturnType<Workload<Count
       ],
     })
   }
-  return { exercised: reads.length, breaches }
+  return { exercised: reads.length, violations }
 }
 
 export const counters: Workload<CounterInput> = {

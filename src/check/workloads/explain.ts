@@ -14,10 +14,10 @@ export const explainWorkload = <Input>(
   { guarantee, format }: Workload<Input>,
   history: History<Input>,
   { verdict, exercised, violations }: WorkloadResult,
-  sayTime: (instant: number) => string = String,
+  formatTime: (instant: number) => string = String,
 ): readonly string[] => {
-  const [gravest, ...others] = violations
-  if (gravest === undefined) {
+  const [mostSevere, ...others] = violations
+  if (mostSevere === undefined) {
     return verdict === "holds"
       ? [
           "HOLDS",
@@ -27,11 +27,11 @@ export const explainWorkload = <Input>(
         ]
       : ["UNKNOWN", "", ...wrap("  ", `${formatOperationCount(history.length)}: no answer that could be wrong.`)]
   }
-  const some = gravest.operations.toSorted((a, b) => a.calledAt - b.calledAt)
+  const some = mostSevere.operations.toSorted((a, b) => a.calledAt - b.calledAt)
   const drawn = some.slice(-maxLanes)
-  const last = gravest.operations.at(-1)
+  const last = mostSevere.operations.at(-1)
   const enough = `${formatCount(some.length)} of ${formatOperationCount(history.length)} ${some.length === 1 ? "is" : "are"} enough`
-  const head = `VIOLATED   ${gravest.name}`
+  const head = `VIOLATED   ${mostSevere.name}`
   const counts = new Map<string, number>()
   for (const { name } of others) counts.set(name, (counts.get(name) ?? 0) + 1)
   return [
@@ -45,13 +45,13 @@ export const explainWorkload = <Input>(
         ...(operation === last && { mark: "✗" }),
       })),
       undefined,
-      sayTime,
+      formatTime,
     ),
     ...(some.length > drawn.length
       ? [`  and ${formatOperationCount(some.length - drawn.length)} that were called before these`]
       : []),
     "",
-    ...gravest.because.flatMap((step, nth) =>
+    ...mostSevere.because.flatMap((step, nth) =>
       wrap(`${nth === 0 ? "  why" : "     "} ${String(nth + 1).padStart(2)}  `, step),
     ),
     ...(counts.size === 0

@@ -38,7 +38,7 @@ interface Place {
 }
 
 const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["check"]> => {
-  const breaches: WorkloadViolation[] = []
+  const violations: WorkloadViolation[] = []
   const nameOfValue = ({ key, value }: Message): string => JSON.stringify([key, value])
   const senders = new Map<string, Operation>()
   for (const operation of history) {
@@ -57,7 +57,7 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
     const place = `${message.key} ${message.offset}`
     const there = atOffset.get(place)
     const elsewhere = ofValue.get(nameOfValue(message))
-    const tell = (other: Place): Pick<WorkloadViolation, "operations" | "because"> => ({
+    const conflictWith = (other: Place): Pick<WorkloadViolation, "operations" | "because"> => ({
       operations: [...new Set([other.operation, operation])],
       because: [
         `For ${nameOf(other.operation)}, ${formatMessage(other.message)}.`,
@@ -65,10 +65,10 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
       ],
     })
     if (there === undefined) atOffset.set(place, { operation, message })
-    else if (there.message.value !== message.value) breaches.push({ name: "inconsistent offset", ...tell(there) })
+    else if (there.message.value !== message.value) violations.push({ name: "inconsistent offset", ...conflictWith(there) })
     if (elsewhere === undefined) ofValue.set(nameOfValue(message), { operation, message })
     else if (elsewhere.message.offset !== message.offset)
-      breaches.push({ name: "duplicate message", ...tell(elsewhere) })
+      violations.push({ name: "duplicate message", ...conflictWith(elsewhere) })
   }
   for (const operation of history) {
     const { sent, polled } = answerOf(operation)
@@ -79,14 +79,14 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
       const sender = senders.get(nameOfValue(message))
       const what = `${nameOf(operation)} polled ${formatMessage(message)}`
       if (sender === undefined) {
-        breaches.push({
+        violations.push({
           name: "thin-air message",
           operations: [operation],
           because: [`${what}, which nobody had sent.`],
         })
       } else if (isRefused(sender)) {
         const because = [`${nameOf(sender)} was to send it and was refused: it never happened.`, `But ${what}.`]
-        breaches.push({ name: "aborted read", operations: [sender, operation], because })
+        violations.push({ name: "aborted read", operations: [sender, operation], because })
       }
       if (message.offset === null) continue
       polledOffsets.set(message.key, (polledOffsets.get(message.key) ?? new Set()).add(message.offset))
@@ -104,10 +104,10 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
         `${nameOf(later.operation)} polled ${formatMessage(later.message)}, which comes later.`,
         "Nobody ever polled the first.",
       ]
-      breaches.push({ name: "lost write", operations: [...new Set([operation, later.operation])], because })
+      violations.push({ name: "lost write", operations: [...new Set([operation, later.operation])], because })
     }
   }
-  return { exercised, breaches: [...breaches, ...pollOrderViolations(history, atOffset)] }
+  return { exercised, violations: [...violations, ...pollOrderViolations(history, atOffset)] }
 }
 
 /** Finds polls of one client that go back or skip a message, without an `assign` in between. */
@@ -157,11 +157,11 @@ export const logs: Workload<LogInput> = {
     const { input, outcome } = operation
     if (input._tag === "assign") return formatOutcome("assign", outcome)
     const { sent, polled } = answerOf(operation)
-    const told = [
+    const parts = [
       ...(outcome._tag === "ok" ? sent : input.sent).map((message) => `send ${formatMessage(message)}`),
       ...polled.map((message) => `poll ${formatMessage(message)}`),
     ]
-    return told.length === 0 ? formatOutcome("poll", outcome) : formatOutcome(told.join(", "), outcome)
+    return parts.length === 0 ? formatOutcome("poll", outcome) : formatOutcome(parts.join(", "), outcome)
   },
   check: checkLog,
 }

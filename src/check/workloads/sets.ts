@@ -197,7 +197,7 @@ export const sets: Workload<SetInput> = {
   format: formatOperation,
   check: byKey((history) => {
     const facts = factsOf(history)
-    return { exercised: exercised(facts), breaches: [...unexpectedElements(facts), ...lostElements(facts)] }
+    return { exercised: exercised(facts), violations: [...unexpectedElements(facts), ...lostElements(facts)] }
   }),
 }
 
@@ -207,6 +207,6 @@ export const linearizableSets: Workload<SetInput> = {
   format: formatOperation,
   check: byKey((history) => {
     const facts = factsOf(history)
-    return { exercised: exercised(facts), breaches: [...unexpectedElements(facts), ...orderViolations(facts)] }
+    return { exercised: exercised(facts), violations: [...unexpectedElements(facts), ...orderViolations(facts)] }
   }),
 }

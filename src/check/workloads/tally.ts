@@ -17,7 +17,7 @@ export interface Workload<Input> {
   /** The guarantee, as one sentence without a full stop. */
   readonly guarantee: string
   /** Returns the violations, the most severe first, and the number of responses checked. */
-  readonly check: (history: History<Input>) => { readonly exercised: number; readonly breaches: readonly WorkloadViolation[] }
+  readonly check: (history: History<Input>) => { readonly exercised: number; readonly violations: readonly WorkloadViolation[] }
   readonly format: (operation: Recorded<Input>) => string
 }
 
@@ -30,14 +30,14 @@ export interface WorkloadResult {
 /**
  * Checks a history against a workload. Throws if the evidence alone does not reproduce the violation, which is a bug.
  */
-export const checkWorkload = <Input>(tally: Workload<Input>, history: History<Input>): WorkloadResult => {
-  const { exercised, breaches: violations } = tally.check(history)
-  const [gravest] = violations
-  if (gravest === undefined) return { verdict: exercised === 0 ? "unknown" : "holds", exercised, violations }
-  const evidence = new Set<unknown>(gravest.operations)
-  const alone = tally.check(history.filter((operation) => evidence.has(operation)))
-  if (!alone.breaches.some(({ name }) => name === gravest.name)) {
-    throw new Error(`the evidence for a ${gravest.name} shows none`)
+export const checkWorkload = <Input>(workload: Workload<Input>, history: History<Input>): WorkloadResult => {
+  const { exercised, violations } = workload.check(history)
+  const [mostSevere] = violations
+  if (mostSevere === undefined) return { verdict: exercised === 0 ? "unknown" : "holds", exercised, violations }
+  const evidence = new Set<unknown>(mostSevere.operations)
+  const alone = workload.check(history.filter((operation) => evidence.has(operation)))
+  if (!alone.violations.some(({ name }) => name === mostSevere.name)) {
+    throw new Error(`the evidence for a ${mostSevere.name} shows none`)
   }
   return { verdict: "violated", exercised, violations }
 }
@@ -55,11 +55,11 @@ export const knownAt = ({ outcome, returnedAt }: Recorded): number =>
 
 /** Makes a checker that checks each key separately. */
 export const byKey =
-  <Input extends { readonly key?: string }>(judge: Workload<Input>["check"]): Workload<Input>["check"] =>
+  <Input extends { readonly key?: string }>(check: Workload<Input>["check"]): Workload<Input>["check"] =>
   (history) => {
-    const judged = [...Map.groupBy(history, ({ input }) => input.key).values()].map(judge)
+    const results = [...Map.groupBy(history, ({ input }) => input.key).values()].map(check)
     return {
-      exercised: judged.reduce((sum, { exercised }) => sum + exercised, 0),
-      breaches: judged.flatMap(({ breaches }) => breaches),
+      exercised: results.reduce((sum, { exercised }) => sum + exercised, 0),
+      violations: results.flatMap(({ violations }) => violations),
     }
   }

@@ -16,10 +16,10 @@ export const contradictingOperation = (model: Model, evidence: readonly Recorded
 
 /** The operations that could explain an operation's response, regardless of their times and outcomes. */
 export const possibleSources = (model: Model, history: History, { input, outcome, id }: Recorded): readonly Recorded[] => {
-  const owes = model.dependsOn?.(input, outcome)
+  const dependsOn = model.dependsOn?.(input, outcome)
   const key = model.keyOf?.(input)
-  if (owes === undefined) return []
-  return history.filter((other) => other.id !== id && model.keyOf?.(other.input) === key && owes(other.input))
+  if (dependsOn === undefined) return []
+  return history.filter((other) => other.id !== id && model.keyOf?.(other.input) === key && dependsOn(other.input))
 }
 
 export const anomalyOf = (model: Model, history: History, evidence: Evidence): string => {

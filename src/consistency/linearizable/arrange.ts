@@ -22,7 +22,7 @@ export const findLocalOrder = <State, Input, Output>(
   const order: Recorded<Input, Output>[] = []
   let tried = 0
   /** Extends the order with the operations in the bit mask `left`. */
-  const goOn = (state: State, left: number): boolean => {
+  const extend = (state: State, left: number): boolean => {
     let firstReturn = Number.POSITIVE_INFINITY
     for (let i = 0; i < count; i++) {
       const { outcome, returnedAt } = operations[i] as Recorded
@@ -36,10 +36,10 @@ export const findLocalOrder = <State, Input, Output>(
       const next = stateAfter(model, state, operation)
       if (next === illegal || (next === state && operation.outcome._tag !== "ok")) continue
       order.push(operation)
-      if (goOn(next, left & ~(1 << i))) return true
+      if (extend(next, left & ~(1 << i))) return true
       order.pop()
     }
     return false
   }
-  return goOn(from, 2 ** count - 1) ? order : undefined
+  return extend(from, 2 ** count - 1) ? order : undefined
 }

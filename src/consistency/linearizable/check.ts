@@ -71,27 +71,27 @@ export const checkLinearizable = <State, Input, Output>(
   history: History<Input, Output>,
   { steps = defaultSteps(history) }: CheckOptions = {},
 ): Linearizability<Input, Output> => {
-  const judged = decideKeys(model as Model, history, steps)
-  const told = { exercised: judged.exercised, steps: judged.steps }
-  switch (judged.verdict) {
+  const decided = decideKeys(model as Model, history, steps)
+  const stats = { exercised: decided.exercised, steps: decided.steps }
+  switch (decided.verdict) {
     case "holds": {
-      const witness = judged.parts.map(({ key, places }, i) => {
-        const found = (judged.decisions[i] as Extract<Decision, { verdict: "holds" }>).order
+      const witness = decided.parts.map(({ key, places }, i) => {
+        const found = (decided.decisions[i] as Extract<Decision, { verdict: "holds" }>).order
         const order = new Array<number>(found.length)
         for (let nth = 0; nth < found.length; nth++) order[nth] = places[found[nth] as number] as number
         return { key, order }
       })
       if (!replays(model, history, witness)) throw new Error(`the ${model.name} cannot be replayed in the order found`)
-      return { verdict: "holds", ...told, witness }
+      return { verdict: "holds", ...stats, witness }
     }
     case "violated": {
-      const { operations, written } = evidenceOf(model as Model, judged.part, judged.decision, steps)
+      const { operations, written } = evidenceOf(model as Model, decided.part, decided.decision, steps)
       const impossible = isImpossible(model as Model, [...operations, ...written])
       if (impossible === false) throw new Error(`the evidence against the ${model.name} can be explained`)
       return {
         verdict: "violated",
-        ...told,
-        key: judged.part.key,
+        ...stats,
+        key: decided.part.key,
         anomaly: anomalyOf(model as Model, history, { operations, written }),
         evidence: operations as readonly Recorded<Input, Output>[],
         written: written as readonly Recorded<Input, Output>[],
@@ -99,7 +99,7 @@ export const checkLinearizable = <State, Input, Output>(
       }
     }
     case "unknown":
-      return { verdict: "unknown", ...told, keys: judged.keys }
+      return { verdict: "unknown", ...stats, keys: decided.keys }
   }
 }
 

@@ -37,10 +37,10 @@ export const evidenceOf = (model: Model, part: Partition, decision: Refuted, ste
     return smallestSubset(work, part.operations, decision.clash)
   }
   // Prefixes are nearly as hard as the whole history. They get their own budget, so that some is left for minimizing.
-  const beginning = shortestImpossiblePrefix(new BudgetedChecker(model, Math.max(steps, decisionsPerBudget * decision.steps)), part.operations, decision)
-  const clash = clashOf(model, beginning.known)
-  if (clash !== undefined && clash.length <= maxClashSize) return smallestSubset(work, beginning.whole, clash)
-  const few = deltaDebug(work, beginning.whole, impossibleTail(work, beginning) ?? all(beginning.whole))
+  const prefix = shortestImpossiblePrefix(new BudgetedChecker(model, Math.max(steps, decisionsPerBudget * decision.steps)), part.operations, decision)
+  const clash = clashOf(model, prefix.known)
+  if (clash !== undefined && clash.length <= maxClashSize) return smallestSubset(work, prefix.whole, clash)
+  const few = deltaDebug(work, prefix.whole, impossibleTail(work, prefix) ?? all(prefix.whole))
   const rest = impossibleSuffix(work, few)
   return { operations: rest === undefined ? few : deltaDebug(work, rest, all(rest)), written: [] }
 }
@@ -48,16 +48,16 @@ export const evidenceOf = (model: Model, part: Partition, decision: Refuted, ste
 /** The shortest suffix after a cut point that is still not linearizable, if there is one. */
 const impossibleSuffix = (work: BudgetedChecker, operations: readonly Recorded[]): readonly Recorded[] | undefined => {
   const { model } = work
-  const debts = new Dependencies(model, operations)
+  const dependencies = new Dependencies(model, operations)
   for (const rest of suffixesAfterCuts(model, operations)) {
     const stays = new Set(rest)
     /** Whether the suffix or the initial state still explains the operation's response. */
     const isSeen = ({ input, outcome }: Recorded, i: number): boolean =>
-      debts.of(i).sources.every((creditor) => stays.has(operations[creditor] as Recorded)) ||
+      dependencies.of(i).sources.every((source) => stays.has(operations[source] as Recorded)) ||
       outcome._tag !== "ok" ||
       model.step(model.initial, input, outcome.value) !== illegal
-    const isTold = operations.every((operation, i) => !stays.has(operation) || isSeen(operation, i))
-    if (isTold && work.isImpossible(rest)) return rest
+    const isExplained = operations.every((operation, i) => !stays.has(operation) || isSeen(operation, i))
+    if (isExplained && work.isImpossible(rest)) return rest
   }
   return undefined
 }
@@ -96,8 +96,8 @@ class BudgetedChecker {
 
 /** A set that contains the conflicting operations, if a polynomial algorithm finds one. */
 const clashOf = (model: Model, operations: readonly Recorded[]): readonly number[] | undefined => {
-  const judged = decideWithoutSearch(model, partitionOf(operations))
-  return judged?.verdict === "violated" ? judged.clash : undefined
+  const decision = decideWithoutSearch(model, partitionOf(operations))
+  return decision?.verdict === "violated" ? decision.clash : undefined
 }
 
 /** Finds the shortest prefix that is not linearizable, by binary search. */
@@ -141,13 +141,13 @@ const all = (operations: readonly Recorded[]): readonly number[] => [...operatio
 
 /** Looks for a tail of the prefix that is not linearizable, doubling its size on each attempt. */
 const impossibleTail = (work: BudgetedChecker, { instant, whole }: Prefix): readonly number[] | undefined => {
-  const debts = new Dependencies(work.model, whole)
-  const isNeeded = (i: number): boolean => deadline(whole[i] as Recorded) === instant || !debts.isRemovable(i)
+  const dependencies = new Dependencies(work.model, whole)
+  const isNeeded = (i: number): boolean => deadline(whole[i] as Recorded) === instant || !dependencies.isRemovable(i)
   for (let size = 1; size < whole.length && !work.isExhausted; size *= 2) {
     const some = new Set(all(whole).filter((i) => isNeeded(i) || i >= whole.length - size))
     for (const i of some) {
-      const { sources, overwrittenBy = i } = debts.of(i)
-      for (const creditor of sources) some.add(creditor)
+      const { sources, overwrittenBy = i } = dependencies.of(i)
+      for (const source of sources) some.add(source)
       some.add(overwrittenBy)
     }
     const chosen = [...some].sort((a, b) => a - b)
@@ -162,8 +162,8 @@ const impossibleTail = (work: BudgetedChecker, { instant, whole }: Prefix): read
  */
 export const impossibleNear = (model: Model, part: Partition, stuck: number, steps: number) => {
   const work = new BudgetedChecker(model, steps)
-  const beginning = prefixUntil(model, part.operations, part.deadline[stuck] as number)
-  const some = impossibleTail(work, beginning)?.map((i) => beginning.whole[i] as Recorded)
+  const prefix = prefixUntil(model, part.operations, part.deadline[stuck] as number)
+  const some = impossibleTail(work, prefix)?.map((i) => prefix.whole[i] as Recorded)
   return { part: some && partitionOf(some, part.key), steps: work.spent }
 }
 
@@ -172,17 +172,17 @@ export const impossibleNear = (model: Model, part: Partition, stuck: number, ste
  * (with its dependents) makes the result linearizable.
  */
 const deltaDebug = (work: BudgetedChecker, operations: readonly Recorded[], enough: readonly number[]): readonly Recorded[] => {
-  const debts = new Dependencies(work.model, operations)
-  const debtors = new Map(enough.map((i): [number, number[]] => [i, []]))
-  for (const debtor of enough) for (const creditor of debts.of(debtor).sources) debtors.get(creditor)?.push(debtor)
+  const dependencies = new Dependencies(work.model, operations)
+  const dependents = new Map(enough.map((i): [number, number[]] => [i, []]))
+  for (const dependent of enough) for (const source of dependencies.of(dependent).sources) dependents.get(source)?.push(dependent)
   let left = enough
   for (let size = left.length >> 1, isSmaller = true; (size > 0 || isSmaller) && !work.isExhausted; size >>= 1) {
-    const candidates = left.filter((i) => debts.isRemovable(i))
+    const candidates = left.filter((i) => dependencies.isRemovable(i))
     const step = Math.max(1, size)
     isSmaller = false
     for (let from = 0; from < candidates.length && !work.isExhausted; from += step) {
       const gone = new Set(candidates.slice(from, from + step))
-      for (const creditor of gone) for (const debtor of debtors.get(creditor) ?? []) gone.add(debtor)
+      for (const source of gone) for (const dependent of dependents.get(source) ?? []) gone.add(dependent)
       const rest = left.filter((i) => !gone.has(i))
       if (rest.length === left.length || !work.isImpossible(rest.map((i) => operations[i] as Recorded))) continue
       left = rest
@@ -194,11 +194,11 @@ const deltaDebug = (work: BudgetedChecker, operations: readonly Recorded[], enou
 
 /** The smallest subset of a clash that is not linearizable together with its transitive dependencies. */
 const smallestSubset = (work: BudgetedChecker, operations: readonly Recorded[], clash: readonly number[]): Evidence => {
-  const debts = new Dependencies(work.model, operations)
-  const fixed = [...operations.keys()].filter((i) => !debts.isRemovable(i))
-  const creditors = (some: readonly number[]): readonly number[] => {
+  const dependencies = new Dependencies(work.model, operations)
+  const fixed = [...operations.keys()].filter((i) => !dependencies.isRemovable(i))
+  const sources = (some: readonly number[]): readonly number[] => {
     const all = new Set(some)
-    for (const debtor of all) for (const creditor of debts.of(debtor).sources) all.add(creditor)
+    for (const dependent of all) for (const source of dependencies.of(dependent).sources) all.add(source)
     // An operation that cannot be removed matters if it was called before the last of these returned.
     let latest = Number.NEGATIVE_INFINITY
     for (const i of all) {
@@ -208,14 +208,14 @@ const smallestSubset = (work: BudgetedChecker, operations: readonly Recorded[], 
     for (const i of fixed) if ((operations[i] as Recorded).calledAt <= latest) all.add(i)
     return [...all].sort((a, b) => a - b)
   }
-  const together = creditors(clash)
+  const together = sources(clash)
   const candidates = together.length > maxClashSize ? clash.toSorted((a, b) => a - b) : together
   let best = { chosen: candidates, all: together }
   for (let size = 1; size < best.chosen.length; size++) {
     for (const chosen of subsets(candidates, size)) {
       // Pending operations alone cannot conflict.
       if (chosen.every((i) => operations[i]?.outcome._tag !== "ok")) continue
-      const all = creditors(chosen)
+      const all = sources(chosen)
       const isBetter = size < best.chosen.length || all.length < best.all.length
       if (isBetter && work.isImpossible(all.map((i) => operations[i] as Recorded))) best = { chosen, all }
     }

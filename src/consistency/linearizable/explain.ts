@@ -22,7 +22,7 @@ export const explainLinearizability = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   result: Linearizability<Input, Output>,
-  sayTime: (instant: number) => string = String,
+  formatTime: (instant: number) => string = String,
 ): readonly string[] => {
   switch (result.verdict) {
     case "holds":
@@ -30,7 +30,7 @@ export const explainLinearizability = <State, Input, Output>(
     case "unknown":
       return formatUnknown(history, result)
     case "violated":
-      return new ViolationReport(model as Model, history, result as NotLinearizable, sayTime).format()
+      return new ViolationReport(model as Model, history, result as NotLinearizable, formatTime).format()
   }
 }
 
@@ -78,18 +78,18 @@ class ViolationReport {
   readonly #model: Model
   readonly #history: History
   readonly #result: NotLinearizable
-  readonly #sayTime: (instant: number) => string
+  readonly #formatTime: (instant: number) => string
   /** The evidence and the writes that it read, in call order. */
   readonly #all: readonly Recorded[]
   /** The operation that contradicts the others, and the states that the others allow. */
   readonly #last: Recorded
   readonly #moments: Moments | undefined
 
-  constructor(model: Model, history: History, result: NotLinearizable, sayTime: (instant: number) => string) {
+  constructor(model: Model, history: History, result: NotLinearizable, formatTime: (instant: number) => string) {
     this.#model = model
     this.#history = history
     this.#result = result
-    this.#sayTime = sayTime
+    this.#formatTime = formatTime
     const { evidence, written } = result
     this.#all = [...evidence, ...written].sort((a, b) => a.calledAt - b.calledAt)
     this.#last = contradictingOperation(model, evidence)
@@ -117,11 +117,11 @@ class ViolationReport {
     const row = this.#moments && {
       label: `${this.#subject()} must be`,
       moments: this.#moments,
-      say: (state: unknown) => this.#sayState(state),
+      say: (state: unknown) => this.#formatState(state),
     }
     const more = this.#all.length - some.length
     const before = more > 0 ? [`  and ${formatOperationCount(more)} that were called before these`] : []
-    return [...drawTimeline(drawn, row, this.#sayTime), ...before]
+    return [...drawTimeline(drawn, row, this.#formatTime), ...before]
   }
 
   /** Formats the argument in at most `room` lines, omitting the middle if it is too long. */
@@ -151,13 +151,13 @@ class ViolationReport {
   /** Explains evidence that consists of a single operation. */
   #alone(): string {
     const returnedAt = deadline(this.#last)
-    const what = `${this.#whose(this.#last)} returned at ${this.#sayTime(returnedAt)}.`
+    const what = `${this.#whose(this.#last)} returned at ${this.#formatTime(returnedAt)}.`
     const all = possibleSources(this.#model, this.#history, this.#last)
     const source = all.find(({ calledAt }) => calledAt <= returnedAt) ?? all[0]
     if (source === undefined) return `${what} Nothing in the history explains that.`
     if (source.outcome._tag === "refused" && source.calledAt <= returnedAt)
       return `${what} But ${this.#whose(source)}: it never happened.`
-    return `${what} But ${this.#whose(source)} was called only at ${this.#sayTime(source.calledAt)}.`
+    return `${what} But ${this.#whose(source)} was called only at ${this.#formatTime(source.calledAt)}.`
   }
 
   /** States what follows from one of the operations that are consistent with each other. */
@@ -165,11 +165,11 @@ class ViolationReport {
     const instant = deadline(operation)
     const at = instants.indexOf(instant)
     if (at === -1) {
-      return `${this.#whose(operation)} was called at ${this.#sayTime(operation.calledAt)} and never answered: it takes effect at any time after that, or never.`
+      return `${this.#whose(operation)} was called at ${this.#formatTime(operation.calledAt)} and never answered: it takes effect at any time after that, or never.`
     }
     const after = 2 * at + 1
-    const then = isUndetermined[after] ? "" : this.#sayStates(states[after] ?? [])
-    return `${this.#whose(operation)} returned at ${this.#sayTime(instant)}.${then && ` After that, ${this.#subject()} is ${then}.`}`
+    const then = isUndetermined[after] ? "" : this.#formatStates(states[after] ?? [])
+    return `${this.#whose(operation)} returned at ${this.#formatTime(instant)}.${then && ` After that, ${this.#subject()} is ${then}.`}`
   }
 
   #contradiction({ instants, states, isUndetermined }: Moments): string {
@@ -180,12 +180,12 @@ class ViolationReport {
     const isOpen = isUndetermined.slice(from, to).includes(true)
     const fits = (state: unknown): boolean =>
       outcome._tag === "ok" && this.#model.step(state, input, outcome.value) !== illegal
-    const words = [...new Set(meant.map((state) => this.#sayState(state)))]
+    const words = [...new Set(meant.map((state) => this.#formatState(state)))]
     const is =
       words.length > 3
         ? `one of ${formatCount(words.length)} other things`
         : formatAlternatives([...words, ...(isOpen ? ["what it was before"] : [])])
-    const when = `${this.#whose(this.#last)} took effect between ${this.#sayTime(calledAt)} and ${this.#sayTime(returnedAt)}.`
+    const when = `${this.#whose(this.#last)} took effect between ${this.#formatTime(calledAt)} and ${this.#formatTime(returnedAt)}.`
     const why =
       meant.some(fits) || (isOpen && fits(this.#model.initial))
         ? "Wherever it did, one of these would have ended otherwise"
@@ -195,9 +195,9 @@ class ViolationReport {
 
   /** Adds a note if operations outside the evidence seem to explain the response. */
   #elsewhere(): string {
-    const told = new Set(this.#all.map(({ id }) => id))
+    const shownIds = new Set(this.#all.map(({ id }) => id))
     const others = possibleSources(this.#model, this.#history, this.#last).filter(
-      ({ id, calledAt, outcome }) => !told.has(id) && outcome._tag !== "refused" && calledAt <= deadline(this.#last),
+      ({ id, calledAt, outcome }) => !shownIds.has(id) && outcome._tag !== "refused" && calledAt <= deadline(this.#last),
     )
     return others.length === 0 ? "" : " All else that could explain it was over before."
   }
@@ -220,13 +220,13 @@ class ViolationReport {
     return `${/^\d+$/.test(process) ? `process ${process}` : process}'s ${cut(this.#words(operation), 48)}`
   }
 
-  #sayState(state: unknown): string {
+  #formatState(state: unknown): string {
     return cut(this.#model.formatState?.(state) ?? JSON.stringify(state), 40)
   }
 
   /** Lists the states, or returns "" if there are more than 3. */
-  #sayStates(states: readonly unknown[]): string {
-    const words = [...new Set(states.map((state) => this.#sayState(state)))]
+  #formatStates(states: readonly unknown[]): string {
+    const words = [...new Set(states.map((state) => this.#formatState(state)))]
     return words.length > 3 ? "" : formatAlternatives(words)
   }
 }

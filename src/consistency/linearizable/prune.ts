@@ -71,47 +71,47 @@ export class Dependencies {
     )
   }
 
-  of(debtor: number): Dependency {
-    let debt = this.#known.get(debtor)
-    if (debt === undefined) {
-      debt = this.#of(debtor)
-      this.#known.set(debtor, debt)
+  of(dependent: number): Dependency {
+    let dependency = this.#known.get(dependent)
+    if (dependency === undefined) {
+      dependency = this.#of(dependent)
+      this.#known.set(dependent, dependency)
     }
-    return debt
+    return dependency
   }
 
-  #of(debtor: number): Dependency {
-    const next = this.#tied.get(debtor)
+  #of(dependent: number): Dependency {
+    const next = this.#tied.get(dependent)
     if (next !== undefined) return { sources: [next] }
-    const { input, outcome, calledAt } = this.#operations[debtor] as Recorded
-    const owes = this.#model.dependsOn?.(input, outcome)
-    if (owes === undefined) return noDependency
-    const owesTo = (i: number): boolean => i !== debtor && owes((this.#operations[i] as Recorded).input)
-    const until = this.#deadline(debtor)
-    const sources = this.#pending.filter((i) => this.#calledAt(i) <= until && owesTo(i))
+    const { input, outcome, calledAt } = this.#operations[dependent] as Recorded
+    const dependsOn = this.#model.dependsOn?.(input, outcome)
+    if (dependsOn === undefined) return noDependency
+    const isSource = (i: number): boolean => i !== dependent && dependsOn((this.#operations[i] as Recorded).input)
+    const until = this.#deadline(dependent)
+    const sources = this.#pending.filter((i) => this.#calledAt(i) <= until && isSource(i))
     const returned = firstIndexWhere(this.#resets.length, (i) => this.#deadline(this.#resets[i] as number) >= calledAt)
     const cover = this.#covers[returned - 1]
     // A mutation that returned before this time was overwritten.
     const from = cover === undefined ? Number.NEGATIVE_INFINITY : this.#calledAt(cover)
     const called = firstIndexWhere(this.#answered.length, (i) => this.#calledAt(this.#answered[i] as number) > until)
     for (let i = called - 1; i >= 0 && (this.#latest[i] as number) >= from; i--) {
-      const creditor = this.#answered[i] as number
-      if (this.#deadline(creditor) >= from && owesTo(creditor)) sources.push(creditor)
+      const source = this.#answered[i] as number
+      if (this.#deadline(source) >= from && isSource(source)) sources.push(source)
     }
     if (sources.length > 0 || cover === undefined) return { sources }
-    const overwritten = this.#answered.slice(0, called).filter(owesTo)
-    return overwritten.length === 0 ? noDependency : { sources: this.#enough(debtor, overwritten), overwrittenBy: cover }
+    const overwritten = this.#answered.slice(0, called).filter(isSource)
+    return overwritten.length === 0 ? noDependency : { sources: this.#enough(dependent, overwritten), overwrittenBy: cover }
   }
 
   /** Selects enough of the overwritten mutations to show where the operation's response came from. */
-  #enough(debtor: number, overwritten: readonly number[]): readonly number[] {
-    const owesNothing = (i: number): boolean => {
+  #enough(dependent: number, overwritten: readonly number[]): readonly number[] {
+    const isIndependent = (i: number): boolean => {
       const { input, outcome } = this.#operations[i] as Recorded
       return this.#model.dependsOn?.(input, outcome) === undefined
     }
-    const last = overwritten.findLast(owesNothing)
+    const last = overwritten.findLast(isIndependent)
     if (last === undefined) return overwritten.slice(-1)
-    const { input, outcome } = this.#operations[debtor] as Recorded
+    const { input, outcome } = this.#operations[dependent] as Recorded
     const state = this.#model.stepUnknown(this.#model.initial, (this.#operations[last] as Recorded).input)
     const isEnough = outcome._tag !== "ok" || this.#model.step(state, input, outcome.value) !== illegal
     return isEnough ? [last] : overwritten

@@ -18,10 +18,10 @@ import { type Clash, none, type Versions } from "./versions.ts"
 /** Decides the operations of one key from their versions. */
 export const checkZones = (part: Partition, versions: Versions): DirectDecision => {
   const clash = versions.clash ?? resolvePending(part, versions)
-  const judged: DirectDecision = clash === undefined ? new Blocks(part, versions).check() : { verdict: "violated", clash }
-  if (judged.verdict === "holds") return judged
+  const decision: DirectDecision = clash === undefined ? new Blocks(part, versions).check() : { verdict: "violated", clash }
+  if (decision.verdict === "holds") return decision
   // A pending write conflicts only because it was read, so add its reader.
-  return { verdict: "violated", clash: [...new Set(judged.clash.flatMap((i) => [i, versions.seenBy.get(i) ?? i]))] }
+  return { verdict: "violated", clash: [...new Set(decision.clash.flatMap((i) => [i, versions.seenBy.get(i) ?? i]))] }
 }
 
 /**
@@ -81,8 +81,8 @@ class Blocks {
    * A linked list of each version's read-only operations, in call order: the head per version, and the next per
    * operation.
    */
-  readonly #seer: Int32Array
-  readonly #nextSeer: Int32Array
+  readonly #firstReader: Int32Array
+  readonly #nextReader: Int32Array
   readonly #blocks: Int32Array
   #count = 0
   /** The first return time and the last call time of each block. */
@@ -100,13 +100,13 @@ class Blocks {
     this.#blocks = new Int32Array(count)
     this.#first = new Float64Array(count)
     this.#last = new Float64Array(count)
-    this.#seer = new Int32Array(count).fill(none)
-    this.#nextSeer = new Int32Array(operations.length)
+    this.#firstReader = new Int32Array(count).fill(none)
+    this.#nextReader = new Int32Array(operations.length)
     for (let i = operations.length - 1; i >= 0; i--) {
       const version = saw[i] as number
       if (version === none || made[i] !== none) continue
-      this.#nextSeer[i] = this.#seer[version] as number
-      this.#seer[version] = i
+      this.#nextReader[i] = this.#firstReader[version] as number
+      this.#firstReader[version] = i
     }
   }
 
@@ -142,12 +142,12 @@ class Blocks {
       }
       const before = latest
       const calledBefore = last
-      for (let seer = this.#seer[version] as number; seer !== none; seer = this.#nextSeer[seer] as number) {
-        if ((this.#deadline[seer] as number) < calledBefore) return this.#among([seer, before])
-        first = Math.min(first, this.#deadline[seer] as number)
-        if ((this.#calledAt[seer] as number) > last) {
-          last = this.#calledAt[seer] as number
-          latest = seer
+      for (let reader = this.#firstReader[version] as number; reader !== none; reader = this.#nextReader[reader] as number) {
+        if ((this.#deadline[reader] as number) < calledBefore) return this.#among([reader, before])
+        first = Math.min(first, this.#deadline[reader] as number)
+        if ((this.#calledAt[reader] as number) > last) {
+          last = this.#calledAt[reader] as number
+          latest = reader
         }
         this.#operations++
       }
@@ -210,8 +210,8 @@ class Blocks {
     for (let i = 0; i < this.#count; i++) {
       for (let version = this.#blocks[i] as number; version !== none; version = this.#versions.after(version)) {
         if (version !== 0) order[ordered++] = writer[version] as number
-        for (let seer = this.#seer[version] as number; seer !== none; seer = this.#nextSeer[seer] as number) {
-          order[ordered++] = seer
+        for (let reader = this.#firstReader[version] as number; reader !== none; reader = this.#nextReader[reader] as number) {
+          order[ordered++] = reader
         }
       }
     }
@@ -245,7 +245,7 @@ class Blocks {
   *#operationsOf(block: number): Generator<number> {
     for (let version = block; version !== none; version = this.#versions.after(version)) {
       if (version !== 0) yield this.#versions.writer[version] as number
-      for (let seer = this.#seer[version] as number; seer !== none; seer = this.#nextSeer[seer] as number) yield seer
+      for (let reader = this.#firstReader[version] as number; reader !== none; reader = this.#nextReader[reader] as number) yield reader
     }
   }
 

@@ -33,7 +33,7 @@ export const instantsOf = (operations: readonly Recorded[]): readonly number[] =
 export const drawTimeline = (
   lanes: readonly Lane[],
   row: TimelineRow | undefined,
-  sayTime: (instant: number) => string,
+  formatTime: (instant: number) => string,
 ): readonly string[] => {
   const instants = row?.moments.instants ?? instantsOf(lanes.map(({ operation }) => operation))
   const room = Math.min(32, Math.max(...lanes.map(({ label }) => widthOf(label)), widthOf(row?.label ?? "")))
@@ -60,7 +60,7 @@ export const drawTimeline = (
     const chars = line("")
     let free = left
     for (const instant of instants) {
-      const text = sayTime(instant)
+      const text = formatTime(instant)
       const at = column(instant)
       if (at < free || at + text.length > width) continue
       writeCells(chars, at, text)

@@ -23,7 +23,7 @@ export class Versions {
   clash: Clash | undefined
   #isLinked = false
   #before = nothing
-  #teller = nothing
+  #linkedBy = nothing
   #after = nothing
 
   constructor(operations: number) {
@@ -49,7 +49,7 @@ export class Versions {
   }
 
   linkedBy(version: number): number {
-    return this.#isLinked ? (this.#teller[version] as number) : none
+    return this.#isLinked ? (this.#linkedBy[version] as number) : none
   }
 
   after(version: number): number {
@@ -64,15 +64,15 @@ export class Versions {
     if (!this.#isLinked) {
       this.#isLinked = true
       this.#before = new Int32Array(this.writer.length).fill(none)
-      this.#teller = this.#before.slice()
+      this.#linkedBy = this.#before.slice()
       this.#after = this.#before.slice()
     }
     if (this.#before[after] === before) return undefined
-    if (this.#before[after] !== none) return [this.#teller[after] as number, operation]
+    if (this.#before[after] !== none) return [this.#linkedBy[after] as number, operation]
     const other = this.#after[before] as number
-    if (other !== none) return [this.#teller[other] as number, operation]
+    if (other !== none) return [this.#linkedBy[other] as number, operation]
     this.#before[after] = before
-    this.#teller[after] = operation
+    this.#linkedBy[after] = operation
     this.#after[before] = after
     return undefined
   }

@@ -82,8 +82,8 @@ class Levels {
   constructor(facts: Facts) {
     this.#facts = facts
     for (const level of isolationLevels) {
-      const gravest = facts.anomalies.find(({ name }) => forbiddenAt(level).has(name))
-      if (gravest !== undefined) this.#verdicts.set(level, { level, verdict: "violated", anomaly: gravest.name })
+      const mostSevere = facts.anomalies.find(({ name }) => forbiddenAt(level).has(name))
+      if (mostSevere !== undefined) this.#verdicts.set(level, { level, verdict: "violated", anomaly: mostSevere.name })
     }
     // Read uncommitted holds, because writes can be put in any order if no read constrains it.
     if (this.verdict("strong-read-uncommitted") === "unknown") this.#hold("strong-read-uncommitted")
@@ -116,8 +116,8 @@ class Levels {
     const implied = impliedBy(level)
     const reads = this.#facts.anomalies.filter(({ name }) => forbiddenAt(level).has(name))
     const orders = this.#anomalies.filter((each) => implied.has(each.level))
-    const gravity = (each: IsolationLevel): number => isolationLevels.indexOf(each)
-    return [...reads, ...orders.sort((a, b) => gravity(a.level) - gravity(b.level)).map(({ anomaly }) => anomaly)]
+    const severity = (each: IsolationLevel): number => isolationLevels.indexOf(each)
+    return [...reads, ...orders.sort((a, b) => severity(a.level) - severity(b.level)).map(({ anomaly }) => anomaly)]
   }
 
   #hold(level: IsolationLevel): void {

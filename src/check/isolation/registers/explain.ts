@@ -49,12 +49,12 @@ const argumentOfRead = ({ name, key, saw, expected }: ReadAnomaly, isRefused: bo
 /** Builds the argument for why a few transactions have no valid order. */
 class Argument {
   readonly #anomaly: OrderAnomaly
-  readonly #told = new Set<string>()
+  readonly #seen = new Set<string>()
   readonly steps: string[] = []
 
   constructor(anomaly: OrderAnomaly) {
     this.#anomaly = anomaly
-    for (const step of anomaly.cycle) this.#tell(step)
+    for (const step of anomaly.cycle) this.#addStep(step)
   }
 
   #wrote(place: number, key: string): string {
@@ -71,26 +71,26 @@ class Argument {
     return read?._tag === "read" ? formatRegisterValue(read.saw) : "?"
   }
 
-  #say(sentence: string): void {
-    if (!this.#told.has(sentence)) this.steps.push(sentence)
-    this.#told.add(sentence)
+  #addSentence(sentence: string): void {
+    if (!this.#seen.has(sentence)) this.steps.push(sentence)
+    this.#seen.add(sentence)
   }
 
   /** Adds one step of a cycle, after the steps that it depends on. */
-  #tell({ from, to, kind, label }: CycleStep): void {
+  #addStep({ from, to, kind, label }: CycleStep): void {
     const [one, other] = [`T${from + 1}`, `T${to + 1}`]
     const key = this.#anomaly.keys[label] ?? ""
     const before = `So ${one} < ${other}.`
     if (kind === EdgeKind.wr)
-      this.#say(`${other} read ${formatName(key)} = ${this.#read(to, key)}, which ${one} wrote. ${before}`)
-    else if (kind === EdgeKind.realtime) this.#say(`${one} had returned when ${other} was called. ${before}`)
-    else if (kind === EdgeKind.process) this.#say(`${one} had returned when its client called ${other}. ${before}`)
+      this.#addSentence(`${other} read ${formatName(key)} = ${this.#read(to, key)}, which ${one} wrote. ${before}`)
+    else if (kind === EdgeKind.realtime) this.#addSentence(`${one} had returned when ${other} was called. ${before}`)
+    else if (kind === EdgeKind.process) this.#addSentence(`${one} had returned when its client called ${other}. ${before}`)
     else {
       const order = this.#orderOf(label, kind === EdgeKind.ww ? from : undefined, to)
-      if (order !== undefined) this.#tellOrder(order)
+      if (order !== undefined) this.#addOrder(order)
       if (kind === EdgeKind.ww) return
       const read = this.#read(from, key)
-      this.#say(
+      this.#addSentence(
         read === "nil"
           ? `${one} read that nobody had written ${formatName(key)}, which ${other} did. ${before}`
           : `${one} read ${formatName(key)} = ${read}, and not yet ${other}'s ${this.#wrote(to, key)}. ${before}`,
@@ -106,28 +106,28 @@ class Argument {
   }
 
   /** Adds the steps that show why one transaction wrote a key before another. */
-  #tellOrder({ register, first, second, path, reader }: Order): void {
+  #addOrder({ register, first, second, path, reader }: Order): void {
     const key = this.#anomaly.keys[register] ?? ""
     const name = `${register} ${first} ${second}`
-    if (this.#told.has(name)) return
-    this.#told.add(name)
-    for (const step of path) this.#tell(step)
+    if (this.#seen.has(name)) return
+    this.#seen.add(name)
+    for (const step of path) this.#addStep(step)
     // A single edge between the two writers needs no conclusion.
     if (path.length === 1 && reader === undefined) return
     const [one, other] = [`T${first + 1}`, `T${second + 1}`]
     const why = reader === undefined ? "" : `T${reader + 1} came after ${one} and read ${other}'s ${formatName(key)}: `
-    this.#say(`${why}${one} wrote ${formatName(key)} before ${other} did. So ${one} < ${other}.`)
+    this.#addSentence(`${why}${one} wrote ${formatName(key)} before ${other} did. So ${one} < ${other}.`)
   }
 }
 
 const formatSteps = (operation: RecordedRegisterTransaction, keys: readonly string[]): string => {
   const all = stepsOf(operation)
-  const told = all.flatMap((step) => {
+  const relevant = all.flatMap((step) => {
     if (!keys.includes(step.key)) return []
     if (step._tag === "write") return [`write ${formatName(step.key)} = ${formatRegisterValue(step.value)}`]
     return [step.saw === undefined ? `read ${formatName(step.key)}` : `read ${formatName(step.key)} = ${formatRegisterValue(step.saw)}`]
   })
-  return [...told, ...(told.length < all.length ? ["…"] : [])].join(", ")
+  return [...relevant, ...(relevant.length < all.length ? ["…"] : [])].join(", ")
 }
 
 const formatEvidence = (history: RegisterTransactionHistory, anomaly: RegisterAnomaly): readonly string[] => {
@@ -159,9 +159,9 @@ export const explainRegisterTransactions = (
 ): readonly string[] => {
   const title = level.toUpperCase()
   const all = formatTransactionCount(history.length)
-  const [gravest, ...rest] = violations
-  const isTold = (each: RegisterAnomaly): boolean => each.operations.join() === gravest?.operations.join()
-  if (gravest === undefined || verdict !== "violated") {
+  const [mostSevere, ...rest] = violations
+  const isShown = (each: RegisterAnomaly): boolean => each.operations.join() === mostSevere?.operations.join()
+  if (mostSevere === undefined || verdict !== "violated") {
     const holds = verdict === "holds"
     return [
       ...wrap(` ${holds ? title : `${title}?`}   `, holds ? all : `nobody can say, of ${all}`),
@@ -174,17 +174,17 @@ export const explainRegisterTransactions = (
       ...formatBoundary(ladder.filter((rung) => rung.verdict !== "unknown")),
     ]
   }
-  const few = gravest.operations.length
+  const few = mostSevere.operations.length
   return [
-    ...wrap(` NOT ${title}   `, `${gravest.name}: ${descriptions[gravest.name] ?? describe(gravest.name)}`),
+    ...wrap(` NOT ${title}   `, `${mostSevere.name}: ${descriptions[mostSevere.name] ?? describe(mostSevere.name)}`),
     ...wrap("   ", `${formatCount(few)} of ${all} ${few === 1 ? "is" : "are"} enough`),
     "",
-    ...formatEvidence(history, gravest),
+    ...formatEvidence(history, mostSevere),
     "",
     ...formatBoundary(ladder.filter((rung) => rung.verdict !== "unknown")),
     ...formatAnomalyCounts(
       "found too",
-      rest.filter((each) => !isTold(each)),
+      rest.filter((each) => !isShown(each)),
     ),
   ]
 }

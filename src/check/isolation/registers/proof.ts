@@ -66,10 +66,10 @@ const involved = ({ registers }: Facts, { cycle, known }: Violated): ReadonlySet
       for (const order of known) if (order.register === label && order.second === to) addOrder(order)
     }
   }
-  const told = new Set<Order>()
+  const visited = new Set<Order>()
   const addOrder = (order: Order): void => {
-    if (told.has(order)) return
-    told.add(order)
+    if (visited.has(order)) return
+    visited.add(order)
     all.add(order.first).add(order.second)
     if (order.reader !== undefined) all.add(order.reader)
     addSteps(order.path)

@@ -86,9 +86,9 @@ const narrow = (
   let anyFailed = false
   operations.forEach(({ input, outcome }, i) => {
     if (input._tag === "write") return
-    const told = input._tag === "cas" ? input.expected : outcome._tag === "ok" ? outcome.value : undefined
-    const number = numberOf(told) || needed.push(undefined) - 1
-    numbers.set(told, number)
+    const observed = input._tag === "cas" ? input.expected : outcome._tag === "ok" ? outcome.value : undefined
+    const number = numberOf(observed) || needed.push(undefined) - 1
+    numbers.set(observed, number)
     if (input._tag === "cas" && failed(outcome)) anyFailed = true
     else if (outcome._tag === "ok") needed[number] = i
   })

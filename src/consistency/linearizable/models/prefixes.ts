@@ -22,7 +22,7 @@ export class PrefixTrie {
     this.#observed.forEach((text, rank) => {
       this.#rank.set(text, rank)
     })
-    this.#radix = this.#observed.reduce((most, { length }) => Math.max(most, length), 0) + 1
+    this.#radix = this.#observed.reduce((max, { length }) => Math.max(max, length), 0) + 1
   }
 
   /** The node of a string, or `noPrefix`. */
