@@ -6,10 +6,10 @@ export {
   judgeRecording,
   otherwise,
   pictureOf,
-} from "./formats/judge.ts"
-export { type ModelChoice, modelNames, parseModel } from "./formats/models.ts"
+} from "./check-recording.ts"
+export { type ModelChoice, modelNames, parseModel } from "./formats/model-selection.ts"
 export { parseRecording, type Reading, type Recording, RecordingReader } from "./formats/recording.ts"
-export { writeRecording } from "./formats/writer.ts"
+export { writeRecording } from "./formats/json-lines-writer.ts"
 export type { Anomaly, AnomalyName, Cycle, Dependency, DirectAnomaly } from "./isolation/anomaly.ts"
 export { checkTransactions, type TransactionsResult } from "./isolation/check.ts"
 export { explainTransactions } from "./isolation/explain.ts"
@@ -43,10 +43,10 @@ export {
   checkWritesFollowReads,
 } from "./models/session-guarantees.ts"
 export { checkStaleness } from "./models/staleness.ts"
-export { echoes, uniqueIds } from "./workloads/answers.ts"
-export { type BankInput, banks } from "./workloads/banks.ts"
-export { type CounterInput, counters } from "./workloads/counters.ts"
+export { echoes, uniqueIds } from "./workloads/unique-ids-and-echo.ts"
+export { type BankInput, banks } from "./workloads/bank.ts"
+export { type CounterInput, counters } from "./workloads/counter.ts"
 export { explainWorkload } from "./workloads/explain.ts"
-export { type LogInput, logs } from "./workloads/logs.ts"
-export { linearizableSets, type SetInput, sets } from "./workloads/sets.ts"
-export { checkWorkload, type Workload } from "./workloads/tally.ts"
+export { type LogInput, logs } from "./workloads/kafka.ts"
+export { linearizableSets, type SetInput, sets } from "./workloads/set.ts"
+export { checkWorkload, type Workload } from "./workloads/workload.ts"

@@ -1,7 +1,7 @@
 /** Tests the exact anomalies, with their counts, that the checker finds in small histories. */
 import { describe, expect, it } from "vitest"
 import { type AnomalyName, checkTransactions } from "#check"
-import { atOnce, inTurn, recorded } from "./story.ts"
+import { atOnce, inTurn, recorded } from "./shorthand.ts"
 
 const namesOf = (history: Parameters<typeof checkTransactions>[0]): readonly AnomalyName[] =>
   checkTransactions(history)

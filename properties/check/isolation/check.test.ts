@@ -12,9 +12,9 @@ import {
 } from "#check"
 import { forbiddenAt, impliedBy } from "../../../src/check/isolation/level.ts"
 import { explains, readsAtomically } from "./oracle.ts"
-import { waysOf } from "./phenomena.ts"
+import { waysOf } from "./phenomena-oracle.ts"
 import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
-import { atOnce, inTurn } from "./story.ts"
+import { atOnce, inTurn } from "./shorthand.ts"
 
 const namesOf = ({ anomalies }: TransactionsResult): readonly AnomalyName[] =>
   [...new Set(anomalies.map(({ name }) => name))].sort()

@@ -9,7 +9,7 @@ import {
   type TransactionHistory,
 } from "#check"
 import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
-import { atOnce, inTurn } from "./story.ts"
+import { atOnce, inTurn } from "./shorthand.ts"
 
 const explain = (history: TransactionHistory, level: IsolationLevel): string =>
   explainTransactions(history, checkTransactions(history, { level })).join("\n")

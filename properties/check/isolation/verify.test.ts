@@ -11,7 +11,7 @@ import {
 } from "#check"
 import { verifier } from "../../../src/check/isolation/verify.ts"
 import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
-import { inTurn, recorded } from "./story.ts"
+import { inTurn, recorded } from "./shorthand.ts"
 
 const histories = fc
   .record({

@@ -1,7 +1,7 @@
 /** The cases for random histories: each model, with repeated values and with unique ones. */
 
 import type { Model } from "../../../src/consistency/linearizable/model.ts"
-import * as toys from "./histories.ts"
+import * as toys from "./random-histories.ts"
 
 export interface Case {
   readonly name: string

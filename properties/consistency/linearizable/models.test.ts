@@ -9,7 +9,7 @@ import { type ListAppendInput, listAppend } from "../../../src/consistency/linea
 import { type MutexInput, mutex } from "../../../src/consistency/linearizable/models/mutex.ts"
 import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
 import { register } from "../../../src/consistency/linearizable/models/register.ts"
-import { buildHistory } from "./told.ts"
+import { buildHistory } from "./build-history.ts"
 
 /** One row of a transition table. */
 type Line<State, Input> = readonly [state: State, input: Input, answer: Outcome, after: State | "illegal"]

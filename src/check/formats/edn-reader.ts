@@ -6,7 +6,7 @@
 import { type Edn, EdnMap, EdnSet, formatEdn, Tagged, Word } from "./edn.ts"
 import { formOf, unescapeText } from "./edn-tokens.ts"
 import { Malformed, quote } from "./malformed.ts"
-import { textOf } from "./utf8.ts"
+import { textOf } from "./text-stream.ts"
 
 /** The values of the wanted keys of a map, in the order of those keys. The next map overwrites them. */
 export class Row {

@@ -5,7 +5,7 @@ import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, EdnSet, formatEdn } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { kafkaControlOperations, isList, isTransaction, microName } from "./micros.ts"
-import { everyOperation, hasOperation, type ModelChoice, type ModelName, modelNames } from "./models.ts"
+import { everyOperation, hasOperation, type ModelChoice, type ModelName, modelNames } from "./model-selection.ts"
 import type { Operation, Operations } from "./operations.ts"
 
 export interface InferredModel {

@@ -37,9 +37,9 @@ import { type Event, type EventType, eventTypes } from "./events.ts"
 import { JsonElements } from "./json-elements.ts"
 import { Lines } from "./lines.ts"
 import { Malformed, quote } from "./malformed.ts"
-import { hasInitial, type ModelChoice, modelNames } from "./models.ts"
-import { isPorcupineOperation, porcupineEvents } from "./porcupine-operations.ts"
-import { ChunkDecoder } from "./utf8.ts"
+import { hasInitial, type ModelChoice, modelNames } from "./model-selection.ts"
+import { isPorcupineOperation, porcupineEvents } from "./porcupine.ts"
+import { ChunkDecoder } from "./text-stream.ts"
 
 const Header = Schema.Struct({
   model: Schema.Literals(modelNames),

@@ -6,7 +6,7 @@ import { EdnReader } from "./edn-reader.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
 import { Lines } from "./lines.ts"
 import { Malformed } from "./malformed.ts"
-import { ChunkDecoder } from "./utf8.ts"
+import { ChunkDecoder } from "./text-stream.ts"
 
 const eventLine = new RegExp(
   `^(?:\\s*|.*\\bjepsen\\.util(:| -)\\s+):?([\\w.-]+)\\s+:(${eventTypes.join("|")})\\s+:(\\S+)(.*)$`,

@@ -1,7 +1,7 @@
 // Jepsen's kafka workload: `[[:send k v]]` returns `[[:send k [offset v]]]`, and `[[:poll]]` returns `[[:poll {k
 // [[offset v] …]}]]`. After `:assign` or `:subscribe`, a client may poll from another offset.
 import type { History, Recorded } from "#consistency"
-import type { LogInput, Message } from "../workloads/logs.ts"
+import type { LogInput, Message } from "../workloads/kafka.ts"
 import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, formatEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"

@@ -12,11 +12,11 @@ import {
 } from "#consistency"
 import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
 import type { Transaction } from "../isolation/transaction.ts"
-import { echoes, uniqueIds } from "../workloads/answers.ts"
-import { banks } from "../workloads/banks.ts"
-import { counters } from "../workloads/counters.ts"
-import { logs } from "../workloads/logs.ts"
-import { sets } from "../workloads/sets.ts"
+import { echoes, uniqueIds } from "../workloads/unique-ids-and-echo.ts"
+import { banks } from "../workloads/bank.ts"
+import { counters } from "../workloads/counter.ts"
+import { logs } from "../workloads/kafka.ts"
+import { sets } from "../workloads/set.ts"
 import type { Recording } from "./recording.ts"
 
 const formatStep = (step: (Transaction | RegisterTransaction)[number]): string => {

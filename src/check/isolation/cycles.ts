@@ -12,7 +12,7 @@
  * and rw edges from a begin to a commit.
  */
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
-import { type Components, Edges, type Graph, strongComponents } from "./graph.ts"
+import { type Components, Edges, type Graph, strongComponents } from "../graph.ts"
 import { type Bounds, type Edge, type SearchBudget, PathSearch } from "./shortest.ts"
 
 /** One edge of a cycle. `from` and `to` are indexes into the history, and `label` is the index of a key. */

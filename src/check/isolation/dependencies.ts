@@ -6,7 +6,7 @@
  * order, and when many transactions read a key before many unread appends.
  */
 import type { History } from "#consistency"
-import { Edges, type Graph } from "./graph.ts"
+import { Edges, type Graph } from "../graph.ts"
 import { Status, type Key, type VersionOrders, type Append } from "./version-order.ts"
 
 /**

@@ -8,7 +8,7 @@ import { cut, widthOf } from "#text"
 import type { Anomaly } from "./anomaly.ts"
 import type { TransactionsResult } from "./check.ts"
 import { impliedBy, strongestOf, weakestOf } from "./level.ts"
-import { type Argument, argumentOf, argumentOfCycle, type Aliases, describe, formatList, formatName } from "./sentences.ts"
+import { type Argument, argumentOf, argumentOfCycle, type Aliases, describe, formatList, formatName } from "./arguments.ts"
 import type { RecordedTransaction, TransactionHistory } from "./transaction.ts"
 
 const width = 80

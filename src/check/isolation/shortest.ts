@@ -1,6 +1,6 @@
 // Shortest cycles, by breadth-first search from the target of an edge back to its source. Relay edges have length 0.
 import { EdgeKind } from "./dependencies.ts"
-import type { Graph } from "./graph.ts"
+import type { Graph } from "../graph.ts"
 
 export interface Edge {
   readonly from: number

@@ -2,7 +2,7 @@
 // append takes effect wherever the order puts its transaction.
 import { eventsOf } from "./cycles.ts"
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
-import { Edges, type Graph, strongComponents } from "./graph.ts"
+import { Edges, type Graph, strongComponents } from "../graph.ts"
 import type { WitnessEvent } from "./replay.ts"
 import { Status, idOf, type VersionOrders } from "./version-order.ts"
 

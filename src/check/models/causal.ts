@@ -9,7 +9,7 @@
  * Neither CM nor CCv implies the other.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
-import { checkAcyclic } from "./circular.ts"
+import { checkAcyclic } from "./cycles.ts"
 import type { Finding } from "./finding.ts"
 import { Precedence, type PrecedenceStep } from "./precedence.ts"
 import type { OrderOptions, Relations, VersionOrder } from "./relations.ts"

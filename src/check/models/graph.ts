@@ -1,5 +1,5 @@
 // A graph whose edges carry reasons. A cycle in it is a contradiction, and a short cycle gives the best explanation.
-import { Edges, strongComponents } from "../isolation/graph.ts"
+import { Edges, strongComponents } from "../graph.ts"
 
 export interface LabeledEdge<Why> {
   readonly from: number

@@ -17,7 +17,7 @@ import {
   checkWritesFollowReads,
 } from "./session-guarantees.ts"
 import { checkStaleness, type StalenessFinding, type StalenessOptions } from "./staleness.ts"
-import { formatAccess } from "./words.ts"
+import { formatAccess } from "./format.ts"
 
 /** The models, from the strongest to the weakest. */
 export const rungNames = [

@@ -5,7 +5,7 @@
  * comparison. In each chain, only the last write before a read and the first write after its source can add new
  * constraints (AWDIT, arXiv 2504.06975).
  */
-import { binarySearch } from "./bisect.ts"
+import { binarySearch } from "../binary-search.ts"
 import { type LabeledEdge, LabeledGraph } from "./graph.ts"
 import { type Operation, type Relations, groupByRank, type VersionOrder } from "./relations.ts"
 

@@ -7,13 +7,13 @@
  * constraints.
  */
 import type { AccessHistory } from "./access.ts"
-import { checkThinAirReads, explainCycle } from "./circular.ts"
+import { checkThinAirReads, explainCycle } from "./cycles.ts"
 import { violation, type Finding, noViolation } from "./finding.ts"
 import { searchOrder } from "./frontier.ts"
 import { minimize } from "./minimal.ts"
 import { Precedence } from "./precedence.ts"
 import { type OrderOptions, type Relations, relationsOf, type VersionOrder } from "./relations.ts"
-import { formatOperation } from "./words.ts"
+import { formatOperation } from "./format.ts"
 
 export interface SequentialOptions extends OrderOptions {
   /** The total number of operations that the search may place before the verdict is `unknown`. Default: 200,000. */

@@ -26,7 +26,7 @@ import {
   type VersionOrder,
 } from "./relations.ts"
 import { type VersionPath, type Visibility, VersionGraph } from "./version-graph.ts"
-import { formatList, formatVersionPath, formatVersion } from "./words.ts"
+import { formatList, formatVersionPath, formatVersion } from "./format.ts"
 
 interface Guarantee {
   /** The rules for which of a session's own operations become visible to it. */

@@ -7,12 +7,12 @@
  * called.
  */
 import type { AccessHistory, AccessOptions } from "./access.ts"
-import { binarySearch } from "./bisect.ts"
-import { checkThinAirReads } from "./circular.ts"
+import { binarySearch } from "../binary-search.ts"
+import { checkThinAirReads } from "./cycles.ts"
 import { violation, type Finding, noViolation } from "./finding.ts"
 import { minimize } from "./minimal.ts"
 import { idsOf, type Operation, type Relations, relationsOf } from "./relations.ts"
-import { formatOperation, formatVersion } from "./words.ts"
+import { formatOperation, formatVersion } from "./format.ts"
 
 export interface StalenessOptions extends AccessOptions {
   /** The maximum staleness, in the history's unit of time. Default: any finite staleness. */

@@ -3,7 +3,7 @@
 import { drawTimeline, type History, type Recorded } from "#consistency"
 import { cut, padEnd } from "#text"
 import { formatCount, wrap } from "../isolation/explain.ts"
-import type { WorkloadResult, Workload } from "./tally.ts"
+import type { WorkloadResult, Workload } from "./workload.ts"
 
 /** The maximum number of operations in the timeline. */
 const maxLanes = 10

@@ -9,7 +9,7 @@ import { anomalyOf } from "./anomaly.ts"
 import { type Decision, decide } from "./decide.ts"
 import { evidenceOf, impossibleNear } from "./evidence.ts"
 import type { Model } from "./model.ts"
-import { type Partition, partitionByKey } from "./part.ts"
+import { type Partition, partitionByKey } from "./partition.ts"
 import { isImpossible, type KeyOrder, replays } from "./verify.ts"
 
 export interface CheckOptions {

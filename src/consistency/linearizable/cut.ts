@@ -6,7 +6,7 @@
 import type { Recorded } from "../history.ts"
 import { identityOf } from "./identity.ts"
 import { illegal, type Model } from "./model.ts"
-import { deadline } from "./prune.ts"
+import { deadline } from "./dependencies.ts"
 
 /** The maximum work spent on configurations, and the maximum number of open operations whose orders are all tried. */
 const maxCutConfigurations = 200_000

@@ -5,9 +5,9 @@
 import type { Recorded } from "../history.ts"
 import { illegal, type Model } from "./model.ts"
 import type { DirectDecision } from "./ordered.ts"
-import type { Partition } from "./part.ts"
+import type { Partition } from "./partition.ts"
 import { checkZones } from "./register-checker.ts"
-import { search } from "./search.ts"
+import { search } from "./search/search.ts"
 
 export type Decision =
   /** `order` is the linearization. Pending operations that it omits never take effect. */

@@ -7,8 +7,8 @@ import type { Recorded } from "../history.ts"
 import { suffixesAfterCuts } from "./cut.ts"
 import { type Decision, decide, decideWithoutSearch } from "./decide.ts"
 import { illegal, type Model } from "./model.ts"
-import { type Partition, partitionOf } from "./part.ts"
-import { Dependencies, deadline } from "./prune.ts"
+import { type Partition, partitionOf } from "./partition.ts"
+import { Dependencies, deadline } from "./dependencies.ts"
 
 export interface Evidence {
   /** Operations that are not linearizable, in call order. */

@@ -9,7 +9,7 @@ import type { Linearizability, NotLinearizable, Undecided } from "./check.ts"
 import { illegal, type Model } from "./model.ts"
 import { formatValue } from "./models/words.ts"
 import { type Moments, momentsOf } from "./moments.ts"
-import { deadline } from "./prune.ts"
+import { deadline } from "./dependencies.ts"
 import { drawTimeline, instantsOf } from "./timeline.ts"
 
 const width = 80

@@ -3,7 +3,7 @@
 import type { Recorded } from "../history.ts"
 import { identityOf } from "./identity.ts"
 import { illegal, type Model } from "./model.ts"
-import { deadline } from "./prune.ts"
+import { deadline } from "./dependencies.ts"
 
 /** The maximum number of configurations to explore. */
 const maxConfigurations = 20_000

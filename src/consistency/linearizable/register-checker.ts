@@ -12,7 +12,7 @@
 
 import { insertionSort } from "./insertion-sort.ts"
 import type { DirectDecision } from "./ordered.ts"
-import type { Partition } from "./part.ts"
+import type { Partition } from "./partition.ts"
 import { type Clash, none, type Versions } from "./versions.ts"
 
 /** Decides the operations of one key from their versions. */

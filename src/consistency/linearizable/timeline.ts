@@ -5,7 +5,7 @@
 import { cellsOf, cut, padEnd, widthOf, writeCells } from "#text"
 import type { Recorded } from "../history.ts"
 import type { Moments } from "./moments.ts"
-import { deadline } from "./prune.ts"
+import { deadline } from "./dependencies.ts"
 
 const width = 80
 const indent = 2

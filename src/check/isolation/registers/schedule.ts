@@ -1,8 +1,8 @@
 // A greedy topological sort of the known graph. It prefers the transaction that returned first, among those whose reads
 // match the current versions and that overwrite no version with outstanding readers.
 import { EdgeKind } from "../dependencies.ts"
-import type { Graph } from "../graph.ts"
-import { type Facts, initialWriter } from "./facts.ts"
+import type { Graph } from "../../graph.ts"
+import { type Facts, initialWriter } from "./reads-from.ts"
 
 /** How many ready transactions are examined in each step. */
 const maxCandidates = 64

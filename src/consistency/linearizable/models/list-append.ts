@@ -2,7 +2,7 @@
 import type { Recorded } from "../../history.ts"
 import { illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
 import { Versions } from "../versions.ts"
-import { noPrefix, PrefixTrie } from "./prefixes.ts"
+import { noPrefix, PrefixTrie } from "./prefix-trie.ts"
 import { formatOutcome, formatValue } from "./words.ts"
 
 export type ListAppendInput =

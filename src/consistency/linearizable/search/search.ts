@@ -12,10 +12,10 @@
  *   first.
  * - A configuration is abandoned if a later read can no longer be satisfied (`lookahead.ts`).
  */
-import type { Recorded } from "../history.ts"
+import type { Recorded } from "../../history.ts"
 import { type Configuration, Lookahead } from "./lookahead.ts"
-import type { Model } from "./model.ts"
-import type { Partition } from "./part.ts"
+import type { Model } from "../model.ts"
+import type { Partition } from "../partition.ts"
 import { never, withCapacity, Stages } from "./stages.ts"
 import { noState, Transitions } from "./transitions.ts"
 import { Visited } from "./visited.ts"

@@ -13,10 +13,10 @@ import {
   type Recorded,
   type RegisterInput,
 } from "#consistency"
-import type { EchoInput, GenerateInput } from "../workloads/answers.ts"
-import type { BankInput } from "../workloads/banks.ts"
-import type { CounterInput } from "../workloads/counters.ts"
-import type { SetInput } from "../workloads/sets.ts"
+import type { EchoInput, GenerateInput } from "../workloads/unique-ids-and-echo.ts"
+import type { BankInput } from "../workloads/bank.ts"
+import type { CounterInput } from "../workloads/counter.ts"
+import type { SetInput } from "../workloads/set.ts"
 import type { Dialect } from "./dialect.ts"
 import { type Edn, EdnMap, EdnSet, formatEdn, isSameEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"

@@ -1,7 +1,7 @@
 /** Tests the visited set of the search against a direct definition of dominance. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Visited } from "../../../src/consistency/linearizable/visited.ts"
+import { Visited } from "../../../../src/consistency/linearizable/search/visited.ts"
 
 interface Tried {
   readonly stage: number

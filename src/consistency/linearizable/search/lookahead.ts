@@ -2,8 +2,8 @@
  * Prunes the search early. A configuration is a dead end if the next read cannot be satisfied from its state, or after
  * any reset that may still precede that read. This needs a narrowed model with `canReach`.
  */
-import type { Recorded } from "../history.ts"
-import type { Model } from "./model.ts"
+import type { Recorded } from "../../history.ts"
+import type { Model } from "../model.ts"
 import { never, withCapacity, type Stages } from "./stages.ts"
 import { noState, type Transitions } from "./transitions.ts"
 

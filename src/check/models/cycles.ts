@@ -7,7 +7,7 @@ import { violation, type Finding, noViolation } from "./finding.ts"
 import { minimize } from "./minimal.ts"
 import type { PrecedenceStep } from "./precedence.ts"
 import { isAnswered, type Operation, type Relations, relationsOf } from "./relations.ts"
-import { formatCycle, formatThinAir } from "./words.ts"
+import { formatCycle, formatThinAir } from "./format.ts"
 
 /** The operations of a cycle, plus the write of each read, plus a reader for each write with an unknown outcome. */
 const operationsOf = (steps: readonly PrecedenceStep[], reads: readonly Operation[]): readonly Operation[] => {

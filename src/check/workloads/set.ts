@@ -4,7 +4,7 @@
  * one order of the elements.
  */
 import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
-import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./tally.ts"
+import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./workload.ts"
 
 export type SetInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: Value }

@@ -18,9 +18,9 @@ import {
   uniqueIds,
 } from "#check"
 import { type History, illegal, type Model, ok, refused, unknown, type Value } from "#consistency"
-import { histories, type Toy } from "../consistency/linearizable/histories.ts"
-import { isLinearizable } from "../consistency/linearizable/wgl.ts"
-import { runs } from "../thorough.ts"
+import { histories, type Toy } from "../../consistency/linearizable/random-histories.ts"
+import { isLinearizable } from "../../consistency/linearizable/oracle.ts"
+import { runs } from "../../thorough.ts"
 
 const sorted = (values: readonly unknown[]): readonly Value[] =>
   ([...values] as Value[]).sort((a, b) => Number(a) - Number(b))

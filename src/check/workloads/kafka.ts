@@ -4,8 +4,8 @@
  */
 
 import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
-import { binarySearch } from "../models/bisect.ts"
-import { type WorkloadViolation, isOk, isRefused, nameOf, type Workload } from "./tally.ts"
+import { binarySearch } from "../binary-search.ts"
+import { type WorkloadViolation, isOk, isRefused, nameOf, type Workload } from "./workload.ts"
 
 export interface Message {
   readonly key: string

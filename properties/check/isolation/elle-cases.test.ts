@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { type AnomalyName, checkTransactions, type IsolationLevel } from "#check"
-import { atOnce, inTurn } from "./story.ts"
+import { atOnce, inTurn } from "./shorthand.ts"
 
 interface Case {
   readonly name: string

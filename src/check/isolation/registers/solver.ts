@@ -9,9 +9,9 @@
  */
 import { type CycleStep, eventsOf } from "../cycles.ts"
 import { type DependencyGraph, EdgeKind, linkLater, linkTime, sessionsOf } from "../dependencies.ts"
-import { Edges, type Graph, strongComponents } from "../graph.ts"
+import { Edges, type Graph, strongComponents } from "../../graph.ts"
 import { type Edge, type SearchBudget, PathSearch } from "../shortest.ts"
-import type { Facts, Register } from "./facts.ts"
+import type { Facts, Register } from "./reads-from.ts"
 import { schedule } from "./schedule.ts"
 
 /** Transaction `first` wrote a key before transaction `second`. */

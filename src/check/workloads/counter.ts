@@ -3,7 +3,7 @@
  * reads are marked as final, as in Maelstrom, only those are checked.
  */
 import { type History, type Recorded, formatOutcome } from "#consistency"
-import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./tally.ts"
+import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./workload.ts"
 
 export type CounterInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: number }

@@ -1,7 +1,7 @@
 /** Tests the strongly connected components against the transitive closure. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Edges, strongComponents } from "../../../src/check/isolation/graph.ts"
+import { Edges, strongComponents } from "../../src/check/graph.ts"
 
 const size = 9
 const links = fc.array(fc.record({ from: fc.nat(size - 1), to: fc.nat(size - 1), kind: fc.constantFrom(1, 2, 4) }), {

@@ -3,7 +3,7 @@
  * balance.
  */
 import { type History, type Recorded, formatOutcome } from "#consistency"
-import { type WorkloadViolation, isOk, nameOf, type Workload } from "./tally.ts"
+import { type WorkloadViolation, isOk, nameOf, type Workload } from "./workload.ts"
 
 export type BankInput =
   | { readonly _tag: "transfer"; readonly from: string; readonly to: string; readonly amount: number }

@@ -1,6 +1,6 @@
 /** The unique-ids and echo workloads. */
 import { type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
-import { responseOf, type WorkloadViolation, isOk, nameOf, type Workload } from "./tally.ts"
+import { responseOf, type WorkloadViolation, isOk, nameOf, type Workload } from "./workload.ts"
 
 export interface GenerateInput {
   readonly _tag: "generate"

@@ -2,7 +2,7 @@
 import type { Outcome, Recorded } from "#consistency"
 import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
 import type { Transaction } from "../isolation/transaction.ts"
-import type { LogAnswer, Message } from "../workloads/logs.ts"
+import type { LogAnswer, Message } from "../workloads/kafka.ts"
 import type { EventType } from "./events.ts"
 import type { Recording } from "./recording.ts"
 

@@ -2,9 +2,9 @@
  * A memoized transition table for a model. States and operation classes are numbered, and their transitions are kept in
  * a fixed-size, direct-mapped cache.
  */
-import type { Recorded } from "../history.ts"
-import { type Identity, identityOf } from "./identity.ts"
-import { illegal, type Model, type NarrowedModel } from "./model.ts"
+import type { Recorded } from "../../history.ts"
+import { type Identity, identityOf } from "../identity.ts"
+import { illegal, type Model, type NarrowedModel } from "../model.ts"
 
 /** The result of `Transitions.from` for an illegal transition. */
 export const noState = -1
