@@ -17,26 +17,22 @@ import {
   type Value,
   type Verdict,
 } from "#consistency"
+import type { ModelName } from "./formats/model-selection.ts"
+import type { Reading, Recording } from "./formats/recording.ts"
 import { checkTransactions, type TransactionsResult } from "./isolation/check.ts"
 import { explainTransactions } from "./isolation/explain.ts"
 import type { IsolationLevel } from "./isolation/level.ts"
 import { checkRegisterTransactions, type RegisterTransactionsResult } from "./isolation/registers/check.ts"
 import { explainRegisterTransactions } from "./isolation/registers/explain.ts"
-import type { RegisterTransactionHistory } from "./isolation/registers/transaction.ts"
-import type { TransactionHistory } from "./isolation/transaction.ts"
-import { explainLadder } from "./models/explain.ts"
-import { ladder, rungNames } from "./models/hierarchy.ts"
-import { echoes, uniqueIds } from "./workloads/unique-ids-and-echo.ts"
+import type { RegisterTransactionHistory, TransactionHistory } from "./isolation/transaction.ts"
+import { explainLadder, ladder, rungNames } from "./models/hierarchy.ts"
+import { drawDiagram, operationFormatter } from "./svg.ts"
 import { type BankOptions, banks } from "./workloads/bank.ts"
 import { counters } from "./workloads/counter.ts"
-import { explainWorkload } from "./workloads/explain.ts"
 import { logs } from "./workloads/kafka.ts"
 import { linearizableSets, sets } from "./workloads/set.ts"
-import { checkWorkload, type Workload } from "./workloads/workload.ts"
-import type { ModelName } from "./formats/model-selection.ts"
-import { drawDiagram } from "./svg.ts"
-import type { Reading, Recording } from "./formats/recording.ts"
-import { operationFormatter } from "./formats/say.ts"
+import { echoes, uniqueIds } from "./workloads/unique-ids-and-echo.ts"
+import { checkWorkload, explainWorkload, type Workload } from "./workloads/workload.ts"
 
 /** The verdict on one consistency model or isolation level. */
 export interface GuaranteeVerdict {
@@ -118,7 +114,11 @@ const isSmallEnough = (history: History<RegisterInput>): boolean =>
   history.length * new Set(history.map(({ process }) => process)).size <= maxClockEntries
 
 /** Checks a register. If it is linearizable, all weaker models hold too. */
-const checkRegister = (history: History<RegisterInput>, initial: Value, options: RecordingCheckOptions): CheckerResult => {
+const checkRegister = (
+  history: History<RegisterInput>,
+  initial: Value,
+  options: RecordingCheckOptions,
+): CheckerResult => {
   const found = checkObject(register(initial), history, options)
   if (found.verdict !== "holds") return found
   return {
@@ -174,7 +174,7 @@ const fromTransactionsResult = (
     verdict,
     anomaly: mostSevere?.name,
     evidence: history.filter(({ id }) => mostSevere?.operations.includes(id)),
-    ladder: ladder.map((rung) => ({ name: rung.level, verdict: rung.verdict })),
+    ladder: ladder.map((entry) => ({ name: entry.level, verdict: entry.verdict })),
     explanation,
   }
 }
@@ -192,7 +192,11 @@ const checkRegisterHistory = (
   return fromTransactionsResult(history, result, explainRegisterTransactions(history, result))
 }
 
-const checkWorkloadHistory = <Input>(workload: Workload<Input>, history: History<Input>, { unit }: RecordingCheckOptions): CheckerResult => {
+const checkWorkloadHistory = <Input>(
+  workload: Workload<Input>,
+  history: History<Input>,
+  { unit }: RecordingCheckOptions,
+): CheckerResult => {
   const result = checkWorkload(workload, history)
   const [mostSevere] = result.violations
   return {

@@ -7,9 +7,9 @@ export {
   otherwise,
   pictureOf,
 } from "./check-recording.ts"
+export { writeRecording } from "./formats/json-lines-writer.ts"
 export { type ModelChoice, modelNames, parseModel } from "./formats/model-selection.ts"
 export { parseRecording, type Reading, type Recording, RecordingReader } from "./formats/recording.ts"
-export { writeRecording } from "./formats/json-lines-writer.ts"
 export type { Anomaly, AnomalyName, Cycle, Dependency, DirectAnomaly } from "./isolation/anomaly.ts"
 export { checkTransactions, type TransactionsResult } from "./isolation/check.ts"
 export { explainTransactions } from "./isolation/explain.ts"
@@ -17,23 +17,26 @@ export { type IsolationLevel, isolationLevels } from "./isolation/level.ts"
 export { checkRegisterTransactions } from "./isolation/registers/check.ts"
 export { explainRegisterTransactions } from "./isolation/registers/explain.ts"
 export type {
-  RecordedRegisterTransaction,
-  RegisterStep,
-  RegisterTransactionHistory,
-} from "./isolation/registers/transaction.ts"
-export type {
   Element,
   MicroOperation,
+  RecordedRegisterTransaction,
   RecordedTransaction,
+  RegisterStep,
+  RegisterTransactionHistory,
   Transaction,
   TransactionHistory,
 } from "./isolation/transaction.ts"
-export type { Access, AccessHistory } from "./models/access.ts"
 export { checkCausal, checkCausalConvergence, checkWeaklyCausal } from "./models/causal.ts"
-export { explainLadder } from "./models/explain.ts"
 export type { Finding } from "./models/finding.ts"
-export { type HierarchyOptions, ladder, type Rung, type RungName, rungNames } from "./models/hierarchy.ts"
-export type { OrderOptions } from "./models/relations.ts"
+export {
+  explainLadder,
+  type HierarchyOptions,
+  ladder,
+  type Rung,
+  type RungName,
+  rungNames,
+} from "./models/hierarchy.ts"
+export type { Access, AccessHistory, OrderOptions } from "./models/relations.ts"
 export { checkSequential } from "./models/sequential.ts"
 export {
   checkMonotonicReads,
@@ -43,10 +46,9 @@ export {
   checkWritesFollowReads,
 } from "./models/session-guarantees.ts"
 export { checkStaleness } from "./models/staleness.ts"
-export { echoes, uniqueIds } from "./workloads/unique-ids-and-echo.ts"
 export { type BankInput, banks } from "./workloads/bank.ts"
 export { type CounterInput, counters } from "./workloads/counter.ts"
-export { explainWorkload } from "./workloads/explain.ts"
 export { type LogInput, logs } from "./workloads/kafka.ts"
 export { linearizableSets, type SetInput, sets } from "./workloads/set.ts"
-export { checkWorkload, type Workload } from "./workloads/workload.ts"
+export { echoes, uniqueIds } from "./workloads/unique-ids-and-echo.ts"
+export { checkWorkload, explainWorkload, type Workload } from "./workloads/workload.ts"

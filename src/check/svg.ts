@@ -3,8 +3,26 @@
  * call to its return. The evidence is highlighted, and concurrent operations are pale.
  */
 
-import type { History, Recorded } from "#consistency"
+import {
+  casRegister,
+  formatValue,
+  type History,
+  keyValue,
+  listAppend,
+  type Model,
+  mutex,
+  queue,
+  type Recorded,
+  type Value,
+} from "#consistency"
 import { cut } from "#text"
+import type { Recording } from "./formats/recording.ts"
+import type { RegisterTransaction, Transaction } from "./isolation/transaction.ts"
+import { banks } from "./workloads/bank.ts"
+import { counters } from "./workloads/counter.ts"
+import { logs } from "./workloads/kafka.ts"
+import { sets } from "./workloads/set.ts"
+import { echoes, uniqueIds } from "./workloads/unique-ids-and-echo.ts"
 
 /** The maximum number of operations in a diagram. */
 const maxBars = 120
@@ -21,7 +39,8 @@ const escapes: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", "
 const escapeXml = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, "\uFFFD").replace(/[&<>"]/g, (char) => escapes[char] ?? "")
 
-const hasReturned = ({ returnedAt, outcome }: Recorded): boolean => outcome._tag !== "unknown" && Number.isFinite(returnedAt)
+const hasReturned = ({ returnedAt, outcome }: Recorded): boolean =>
+  outcome._tag !== "unknown" && Number.isFinite(returnedAt)
 
 /** The evidence, and as many concurrent operations as fit. */
 const operationsToDraw = (history: History, evidence: readonly Recorded[]): readonly Recorded[] => {
@@ -107,4 +126,66 @@ export const drawDiagram = ({ history, evidence, format, formatTime, title, text
     "</svg>",
     "",
   ].join("\n")
+}
+
+// The labels of the bars.
+
+const formatStep = (step: (Transaction | RegisterTransaction)[number]): string => {
+  if (step._tag === "append") return `${step.key} += ${formatValue(step.element)}`
+  if (step._tag === "write") return `${step.key} := ${formatValue(step.value)}`
+  const saw: readonly Value[] | Value | undefined = "saw" in step ? step.saw : "seen" in step ? step.seen : undefined
+  return saw === undefined ? `${step.key}?` : `${step.key} = ${formatValue(saw)}`
+}
+
+const formatTransaction = ({ input, outcome }: Recorded): string => {
+  const steps = (outcome._tag === "ok" ? outcome.value : input) as Transaction | RegisterTransaction
+  const ending = { ok: "", refused: " (refused)", unknown: " (unknown)" }[outcome._tag]
+  return `${steps.map(formatStep).join(", ")}${ending}`
+}
+
+/** Returns a formatter for the recording's operations. It prefixes each with its key, if it has one. */
+export const operationFormatter = (recording: Recording): ((operation: Recorded) => string) => {
+  const say = unkeyedFormatter(recording) as (operation: Recorded) => string
+  return (operation) => {
+    const { input } = operation
+    const isKeyed = typeof input === "object" && input !== null && "key" in input
+    return isKeyed ? `${String(input.key)}: ${say(operation)}` : say(operation)
+  }
+}
+
+const unkeyedFormatter = (recording: Recording) => {
+  const by =
+    <State, Input>(model: Model<State, Input, unknown>) =>
+    ({ input, outcome }: Recorded<Input>): string =>
+      model.say(input, outcome)
+  switch (recording.model) {
+    case "register":
+    case "cas-register":
+      return by(casRegister())
+    case "mutex":
+      return by(mutex())
+    case "queue":
+    case "unordered-queue":
+      return by(queue())
+    case "list-append":
+      return by(listAppend())
+    case "key-value":
+      return by(keyValue())
+    case "transactions":
+    case "rw-register":
+      return formatTransaction
+    case "set":
+    case "linearizable-set":
+      return sets.format
+    case "counter":
+      return counters.format
+    case "bank":
+      return banks().format
+    case "unique-ids":
+      return uniqueIds.format
+    case "echo":
+      return echoes.format
+    case "kafka":
+      return logs.format
+  }
 }

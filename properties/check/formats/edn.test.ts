@@ -161,9 +161,12 @@ describe("a text", () => {
     expect(() => elements(text)).toThrow(message)
   })
 
-  it.each(["[", "(", "{:a ", "#{", "#_", "#a ", "^"])("of a million nested %s is rejected without a stack overflow", (opened) => {
-    expect(() => elements(opened.repeat(1_000_000))).toThrow("line 1: more than 500 forms are nested here")
-  })
+  it.each(["[", "(", "{:a ", "#{", "#_", "#a ", "^"])(
+    "of a million nested %s is rejected without a stack overflow",
+    (opened) => {
+      expect(() => elements(opened.repeat(1_000_000))).toThrow("line 1: more than 500 forms are nested here")
+    },
+  )
 
   it("of random characters is parsed or rejected in one line", async () => {
     const scrap = fc.constantFrom(...'[](){}#_"\\;:^ \n,1a', "nil", "#{", ":type", "\u0000", "\ud800", "é")

@@ -19,7 +19,8 @@ const asked = (
   tag: string,
   fields: Readonly<Record<string, fc.Arbitrary<unknown>>>,
   answer: fc.Arbitrary<unknown>,
-): OperationArbitrary => fc.record({ input: fc.record({ _tag: fc.constant(tag), ...fields }, { noNullPrototype: true }), answer })
+): OperationArbitrary =>
+  fc.record({ input: fc.record({ _tag: fc.constant(tag), ...fields }, { noNullPrototype: true }), answer })
 
 const element = fc.oneof(fc.integer(), text)
 const micro: fc.Arbitrary<MicroOperation> = fc.oneof(
@@ -83,10 +84,12 @@ const registerStep: fc.Arbitrary<RegisterStep> = fc.oneof(
   fc.record({ _tag: fc.constant("write" as const), key, value }, { noNullPrototype: true }),
   fc.record({ _tag: fc.constant("read" as const), key, saw: value }, { noNullPrototype: true }),
 )
-const registerTransaction: OperationArbitrary = fc.array(registerStep, { minLength: 1, maxLength: 3 }).map((answer) => ({
-  input: answer.map((each) => (each._tag === "read" ? { _tag: "read", key: each.key } : each)),
-  answer,
-}))
+const registerTransaction: OperationArbitrary = fc
+  .array(registerStep, { minLength: 1, maxLength: 3 })
+  .map((answer) => ({
+    input: answer.map((each) => (each._tag === "read" ? { _tag: "read", key: each.key } : each)),
+    answer,
+  }))
 const message = fc.record({ key, value: fc.integer(), offset: fc.nat() }, { noNullPrototype: true })
 const log: OperationArbitrary = fc
   .tuple(fc.array(message, { maxLength: 2 }), fc.array(message, { maxLength: 3 }))

@@ -100,7 +100,9 @@ describe("Jepsen's EDN", () => {
   })
 
   it("lets a process continue after an unknown outcome", () => {
-    expect(summarize(`${op(0, "invoke", "write", "1")}${op(0, "info", "write")}${op(0, "invoke", "read")}`)).toHaveLength(2)
+    expect(
+      summarize(`${op(0, "invoke", "write", "1")}${op(0, "info", "write")}${op(0, "invoke", "read")}`),
+    ).toHaveLength(2)
   })
 
   it("orders events by line, and uses timestamps only if they agree with that order", () => {
@@ -205,7 +207,12 @@ describe("Jepsen's EDN", () => {
   })
 
   it("finds the key of a nested compare-and-set, and prefers an explicit :key", () => {
-    expect(summarize(op(0, "invoke", "cas", "[x [1 2]]"))[0]?.[2]).toEqual({ _tag: "cas", key: "x", expected: 1, value: 2 })
+    expect(summarize(op(0, "invoke", "cas", "[x [1 2]]"))[0]?.[2]).toEqual({
+      _tag: "cas",
+      key: "x",
+      expected: 1,
+      value: 2,
+    })
     expect(summarize(op(0, "invoke", "acquire", "[x nil]", " :key 5"))[0]?.[2]).toEqual({ _tag: "acquire", key: "5" })
   })
 
@@ -691,7 +698,13 @@ describe("the parser accepts", () => {
       ["2.2", "p1", { _tag: "dequeue" }, "ok", 2],
       ["3", "p1", { _tag: "dequeue" }, "ok", empty],
     ])
-    expect(summarize(text.replace(":value 1}", ":value [1 2]}"))[1]).toEqual(["2", "p1", { _tag: "dequeue" }, "ok", "[1 2]"])
+    expect(summarize(text.replace(":value 1}", ":value [1 2]}"))[1]).toEqual([
+      "2",
+      "p1",
+      { _tag: "dequeue" },
+      "ok",
+      "[1 2]",
+    ])
   })
 
   it("a final drain of a queue", () => {

@@ -19,7 +19,11 @@ const concurrent: readonly Row[] = [
     ["0:fail:ax9", "1:ok:ax1", "2:ok:ax2", "3:ok:rx12", "4:ok:rx9", "5:ok:rx9"],
     ["G1a", "incompatible-order"],
   ],
-  ["another transaction may append the element of an aborted one", ["0:fail:ax1ax3", "1:ok:ax2ax3ax4", "2:ok:ry", "3:ok:ay1"], []],
+  [
+    "another transaction may append the element of an aborted one",
+    ["0:fail:ax1ax3", "1:ok:ax2ax3ax4", "2:ok:ry", "3:ok:ay1"],
+    [],
+  ],
   [
     "an aborted transaction is in no cycle",
     ["0:fail:ax1ay2", "1:ok:ax2ay1", "2:ok:rx12ry12"],
@@ -46,11 +50,7 @@ const concurrent: readonly Row[] = [
     ["duplicate-elements"],
   ],
 
-  [
-    "an intermediate read is reported once",
-    ["0:ok:ax1ax2", "1:ok:rx1", "2:ok:rx1"],
-    ["G-single", "G1b"],
-  ],
+  ["an intermediate read is reported once", ["0:ok:ax1ax2", "1:ok:rx1", "2:ok:rx1"], ["G-single", "G1b"]],
   ["a transaction may read its own intermediate state", ["0:ok:ax1rx1ax2", "1:ok:rx12"], []],
   ["an intermediate read proves that its writer committed", ["0:info:ax1ax2", "1:ok:rx1"], ["G-single", "G1b"]],
   ["a read of an aborted append is not an intermediate read", ["0:fail:ax1ax2", "1:ok:rx1"], ["G1a"]],
@@ -86,11 +86,7 @@ const concurrent: readonly Row[] = [
     ["incompatible-order", "internal"],
   ],
   ["a second read loses an element", ["0:ok:ax1", "1:ok:rx1rx"], ["G-single", "internal"]],
-  [
-    "a second read reverses the order",
-    ["0:ok:ax1", "1:ok:ax2", "2:ok:rx12rx21"],
-    ["incompatible-order", "internal"],
-  ],
+  ["a second read reverses the order", ["0:ok:ax1", "1:ok:ax2", "2:ok:rx12rx21"], ["incompatible-order", "internal"]],
   ["a second read gains an element", ["0:ok:ax1", "1:ok:rxrx1"], ["G-single", "internal"]],
   ["a read shows another append after the transaction's own", ["0:ok:ax2", "1:ok:ax1rx12"], ["G1c", "internal"]],
   [
@@ -105,12 +101,12 @@ const concurrent: readonly Row[] = [
     ["future-read", "incompatible-order"],
   ],
 
+  ["two updates of one version lose an update", ["0:ok:rxax1", "1:ok:rxax2", "2:ok:rx12"], ["G-single", "lost-update"]],
   [
-    "two updates of one version lose an update",
-    ["0:ok:rxax1", "1:ok:rxax2", "2:ok:rx12"],
+    "a blind append between a read and an append is a lost update",
+    ["0:ok:ax1", "1:ok:rxax2", "2:ok:rx12"],
     ["G-single", "lost-update"],
   ],
-  ["a blind append between a read and an append is a lost update", ["0:ok:ax1", "1:ok:rxax2", "2:ok:rx12"], ["G-single", "lost-update"]],
   ["two unread updates of one version lose an update", ["0:ok:rxax1", "1:ok:rxax2"], ["G2", "lost-update"]],
   [
     "many updates of one version are reported once",
@@ -125,11 +121,7 @@ const concurrent: readonly Row[] = [
   ["unread updates of two different versions lose nothing", ["0:fail:ax1", "1:ok:rxax2", "2:ok:rx1ax3"], ["G1a", "G2"]],
   ["two appends of one transaction lose nothing", ["0:ok:rxax1ax2", "1:ok:rx12"], []],
   ["an append before the read is not an update", ["0:ok:ax1rx1", "1:ok:ax2rx12"], []],
-  [
-    "updates of the latest version lose nothing",
-    ["0:ok:ax1", "1:ok:rx1ax2", "2:ok:rx12ax3", "3:ok:rx123"],
-    [],
-  ],
+  ["updates of the latest version lose nothing", ["0:ok:ax1", "1:ok:rx1ax2", "2:ok:rx12ax3", "3:ok:rx123"], []],
   [
     "an update after an incompatible read is ignored",
     ["0:ok:ax1", "1:ok:ax2", "2:ok:rx12", "3:ok:rx2ax3", "4:ok:rx2ax4"],
@@ -137,29 +129,33 @@ const concurrent: readonly Row[] = [
   ],
 
   ["a read of half a transaction is fractured", ["0:ok:ax1ay1", "1:ok:rx1ry"], ["G-single", "fractured-read"]],
-  [
-    "a read is fractured whichever half is read first",
-    ["0:ok:ax1ay1", "1:ok:ryrx1"],
-    ["G-single", "fractured-read"],
-  ],
+  ["a read is fractured whichever half is read first", ["0:ok:ax1ay1", "1:ok:ryrx1"], ["G-single", "fractured-read"]],
   [
     "a read is fractured even if the other half is read later",
     ["0:ok:ax1ay1", "1:ok:rx1ryry1"],
     ["G-single", "fractured-read", "internal"],
   ],
-  ["a read is fractured if the reader has more steps than the writer", ["0:ok:ax1ay1", "1:ok:rx1rtrury"], ["G-single", "fractured-read"]],
-  ["a read is fractured if the writer has more steps than the reader", ["0:ok:at1au1av1ax1ay1", "1:ok:rx1ry"], ["G-single", "fractured-read"]],
-  ["a partial read of an overwritten transaction is not fractured", ["0:ok:ax1ay1", "1:ok:ax2", "2:ok:rx12ry"], ["G-single"]],
+  [
+    "a read is fractured if the reader has more steps than the writer",
+    ["0:ok:ax1ay1", "1:ok:rx1rtrury"],
+    ["G-single", "fractured-read"],
+  ],
+  [
+    "a read is fractured if the writer has more steps than the reader",
+    ["0:ok:at1au1av1ax1ay1", "1:ok:rx1ry"],
+    ["G-single", "fractured-read"],
+  ],
+  [
+    "a partial read of an overwritten transaction is not fractured",
+    ["0:ok:ax1ay1", "1:ok:ax2", "2:ok:rx12ry"],
+    ["G-single"],
+  ],
   ["a partial read of an aborted transaction is not fractured", ["0:fail:ax1ay1", "1:ok:rx1ry"], ["G1a"]],
   ["a transaction may read part of its own appends", ["0:ok:ryrxax1rx1ay1", "1:ok:rx1ry1"], []],
 
   ["an element with two writers creates no dependency", ["0:ok:ax1ay1", "1:ok:ax1", "2:ok:rx1ry", "3:ok:rx1"], []],
   ["an element with two writers is not an intermediate read", ["0:ok:ax1ax2", "1:ok:ax1", "2:ok:rx1"], []],
-  [
-    "an element with two writers is not a dirty update",
-    ["0:fail:ax1", "1:ok:ax2", "2:ok:ax2", "3:ok:rx12"],
-    ["G1a"],
-  ],
+  ["an element with two writers is not a dirty update", ["0:fail:ax1", "1:ok:ax2", "2:ok:ax2", "3:ok:rx12"], ["G1a"]],
   ["an element with two writers may be read twice", ["0:ok:ax1", "1:ok:ax1", "2:ok:rx11"], []],
   ["an element that one transaction appends twice is not a future read", ["0:ok:ax1rx1ax1", "1:ok:ry"], []],
   ["a missing element with two writers is not a fractured read", ["0:ok:ax1ay1", "1:ok:ay1", "2:ok:rx1ry"], []],
@@ -179,7 +175,11 @@ const successive: readonly Row[] = [
   ["a version order may contradict session order", ["0:ok:ax1", "0:ok:ax2", "2:ok:rx21"], ["G0-process"]],
   ["a transaction without a response precedes no other", ["0:info:ax1", "0:ok:rx", "1:ok:rx1"], []],
   ["a transaction without a response still follows its call", ["0:ok:rx1", "1:info:ax1"], ["G1c-realtime"]],
-  ["session order continues past a transaction without a response", ["0:ok:ax1", "0:info:ay1", "0:ok:rx"], ["G-single-process"]],
+  [
+    "session order continues past a transaction without a response",
+    ["0:ok:ax1", "0:info:ay1", "0:ok:rx"],
+    ["G-single-process"],
+  ],
   [
     "an unread append still takes effect before it returns",
     ["0:ok:ax1", "1:ok:rx1", "2:ok:ax2", "3:ok:ax3", "4:ok:rx1"],

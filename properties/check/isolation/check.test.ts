@@ -13,14 +13,14 @@ import {
 import { forbiddenAt, impliedBy } from "../../../src/check/isolation/level.ts"
 import { explains, readsAtomically } from "./oracle.ts"
 import { waysOf } from "./phenomena-oracle.ts"
-import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 import { atOnce, inTurn } from "./shorthand.ts"
+import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 
 const namesOf = ({ anomalies }: TransactionsResult): readonly AnomalyName[] =>
   [...new Set(anomalies.map(({ name }) => name))].sort()
 
 const verdictAt = ({ ladder }: TransactionsResult, level: IsolationLevel) =>
-  ladder.find((rung) => rung.level === level)?.verdict
+  ladder.find((entry) => entry.level === level)?.verdict
 
 /** Copies a transaction to fresh keys and a later time. */
 const moved = (each: RecordedTransaction, round: number, span: number): RecordedTransaction => {
@@ -63,7 +63,7 @@ describe("the verdict on a history", () => {
     await fc.assert(
       fc.property(small, (history) => {
         const { ladder, unknown } = checkTransactions(history)
-        const verdict = ladder.find((rung) => rung.level === level)?.verdict
+        const verdict = ladder.find((entry) => entry.level === level)?.verdict
         const isExplained = explains(history, demand)
         if (verdict === "holds" || verdict === "violated") {
           counts[verdict]++
@@ -76,7 +76,9 @@ describe("the verdict on a history", () => {
     expect(counts.violated).toBeGreaterThan(50)
   })
 
-  it("agrees at the weaker levels with a brute-force search over the orders of unread appends", { tags: "slow" }, async () => {
+  it("agrees at the weaker levels with a brute-force search over the orders of unread appends", {
+    tags: "slow",
+  }, async () => {
     const definitions: Readonly<Record<string, (way: ReturnType<typeof waysOf>[number]) => boolean>> = {
       "read-uncommitted": (way) => !way.writeCycle,
       "read-committed": (way) => !way.informationCycle && !way.dirtyRead && !way.turned,
@@ -125,7 +127,14 @@ describe("the verdict on a history", () => {
     await fc.assert(
       fc.property(fc.nat(), fc.nat(), (seed, turn) => {
         const isolation = "snapshot"
-        const history = simulate({ seed, isolation, weaknesses: ["no conflicts"], transactions: 20, clients: 5, keys: 3 })
+        const history = simulate({
+          seed,
+          isolation,
+          weaknesses: ["no conflicts"],
+          transactions: 20,
+          clients: 5,
+          keys: 3,
+        })
         // Make the call times distinct, because ties keep their input order.
         const apart = history.map((each, nth) => ({ ...each, calledAt: each.calledAt + nth / 1000 }))
         const cut = turn % apart.length
@@ -151,7 +160,7 @@ describe("with incomplete information", () => {
     for (const texts of none) {
       const { verdict, unknown, ladder } = check(...texts)
       expect([verdict, unknown]).toEqual(["unknown", "no transaction read what another appended, or missed it"])
-      expect(ladder.every((rung) => rung.verdict === "unknown")).toBe(true)
+      expect(ladder.every((entry) => entry.verdict === "unknown")).toBe(true)
     }
     // A read of an aborted append is not a dependency either.
     expect(verdictAt(check("0:fail:ax1", "1:ok:rx1"), "read-uncommitted")).toBe("unknown")
@@ -207,7 +216,7 @@ describe("with incomplete information", () => {
     const skewed = atOnce(["0:ok:rxay1ax2", "1:ok:ax1ry"])
     expect(explains(skewed, { serial: false, sessions: false, realtime: false })).toBe(false)
     const { ladder, unknown } = checkTransactions(skewed)
-    const of = (level: string) => ladder.find((rung) => rung.level === level)?.verdict
+    const of = (level: string) => ladder.find((entry) => entry.level === level)?.verdict
     expect([of("read-atomic"), of("cursor-stability"), of("snapshot-isolation"), of("serializable")]).toEqual([
       "holds",
       "holds",

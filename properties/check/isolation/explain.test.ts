@@ -8,8 +8,8 @@ import {
   isolationLevels,
   type TransactionHistory,
 } from "#check"
-import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 import { atOnce, inTurn } from "./shorthand.ts"
+import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 
 const explain = (history: TransactionHistory, level: IsolationLevel): string =>
   explainTransactions(history, checkTransactions(history, { level })).join("\n")

@@ -20,58 +20,60 @@ export type Time = "" | "strong-session-" | "strong-"
 const keys = ["x", "y"]
 
 /** Each transaction reads from a snapshot or from the latest commit, and commits without conflict detection. */
-export const toys: fc.Arbitrary<readonly Toy[]> = fc.array(fc.nat(59), { minLength: 60, maxLength: 60 }).map((numbers) => {
-  let thrown = 0
-  const random = (below: number): number => (numbers[thrown++ % numbers.length] as number) % below
-  const size = 3 + random(3)
-  const isSnapshot = random(2) === 0
-  const committed = new Map<string, number>()
-  const old = new Map<string, number>()
-  const open: { toy: Toy; from: ReadonlyMap<string, number> }[] = []
-  const all: Toy[] = []
-  let begun = 0
-  for (let now = 0; all.length < size && now < 200; now++) {
-    if (begun < size && (open.length === 0 || (open.length < 3 && random(2) === 0))) {
-      const free = [0, 1, 2].filter((session) => open.every(({ toy }) => toy.session !== session))
-      const toy = {
-        session: free[random(free.length)] ?? 0,
-        called: now,
-        returned: 0,
-        reads: new Map(),
-        writes: new Set<string>(),
+export const toys: fc.Arbitrary<readonly Toy[]> = fc
+  .array(fc.nat(59), { minLength: 60, maxLength: 60 })
+  .map((numbers) => {
+    let thrown = 0
+    const random = (below: number): number => (numbers[thrown++ % numbers.length] as number) % below
+    const size = 3 + random(3)
+    const isSnapshot = random(2) === 0
+    const committed = new Map<string, number>()
+    const old = new Map<string, number>()
+    const open: { toy: Toy; from: ReadonlyMap<string, number> }[] = []
+    const all: Toy[] = []
+    let begun = 0
+    for (let now = 0; all.length < size && now < 200; now++) {
+      if (begun < size && (open.length === 0 || (open.length < 3 && random(2) === 0))) {
+        const free = [0, 1, 2].filter((session) => open.every(({ toy }) => toy.session !== session))
+        const toy = {
+          session: free[random(free.length)] ?? 0,
+          called: now,
+          returned: 0,
+          reads: new Map(),
+          writes: new Set<string>(),
+        }
+        open.push({ toy, from: new Map(random(6) === 0 ? old : committed) })
+        begun++
+        continue
       }
-      open.push({ toy, from: new Map(random(6) === 0 ? old : committed) })
-      begun++
-      continue
+      const { toy, from } = open[random(open.length)] as (typeof open)[number]
+      const { reads, writes } = toy
+      if (reads.size + writes.size === 0 || random(3) > 0) {
+        const key = keys[random(2)] as string
+        if (random(2) === 0) writes.add(key)
+        else if (!writes.has(key) && !reads.has(key)) reads.set(key, (isSnapshot ? from : committed).get(key) ?? null)
+        continue
+      }
+      toy.returned = now
+      const by = all.push(toy) - 1
+      for (const [key, version] of committed) old.set(key, version)
+      for (const key of writes) committed.set(key, by)
+      open.splice(
+        open.findIndex((each) => each.toy === toy),
+        1,
+      )
     }
-    const { toy, from } = open[random(open.length)] as (typeof open)[number]
-    const { reads, writes } = toy
-    if (reads.size + writes.size === 0 || random(3) > 0) {
-      const key = keys[random(2)] as string
-      if (random(2) === 0) writes.add(key)
-      else if (!writes.has(key) && !reads.has(key)) reads.set(key, (isSnapshot ? from : committed).get(key) ?? null)
-      continue
-    }
-    toy.returned = now
-    const by = all.push(toy) - 1
-    for (const [key, version] of committed) old.set(key, version)
-    for (const key of writes) committed.set(key, by)
-    open.splice(
-      open.findIndex((each) => each.toy === toy),
-      1,
-    )
-  }
-  // Sometimes redirect a read to an arbitrary writer.
-  if (random(3) === 0) {
-    for (const toy of all) {
-      for (const key of toy.reads.keys()) {
-        const by = random(all.length)
-        if (random(3) === 0 && all[by] !== toy && all[by]?.writes.has(key)) toy.reads.set(key, by)
+    // Sometimes redirect a read to an arbitrary writer.
+    if (random(3) === 0) {
+      for (const toy of all) {
+        for (const key of toy.reads.keys()) {
+          const by = random(all.length)
+          if (random(3) === 0 && all[by] !== toy && all[by]?.writes.has(key)) toy.reads.set(key, by)
+        }
       }
     }
-  }
-  return all
-})
+    return all
+  })
 
 export const historyOf = (toys: readonly Toy[]): RegisterTransactionHistory =>
   toys

@@ -31,7 +31,7 @@ describe("the verdict on a history", () => {
         for (const time of times) {
           for (const level of toyLevels) {
             const name = nameOf(level, time)
-            const verdict = result.ladder.find((rung) => rung.level === name)?.verdict
+            const verdict = result.ladder.find((entry) => entry.level === name)?.verdict
             if (result.unknown === "no transaction read anything") {
               expect([verdict, isPossible(all, level, time)]).toEqual(["unknown", true])
               continue
@@ -101,7 +101,7 @@ describe("an anomaly", () => {
     const { verdict, violations, ladder } = checkRegisterTransactions(history)
     expect(verdict).toBe("violated")
     expect([violations[0]?.name, violations[0]?.operations.join(" ")]).toEqual([name, operations])
-    expect(ladder.find((rung) => rung.verdict === "violated")?.level).toBe(weakest)
+    expect(ladder.find((entry) => entry.verdict === "violated")?.level).toBe(weakest)
   })
 
   it("is explained in steps", () => {
@@ -128,7 +128,8 @@ describe("an anomaly", () => {
 })
 
 it("a transaction with an unknown outcome counts as committed if its write was read", () => {
-  const verdictOf = (...texts: Parameters<typeof buildHistory>[1][]) => checkRegisterTransactions(buildHistory(false, ...texts)).verdict
+  const verdictOf = (...texts: Parameters<typeof buildHistory>[1][]) =>
+    checkRegisterTransactions(buildHistory(false, ...texts)).verdict
   expect(verdictOf(["w x 1", "unknown"], ["r x"], ["r x 1"])).toBe("holds")
   expect(verdictOf(["w x 1", "unknown"], ["r x 1"], ["r x"])).toBe("violated")
 })

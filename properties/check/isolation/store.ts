@@ -131,7 +131,9 @@ export const simulate = ({ seed, isolation, weaknesses, transactions, clients, k
       }
     }
     states.push(state)
-    const actual: Outcome<Transaction> = committed ? { _tag: "ok", value: done } : { _tag: "refused", reason: "aborted" }
+    const actual: Outcome<Transaction> = committed
+      ? { _tag: "ok", value: done }
+      : { _tag: "refused", reason: "aborted" }
     const outcome: Outcome<Transaction> = pick(12) === 0 ? { _tag: "unknown", reason: "timed out" } : actual
     history[place] = { id: `t${place}`, process: `c${client}`, calledAt, returnedAt: now, input: program, outcome }
     running[client] = undefined

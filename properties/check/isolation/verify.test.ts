@@ -10,8 +10,8 @@ import {
   type TransactionHistory,
 } from "#check"
 import { verifier } from "../../../src/check/isolation/verify.ts"
-import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 import { inTurn, recorded } from "./shorthand.ts"
+import { type Isolation, simulate, type Weakness, weaknesses } from "./store.ts"
 
 const histories = fc
   .record({

@@ -14,7 +14,7 @@ const drawn = fc.oneof(
 )
 
 const verdictOf = (name: RungName, history: AccessHistory, options: HierarchyOptions = {}) =>
-  ladder(history, options).rungs.find((rung) => rung.name === name)?.verdict
+  ladder(history, options).rungs.find((entry) => entry.name === name)?.verdict
 
 describe("the consistency models", () => {
   it("are strictly ordered: each implies the weaker ones and differs from them", { tags: "slow" }, async () => {
@@ -42,8 +42,8 @@ describe("the consistency models", () => {
     if (write === undefined || read === undefined) throw new Error("There are two.")
     const history = [write, { ...read, calledAt: write.returnedAt }]
     expect(findings(history).linearizable.verdict).toBe("holds")
-    const [rung] = ladder(history).rungs
-    expect(rung).toEqual({
+    const [entry] = ladder(history).rungs
+    expect(entry).toEqual({
       name: "linearizable",
       verdict: "violated",
       exercised: 1,
@@ -134,8 +134,8 @@ describe("the explanation of the hierarchy", () => {
   it("wraps lines at 80 columns", () => {
     const explain = (...words: readonly number[]) => {
       const because = [words.map((length) => "a".repeat(length)).join(" ")]
-      const rung = { name: "sequential", verdict: "violated", exercised: 1, evidence: [], because } as const
-      return explainLadder({ rungs: [rung], staleness: 0 }).slice(2)
+      const entry = { name: "sequential", verdict: "violated", exercised: 1, evidence: [], because } as const
+      return explainLadder({ rungs: [entry], staleness: 0 }).slice(2)
     }
     expect(explain(38, 37)).toEqual([` 1  ${"a".repeat(38)} ${"a".repeat(37)}`])
     expect(explain(38, 38)).toEqual([` 1  ${"a".repeat(38)}`, `    ${"a".repeat(38)}`])

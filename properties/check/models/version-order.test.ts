@@ -41,7 +41,13 @@ const orderOfVersions = (placed: Iterable<Placed>): VersionOrder => {
   return (key, value) => ranks.get(key)?.get(value)
 }
 
-const context: JudgeContext = { name: (node) => `p${node}`, core: [], parameters: {}, now: () => 0, operation: () => "" }
+const context: JudgeContext = {
+  name: (node) => `p${node}`,
+  core: [],
+  parameters: {},
+  now: () => 0,
+  operation: () => "",
+}
 
 /** Whether an invariant's checker reports a violation for these observations, with one call each. */
 const isViolated = (

@@ -1,7 +1,7 @@
 /** Compares the bank, unique-ids, echo and kafka checkers with their definitions on random histories. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { type BankInput, banks, checkWorkload, echoes, type LogInput, logs, type Workload, uniqueIds } from "#check"
+import { type BankInput, banks, checkWorkload, echoes, type LogInput, logs, uniqueIds, type Workload } from "#check"
 import { type History, ok, type Recorded, refused, unknown } from "#consistency"
 import { runs } from "../../thorough.ts"
 

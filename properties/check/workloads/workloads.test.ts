@@ -14,12 +14,12 @@ import {
   logs,
   type SetInput,
   sets,
-  type Workload,
   uniqueIds,
+  type Workload,
 } from "#check"
 import { type History, illegal, type Model, ok, refused, unknown, type Value } from "#consistency"
-import { histories, type Toy } from "../../consistency/linearizable/random-histories.ts"
 import { isLinearizable } from "../../consistency/linearizable/oracle.ts"
+import { histories, type Toy } from "../../consistency/linearizable/random-histories.ts"
 import { runs } from "../../thorough.ts"
 
 const sorted = (values: readonly unknown[]): readonly Value[] =>
@@ -158,7 +158,10 @@ const buildHistory = <Input>(
   }))
 
 /** The name and the operation ids of each violation. */
-const violationsOf = <Input>(workload: Workload<Input>, history: History<Input>): readonly (readonly [string, ...string[]])[] => {
+const violationsOf = <Input>(
+  workload: Workload<Input>,
+  history: History<Input>,
+): readonly (readonly [string, ...string[]])[] => {
   const result = checkWorkload(workload, history)
   for (const line of explainWorkload(workload, history, result)) expect(line.length).toBeLessThanOrEqual(80)
   return result.violations.map(({ name, operations }) => [name, ...operations.map(({ id }) => id)])
@@ -172,29 +175,48 @@ describe("the checker", () => {
     const read: SetInput = { _tag: "read" }
     expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([["lost element", "1", "2"]])
     expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, []], ["b", read, [1]]))).toEqual([])
-    expect(violationsOf(sets, buildHistory(["a", add(1), no], ["b", read, [1]]))).toEqual([["aborted element", "1", "2"]])
-    expect(violationsOf(sets, buildHistory(["b", read, [1]], ["a", add(1), true]))).toContainEqual(["thin-air element", "1", "2"])
-    expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, [1, 1]]))).toEqual([["duplicated element", "2"]])
+    expect(violationsOf(sets, buildHistory(["a", add(1), no], ["b", read, [1]]))).toEqual([
+      ["aborted element", "1", "2"],
+    ])
+    expect(violationsOf(sets, buildHistory(["b", read, [1]], ["a", add(1), true]))).toContainEqual([
+      "thin-air element",
+      "1",
+      "2",
+    ])
+    expect(violationsOf(sets, buildHistory(["a", add(1), true], ["b", read, [1, 1]]))).toEqual([
+      ["duplicated element", "2"],
+    ])
     const reversed = buildHistory(["a", add(1), true], ["a", add(2), true], ["b", read, [2]])
     expect(violationsOf(linearizableSets, reversed)).toEqual([["stale read", "1", "3"]])
     const longer = reversed.map((each) => (each.process === "b" ? { ...each, calledAt: 0 } : each))
     expect(violationsOf(linearizableSets, longer)).toEqual([["causal reverse", "1", "2", "3"]])
-    expect(violationsOf(linearizableSets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([["stale read", "1", "2"]])
+    expect(violationsOf(linearizableSets, buildHistory(["a", add(1), true], ["b", read, []]))).toEqual([
+      ["stale read", "1", "2"],
+    ])
   })
 
   it("of a counter checks only the final reads, if there are any", () => {
     const add = (value: number): CounterInput => ({ _tag: "add", value })
     const last: CounterInput = { _tag: "read", isFinal: true }
-    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", { _tag: "read" }, 0], ["b", last, 2]))).toEqual([])
-    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["a", add(-5), undefined], ["b", last, -3]))).toEqual([])
-    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", last, 0]))).toEqual([["wrong count", "1", "2"]])
+    expect(
+      violationsOf(counters, buildHistory(["a", add(2), true], ["b", { _tag: "read" }, 0], ["b", last, 2])),
+    ).toEqual([])
+    expect(
+      violationsOf(counters, buildHistory(["a", add(2), true], ["a", add(-5), undefined], ["b", last, -3])),
+    ).toEqual([])
+    expect(violationsOf(counters, buildHistory(["a", add(2), true], ["b", last, 0]))).toEqual([
+      ["wrong count", "1", "2"],
+    ])
   })
 
   it("of a bank requires a constant total, and no negative balance unless that is allowed", () => {
     const read: BankInput = { _tag: "read" }
-    const reads = (...balances: readonly object[]) => buildHistory(...balances.map((each) => ["a", read, each] as const))
+    const reads = (...balances: readonly object[]) =>
+      buildHistory(...balances.map((each) => ["a", read, each] as const))
     expect(violationsOf(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }))).toEqual([])
-    expect(violationsOf(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }, { x: 4, y: 5 }))).toEqual([["wrong total", "1", "3"]])
+    expect(violationsOf(banks(), reads({ x: 4, y: 6 }, { x: 5, y: 5 }, { x: 4, y: 5 }))).toEqual([
+      ["wrong total", "1", "3"],
+    ])
     expect(violationsOf(banks({ total: 10 }), reads({ x: 4, y: 5 }))).toEqual([["wrong total", "1"]])
     expect(violationsOf(banks(), reads({ x: -1, y: 11 }))).toEqual([["negative balance", "1"]])
     expect(violationsOf(banks({ mayOwe: true }), reads({ x: -1, y: 11 }))).toEqual([])
@@ -207,7 +229,10 @@ describe("the checker", () => {
     expect(violationsOf(uniqueIds, ids(1, 2, undefined, "1"))).toEqual([])
     expect(violationsOf(uniqueIds, ids(1, 2, 1))).toEqual([["duplicate id", "1", "3"]])
     expect(
-      violationsOf(echoes, buildHistory(["a", { _tag: "echo", value: "x" }, "x"], ["a", { _tag: "echo", value: "x" }, "y"])),
+      violationsOf(
+        echoes,
+        buildHistory(["a", { _tag: "echo", value: "x" }, "x"], ["a", { _tag: "echo", value: "x" }, "y"]),
+      ),
     ).toEqual([["wrong echo", "2"]])
   })
 
@@ -219,7 +244,8 @@ describe("the checker", () => {
       [process, { _tag: "log", sent: [] }, { sent: [], polled }] as const
     const one = send("a", 1, 0)
     const two = send("a", 2, 1)
-    const checkLog = (...steps: readonly (readonly [string, LogInput, unknown])[]) => violationsOf(logs, buildHistory(...steps))
+    const checkLog = (...steps: readonly (readonly [string, LogInput, unknown])[]) =>
+      violationsOf(logs, buildHistory(...steps))
     expect(checkLog(one, two, poll("b", message(1, 0)), poll("b", message(2, 1)))).toEqual([])
     expect(checkLog(one, two, poll("b", message(2, 1)))).toEqual([["lost write", "1", "3"]])
     expect(checkLog(one, poll("b", message(2, 0)))).toEqual(

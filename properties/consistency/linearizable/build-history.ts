@@ -1,7 +1,7 @@
 /** Builds hand-written histories for tests. */
 import { below, draw } from "#sim"
 import { type History, ok, type Recorded, refused, unknown } from "../../../src/consistency/history.ts"
-import type { CasRegisterInput } from "../../../src/consistency/linearizable/models/cas-register.ts"
+import type { CasRegisterInput } from "../../../src/consistency/linearizable/models/register.ts"
 
 /** One operation as a tuple. Without `returnedAt`, its outcome is unknown. */
 export type OperationSpec<Input> = readonly [

@@ -3,12 +3,11 @@ import { describe, expect, it } from "vitest"
 import { type Outcome, ok, unknown } from "../../../src/consistency/history.ts"
 import { checkLinearizable, type NotLinearizable } from "../../../src/consistency/linearizable/check.ts"
 import { illegal, type Model, type Value } from "../../../src/consistency/linearizable/model.ts"
-import { type CasRegisterInput, casRegister } from "../../../src/consistency/linearizable/models/cas-register.ts"
 import { type KeyValueInput, keyValue } from "../../../src/consistency/linearizable/models/key-value.ts"
 import { type ListAppendInput, listAppend } from "../../../src/consistency/linearizable/models/list-append.ts"
 import { type MutexInput, mutex } from "../../../src/consistency/linearizable/models/mutex.ts"
 import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
-import { register } from "../../../src/consistency/linearizable/models/register.ts"
+import { type CasRegisterInput, casRegister, register } from "../../../src/consistency/linearizable/models/register.ts"
 import { buildHistory } from "./build-history.ts"
 
 /** One row of a transition table. */

@@ -5,12 +5,16 @@
 import * as fc from "fast-check"
 import type { History, Outcome, Recorded } from "../../../src/consistency/history.ts"
 import type { Model } from "../../../src/consistency/linearizable/model.ts"
-import { type CasRegisterInput, casRegister } from "../../../src/consistency/linearizable/models/cas-register.ts"
 import { type KeyValueInput, keyValue } from "../../../src/consistency/linearizable/models/key-value.ts"
 import { type ListAppendInput, listAppend } from "../../../src/consistency/linearizable/models/list-append.ts"
 import { type MutexInput, mutex } from "../../../src/consistency/linearizable/models/mutex.ts"
 import { empty, type QueueInput, queue, unorderedQueue } from "../../../src/consistency/linearizable/models/queue.ts"
-import { type RegisterInput, register } from "../../../src/consistency/linearizable/models/register.ts"
+import {
+  type CasRegisterInput,
+  casRegister,
+  type RegisterInput,
+  register,
+} from "../../../src/consistency/linearizable/models/register.ts"
 
 /** A reference implementation of a model, with generators for its inputs and for wrong responses. */
 export interface Toy<Input extends { readonly _tag: string } = { readonly _tag: string }> {

@@ -3,8 +3,7 @@
  * enclosing vector or list, so the whole history is never in memory as text or as a tree. An element that spans a chunk
  * boundary is parsed again when more input arrives. Nesting is bounded, and nothing is evaluated.
  */
-import { type Edn, EdnMap, EdnSet, formatEdn, Tagged, Word } from "./edn.ts"
-import { formOf, unescapeText } from "./edn-tokens.ts"
+import { type Edn, EdnMap, EdnSet, formatEdn, formOf, Tagged, unescapeText, Word } from "./edn.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { textOf } from "./text-stream.ts"
 
@@ -84,7 +83,8 @@ const neverClosed = (opened: string, line: number): Malformed =>
     `${quote(opened)} is never closed: the file is cut short, or ${quote(closing(opened))} is missing`,
   )
 
-const duplicateKey = (key: string, line: number): Malformed => new Malformed(line, `this map has the key ${quote(key)} twice`)
+const duplicateKey = (key: string, line: number): Malformed =>
+  new Malformed(line, `this map has the key ${quote(key)} twice`)
 
 const mapOf = (items: readonly Edn[], line: number): EdnMap => {
   const entries = new Map<string, Edn>()
@@ -135,7 +135,8 @@ export class EdnReader {
   push(piece: Uint8Array): void {
     const left = this.#until - this.#at
     const length = left + piece.length
-    if (length > maxElementBytes) throw new Malformed(this.#line, `something here has more than ${maxElementBytes} characters`)
+    if (length > maxElementBytes)
+      throw new Malformed(this.#line, `something here has more than ${maxElementBytes} characters`)
     if (length > this.#bytes.length) {
       const larger = new Uint8Array(2 * length)
       larger.set(this.#bytes.subarray(this.#at, this.#until))

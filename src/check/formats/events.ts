@@ -1,5 +1,5 @@
 /** The events that every history format is parsed into, and the micro-operations in their values. */
-import { type Edn, formatEdn } from "./edn.ts"
+import { type Edn, formatEdn, isList, Word } from "./edn.ts"
 
 export const eventTypes = ["invoke", "ok", "fail", "info"] as const
 export type EventType = (typeof eventTypes)[number]
@@ -29,3 +29,31 @@ export interface Event {
 /** The event's error as text, or `otherwise` if it has none. */
 export const reasonOf = ({ error }: Event, otherwise: string): string =>
   error == null ? otherwise : typeof error === "string" ? error : formatEdn(error)
+
+// A transaction's value is a list of micro-operations, as Elle and Jepsen write it: `[[:append x 1] [:r x nil]]`.
+
+const micros = ["append", "r", "w", "send", "poll"]
+
+/** Maps each accepted spelling to the short name. */
+const shortNames = new Map(
+  [...micros, "read", "write"].flatMap((name) => {
+    const short = { read: "r", write: "w" }[name] ?? name
+    return [
+      [name, short],
+      [`:${name}`, short],
+    ]
+  }),
+)
+
+/** The short name of a micro-operation: `r` for `:r`, `:read` and `"read"`. */
+export const microName = (form: Edn | undefined): string => {
+  const name = form instanceof Word ? form.text : typeof form === "string" ? form : ""
+  return shortNames.get(name) ?? name
+}
+
+/** Whether a value is a non-empty list of micro-operations. */
+export const isTransaction = (value: Edn | undefined): boolean =>
+  isList(value) && value.length > 0 && value.every((each) => isList(each) && micros.includes(microName(each[0])))
+
+/** The operations of a kafka client other than sending and polling. */
+export const kafkaControlOperations: readonly string[] = ["assign", "subscribe", "crash"]

@@ -1,7 +1,6 @@
 /** Writes a history in the format of `json-lines.ts`. `parseRecording` reads the result. */
 import type { Outcome, Recorded } from "#consistency"
-import type { RegisterTransaction } from "../isolation/registers/transaction.ts"
-import type { Transaction } from "../isolation/transaction.ts"
+import type { RegisterTransaction, Transaction } from "../isolation/transaction.ts"
 import type { LogAnswer, Message } from "../workloads/kafka.ts"
 import type { EventType } from "./events.ts"
 import type { Recording } from "./recording.ts"

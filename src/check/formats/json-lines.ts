@@ -34,12 +34,10 @@ import * as Schema from "effect/Schema"
 import * as SchemaIssue from "effect/SchemaIssue"
 import { type Edn, EdnMap } from "./edn.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
-import { JsonElements } from "./json-elements.ts"
-import { Lines } from "./lines.ts"
 import { Malformed, quote } from "./malformed.ts"
 import { hasInitial, type ModelChoice, modelNames } from "./model-selection.ts"
 import { isPorcupineOperation, porcupineEvents } from "./porcupine.ts"
-import { ChunkDecoder } from "./text-stream.ts"
+import { ChunkDecoder, JsonElements, Lines } from "./text-stream.ts"
 
 const Header = Schema.Struct({
   model: Schema.Literals(modelNames),
@@ -137,7 +135,10 @@ const eventOf = (json: unknown, line: number): Event => {
   const isEvent = isEventType(type) && (isNamed || (process == null && type !== "invoke" && Array.isArray(value)))
   if (!isEvent || !isTimed || !(f == null || typeof f === "string")) {
     const decoded = decodeLine(json)
-    throw new Malformed(line, Result.isFailure(decoded) ? formatSchemaError(decoded.failure.issue, json) : "this is no event")
+    throw new Malformed(
+      line,
+      Result.isFailure(decoded) ? formatSchemaError(decoded.failure.issue, json) : "this is no event",
+    )
   }
   const form = (each: unknown) => (each === undefined ? undefined : formOf(each, line))
   return {

@@ -2,9 +2,9 @@
  * Column-oriented storage for parsed operations. A history may have millions, so there is one column per field instead
  * of one object per operation. An `Operation` is a short-lived view of one row.
  */
-import { Column, NumberColumn, ValueColumn } from "./columns.ts"
-import type { Edn } from "./edn.ts"
+import { type Edn, formatEdn, isList, isSameEdn } from "./edn.ts"
 import { type Event, type EventType, eventTypes } from "./events.ts"
+import { Malformed, quote } from "./malformed.ts"
 
 /** What orders calls and returns: their timestamps, their line numbers or their event numbers. */
 export type Clock = "times" | "lines" | "events"
@@ -205,4 +205,143 @@ export class Operations {
     for (let nth = 0; nth < this.length; nth++) made.push(make(this.#nth(nth)))
     return made
   }
+}
+
+// Growable columns, which store one field of many operations.
+
+type ArrayType = typeof Float64Array | typeof Uint32Array | typeof Uint8Array
+
+/** A column of numbers in a typed array. */
+export class NumberColumn {
+  readonly #kind: ArrayType
+  #numbers: InstanceType<ArrayType>
+
+  constructor(kind: ArrayType) {
+    this.#kind = kind
+    this.#numbers = new kind(256)
+  }
+
+  set(place: number, number: number): void {
+    if (place >= this.#numbers.length) {
+      const longer = new this.#kind(2 * place)
+      longer.set(this.#numbers)
+      this.#numbers = longer
+    }
+    this.#numbers[place] = number
+  }
+
+  at(place: number): number {
+    return this.#numbers[place] as number
+  }
+}
+
+/** A block holds 2^16 values. */
+const blockBits = 16
+const blockSize = 2 ** blockBits
+
+/** A column of arbitrary values. It grows in blocks, because a single array would be copied whenever it is full. */
+export class Column<A> {
+  readonly #blocks: A[][] = [[]]
+
+  set(place: number, value: A): void {
+    let block = this.#blocks[place >>> blockBits]
+    if (block === undefined) {
+      block = new Array(blockSize)
+      this.#blocks[place >>> blockBits] = block
+    }
+    block[place & (blockSize - 1)] = value
+  }
+
+  at(place: number): A | undefined {
+    return this.#blocks[place >>> blockBits]?.[place & (blockSize - 1)]
+  }
+}
+
+/** Marks a value that is not a pair. */
+const notAPair = Symbol("alone")
+
+/** A column of EDN values. Many are `[key value]` pairs, which are stored as two fields and rebuilt on demand. */
+export class ValueColumn {
+  readonly #first = new Column<Edn | undefined>()
+  readonly #second = new Column<Edn | typeof notAPair>()
+
+  set(place: number, value: Edn | undefined): void {
+    const isPair = isList(value) && value.length === 2
+    this.#first.set(place, isPair ? value[0] : value)
+    this.#second.set(place, isPair ? (value[1] as Edn) : notAPair)
+  }
+
+  at(place: number): Edn | undefined {
+    const second = this.#second.at(place)
+    return second === undefined || second === notAPair ? this.#first.at(place) : [this.#first.at(place) ?? null, second]
+  }
+
+  /** The first item of a pair. */
+  keyAt(place: number): Edn | undefined {
+    return this.#first.at(place)
+  }
+
+  /** The second item of a pair, or undefined if the value is not a pair. */
+  valueAt(place: number): Edn | undefined {
+    const second = this.#second.at(place)
+    return second === notAPair ? undefined : second
+  }
+}
+
+// In a history of independent keys (jepsen.independent), every value is a `[key value]` pair. The file does not declare
+// this, so it is inferred from operations without an argument: `[x nil]` has a key, and `nil` does not.
+
+const isPair = (form: Edn | undefined): form is readonly [Edn, Edn] => Array.isArray(form) && form.length === 2
+
+/** Some tests write a compare-and-set flat, as `[key expected new]`. */
+const isFlat = (form: Edn | undefined): form is readonly [Edn, Edn, Edn] => Array.isArray(form) && form.length === 3
+
+/** Operations whose argument may itself be a pair, and operations that never have a key. */
+const valueOperations = ["write", "append", "enqueue", "add", "broadcast"]
+const unkeyed = ["txn", "echo", "send", "poll", "assign", "subscribe"]
+
+/** Whether the invocation has a key in its value, or undefined if that is ambiguous. */
+const hasKey = ({ f, key, argument: value }: Operation): boolean | undefined => {
+  if (key !== undefined) return false
+  if (f === "cas") return isFlat(value) || (isPair(value) && isPair(value[1]))
+  if (!isPair(value)) return false
+  if (f === undefined || unkeyed.includes(f)) return false
+  return valueOperations.includes(f) ? undefined : true
+}
+
+/** Throws `Malformed` if a completion has a different key than its invocation, or none. */
+const requireKey = (key: Edn, value: Edn | undefined, line: number, isAnswer: boolean): void => {
+  if (isPair(value)) {
+    if (isSameEdn(value[0], key)) return
+    throw new Malformed(
+      line,
+      `the key is ${quote(formatEdn(value[0]))}, but it was invoked with ${quote(formatEdn(key))}`,
+    )
+  }
+  // A failed or unknown operation may have an error in place of its value.
+  if (!isAnswer || value == null) return
+  throw new Malformed(line, `${quote(formatEdn(value))} has no key, but what was invoked has`)
+}
+
+const nest = (operation: Operation): void => {
+  const { argument, result } = operation
+  if (isFlat(argument)) operation.argument = [argument[0], argument.slice(1)]
+  if (isFlat(result)) operation.result = [result[0], result.slice(1)]
+}
+
+/** Separates the keys from the values, if the history has keys. Throws `Malformed`. */
+export const splitKeys = (operations: Operations): void => {
+  const keyed = operations.find((operation) => hasKey(operation) === true)
+  if (keyed === undefined) return
+  const example = quote(formatEdn(keyed.argument ?? null))
+  for (const operation of operations) {
+    if (operation.f === "cas") nest(operation)
+    const { argument, result, line, endLine, ended } = operation
+    if (hasKey(operation) === false || !isPair(argument)) {
+      const what = quote(formatEdn(argument ?? null))
+      throw new Malformed(line, `${what} has no key, but ${example} of line ${keyed.line} has`)
+    }
+    if (ended !== undefined) requireKey(argument[0], result, endLine, ended === "ok")
+  }
+  operations.markKeyed()
 }

@@ -11,29 +11,32 @@ import type {
   RegisterInput,
   Value,
 } from "#consistency"
-import type { RegisterTransactionHistory } from "../isolation/registers/transaction.ts"
-import type { TransactionHistory } from "../isolation/transaction.ts"
-import type { EchoInput, GenerateInput } from "../workloads/unique-ids-and-echo.ts"
+import type { RegisterTransactionHistory, TransactionHistory } from "../isolation/transaction.ts"
 import type { BankInput } from "../workloads/bank.ts"
 import type { CounterInput } from "../workloads/counter.ts"
 import type { LogInput } from "../workloads/kafka.ts"
 import type { SetInput } from "../workloads/set.ts"
+import type { EchoInput, GenerateInput } from "../workloads/unique-ids-and-echo.ts"
 import * as dialects from "./dialect.ts"
-import type { Event } from "./events.ts"
-import { type InferredModel, inferModel, microNames, nameRegisters } from "./guess.ts"
-import { splitKeys } from "./independent-keys.ts"
-import { JepsenReader } from "./jepsen.ts"
+import { type Event, isTransaction } from "./events.ts"
+import { JepsenReader, LogReader } from "./jepsen.ts"
 import { JsonReader } from "./json-lines.ts"
-import { LogReader } from "./log-reader.ts"
-import { logHistory } from "./logs.ts"
 import { Malformed } from "./malformed.ts"
-import { isTransaction } from "./micros.ts"
-import { requireOperations, hasOperation, isTransactional, type ModelChoice } from "./model-selection.ts"
-import type { Operation, Operations } from "./operations.ts"
+import {
+  hasOperation,
+  type InferredModel,
+  inferModel,
+  isTransactional,
+  type ModelChoice,
+  microNames,
+  nameRegisters,
+  requireOperations,
+} from "./model-selection.ts"
+import { type Operation, type Operations, splitKeys } from "./operations.ts"
 import { Pairing } from "./pairing.ts"
-import { registerTransactionHistory, transactionHistory } from "./to-transactions.ts"
 import { concatBytes } from "./text-stream.ts"
 import * as vocabulary from "./to-history.ts"
+import { logHistory, registerTransactionHistory, transactionHistory } from "./to-transactions.ts"
 
 /** A history and its model. */
 export type Recording =
@@ -332,7 +335,8 @@ export class RecordingReader {
     const names = chosen?.name === "kafka" ? undefined : nameOperations(operations, areTransactions)
     if (dialect.pairs && !areTransactions) splitKeys(operations)
     if (chosen?.name !== "key-value" && (names?.has("put") || names?.has("get"))) nameRegisters(operations)
-    const isLikely = likely !== undefined && operations.find(({ f }) => !hasOperation(likely.name, f ?? "")) === undefined
+    const isLikely =
+      likely !== undefined && operations.find(({ f }) => !hasOperation(likely.name, f ?? "")) === undefined
     const guessed =
       chosen !== undefined || isLikely
         ? { choice: chosen ?? (likely as ModelChoice), others: [] }

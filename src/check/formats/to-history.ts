@@ -13,16 +13,15 @@ import {
   type Recorded,
   type RegisterInput,
 } from "#consistency"
-import type { EchoInput, GenerateInput } from "../workloads/unique-ids-and-echo.ts"
 import type { BankInput } from "../workloads/bank.ts"
 import type { CounterInput } from "../workloads/counter.ts"
 import type { SetInput } from "../workloads/set.ts"
-import type { Dialect } from "./dialect.ts"
+import type { EchoInput, GenerateInput } from "../workloads/unique-ids-and-echo.ts"
+import { type Dialect, keyOf, scalarOf } from "./dialect.ts"
 import { type Edn, EdnMap, EdnSet, formatEdn, isSameEdn } from "./edn.ts"
 import { type Event, reasonOf } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
 import type { Operation, Operations } from "./operations.ts"
-import { keyOf, scalarOf } from "./value.ts"
 
 /** How to convert one kind of operation. */
 interface Term<Input> {
@@ -196,7 +195,8 @@ const bankTerms: Vocabulary<BankInput> = {
 const generateTerms: Vocabulary<GenerateInput> = {
   generate: {
     input: () => ({ _tag: "generate" }),
-    response: (_, completed, dialect) => scalarOf(requireValue(completed), { ...dialect, anyValue: true }, completed.line),
+    response: (_, completed, dialect) =>
+      scalarOf(requireValue(completed), { ...dialect, anyValue: true }, completed.line),
   },
 }
 
@@ -228,7 +228,9 @@ const listAppendTerms: Vocabulary<ListAppendInput> = {
   read: {
     input: read.input,
     response: (_, completed, dialect) =>
-      collectionOf({ ...completed, value: requireValue(completed) }).map((each) => scalarOf(each, dialect, completed.line)),
+      collectionOf({ ...completed, value: requireValue(completed) }).map((each) =>
+        scalarOf(each, dialect, completed.line),
+      ),
   },
 }
 

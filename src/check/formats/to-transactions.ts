@@ -4,16 +4,20 @@
  * Transactions have Elle's format (Kingsbury & Alvaro, VLDB 2020): `[[:append x 1] [:r x nil]]` for lists, and `[[:w x
  * 1] [:r x nil]]` for registers. A completion fills in the values that were read. The operation's name is ignored.
  */
-import type { History, Outcome } from "#consistency"
-import type { RegisterStep, RegisterTransactionHistory } from "../isolation/registers/transaction.ts"
-import type { Element, MicroOperation, TransactionHistory } from "../isolation/transaction.ts"
-import type { Dialect } from "./dialect.ts"
-import { type Edn, formatEdn } from "./edn.ts"
-import { type Event, reasonOf } from "./events.ts"
+import type { History, Outcome, Recorded } from "#consistency"
+import type {
+  Element,
+  MicroOperation,
+  RegisterStep,
+  RegisterTransactionHistory,
+  TransactionHistory,
+} from "../isolation/transaction.ts"
+import type { LogInput, Message } from "../workloads/kafka.ts"
+import { type Dialect, keyOf, scalarOf } from "./dialect.ts"
+import { type Edn, EdnMap, formatEdn, isList } from "./edn.ts"
+import { type Event, kafkaControlOperations, microName, reasonOf } from "./events.ts"
 import { Malformed, quote } from "./malformed.ts"
-import { isList, microName } from "./micros.ts"
 import type { Operations } from "./operations.ts"
-import { keyOf, scalarOf } from "./value.ts"
 
 const elementOf = (form: Edn, dialect: Dialect, line: number): Element => {
   const value = scalarOf(form, dialect, line)
@@ -130,3 +134,58 @@ export const transactionHistory: (operations: Operations, dialect: Dialect) => T
 
 export const registerTransactionHistory: (operations: Operations, dialect: Dialect) => RegisterTransactionHistory =
   historyIn(registers)
+
+// Jepsen's kafka workload: `[[:send k v]]` returns `[[:send k [offset v]]]`, and `[[:poll]]` returns `[[:poll {k
+// [[offset v] …]}]]`. After `:assign` or `:subscribe`, a client may poll from another offset.
+
+const offsetOf = (form: Edn | undefined): number | null => (typeof form === "number" ? form : null)
+
+/** Map keys are stored as EDN text, so a string key must be unquoted. */
+const unquoted = (key: string): string => (key.startsWith('"') ? (JSON.parse(key) as string) : key)
+
+const messagesOf = ({ value, line }: Event, isAnswered: boolean, dialect: Dialect) => {
+  const sent: Message[] = []
+  const polled: Message[] = []
+  const wrong = (form: Edn): never => {
+    throw new Malformed(line, `${quote(formatEdn(form))} must be like [:send k v] or [:poll {k [[offset v]]}]`)
+  }
+  for (const form of isList(value) ? value : [value ?? null]) {
+    const [name, key, what] = isList(form) ? form : []
+    const does = microName(name)
+    if (does === "send" && key !== undefined && what !== undefined) {
+      // A completed send has `[offset value]` in place of the value.
+      const [offset, message] = isAnswered && isList(what) ? what : [null, what]
+      sent.push({ key: keyOf(key), value: scalarOf(message ?? null, dialect, line), offset: offsetOf(offset) })
+    } else if (does !== "poll") wrong(form)
+    else if (isAnswered && key instanceof EdnMap) {
+      for (const [each, pairs] of key.entries) {
+        for (const pair of isList(pairs) ? pairs : [pairs]) {
+          if (!isList(pair) || pair.length !== 2) return wrong(form)
+          const [offset, message] = pair
+          polled.push({
+            key: unquoted(each),
+            value: scalarOf(message ?? null, dialect, line),
+            offset: offsetOf(offset),
+          })
+        }
+      }
+    }
+  }
+  return { sent, polled }
+}
+
+/** Converts operations to the history of the kafka workload. Throws `Malformed`. */
+export const logHistory = (operations: Operations, dialect: Dialect): History<LogInput> =>
+  operations.map(({ id, process, invoked, completed, calledAt, returnedAt }): Recorded<LogInput> => {
+    const isAround = kafkaControlOperations.includes(invoked.f ?? "")
+    const input: LogInput = isAround
+      ? { _tag: "assign" }
+      : { _tag: "log", sent: messagesOf({ ...invoked, value: invoked.value ?? [] }, false, dialect).sent }
+    const record = { id, process, calledAt, returnedAt, input }
+    if (completed?.type === "ok") {
+      const value = isAround ? true : messagesOf(completed, true, dialect)
+      return { ...record, outcome: { _tag: "ok", value } }
+    }
+    const reason = completed === undefined ? "it never returned" : reasonOf(completed, "nobody knows how it ended")
+    return { ...record, outcome: { _tag: completed?.type === "fail" ? "refused" : "unknown", reason } }
+  })

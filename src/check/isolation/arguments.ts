@@ -116,10 +116,13 @@ const argumentOfStep = (cast: Aliases, step: Dependency): string => {
 
 /** The argument for a cycle, in at most `maxSteps` steps. A longer cycle loses its middle steps. */
 export const argumentOfCycle = (cast: Aliases, { steps }: Cycle, maxSteps: number): Argument => {
-  const formatStep = (step: Dependency) => `${argumentOfStep(cast, step)} So ${cast.name(step.from)} < ${cast.name(step.to)}.`
+  const formatStep = (step: Dependency) =>
+    `${argumentOfStep(cast, step)} So ${cast.name(step.from)} < ${cast.name(step.to)}.`
   const left = steps.length - maxSteps
   const sentences =
-    left > 0 ? [...steps.slice(0, maxSteps - 2).map(formatStep), `And so on, ${left + 1} steps more.`] : steps.map(formatStep)
+    left > 0
+      ? [...steps.slice(0, maxSteps - 2).map(formatStep), `And so on, ${left + 1} steps more.`]
+      : steps.map(formatStep)
   const last = steps.at(-1)
   return {
     steps: left > 0 && last !== undefined ? [...sentences, formatStep(last)] : sentences,
@@ -204,7 +207,10 @@ export const argumentOf = (cast: Aliases, anomaly: DirectAnomaly): Argument => {
       }
     case "garbage-read":
       return {
-        steps: [`${readWith(reader, anomaly.element)}.`, `Nobody ever appended ${formatName(anomaly.element)} to ${key}.`],
+        steps: [
+          `${readWith(reader, anomaly.element)}.`,
+          `Nobody ever appended ${formatName(anomaly.element)} to ${key}.`,
+        ],
         contradiction: `${formatName(anomaly.element)} came from nowhere: a contradiction.`,
       }
     case "duplicate-elements":

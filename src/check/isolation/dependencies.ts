@@ -7,7 +7,7 @@
  */
 import type { History } from "#consistency"
 import { Edges, type Graph } from "../graph.ts"
-import { Status, type Key, type VersionOrders, type Append } from "./version-order.ts"
+import { type Append, type Key, Status, type VersionOrders } from "./version-order.ts"
 
 /**
  * The edge kinds, as bits. An `update` is an rw edge from a transaction that also appended to the key. If neither

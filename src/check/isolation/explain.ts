@@ -6,9 +6,17 @@
 import type { Verdict } from "#consistency"
 import { cut, widthOf } from "#text"
 import type { Anomaly } from "./anomaly.ts"
+import {
+  type Aliases,
+  type Argument,
+  argumentOf,
+  argumentOfCycle,
+  describe,
+  formatList,
+  formatName,
+} from "./arguments.ts"
 import type { TransactionsResult } from "./check.ts"
 import { impliedBy, strongestOf, weakestOf } from "./level.ts"
-import { type Argument, argumentOf, argumentOfCycle, type Aliases, describe, formatList, formatName } from "./arguments.ts"
 import type { RecordedTransaction, TransactionHistory } from "./transaction.ts"
 
 const width = 80
@@ -42,7 +50,11 @@ const formatSteps = ({ input, outcome }: RecordedTransaction, keys: ReadonlySet<
   const relevant = steps.flatMap((step) => {
     if (!keys.has(step.key)) return []
     if (step._tag === "append") return [`append ${formatName(step.element)} to ${formatName(step.key)}`]
-    return [step.seen === undefined ? `read ${formatName(step.key)}` : `read ${formatName(step.key)} = ${formatList(step.seen)}`]
+    return [
+      step.seen === undefined
+        ? `read ${formatName(step.key)}`
+        : `read ${formatName(step.key)} = ${formatList(step.seen)}`,
+    ]
   })
   return [...relevant, ...(relevant.length < steps.length ? ["…"] : [])].join(", ")
 }
@@ -105,7 +117,7 @@ const labelled = (label: string, text: string): readonly string[] => wrap(`   ${
 
 /** Formats the weakest levels that are ruled out, the strongest that hold, and the weakest that are unknown. */
 export const formatBoundary = (ladder: TransactionsResult["ladder"]): readonly string[] => {
-  const of = (verdict: Verdict) => ladder.filter((rung) => rung.verdict === verdict).map(({ level }) => level)
+  const of = (verdict: Verdict) => ladder.filter((entry) => entry.verdict === verdict).map(({ level }) => level)
   const [weakest, strongest, unknown] = [weakestOf(of("violated")), strongestOf(of("holds")), weakestOf(of("unknown"))]
   return [
     ...(weakest.length > 0 ? labelled("ruled out", `${weakest.join(", ")}, and all stronger`) : []),
@@ -114,7 +126,10 @@ export const formatBoundary = (ladder: TransactionsResult["ladder"]): readonly s
   ]
 }
 
-export const formatAnomalyCounts = (label: string, anomalies: readonly { readonly name: string }[]): readonly string[] => {
+export const formatAnomalyCounts = (
+  label: string,
+  anomalies: readonly { readonly name: string }[],
+): readonly string[] => {
   const counts = new Map<string, number>()
   for (const { name } of anomalies) counts.set(name, (counts.get(name) ?? 0) + 1)
   const list = Array.from(counts, ([name, many]) => `${formatCount(many)} ${name}`)
@@ -131,7 +146,8 @@ const formatProof = ({ level, witnesses }: TransactionsResult): string => {
   return `${order} that was found and played, ${many} transactions read what they did read.`
 }
 
-export const formatTransactionCount = (many: number): string => `${formatCount(many)} transaction${many === 1 ? "" : "s"}`
+export const formatTransactionCount = (many: number): string =>
+  `${formatCount(many)} transaction${many === 1 ? "" : "s"}`
 
 /** Formats a verdict as lines of text. `history` must be the history that was checked. */
 export const explainTransactions = (history: TransactionHistory, result: TransactionsResult): readonly string[] => {

@@ -40,7 +40,11 @@ const lengthAt = ({ committedAt }: List, instant: number): number => {
  * may include unknown ones. Two writers of a key must not overlap, and a transaction must commit before its successors
  * begin.
  */
-export const isValidWitness = (history: TransactionHistory, events: readonly WitnessEvent[], keeps: Precedence): boolean => {
+export const isValidWitness = (
+  history: TransactionHistory,
+  events: readonly WitnessEvent[],
+  keeps: Precedence,
+): boolean => {
   const places = new Map(history.map(({ id }, place) => [id, place]))
   const lists = new Map<string, List>()
   const begunAt = new Array<number | undefined>(history.length)

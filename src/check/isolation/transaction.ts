@@ -5,7 +5,7 @@
  * versions up to the one that it saw (Kingsbury & Alvaro, VLDB 2020). That requires each element to be appended to a
  * key only once.
  */
-import type { History, Recorded } from "#consistency"
+import type { History, Recorded, Value } from "#consistency"
 
 /** A list element. Elements are compared with `===`, so 1 and "1" differ. */
 export type Element = number | string
@@ -29,3 +29,28 @@ export type Transaction = readonly MicroOperation[]
 export type RecordedTransaction = Recorded<Transaction, Transaction>
 
 export type TransactionHistory = History<Transaction, Transaction>
+
+// Transactions over registers write and read single values. A read does not show earlier values, so the version order
+// must be inferred. That requires each value to be written to a key only once.
+
+/** One read or write in a transaction. */
+export type RegisterStep =
+  | { readonly _tag: "write"; readonly key: string; readonly value: Value }
+  | {
+      readonly _tag: "read"
+      readonly key: string
+      /** The value that was read, or null for an unwritten key. It is absent if the result is unknown. */
+      readonly saw?: Value
+    }
+
+/** The steps of one transaction, in program order. */
+export type RegisterTransaction = readonly RegisterStep[]
+
+/** The response repeats the request, with the results of the reads filled in. */
+export type RecordedRegisterTransaction = Recorded<RegisterTransaction, RegisterTransaction>
+
+export type RegisterTransactionHistory = History<RegisterTransaction, RegisterTransaction>
+
+/** The steps of a transaction: its response, or its request if it has no response. */
+export const stepsOf = ({ input, outcome }: RecordedRegisterTransaction): RegisterTransaction =>
+  outcome._tag === "ok" ? outcome.value : input

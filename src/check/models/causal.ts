@@ -8,11 +8,10 @@
  *
  * Neither CM nor CCv implies the other.
  */
-import type { AccessHistory, AccessOptions } from "./access.ts"
-import { checkAcyclic } from "./cycles.ts"
-import type { Finding } from "./finding.ts"
+
+import { checkAcyclic, type Finding } from "./finding.ts"
 import { Precedence, type PrecedenceStep } from "./precedence.ts"
-import type { OrderOptions, Relations, VersionOrder } from "./relations.ts"
+import type { AccessHistory, AccessOptions, OrderOptions, Relations, VersionOrder } from "./relations.ts"
 
 /** Finds a cycle in the causal order, or a read of a value that its causal past has overwritten. */
 const findOverwrittenRead = (relations: Relations): readonly PrecedenceStep[] | undefined => {
@@ -36,7 +35,10 @@ const findSessionCycle = (relations: Relations): readonly PrecedenceStep[] | und
 }
 
 /** Adds the constraints of all reads on a single order of the writes, and looks for a cycle. */
-const findConflictCycle = (relations: Relations, order: VersionOrder | undefined): readonly PrecedenceStep[] | undefined => {
+const findConflictCycle = (
+  relations: Relations,
+  order: VersionOrder | undefined,
+): readonly PrecedenceStep[] | undefined => {
   const precedence = new Precedence(relations)
   precedence.order()
   precedence.forceNotReturned(relations.reads)
@@ -57,4 +59,8 @@ export const checkCausal = (history: AccessHistory, options: AccessOptions = {})
  * past.
  */
 export const checkCausalConvergence = (history: AccessHistory, options: OrderOptions = {}): Finding =>
-  checkAcyclic(history, options, (relations) => findOverwrittenRead(relations) ?? findConflictCycle(relations, options.order))
+  checkAcyclic(
+    history,
+    options,
+    (relations) => findOverwrittenRead(relations) ?? findConflictCycle(relations, options.order),
+  )

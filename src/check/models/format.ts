@@ -1,8 +1,7 @@
 /** Formats reads, writes and cycles as the sentences of an explanation. */
 import { formatValue } from "#consistency"
-import { type AccessHistory, keyOf } from "./access.ts"
 import type { PrecedenceStep } from "./precedence.ts"
-import type { Operation, ThinAir } from "./relations.ts"
+import { type AccessHistory, keyOf, type Operation, type ThinAir } from "./relations.ts"
 import type { VersionPath, Visibility } from "./version-graph.ts"
 
 /** Formats `x=3`, or `3` if the key is "". */
@@ -52,7 +51,8 @@ const idOf = (operation: Operation | undefined): string => operation?.recorded?.
 /** Formats a cycle of operations, with one sentence per step. */
 export const formatCycle = (steps: readonly PrecedenceStep[]): readonly string[] => {
   const last = steps.at(-1)?.after
-  const end = last === undefined ? [] : [`So ${last.wrote ? formatVersion(last) : idOf(last)} would come before itself.`]
+  const end =
+    last === undefined ? [] : [`So ${last.wrote ? formatVersion(last) : idOf(last)} would come before itself.`]
   return [...new Set(steps.map(formatStep)), ...end]
 }
 
@@ -69,7 +69,8 @@ const formatVisibility = ({ by, with: brought, version }: Visibility): string =>
 export const formatVersionPath = ({ older, newer, edges }: VersionPath): string => {
   const [first, last] = [edges[0]?.why, edges.at(-1)?.why]
   if (first?._tag === "first") return `${formatVersion(older)} is what there was before any write.`
-  if (first?._tag === "session") return `${formatOperation(older)} before it wrote ${formatVersion(newer)} (${idOf(newer)}).`
+  if (first?._tag === "session")
+    return `${formatOperation(older)} before it wrote ${formatVersion(newer)} (${idOf(newer)}).`
   if (first?._tag === "had read")
     return `${formatOperation(first.read)} before it wrote ${formatVersion(newer)} (${idOf(newer)}).`
   if (first?._tag === "visible" && last?._tag === "returned") {

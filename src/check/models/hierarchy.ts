@@ -5,9 +5,11 @@
  * al., 2004), and causal consistency and causal convergence are incomparable (Bouajjani et al., 2017).
  */
 import { checkLinearizable, register } from "#consistency"
-import type { AccessHistory } from "./access.ts"
+import { widthOf } from "#text"
 import { checkCausal, checkCausalConvergence, checkWeaklyCausal } from "./causal.ts"
-import { violation, type Finding, noViolation } from "./finding.ts"
+import { type Finding, noViolation, violation } from "./finding.ts"
+import { formatAccess } from "./format.ts"
+import type { AccessHistory } from "./relations.ts"
 import { checkSequential } from "./sequential.ts"
 import {
   checkMonotonicReads,
@@ -17,7 +19,6 @@ import {
   checkWritesFollowReads,
 } from "./session-guarantees.ts"
 import { checkStaleness, type StalenessFinding, type StalenessOptions } from "./staleness.ts"
-import { formatAccess } from "./format.ts"
 
 /** The models, from the strongest to the weakest. */
 export const rungNames = [
@@ -65,7 +66,10 @@ export interface HierarchyResult {
   readonly staleness: number
 }
 
-const linearizableFinding = (history: AccessHistory, { initial, steps, formatTime: formatTime = String }: HierarchyOptions): Finding => {
+const linearizableFinding = (
+  history: AccessHistory,
+  { initial, steps, formatTime: formatTime = String }: HierarchyOptions,
+): Finding => {
   const exercised = history.filter(({ input, outcome }) => input._tag === "read" && outcome._tag === "ok").length
   const result = checkLinearizable(register(initial), history, steps === undefined ? {} : { steps })
   if (result.verdict === "holds") return noViolation(exercised)
@@ -117,7 +121,10 @@ const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly
     const weaker = implied[name].find((each) => known[each].verdict === "violated")
     if (weaker === undefined || known[name].verdict === "violated") continue
     const { evidence, because } = known[weaker]
-    known[name] = violation(known[name].exercised, evidence, [...because, `So it is not ${weaker}, which it has to be.`])
+    known[name] = violation(known[name].exercised, evidence, [
+      ...because,
+      `So it is not ${weaker}, which it has to be.`,
+    ])
   }
   for (const name of rungNames) {
     for (const weaker of known[name].verdict === "holds" ? implied[name] : []) {
@@ -136,3 +143,53 @@ export const ladder = (history: AccessHistory, options: HierarchyOptions = {}): 
     staleness: found["bounded staleness"].staleness,
   }
 }
+
+// Formatting of the verdicts.
+
+const width = 80
+
+const glyphs = { holds: "✔", violated: "✗", unknown: "?" } as const
+
+/** Joins words into lines of at most `room` columns. */
+const wrap = (words: readonly string[], joint: string, room: number): readonly string[] => {
+  const [first = "", ...others] = words
+  const lines: string[] = []
+  let line = first
+  for (const word of others) {
+    const longer = `${line}${joint}${word}`
+    if (widthOf(longer) > room) lines.push(line)
+    line = widthOf(longer) > room ? word : longer
+  }
+  return [...lines, line]
+}
+
+/**
+ * Formats the verdict on each model, strongest first, and then the numbered argument for the first violation. The
+ * output is deterministic and at most 80 columns wide. `formatDuration` formats a duration in the history's unit.
+ */
+export const explainLadder = (
+  { rungs, staleness }: HierarchyResult,
+  formatDuration: (span: number) => string = String,
+): readonly string[] => {
+  const verdicts = rungs.map(({ name, verdict }) => {
+    const spelled =
+      name === "bounded staleness" && verdict !== "unknown" && staleness > 0
+        ? ` (${formatStaleness(staleness, formatDuration)})`
+        : ""
+    return `${name} ${glyphs[verdict]}${spelled}`
+  })
+  const first = rungs.find(({ verdict }) => verdict === "violated")
+  return [...wrap(verdicts, " · ", width), ...(first === undefined ? [] : formatReasons(first))]
+}
+
+const formatStaleness = (staleness: number, formatDuration: (span: number) => string): string =>
+  Number.isFinite(staleness) ? formatDuration(staleness) : "no bound"
+
+const formatReasons = ({ name, because }: Rung): readonly string[] => [
+  `${name} ${glyphs.violated} because`,
+  ...because.flatMap((description, nth) =>
+    wrap(description.split(" "), " ", width - 4).map(
+      (line, at) => `${at === 0 ? `${nth + 1}`.padStart(2) : "  "}  ${line}`,
+    ),
+  ),
+]

@@ -6,8 +6,8 @@
  * constraints (AWDIT, arXiv 2504.06975).
  */
 import { binarySearch } from "../binary-search.ts"
-import { type LabeledEdge, LabeledGraph } from "./graph.ts"
-import { type Operation, type Relations, groupByRank, type VersionOrder } from "./relations.ts"
+import { type LabeledEdge, LabeledGraph } from "../graph.ts"
+import { groupByRank, type Operation, type Relations, type VersionOrder } from "./relations.ts"
 
 /** The reason why one operation precedes another. */
 export interface PrecedenceReason {
@@ -73,7 +73,8 @@ export class Precedence {
     for (const ofKey of this.#writes.values()) {
       const groups = groupByRank([...ofKey.values()].flat(), order)
       groups.forEach((group, nth) => {
-        for (const before of groups[nth - 1] ?? []) for (const after of group) this.#add(before, after, { _tag: "given" })
+        for (const before of groups[nth - 1] ?? [])
+          for (const after of group) this.#add(before, after, { _tag: "given" })
       })
     }
   }

@@ -5,8 +5,7 @@
  * read. It follows its session's earlier operations but precedes none of the later ones, because it may take effect at
  * any time. A key's initial value is a synthetic write before all others.
  */
-import { type Recorded, formatValue, type Value } from "#consistency"
-import { type Access, type AccessHistory, type AccessOptions, keyOf } from "./access.ts"
+import { formatValue, type History, type Recorded, type RegisterInput, type Value } from "#consistency"
 
 /** The rank of a value among the versions of its key, from old to new, or undefined if it is unknown. */
 export type VersionOrder = (key: string, value: Value) => number | undefined
@@ -159,7 +158,9 @@ export const relationsOf = (history: AccessHistory, { initial = null }: AccessOp
     const value = outcome.value as Value
     const from = writers(key, value)
     if (from.length + (value === initial ? 1 : 0) > 1) {
-      doubts.push(`${formatValue(value)} was written to ${key} more than once: nobody can say which ${recorded.id} saw.`)
+      doubts.push(
+        `${formatValue(value)} was written to ${key} more than once: nobody can say which ${recorded.id} saw.`,
+      )
     } else if (from.length === 0 && value !== initial) {
       thinAir.push({ read: recorded, refused: refused(key, value) })
     } else {
@@ -198,3 +199,20 @@ export const groupByRank = (writes: readonly Operation[], order: VersionOrder): 
   }
   return [...groups].sort(([a], [b]) => a - b).map(([, group]) => group)
 }
+
+// The input of all consistency models is a history of the `register` model. An input without a key has the key "".
+//
+// A read identifies its write by the value, so the writes to a key should be unique. A read of a value that was written
+// twice is ignored. That can turn `holds` into `unknown`, but never causes a violation.
+
+export type Access = RegisterInput
+
+/** A history of reads and writes. Each process's accesses must be in program order. */
+export type AccessHistory = History<Access, unknown>
+
+export interface AccessOptions {
+  /** The initial value of every key. Default: `null`. */
+  readonly initial?: Value
+}
+
+export const keyOf = ({ key = "" }: Access): string => key

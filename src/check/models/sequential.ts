@@ -6,14 +6,18 @@
  * the reads force, up to a fixed point, and a cycle is a violation. Then it searches the orders that respect those
  * constraints.
  */
-import type { AccessHistory } from "./access.ts"
-import { checkThinAirReads, explainCycle } from "./cycles.ts"
-import { violation, type Finding, noViolation } from "./finding.ts"
-import { searchOrder } from "./frontier.ts"
-import { minimize } from "./minimal.ts"
-import { Precedence } from "./precedence.ts"
-import { type OrderOptions, type Relations, relationsOf, type VersionOrder } from "./relations.ts"
+
+import { checkThinAirReads, explainCycle, type Finding, minimize, noViolation, violation } from "./finding.ts"
 import { formatOperation } from "./format.ts"
+import { Precedence } from "./precedence.ts"
+import {
+  type AccessHistory,
+  type Operation,
+  type OrderOptions,
+  type Relations,
+  relationsOf,
+  type VersionOrder,
+} from "./relations.ts"
 
 export interface SequentialOptions extends OrderOptions {
   /** The total number of operations that the search may place before the verdict is `unknown`. Default: 200,000. */
@@ -78,4 +82,111 @@ export const checkSequential = (history: AccessHistory, options: SequentialOptio
       `None of the orders that keep each session's lets every read return the latest write.`,
     ],
   )
+}
+
+// A depth-first search for an order of all operations in which every read returns the latest write to its key.
+//
+// The search state is only the position in each chain. A write must wait until all reads of the current value are
+// placed, and after that the value no longer matters. Reads and unread writes never block anything, so they are placed
+// at once. Only writes that are read cause branching.
+
+/** An order, or why none was found. */
+export type Decision = readonly Operation[] | "impossible" | "given up"
+
+/** A partial order that is extended and undone one operation at a time. */
+class Frontier {
+  readonly order: Operation[] = []
+  readonly #chains: readonly (readonly Operation[])[]
+  readonly #next: readonly (readonly number[])[]
+  /** The number of placed operations in each chain. */
+  readonly #placed: number[]
+  /** The number of unplaced predecessors of each operation. */
+  readonly #waits: number[]
+  /** The number of unplaced reads of each write. */
+  readonly #unread: number[]
+  /** The placed writes of each key. */
+  readonly #written = new Map<string, Operation[]>()
+
+  constructor({ operations, chains, reads }: Relations, precedence: Precedence) {
+    this.#chains = chains
+    this.#next = operations.map((operation) => precedence.next(operation))
+    this.#placed = chains.map(() => 0)
+    this.#waits = operations.map(() => 0)
+    this.#unread = operations.map(() => 0)
+    for (const { key } of operations) this.#written.set(key, [])
+    for (const to of this.#next.flat()) addTo(this.#waits, to, 1)
+    for (const { source } of reads) addTo(this.#unread, source.index, 1)
+  }
+
+  /** The position in each chain, as a key for the visited set. */
+  get reached(): string {
+    return this.#placed.join()
+  }
+
+  /** The operations that can be placed next. */
+  ready(): readonly Operation[] {
+    return this.#chains.flatMap((chain, nth) => {
+      const operation = chain[this.#placed[nth] as number]
+      if (operation === undefined || (this.#waits[operation.index] as number) > 0) return []
+      const latest = this.#written.get(operation.key)?.at(-1)
+      const isWanted = operation.wrote && latest !== undefined && (this.#unread[latest.index] as number) > 0
+      return isWanted ? [] : [operation]
+    })
+  }
+
+  /** Whether placing the operation cannot block another: it is a read, or a write that is never read. */
+  isHarmless({ wrote, index }: Operation): boolean {
+    return !wrote || this.#unread[index] === 0
+  }
+
+  place(operation: Operation): void {
+    this.order.push(operation)
+    this.#count(operation, 1)
+    if (operation.wrote) this.#written.get(operation.key)?.push(operation)
+  }
+
+  takeBack(): void {
+    const operation = this.order.pop() as Operation
+    this.#count(operation, -1)
+    if (operation.wrote) this.#written.get(operation.key)?.pop()
+  }
+
+  #count(operation: Operation, by: 1 | -1): void {
+    addTo(this.#placed, operation.chain, by)
+    for (const to of this.#next[operation.index] ?? []) addTo(this.#waits, to, -by)
+    if (!operation.wrote) addTo(this.#unread, operation.source.index, -by)
+  }
+}
+
+const addTo = (counts: number[], index: number, by: number): void => {
+  counts[index] = (counts[index] as number) + by
+}
+
+/** Gives up after placing `steps` operations. */
+export const searchOrder = (relations: Relations, precedence: Precedence, steps: number): Decision => {
+  const frontier = new Frontier(relations, precedence)
+  const tried = new Set<string>()
+  const branches: { readonly length: number; readonly choices: Operation[] }[] = []
+  let left = steps
+  for (;;) {
+    for (let harmless = true; harmless; ) {
+      harmless = false
+      for (const operation of frontier.ready()) {
+        if (!frontier.isHarmless(operation)) continue
+        frontier.place(operation)
+        harmless = true
+        left--
+      }
+    }
+    if (frontier.order.length === relations.operations.length) return frontier.order
+    const choices = tried.has(frontier.reached) ? [] : [...frontier.ready()].reverse()
+    tried.add(frontier.reached)
+    branches.push({ length: frontier.order.length, choices })
+    while (branches.at(-1)?.choices.length === 0) branches.pop()
+    const branch = branches.at(-1)
+    if (branch === undefined) return "impossible"
+    if (left-- <= 0) return "given up"
+    while (frontier.order.length > branch.length) frontier.takeBack()
+    frontier.place(branch.choices.pop() as Operation)
+  }
 }

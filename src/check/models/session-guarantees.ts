@@ -13,10 +13,10 @@
  */
 
 import { Memory, ownReads, ownWrites, type SessionRule } from "#consistency"
-import type { AccessHistory } from "./access.ts"
-import { violation, type Finding, noViolation } from "./finding.ts"
-import { minimize } from "./minimal.ts"
+import { type Finding, minimize, noViolation, violation } from "./finding.ts"
+import { formatList, formatVersion, formatVersionPath } from "./format.ts"
 import {
+  type AccessHistory,
   firstChain,
   isAnswered,
   type Operation,
@@ -25,8 +25,7 @@ import {
   relationsOf,
   type VersionOrder,
 } from "./relations.ts"
-import { type VersionPath, type Visibility, VersionGraph } from "./version-graph.ts"
-import { formatList, formatVersionPath, formatVersion } from "./format.ts"
+import { VersionGraph, type VersionPath, type Visibility } from "./version-graph.ts"
 
 interface Guarantee {
   /** The rules for which of a session's own operations become visible to it. */
@@ -135,7 +134,10 @@ const findContradiction = (history: AccessHistory, guarantee: Guarantee, options
   let exercised = 0
   let smallest: { readonly runs: readonly VersionPath[]; readonly operations: readonly Operation[] } | undefined
   for (const session of relations.sessions) {
-    if (guarantee.given !== undefined && checkSession(relations, session, guarantee.given, order).contradiction !== undefined) {
+    if (
+      guarantee.given !== undefined &&
+      checkSession(relations, session, guarantee.given, order).contradiction !== undefined
+    ) {
       continue
     }
     const { exercised: often, contradiction: runs } = checkSession(relations, session, guarantee, order)

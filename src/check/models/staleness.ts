@@ -6,13 +6,18 @@
  * zones conflict (Gibbons & Korach, 1997): each cluster has an operation that returned before one of the other was
  * called.
  */
-import type { AccessHistory, AccessOptions } from "./access.ts"
+
 import { binarySearch } from "../binary-search.ts"
-import { checkThinAirReads } from "./cycles.ts"
-import { violation, type Finding, noViolation } from "./finding.ts"
-import { minimize } from "./minimal.ts"
-import { idsOf, type Operation, type Relations, relationsOf } from "./relations.ts"
+import { checkThinAirReads, type Finding, minimize, noViolation, violation } from "./finding.ts"
 import { formatOperation, formatVersion } from "./format.ts"
+import {
+  type AccessHistory,
+  type AccessOptions,
+  idsOf,
+  type Operation,
+  type Relations,
+  relationsOf,
+} from "./relations.ts"
 
 export interface StalenessOptions extends AccessOptions {
   /** The maximum staleness, in the history's unit of time. Default: any finite staleness. */
@@ -126,7 +131,11 @@ const operationsOf = ({ write, first, lastRead = write }: Cluster): readonly Ope
 
 const formatConflict = (
   { staleness, stale, fresh }: Conflict,
-  { bound = Number.POSITIVE_INFINITY, formatTime: formatTime = String, formatDuration: formatDuration = String }: StalenessOptions,
+  {
+    bound = Number.POSITIVE_INFINITY,
+    formatTime: formatTime = String,
+    formatDuration: formatDuration = String,
+  }: StalenessOptions,
 ): readonly string[] => {
   const [older, newer] = [formatVersion(stale.write), formatVersion(fresh.write)]
   const over = (operation: Operation, at: number) =>

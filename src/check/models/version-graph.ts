@@ -4,8 +4,8 @@
  *
  * The graph starts with the supplied version order, or else with the order that session order implies.
  */
-import { type LabeledEdge, LabeledGraph } from "./graph.ts"
-import { type Operation, groupByRank, type VersionOrder } from "./relations.ts"
+import { type LabeledEdge, LabeledGraph } from "../graph.ts"
+import { groupByRank, type Operation, type VersionOrder } from "./relations.ts"
 
 /** How a version became visible to a session. */
 export interface Visibility {

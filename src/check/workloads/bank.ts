@@ -2,8 +2,8 @@
  * The bank workload: transfers move money between accounts. Every read must see the same total, and no negative
  * balance.
  */
-import { type History, type Recorded, formatOutcome } from "#consistency"
-import { type WorkloadViolation, isOk, nameOf, type Workload } from "./workload.ts"
+import { formatOutcome, type History, type Recorded } from "#consistency"
+import { isOk, nameOf, type Workload, type WorkloadViolation } from "./workload.ts"
 
 export type BankInput =
   | { readonly _tag: "transfer"; readonly from: string; readonly to: string; readonly amount: number }
@@ -66,7 +66,8 @@ export const banks = (options: BankOptions = {}): Workload<BankInput> => ({
   guarantee: `the sum of all accounts never changes${options.mayOwe ? "" : ", and none is in debt"}`,
   format: (operation) => {
     const { input, outcome } = operation
-    if (input._tag === "transfer") return formatOutcome(`move ${input.amount} from ${input.from} to ${input.to}`, outcome)
+    if (input._tag === "transfer")
+      return formatOutcome(`move ${input.amount} from ${input.from} to ${input.to}`, outcome)
     const all = Object.entries(balancesOf(operation)).map(([account, balance]) => `${account}: ${balance ?? "nil"}`)
     return formatOutcome("read", outcome, all.join(" "))
   },

@@ -2,8 +2,8 @@
  * The counter workload. A read must equal the sum of all earlier additions and some of the concurrent ones. If some
  * reads are marked as final, as in Maelstrom, only those are checked.
  */
-import { type History, type Recorded, formatOutcome } from "#consistency"
-import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./workload.ts"
+import { formatOutcome, type History, type Recorded } from "#consistency"
+import { byKey, isOk, isRefused, knownAt, nameOf, type Workload, type WorkloadViolation } from "./workload.ts"
 
 export type CounterInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: number }

@@ -3,9 +3,9 @@
  * The rules are those of Jepsen's kafka workload, without its transaction cycles.
  */
 
-import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
+import { formatOutcome, formatValue, type History, type Recorded, type Value } from "#consistency"
 import { binarySearch } from "../binary-search.ts"
-import { type WorkloadViolation, isOk, isRefused, nameOf, type Workload } from "./workload.ts"
+import { isOk, isRefused, nameOf, type Workload, type WorkloadViolation } from "./workload.ts"
 
 export interface Message {
   readonly key: string
@@ -65,7 +65,8 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
       ],
     })
     if (there === undefined) atOffset.set(place, { operation, message })
-    else if (there.message.value !== message.value) violations.push({ name: "inconsistent offset", ...conflictWith(there) })
+    else if (there.message.value !== message.value)
+      violations.push({ name: "inconsistent offset", ...conflictWith(there) })
     if (elsewhere === undefined) ofValue.set(nameOfValue(message), { operation, message })
     else if (elsewhere.message.offset !== message.offset)
       violations.push({ name: "duplicate message", ...conflictWith(elsewhere) })
@@ -111,7 +112,10 @@ const checkLog = (history: History<LogInput>): ReturnType<Workload<LogInput>["ch
 }
 
 /** Finds polls of one client that go back or skip a message, without an `assign` in between. */
-function* pollOrderViolations(history: History<LogInput>, atOffset: ReadonlyMap<string, Place>): Generator<WorkloadViolation> {
+function* pollOrderViolations(
+  history: History<LogInput>,
+  atOffset: ReadonlyMap<string, Place>,
+): Generator<WorkloadViolation> {
   const offsets = new Map<string, number[]>()
   for (const { message } of atOffset.values()) {
     const all = offsets.get(message.key) ?? []
@@ -135,7 +139,9 @@ function* pollOrderViolations(history: History<LogInput>, atOffset: ReadonlyMap<
       if (before === undefined) continue
       const from = before.message.offset as number
       const operations = [...new Set([before.operation, operation])]
-      const because = [`${operation.process} polled ${formatMessage(before.message)}, and next ${formatMessage(message)}.`]
+      const because = [
+        `${operation.process} polled ${formatMessage(before.message)}, and next ${formatMessage(message)}.`,
+      ]
       const all = offsets.get(key) ?? []
       const skipped = all[binarySearch(all, (each) => each > from)]
       const between = atOffset.get(`${key} ${skipped}`)

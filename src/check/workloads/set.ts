@@ -3,8 +3,8 @@
  * acknowledged or read, and the last read lacks it. In a linearizable set, all reads must also be current prefixes of
  * one order of the elements.
  */
-import { type History, type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
-import { type WorkloadViolation, byKey, isOk, isRefused, knownAt, nameOf, type Workload } from "./workload.ts"
+import { formatOutcome, formatValue, type History, type Recorded, type Value } from "#consistency"
+import { byKey, isOk, isRefused, knownAt, nameOf, type Workload, type WorkloadViolation } from "./workload.ts"
 
 export type SetInput =
   | { readonly _tag: "add"; readonly key?: string; readonly value: Value }

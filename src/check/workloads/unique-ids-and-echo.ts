@@ -1,6 +1,6 @@
 /** The unique-ids and echo workloads. */
-import { type Recorded, formatOutcome, formatValue, type Value } from "#consistency"
-import { responseOf, type WorkloadViolation, isOk, nameOf, type Workload } from "./workload.ts"
+import { formatOutcome, formatValue, type Recorded, type Value } from "#consistency"
+import { isOk, nameOf, responseOf, type Workload, type WorkloadViolation } from "./workload.ts"
 
 export interface GenerateInput {
   readonly _tag: "generate"
@@ -8,7 +8,8 @@ export interface GenerateInput {
 
 export const uniqueIds: Workload<GenerateInput> = {
   guarantee: "no id is given twice",
-  format: ({ outcome }) => formatOutcome("generate", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined),
+  format: ({ outcome }) =>
+    formatOutcome("generate", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined),
   check: (history) => {
     const answered = history.filter(isOk)
     const givenTo = new Map<unknown, Recorded>()
@@ -34,7 +35,11 @@ export interface EchoInput {
 export const echoes: Workload<EchoInput> = {
   guarantee: "everybody is answered what they said",
   format: ({ input, outcome }) =>
-    formatOutcome(`echo ${formatValue(input.value)}`, outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined),
+    formatOutcome(
+      `echo ${formatValue(input.value)}`,
+      outcome,
+      outcome._tag === "ok" ? formatValue(outcome.value) : undefined,
+    ),
   check: (history) => {
     const answered = history.filter(isOk)
     const wrong = answered.filter((operation) => responseOf(operation) !== operation.input.value)

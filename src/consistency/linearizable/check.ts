@@ -5,9 +5,8 @@
  */
 import type { History, Recorded } from "../history.ts"
 import type { Verdict } from "../invariant.ts"
-import { anomalyOf } from "./anomaly.ts"
 import { type Decision, decide } from "./decide.ts"
-import { evidenceOf, impossibleNear } from "./evidence.ts"
+import { anomalyOf, evidenceOf, impossibleNear } from "./evidence.ts"
 import type { Model } from "./model.ts"
 import { type Partition, partitionByKey } from "./partition.ts"
 import { isImpossible, type KeyOrder, replays } from "./verify.ts"

@@ -3,8 +3,7 @@
  * otherwise the search.
  */
 import type { Recorded } from "../history.ts"
-import { illegal, type Model } from "./model.ts"
-import type { DirectDecision } from "./ordered.ts"
+import { type DirectDecision, illegal, type Model } from "./model.ts"
 import type { Partition } from "./partition.ts"
 import { checkZones } from "./register-checker.ts"
 import { search } from "./search/search.ts"

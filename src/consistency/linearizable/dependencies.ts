@@ -8,8 +8,7 @@
  * write that was read.
  */
 import type { Recorded } from "../history.ts"
-import type { Identity } from "./identity.ts"
-import { illegal, type Model } from "./model.ts"
+import { type Identity, illegal, type Model } from "./model.ts"
 
 /** The latest time at which an operation can take effect. */
 export const deadline = ({ outcome, returnedAt }: Recorded): number =>
@@ -67,7 +66,9 @@ export class Dependencies {
   isRemovable(operation: number): boolean {
     const { input, outcome } = this.#operations[operation] as Recorded
     return (
-      this.#model.dependsOn !== undefined || this.#tied.has(operation) || this.#model.observes?.(input, outcome) === true
+      this.#model.dependsOn !== undefined ||
+      this.#tied.has(operation) ||
+      this.#model.observes?.(input, outcome) === true
     )
   }
 
@@ -100,7 +101,9 @@ export class Dependencies {
     }
     if (sources.length > 0 || cover === undefined) return { sources }
     const overwritten = this.#answered.slice(0, called).filter(isSource)
-    return overwritten.length === 0 ? noDependency : { sources: this.#enough(dependent, overwritten), overwrittenBy: cover }
+    return overwritten.length === 0
+      ? noDependency
+      : { sources: this.#enough(dependent, overwritten), overwrittenBy: cover }
   }
 
   /** Selects enough of the overwritten mutations to show where the operation's response came from. */

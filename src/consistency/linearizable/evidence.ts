@@ -3,12 +3,12 @@
  * linearizable, then the fewest operations of that prefix that still are not. `dependencies.ts` says which operations
  * may be removed.
  */
-import type { Recorded } from "../history.ts"
-import { suffixesAfterCuts } from "./cut.ts"
+import type { History, Recorded } from "../history.ts"
 import { type Decision, decide, decideWithoutSearch } from "./decide.ts"
-import { illegal, type Model } from "./model.ts"
-import { type Partition, partitionOf } from "./partition.ts"
 import { Dependencies, deadline } from "./dependencies.ts"
+import { identityOf, illegal, type Model } from "./model.ts"
+import { type Partition, partitionOf } from "./partition.ts"
+import { isImpossible } from "./verify.ts"
 
 export interface Evidence {
   /** Operations that are not linearizable, in call order. */
@@ -33,11 +33,19 @@ const maxClashSize = 12
 export const evidenceOf = (model: Model, part: Partition, decision: Refuted, steps: number): Evidence => {
   const work = new BudgetedChecker(model, steps)
   // Looking for the earliest clash would mean checking a long history many times.
-  if ("clash" in decision && decision.clash.length <= maxClashSize && minStepsPerOperation * part.operations.length > steps / decisionsPerBudget) {
+  if (
+    "clash" in decision &&
+    decision.clash.length <= maxClashSize &&
+    minStepsPerOperation * part.operations.length > steps / decisionsPerBudget
+  ) {
     return smallestSubset(work, part.operations, decision.clash)
   }
   // Prefixes are nearly as hard as the whole history. They get their own budget, so that some is left for minimizing.
-  const prefix = shortestImpossiblePrefix(new BudgetedChecker(model, Math.max(steps, decisionsPerBudget * decision.steps)), part.operations, decision)
+  const prefix = shortestImpossiblePrefix(
+    new BudgetedChecker(model, Math.max(steps, decisionsPerBudget * decision.steps)),
+    part.operations,
+    decision,
+  )
   const clash = clashOf(model, prefix.known)
   if (clash !== undefined && clash.length <= maxClashSize) return smallestSubset(work, prefix.whole, clash)
   const few = deltaDebug(work, prefix.whole, impossibleTail(work, prefix) ?? all(prefix.whole))
@@ -101,7 +109,11 @@ const clashOf = (model: Model, operations: readonly Recorded[]): readonly number
 }
 
 /** Finds the shortest prefix that is not linearizable, by binary search. */
-const shortestImpossiblePrefix = (work: BudgetedChecker, operations: readonly Recorded[], decision: Refuted): Prefix => {
+const shortestImpossiblePrefix = (
+  work: BudgetedChecker,
+  operations: readonly Recorded[],
+  decision: Refuted,
+): Prefix => {
   const answered = operations.filter(({ outcome }) => outcome._tag === "ok")
   const instants = Float64Array.from(answered, deadline)
     .sort()
@@ -171,10 +183,15 @@ export const impossibleNear = (model: Model, part: Partition, stuck: number, ste
  * Shrinks the non-linearizable subset `enough` by delta debugging. If the budget lasts, removing any further operation
  * (with its dependents) makes the result linearizable.
  */
-const deltaDebug = (work: BudgetedChecker, operations: readonly Recorded[], enough: readonly number[]): readonly Recorded[] => {
+const deltaDebug = (
+  work: BudgetedChecker,
+  operations: readonly Recorded[],
+  enough: readonly number[],
+): readonly Recorded[] => {
   const dependencies = new Dependencies(work.model, operations)
   const dependents = new Map(enough.map((i): [number, number[]] => [i, []]))
-  for (const dependent of enough) for (const source of dependencies.of(dependent).sources) dependents.get(source)?.push(dependent)
+  for (const dependent of enough)
+    for (const source of dependencies.of(dependent).sources) dependents.get(source)?.push(dependent)
   let left = enough
   for (let size = left.length >> 1, isSmaller = true; (size > 0 || isSmaller) && !work.isExhausted; size >>= 1) {
     const candidates = left.filter((i) => dependencies.isRemovable(i))
@@ -232,5 +249,134 @@ const subsets = (all: readonly number[], size: number): readonly (readonly numbe
     else for (let i = from; i < all.length; i++) add([...some, all[i] as number], i + 1)
   }
   add([], 0)
+  return found
+}
+
+// Anomaly names follow the literature where it has one. A name depends on what would make the evidence linearizable:
+// for example, a read that would have been legal earlier is a stale read.
+
+/**
+ * The operation that contradicts the rest of the evidence: the last read-only one to return, or else the last one to
+ * return.
+ */
+export const contradictingOperation = (model: Model, evidence: readonly Recorded[]): Recorded => {
+  const byReturn = evidence.filter(({ outcome }) => outcome._tag === "ok").sort((a, b) => a.returnedAt - b.returnedAt)
+  return byReturn.findLast(({ input, outcome }) => model.observes?.(input, outcome)) ?? (byReturn.at(-1) as Recorded)
+}
+
+/** The operations that could explain an operation's response, regardless of their times and outcomes. */
+export const possibleSources = (
+  model: Model,
+  history: History,
+  { input, outcome, id }: Recorded,
+): readonly Recorded[] => {
+  const dependsOn = model.dependsOn?.(input, outcome)
+  const key = model.keyOf?.(input)
+  if (dependsOn === undefined) return []
+  return history.filter((other) => other.id !== id && model.keyOf?.(other.input) === key && dependsOn(other.input))
+}
+
+export const anomalyOf = (model: Model, history: History, evidence: Evidence): string => {
+  const last = contradictingOperation(model, evidence.operations)
+  if (!model.observes?.(last.input, last.outcome)) return "conflicting updates"
+  const { operations, written } = evidence
+  const others = [...operations.filter((operation) => operation !== last), ...written]
+  if (others.length === 0) {
+    const from = possibleSources(model, history, last)
+    const before = from.filter(({ calledAt }) => calledAt <= last.returnedAt)
+    if (before.length > 0) {
+      return before.every(({ outcome }) => outcome._tag === "refused") ? "aborted read" : "impossible answer"
+    }
+    // A later write that was refused does not make this a future read.
+    return from.some(({ outcome }) => outcome._tag !== "refused") ? "future read" : "thin-air read"
+  }
+  const earlier = { ...last, calledAt: Number.NEGATIVE_INFINITY }
+  return isImpossible(model, [...others, earlier]) === false ? "stale read" : "impossible order"
+}
+
+// A cut point is a time before which the history can be dropped: every linearization of the completed operations leaves
+// the object in its initial state, except for open operations that could equally take effect later.
+//
+// Cut points shrink the evidence for models that define only their steps. The search tracks all configurations from
+// return to return, until there are too many.
+
+/** The maximum work spent on configurations, and the maximum number of open operations whose orders are all tried. */
+const maxCutConfigurations = 200_000
+const maxOpenAtCut = 5
+
+/** The operations that took effect but have not returned, and the resulting state. */
+interface Configuration {
+  readonly open: readonly number[]
+  readonly state: unknown
+}
+
+/**
+ * Yields the operations that remain after each cut point, shortest suffix first. They are of one key, in call order.
+ */
+export function* suffixesAfterCuts(model: Model, operations: readonly Recorded[]): Generator<readonly Recorded[]> {
+  const returns = operations
+    .flatMap(({ outcome }, i) => (outcome._tag === "ok" ? [i] : []))
+    .sort((a, b) => deadline(operations[a] as Recorded) - deadline(operations[b] as Recorded))
+  const found = findCutPoints(model, operations, returns)
+  for (const count of found.reverse()) {
+    const gone = new Set(returns.slice(0, count))
+    yield operations.filter((_, i) => !gone.has(i))
+  }
+}
+
+/** The cut points, each as the number of returns before it. */
+const findCutPoints = (model: Model, operations: readonly Recorded[], returns: readonly number[]): number[] => {
+  const identity = model.identity?.bind(model) ?? identityOf
+  const name = ({ open, state }: Configuration): string => `${open.join()} ${identity(state)}`
+  const after = (state: unknown, operation: number): unknown => {
+    const { input, outcome } = operations[operation] as Recorded
+    return outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
+  }
+  /** Whether some order of the open operations leads from one state to the other. */
+  const lead = (open: readonly number[], from: unknown, to: unknown): boolean =>
+    from !== illegal &&
+    open.length <= maxOpenAtCut &&
+    (open.length === 0
+      ? identity(from) === identity(to)
+      : open.some((next) =>
+          lead(
+            open.filter((other) => other !== next),
+            after(from, next),
+            to,
+          ),
+        ))
+
+  const found: number[] = []
+  let called: number[] = []
+  let next = 0
+  let followed = 0
+  let configurations: readonly Configuration[] = [{ open: [], state: model.initial }]
+  for (const [stage, returning] of returns.entries()) {
+    const instant = deadline(operations[returning] as Recorded)
+    while (next < operations.length && (operations[next] as Recorded).calledAt <= instant) called.push(next++)
+    const passed = new Map<string, Configuration>()
+    const reached = new Set<string>()
+    const stack = [...configurations]
+    for (let configuration = stack.pop(); configuration !== undefined; configuration = stack.pop()) {
+      const { open, state } = configuration
+      if (open.includes(returning)) {
+        const rest = { open: open.filter((other) => other !== returning), state }
+        passed.set(name(rest), rest)
+        continue
+      }
+      followed += called.length
+      if (followed > maxCutConfigurations) return found
+      for (const operation of called) {
+        const to = open.includes(operation) ? illegal : after(state, operation)
+        if (to === illegal) continue
+        const there = { open: [...open, operation].sort((a, b) => a - b), state: to }
+        if (!reached.has(name(there))) stack.push(there)
+        reached.add(name(there))
+      }
+    }
+    configurations = [...passed.values()]
+    called = called.filter((operation) => operation !== returning)
+    if (configurations.every(({ open, state }) => lead(open, model.initial, state))) found.push(stage + 1)
+  }
   return found
 }

@@ -4,13 +4,11 @@
  */
 import { cut, padEnd, widthOf } from "#text"
 import type { History, Recorded } from "../history.ts"
-import { contradictingOperation, possibleSources } from "./anomaly.ts"
 import type { Linearizability, NotLinearizable, Undecided } from "./check.ts"
-import { illegal, type Model } from "./model.ts"
-import { formatValue } from "./models/words.ts"
-import { type Moments, momentsOf } from "./moments.ts"
 import { deadline } from "./dependencies.ts"
-import { drawTimeline, instantsOf } from "./timeline.ts"
+import { contradictingOperation, possibleSources } from "./evidence.ts"
+import { formatValue, illegal, type Model } from "./model.ts"
+import { drawTimeline, instantsOf, type Moments, momentsOf } from "./timeline.ts"
 
 const width = 80
 const height = 30
@@ -117,7 +115,7 @@ class ViolationReport {
     const row = this.#moments && {
       label: `${this.#subject()} must be`,
       moments: this.#moments,
-      say: (state: unknown) => this.#formatState(state),
+      formatState: (state: unknown) => this.#formatState(state),
     }
     const more = this.#all.length - some.length
     const before = more > 0 ? [`  and ${formatOperationCount(more)} that were called before these`] : []
@@ -197,7 +195,8 @@ class ViolationReport {
   #elsewhere(): string {
     const shownIds = new Set(this.#all.map(({ id }) => id))
     const others = possibleSources(this.#model, this.#history, this.#last).filter(
-      ({ id, calledAt, outcome }) => !shownIds.has(id) && outcome._tag !== "refused" && calledAt <= deadline(this.#last),
+      ({ id, calledAt, outcome }) =>
+        !shownIds.has(id) && outcome._tag !== "refused" && calledAt <= deadline(this.#last),
     )
     return others.length === 0 ? "" : " All else that could explain it was over before."
   }

@@ -8,9 +8,7 @@
  * short example.
  */
 import type { Outcome, Recorded } from "../history.ts"
-import type { Identity } from "./identity.ts"
-import type { DirectDecision, TimedOperations } from "./ordered.ts"
-import type { Versions } from "./versions.ts"
+import type { Clash, Versions } from "./versions.ts"
 
 export const illegal: unique symbol = Symbol("illegal")
 
@@ -88,3 +86,80 @@ export interface NarrowedModel<Input = unknown, Output = unknown, State extends 
   /** Whether operations other than resets may lead from `state` to a state in which this read is legal. */
   canReach?(state: State, input: Input, output: Output): boolean
 }
+
+/** A key for comparing values: two values with the same identity are equal. */
+export type Identity = string | number | boolean | null
+
+/**
+ * A primitive is its own identity, and other plain data gets a canonical string. Throws a TypeError for anything else.
+ */
+export const identityOf = (value: unknown): Identity => {
+  switch (typeof value) {
+    case "number":
+    case "boolean":
+      return value
+    case "string":
+      return value.startsWith(encodedPrefix) ? encodedPrefix + canonical(value) : value
+    default:
+      return value === null ? null : encodedPrefix + canonical(value)
+  }
+}
+
+/** Distinguishes encoded values from ordinary strings. */
+const encodedPrefix = "\u0000"
+
+const canonical = (value: unknown): string => {
+  if (value === null || value === undefined || typeof value === "number" || typeof value === "boolean")
+    return `${value}`
+  if (typeof value === "string") return JSON.stringify(value)
+  if (typeof value === "bigint") return `${value}n`
+  if (Array.isArray(value)) return `[${value.map(canonical).join()}]`
+  const prototype = typeof value === "object" ? Object.getPrototypeOf(value) : undefined
+  if (prototype === Object.prototype || prototype === null) {
+    const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))
+    return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${canonical(field)}`).join()}}`
+  }
+  throw new TypeError("a model whose states or operations are more than plain data has to tell them apart itself")
+}
+
+/**
+ * Formats a value for display. Ambiguous strings are quoted, and control characters and wide characters are escaped.
+ */
+export const formatValue = (value: unknown): string => {
+  if (value === null) return "nil"
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(" ")}]`
+  if (typeof value !== "string") return String(value)
+  if (/^[a-z_][\w.:-]*$/i.test(value) && !["nil", "true", "false", "empty"].includes(value)) return value
+  return JSON.stringify(value).replace(
+    /[^\u0020-\u02af]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  )
+}
+
+/** Formats an operation as `words → answer`, `words → refused` or `words → ?`. */
+export const formatOutcome = (words: string, outcome: Outcome, answer?: string): string => {
+  switch (outcome._tag) {
+    case "ok":
+      return answer === undefined ? words : `${words} → ${answer}`
+    case "refused":
+      return `${words} → refused`
+    case "unknown":
+      return `${words} → ?`
+  }
+}
+
+/** The operations of one key in call order, with their times. */
+export interface TimedOperations {
+  readonly operations: readonly Recorded[]
+  readonly calledAt: readonly number[]
+  /** The latest time at which each operation can take effect. */
+  readonly deadline: readonly number[]
+  /** Whether each operation has an unknown outcome. */
+  readonly isPending: readonly boolean[]
+}
+
+export type DirectDecision =
+  /** `order` is the linearization. Pending operations that it omits never take effect. */
+  | { readonly verdict: "holds"; readonly order: Int32Array }
+  /** `clash` contains the conflicting operations. */
+  | { readonly verdict: "violated"; readonly clash: Clash }

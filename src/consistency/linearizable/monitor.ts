@@ -7,8 +7,8 @@
  */
 import { type Outcome, type Recorded, unknown } from "../history.ts"
 import { type CheckOptions, checkLinearizable, type NotLinearizable } from "./check.ts"
-import type { Model } from "./model.ts"
 import { Witness } from "./incremental-witness.ts"
+import type { Model } from "./model.ts"
 
 /** An operation whose return is filled in later. */
 type Open<Input, Output> = { -readonly [Field in keyof Recorded]: Recorded<Input, Output>[Field] }

@@ -9,7 +9,7 @@
  *
  * A dequeue with an unknown response is assumed to take a value that must have left the queue.
  */
-import type { DirectDecision, TimedOperations } from "./ordered.ts"
+import type { DirectDecision, TimedOperations } from "./model.ts"
 import { type Clash, none } from "./versions.ts"
 
 /** Accessors for queue operations, by index. */
@@ -96,7 +96,11 @@ export const checkQueue = (part: TimedOperations, queued: QueueAccessors): Direc
  * Assigns pending dequeues to the values that must have left because a later value did. Returns a clash if there are
  * too few pending dequeues.
  */
-const assignPendingDequeues = (all: readonly Lifetime[], takers: readonly number[], calledAt: readonly number[]): Clash | undefined => {
+const assignPendingDequeues = (
+  all: readonly Lifetime[],
+  takers: readonly number[],
+  calledAt: readonly number[],
+): Clash | undefined => {
   const byCall = all.toSorted((a, b) => a.called - b.called)
   const bySurely = all.toSorted((a, b) => a.surely - b.surely)
   const gone: { readonly stay: Lifetime; readonly by: Lifetime }[] = []

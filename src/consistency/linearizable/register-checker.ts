@@ -10,15 +10,15 @@
  * In the paper a block has one write. Here it has all writes that a compare-and-set or a list read chains together.
  */
 
-import { insertionSort } from "./insertion-sort.ts"
-import type { DirectDecision } from "./ordered.ts"
-import type { Partition } from "./partition.ts"
+import type { DirectDecision } from "./model.ts"
+import { insertionSort, type Partition } from "./partition.ts"
 import { type Clash, none, type Versions } from "./versions.ts"
 
 /** Decides the operations of one key from their versions. */
 export const checkZones = (part: Partition, versions: Versions): DirectDecision => {
   const clash = versions.clash ?? resolvePending(part, versions)
-  const decision: DirectDecision = clash === undefined ? new Blocks(part, versions).check() : { verdict: "violated", clash }
+  const decision: DirectDecision =
+    clash === undefined ? new Blocks(part, versions).check() : { verdict: "violated", clash }
   if (decision.verdict === "holds") return decision
   // A pending write conflicts only because it was read, so add its reader.
   return { verdict: "violated", clash: [...new Set(decision.clash.flatMap((i) => [i, versions.seenBy.get(i) ?? i]))] }
@@ -142,7 +142,11 @@ class Blocks {
       }
       const before = latest
       const calledBefore = last
-      for (let reader = this.#firstReader[version] as number; reader !== none; reader = this.#nextReader[reader] as number) {
+      for (
+        let reader = this.#firstReader[version] as number;
+        reader !== none;
+        reader = this.#nextReader[reader] as number
+      ) {
         if ((this.#deadline[reader] as number) < calledBefore) return this.#among([reader, before])
         first = Math.min(first, this.#deadline[reader] as number)
         if ((this.#calledAt[reader] as number) > last) {
@@ -210,7 +214,11 @@ class Blocks {
     for (let i = 0; i < this.#count; i++) {
       for (let version = this.#blocks[i] as number; version !== none; version = this.#versions.after(version)) {
         if (version !== 0) order[ordered++] = writer[version] as number
-        for (let reader = this.#firstReader[version] as number; reader !== none; reader = this.#nextReader[reader] as number) {
+        for (
+          let reader = this.#firstReader[version] as number;
+          reader !== none;
+          reader = this.#nextReader[reader] as number
+        ) {
           order[ordered++] = reader
         }
       }
@@ -245,7 +253,12 @@ class Blocks {
   *#operationsOf(block: number): Generator<number> {
     for (let version = block; version !== none; version = this.#versions.after(version)) {
       if (version !== 0) yield this.#versions.writer[version] as number
-      for (let reader = this.#firstReader[version] as number; reader !== none; reader = this.#nextReader[reader] as number) yield reader
+      for (
+        let reader = this.#firstReader[version] as number;
+        reader !== none;
+        reader = this.#nextReader[reader] as number
+      )
+        yield reader
     }
   }
 

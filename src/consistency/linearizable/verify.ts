@@ -3,8 +3,7 @@
  * algorithms.
  */
 import type { History, Recorded } from "../history.ts"
-import { identityOf } from "./identity.ts"
-import { type Illegal, illegal, type Model } from "./model.ts"
+import { type Illegal, identityOf, illegal, type Model } from "./model.ts"
 
 /** A linearization of the operations of one key. */
 export interface KeyOrder {
@@ -22,7 +21,8 @@ export const stateAfter = <State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
   { input, outcome }: Recorded<Input, Output>,
-): State | Illegal => (outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input))
+): State | Illegal =>
+  outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
 
 /** Whether a witness contains each completed operation once, respects real-time order, and is legal in the model. */
 export const replays = <State, Input, Output>(

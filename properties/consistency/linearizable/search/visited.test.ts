@@ -51,13 +51,16 @@ describe("a configuration", () => {
   it.for([
     ["advances", 1, 16.8e6],
     ["stays at one stage", 0, 67.1e6],
-  ] as const)("is forgotten when the set is full, at a limit that depends on progress: the search %s", ([, pace, bytes]) => {
-    visited.reset(1, 1000)
-    const [left, used] = [Int32Array.of(0), new Int32Array(1000)]
-    const add = (nth: number) => visited.add(pace * nth, nth, left, left, used)
-    let count = 0
-    while (add(count) && !add(0)) count++
-    expect((count * 4016) / bytes).toBeCloseTo(1, 1)
-    expect(add(count)).toBe(false)
-  })
+  ] as const)(
+    "is forgotten when the set is full, at a limit that depends on progress: the search %s",
+    ([, pace, bytes]) => {
+      visited.reset(1, 1000)
+      const [left, used] = [Int32Array.of(0), new Int32Array(1000)]
+      const add = (nth: number) => visited.add(pace * nth, nth, left, left, used)
+      let count = 0
+      while (add(count) && !add(0)) count++
+      expect((count * 4016) / bytes).toBeCloseTo(1, 1)
+      expect(add(count)).toBe(false)
+    },
+  )
 })

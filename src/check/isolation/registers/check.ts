@@ -11,11 +11,11 @@ import type { AnomalyName } from "../anomaly.ts"
 import type { IsolationVerdict } from "../check.ts"
 import { EdgeKind } from "../dependencies.ts"
 import { forbiddenAt, type IsolationLevel, impliedBy, isolationLevels } from "../level.ts"
+import type { RegisterTransactionHistory } from "../transaction.ts"
+import { type OrderAnomaly, precedenceOf, prove } from "./evidence.ts"
 import { type Facts, factsOf, type ReadAnomaly } from "./reads-from.ts"
-import { type Query, solve } from "./solver.ts"
-import { precedenceOf, type OrderAnomaly, prove } from "./evidence.ts"
 import { isValidWitness } from "./replay.ts"
-import type { RegisterTransactionHistory } from "./transaction.ts"
+import { type Query, solve } from "./solver.ts"
 
 export type RegisterAnomaly = ReadAnomaly | OrderAnomaly
 

@@ -1,13 +1,12 @@
 /** Shrinks a set of register transactions that has no valid order, and names the anomaly. */
 import type { CycleName } from "../anomaly.ts"
-import type { CycleStep } from "../cycles.ts"
+import { type CycleStep, cycleNameOf } from "../cycles.ts"
 import { EdgeKind } from "../dependencies.ts"
-import { cycleNameOf } from "../evidence.ts"
 import type { Precedence } from "../replay.ts"
+import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "../transaction.ts"
 import { type Facts, factsOf, initialWriter } from "./reads-from.ts"
-import { type Solution, type Order, type Query, solve } from "./solver.ts"
 import { isImpossible } from "./replay.ts"
-import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
+import { type Order, type Query, type Solution, solve } from "./solver.ts"
 
 /** A cycle among a few transactions, with the reasons for the version orders that it uses. */
 export interface OrderAnomaly {
@@ -119,12 +118,18 @@ export const prove = (facts: Facts, violated: Violated, question: Query): OrderA
   const few = subHistory(facts, left, keys)
   const fewFacts = factsOf(few)
   const answer = solve(fewFacts, question)
-  if (answer.verdict !== "violated" || isImpossible(few, precedenceOf(question), question.by === "snapshots") === false) {
+  if (
+    answer.verdict !== "violated" ||
+    isImpossible(few, precedenceOf(question), question.by === "snapshots") === false
+  ) {
     throw new Error("the evidence against some transactions can be explained")
   }
   const { cycle, known } = answer
   const paths = [cycle, ...known.map(({ path }) => path)].flat()
-  const name = cycleNameOf([...cycle, ...paths.filter(({ kind }) => kind === EdgeKind.process || kind === EdgeKind.realtime)])
+  const name = cycleNameOf([
+    ...cycle,
+    ...paths.filter(({ kind }) => kind === EdgeKind.process || kind === EdgeKind.realtime),
+  ])
   // A version order that was inferred from reads means that a reader saw part of a transaction, which is G-single.
   const ofReads = question.by === "commits" ? name : (name.replace(/^G(?:0|1c)/, "G-single") as CycleName)
   return {

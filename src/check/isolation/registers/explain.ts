@@ -1,14 +1,22 @@
 /** Formats a verdict on register transactions, in the layout of `../explain.ts`. */
 import type { Value } from "#consistency"
+import { describe, formatName } from "../arguments.ts"
 import type { CycleStep } from "../cycles.ts"
 import { EdgeKind } from "../dependencies.ts"
-import { formatBoundary, formatCount, cutLine, endings, formatAnomalyCounts, formatTransactionCount, wrap } from "../explain.ts"
-import { describe, formatName } from "../arguments.ts"
+import {
+  cutLine,
+  endings,
+  formatAnomalyCounts,
+  formatBoundary,
+  formatCount,
+  formatTransactionCount,
+  wrap,
+} from "../explain.ts"
+import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "../transaction.ts"
 import type { RegisterAnomaly, RegisterTransactionsResult } from "./check.ts"
+import type { OrderAnomaly } from "./evidence.ts"
 import type { ReadAnomaly } from "./reads-from.ts"
 import type { Order } from "./solver.ts"
-import type { OrderAnomaly } from "./evidence.ts"
-import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
 
 /** The maximum number of steps to show. */
 const maxSteps = 10
@@ -84,7 +92,8 @@ class Argument {
     if (kind === EdgeKind.wr)
       this.#addSentence(`${other} read ${formatName(key)} = ${this.#read(to, key)}, which ${one} wrote. ${before}`)
     else if (kind === EdgeKind.realtime) this.#addSentence(`${one} had returned when ${other} was called. ${before}`)
-    else if (kind === EdgeKind.process) this.#addSentence(`${one} had returned when its client called ${other}. ${before}`)
+    else if (kind === EdgeKind.process)
+      this.#addSentence(`${one} had returned when its client called ${other}. ${before}`)
     else {
       const order = this.#orderOf(label, kind === EdgeKind.ww ? from : undefined, to)
       if (order !== undefined) this.#addOrder(order)
@@ -125,7 +134,11 @@ const formatSteps = (operation: RecordedRegisterTransaction, keys: readonly stri
   const relevant = all.flatMap((step) => {
     if (!keys.includes(step.key)) return []
     if (step._tag === "write") return [`write ${formatName(step.key)} = ${formatRegisterValue(step.value)}`]
-    return [step.saw === undefined ? `read ${formatName(step.key)}` : `read ${formatName(step.key)} = ${formatRegisterValue(step.saw)}`]
+    return [
+      step.saw === undefined
+        ? `read ${formatName(step.key)}`
+        : `read ${formatName(step.key)} = ${formatRegisterValue(step.saw)}`,
+    ]
   })
   return [...relevant, ...(relevant.length < all.length ? ["…"] : [])].join(", ")
 }
@@ -171,7 +184,7 @@ export const explainRegisterTransactions = (
         holds ? "An order was found and played in which each reads what it did read." : `Unknown: ${unknown}.`,
       ),
       "",
-      ...formatBoundary(ladder.filter((rung) => rung.verdict !== "unknown")),
+      ...formatBoundary(ladder.filter((entry) => entry.verdict !== "unknown")),
     ]
   }
   const few = mostSevere.operations.length
@@ -181,7 +194,7 @@ export const explainRegisterTransactions = (
     "",
     ...formatEvidence(history, mostSevere),
     "",
-    ...formatBoundary(ladder.filter((rung) => rung.verdict !== "unknown")),
+    ...formatBoundary(ladder.filter((entry) => entry.verdict !== "unknown")),
     ...formatAnomalyCounts(
       "found too",
       rest.filter((each) => !isShown(each)),

@@ -2,7 +2,7 @@
  * Derives the reads-from relation of register transactions, and the read anomalies that hold under any version order.
  */
 import type { Value } from "#consistency"
-import { type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
+import { type RegisterTransactionHistory, stepsOf } from "../transaction.ts"
 
 /** The last value that one transaction wrote to a key. */
 export interface Version {

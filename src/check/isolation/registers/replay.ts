@@ -4,7 +4,7 @@
  */
 import type { Value } from "#consistency"
 import type { Precedence } from "../replay.ts"
-import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "./transaction.ts"
+import { type RecordedRegisterTransaction, type RegisterTransactionHistory, stepsOf } from "../transaction.ts"
 
 /** The begin or the commit of the transaction at an index of the history. */
 export interface Event {
@@ -39,7 +39,11 @@ const precedes = (history: RegisterTransactionHistory, one: number, other: numbe
  * Whether this order of events reproduces all responses, preserves the required orders, and has no write-write
  * conflict.
  */
-export const isValidWitness = (history: RegisterTransactionHistory, events: readonly Event[], keeps: Precedence): boolean => {
+export const isValidWitness = (
+  history: RegisterTransactionHistory,
+  events: readonly Event[],
+  keeps: Precedence,
+): boolean => {
   const held = new Map<string, { readonly value: Value; readonly at: number }[]>()
   const begunAt = new Map<number, number>()
   const done = new Set<number>()

@@ -1,9 +1,8 @@
 /** The model of a map from keys to strings. Each key starts as "". */
 import type { Recorded } from "../../history.ts"
-import { illegal, type Model, type NarrowedModel } from "../model.ts"
+import { formatOutcome, formatValue, illegal, type Model, type NarrowedModel } from "../model.ts"
 import { Versions } from "../versions.ts"
 import { noPrefix, PrefixTrie } from "./prefix-trie.ts"
-import { formatOutcome, formatValue } from "./words.ts"
 
 export type KeyValueInput =
   /** The response is the string. */

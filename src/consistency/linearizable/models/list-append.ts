@@ -1,9 +1,8 @@
 /** The model of an append-only list, which starts empty. */
 import type { Recorded } from "../../history.ts"
-import { illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
+import { formatOutcome, formatValue, illegal, type Model, type NarrowedModel, type Value } from "../model.ts"
 import { Versions } from "../versions.ts"
 import { noPrefix, PrefixTrie } from "./prefix-trie.ts"
-import { formatOutcome, formatValue } from "./words.ts"
 
 export type ListAppendInput =
   /** The response is the list. */

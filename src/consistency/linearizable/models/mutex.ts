@@ -1,6 +1,5 @@
 /** The model of a mutex, which starts free. */
-import { illegal, type Model } from "../model.ts"
-import { formatOutcome } from "./words.ts"
+import { formatOutcome, illegal, type Model } from "../model.ts"
 
 /** Responses are ignored: an operation that completed was granted. */
 export interface MutexInput {

@@ -1,9 +1,15 @@
 /** The models of a FIFO queue and of an unordered queue, which returns each element once in any order. */
 import type { Outcome, Recorded } from "../../history.ts"
-import { illegal, type Model, type Value } from "../model.ts"
-import type { DirectDecision, TimedOperations } from "../ordered.ts"
+import {
+  type DirectDecision,
+  formatOutcome,
+  formatValue,
+  illegal,
+  type Model,
+  type TimedOperations,
+  type Value,
+} from "../model.ts"
 import { checkQueue } from "../queue-checker.ts"
-import { formatOutcome, formatValue } from "./words.ts"
 
 export type QueueInput =
   | { readonly _tag: "enqueue"; readonly key?: string; readonly value: Value }

@@ -4,8 +4,7 @@
  *
  * Each completed operation occupies a *slot* while it is open, so that a set of open operations is a short bit set.
  */
-import { insertionSort } from "../insertion-sort.ts"
-import type { Partition } from "../partition.ts"
+import { insertionSort, type Partition } from "../partition.ts"
 
 /** The stage of an operation that never returns. */
 export const never = -1

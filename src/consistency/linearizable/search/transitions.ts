@@ -3,8 +3,7 @@
  * a fixed-size, direct-mapped cache.
  */
 import type { Recorded } from "../../history.ts"
-import { type Identity, identityOf } from "../identity.ts"
-import { illegal, type Model, type NarrowedModel } from "../model.ts"
+import { type Identity, identityOf, illegal, type Model, type NarrowedModel } from "../model.ts"
 
 /** The result of `Transitions.from` for an illegal transition. */
 export const noState = -1
@@ -88,8 +87,11 @@ export class Transitions {
   canReach(state: number, observation: number): boolean {
     const { input, outcome } = this.#examples[observation] as Recorded
     return (
-      this.#narrow?.canReach?.(this.#state[state] as Identity, input, outcome._tag === "ok" ? outcome.value : undefined) ??
-      true
+      this.#narrow?.canReach?.(
+        this.#state[state] as Identity,
+        input,
+        outcome._tag === "ok" ? outcome.value : undefined,
+      ) ?? true
     )
   }
 
