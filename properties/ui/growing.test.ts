@@ -1,5 +1,5 @@
 // @module-tag slow
-/** From one server to many regions: played by somebody who reads the symptoms, and by three who do not. */
+/** Tests of the growing-site game, played with the right remedies and with three wrong strategies. */
 import { describe, expect, it } from "vitest"
 import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -14,13 +14,13 @@ import { isThorough } from "../thorough.ts"
 
 const scenario = scenarios.find(({ name }) => name === "site/growing-up") as Scenario
 
-/** Plays until something has to be built, or all is over. */
+/** Advances until a day fails or the game ends. */
 const goOn = (game: Game): void => {
   do game.goOn()
   while (game.step === "play")
 }
 
-/** Builds one remedy after the other, whatever is seen, until the site lasts. */
+/** Builds remedies in a fixed order, regardless of the symptoms, until the site lasts. */
 const playedBy = (order: readonly Remedy[]): Game => {
   const game = new Game(scenario)
   goOn(game)
@@ -33,7 +33,7 @@ const playedBy = (order: readonly Remedy[]): Game => {
 }
 
 describe("the growing site", () => {
-  it("lasts for twelve days if each symptom gets its remedy", () => {
+  it("lasts 12 days if each symptom gets its remedy", () => {
     const game = playedBy(["index", "servers", "rolling", "cdn", "queue", "cache", "pooler", "shards", "regions"])
     expect(game.step).toBe("end")
     expect(game.inVain).toBe(0)
@@ -72,13 +72,13 @@ describe("the growing site", () => {
       6,
       ["index", "cores", "servers", "replicas", "pooler", "rolling", "queue", "cache", "shards", "regions", "cdn"],
     ],
-  ])("lasts as well for whoever begins with %s, and %i remedies gain no day", (_, inVain, order) => {
+  ])("also lasts if the player starts with %s, and %i remedies gain no day", (_, inVain, order) => {
     const game = playedBy(order)
     expect(game.step).toBe("end")
     expect(game.inVain).toBe(inVain)
   })
 
-  it("can be struck at any hour of any day, and healed; what it came to can be replayed", () => {
+  it("accepts a fault at any hour, heals it, and produces a replayable result", () => {
     const game = playedBy(["index"])
     const before = game.attempts.at(-1)?.end
     game.strike(strikes[0] as (typeof strikes)[number], { day: 2, hour: 9 })
@@ -91,7 +91,7 @@ describe("the growing site", () => {
     expect(game.today).toEqual(before)
   })
 
-  it("takes back what was built last, and plays the same days again", () => {
+  it("undoes the last remedy and reruns the same days", () => {
     const game = playedBy(["index"])
     const before = game.attempts.map(({ end }) => end)
     game.takeBack()
@@ -101,7 +101,7 @@ describe("the growing site", () => {
   })
 })
 
-describe("its screen", () => {
+describe("the game's UI", () => {
   const player = new Player(new Game(scenario), scenarios)
   const seen = (columns: number, rows: number): string => {
     const canvas = new Canvas(columns, rows)
@@ -109,7 +109,7 @@ describe("its screen", () => {
     return canvas.toString()
   }
 
-  it("names the symptom, and never the remedy", () => {
+  it("describes the symptom without naming the remedy", () => {
     expect(seen(80, 24)).toContain("How many days will the site last?")
     goOn(player.game)
     for (const [columns, rows] of [
@@ -121,18 +121,18 @@ describe("its screen", () => {
       )
   })
 
-  it("says what a remedy has done that did not help", () => {
+  it("describes the effect of a remedy that did not help", () => {
     player.press("j")
     goOn(player.game)
     expect(seen(80, 24)).toMatch(/% of the pages were cache hits\. A search still takes \d+ ms\./)
   })
 
-  it("leads to the scenario that has the symptom for real", () => {
+  it("opens the scenario that simulates the symptom in detail", () => {
     player.press("e")
     expect(player.left).toMatchObject({ name: "web/slow-query" })
   })
 
-  it("has such a scenario for each symptom", () => {
+  it("links only to scenarios that exist", () => {
     const named = Object.values(symptomWords).flatMap((words) => words.scenarios)
     expect(named.filter((name) => !scenarios.some((each) => each.name === name))).toEqual([])
   })

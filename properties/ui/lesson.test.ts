@@ -1,4 +1,4 @@
-/** Lessons on the stage, step by step: what counts as the learner's own, what is remembered, and where a lesson goes on. */
+/** Tests of lessons in the terminal UI: scoring the learner's faults, saving progress, and resuming. */
 import { describe, expect, it } from "vitest"
 import { type Lesson, lessons, type Notes, noNotes, Played } from "#lessons"
 import { scenarios } from "#scenarios"
@@ -8,7 +8,7 @@ import { Canvas } from "../../src/ui/terminal/canvas.ts"
 
 const played = new Played(scenarios)
 
-/** Somebody at a screen of this size, on which time goes by only while they wait. */
+/** Creates a scripted learner at a terminal of the given size. Time advances only while the learner waits. */
 const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: Notes = noNotes) => {
   let notes = before
   const keep = (now: Notes) => {
@@ -29,7 +29,7 @@ const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], bef
     press: (...keys: readonly string[]) => {
       for (const key of keys) guide.press(key)
     },
-    /** Waits for words beside the stage. */
+    /** Advances until the lesson's text contains a match. */
     until: (words: string | RegExp) => {
       const isThere = () =>
         guide.sight().lines.some(({ lead = "", words: said }) => `${lead} ${said}`.search(words) >= 0)
@@ -46,7 +46,7 @@ const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], bef
 describe("the challenge", () => {
   const lesson = lessons.find(({ title }) => title === "Split brain") as Lesson
 
-  it("counts the learner's own faults while they last, and keeps the best", { tags: "slow" }, () => {
+  it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
     const pupil = pupilOf(lesson, [80, 24], { ...noNotes, next: "break it" })
     while (pupil.guide.sight().scene.view.at < 100_000) pupil.guide.frame(100)
     pupil.press("i")
@@ -59,7 +59,7 @@ describe("the challenge", () => {
     })
   })
 
-  it("takes everything back, and judges nothing that is not a fault of theirs", () => {
+  it("can be reset, and saves no solution for a failed attempt", () => {
     const pupil = pupilOf(lesson, [80, 24], { ...noNotes, next: "break it" })
     pupil.guide.frame(500)
     pupil.press("x", "x")
@@ -70,7 +70,7 @@ describe("the challenge", () => {
   })
 })
 
-it("goes on where it was left, and begins anew once it is over", () => {
+it("a lesson resumes at the saved step, and restarts if it was finished", () => {
   const lesson = lessons[7] as Lesson
   expect(pupilOf(lesson, [80, 24], { ...noNotes, next: "verify" }).screen()).toContain("4 REPAIR IT")
   expect(pupilOf(lesson, [80, 24], { ...noNotes, isOver: true }).screen()).toContain("1 PREDICT")

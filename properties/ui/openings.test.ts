@@ -1,8 +1,7 @@
 // @module-tag slow
 /**
- * Every scenario opens on a question: time stands still, nothing has broken, and what the question names is selected. Then time goes on,
- * and what the scenario is about breaks before anybody has got tired of waiting. Its judge proves that in three steps or more, and each of them
- * is told.
+ * Every scenario opens paused on a question, with no violation and with the question's subject selected. The expected violation then
+ * occurs within a minute, and its playback shows all of the checker's steps, of which there are at least 3.
  */
 import { expect, it } from "vitest"
 import { inPart } from "#run"
@@ -12,7 +11,7 @@ import { frameOf } from "../../src/ui/headless/index.ts"
 import { Session } from "../../src/ui/session/session.ts"
 import { isLong, isThorough, sample } from "../thorough.ts"
 
-/** Nobody waits longer than this, in milliseconds. */
+/** The time limit for the violation, in wall milliseconds. */
 const patience = 60_000
 const frame = 33
 
@@ -21,7 +20,7 @@ const shown = sample(
   3,
 )
 
-/** Their stories are told as well. */
+/** The scenarios that are also run up to their violation. */
 const told = sample(shown, 8)
 
 it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name, scenario) => {

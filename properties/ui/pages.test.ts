@@ -1,10 +1,10 @@
-/** What `e` tells: all about what is selected, whatever it is, and what the panel shows; in lines that the smallest screen has room for. */
+/** Tests of the detail pages that `e` opens. */
 import { describe, expect, it } from "vitest"
 import type { Controller } from "../../src/ui/controller.ts"
 import { everyPanel } from "../../src/ui/scene.ts"
 import { press, scenes, sit, wait } from "./scenes.ts"
 
-/** The page that is open, as text. */
+/** Returns the open page as text. */
 const told = (controller: Controller): string => {
   const { overlay } = controller.scene()
   if (overlay?._tag !== "page") throw new Error("no page is open")
@@ -12,19 +12,19 @@ const told = (controller: Controller): string => {
 }
 
 describe("e", () => {
-  it("tells all about a node, and what befell it", () => {
+  it("describes a node and its faults", () => {
     const about = told(press(sit("replication/lost-write"), "space", "s", "e"))
     expect(about).toContain("n1: replica in east")
     expect(about).toContain("slow disk n1 ×20 since 1.900 s: disk I/O takes longer")
   })
 
-  it("follows what a client asked for last", () => {
+  it("traces a client's latest operation", () => {
     const about = told(press(wait(sit("replication/lost-write"), 20), "space", "left", "up", "e"))
     expect(about).toMatch(/events caused by w16: c1 received the response after 5\.1 ms\n/)
     expect(about).toMatch(/ 1\.900 +\+0\.0 +c1 +w16: write b\n/)
   })
 
-  it("tells of the selected event what caused it, and follows its operation to the end", () => {
+  it("lists the selected event's causes, and traces its operation", () => {
     const controller = press(sit("replication/lost-write"), "space", "2", "/", ..."applies", "enter", "up", "e")
     const about = told(controller)
     expect(about).toMatch(/^Event \d+ of \d+\n.* applies .*\n\ncaused by\n/)
@@ -33,7 +33,7 @@ describe("e", () => {
     expect(about).toContain(`${selected?.words}\n`)
   })
 
-  it("tells of an invariant its description, how its verdict came about, and the report where it broke", () => {
+  it("shows an invariant's description, verdict history and failure report", () => {
     const controller = press(scenes["just broken"](), "space", "space", "3", "e")
     const about = told(controller)
     expect(about).toMatch(/^An acknowledged write is in the log/)
@@ -46,7 +46,7 @@ describe("e", () => {
     expect(told(other)).toMatch(/ack=local {2}✗ violated at \d.*\n {2}ack=quorum {2}✔ holds/)
   })
 
-  it("tells what every panel shows and what to try there, in the columns of a small screen", { tags: "slow" }, () => {
+  it("shows a legend for every panel, within the width of a small terminal", { tags: "slow" }, () => {
     for (const scene of ["the second system of a shop", "the opening"] as const) {
       const controller = scenes[scene]()
       for (const panel of everyPanel(controller.scene().own)) {

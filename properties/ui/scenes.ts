@@ -1,4 +1,4 @@
-/** Scenes worth looking at, made by pressing keys, each at a screen that somebody has used for a while. */
+/** Fixtures for UI tests: helpers that drive a controller, and named scenes that are built by pressing keys. */
 import * as Result from "effect/Result"
 import { type Input, parseFaults, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -11,17 +11,17 @@ import { shop } from "./shop.ts"
 const known: readonly Scenario[] = [...scenarios, shop]
 const scenario = (name: string): Scenario => known.find((each) => each.name === name) as Scenario
 
-/** Longer than any test looks at a story, in microseconds: to hold it open takes time. */
+/** The session length in microseconds. It is enough for every test, and cheaper to generate than the default hour. */
 export const lasts = 180_000_000
 
-/** Somebody who sits down at a scenario, and lets time go on. */
+/** Opens a scenario at constant speed and starts it. */
 export const sit = (name: string, options: SessionOptions = {}): Controller =>
   press(
     new Controller({ session: new Session(scenario(name), { lasts, ...options }), scenarios, isSteady: true }),
     "space",
   )
 
-/** The same, playing the scenario's story with something else in it, to its own end. */
+/** Opens a scenario with a fixed input: its script with some fields replaced. */
 const play = (name: string, instead: Partial<Input>): Controller =>
   sit(name, { input: { ...scenario(name).story(1), ...instead } })
 
@@ -31,7 +31,7 @@ export const frameOf = (controller: Controller, columns: number, rows: number): 
   return canvas
 }
 
-/** Lets virtual time go by (milliseconds), or until an invariant breaks. */
+/** Advances by `millis` of virtual time, or until a violation pauses the run. */
 export const wait = (controller: Controller, millis: number): Controller => {
   for (let passed = 0; passed < millis && controller.session.mode === "live"; passed += 10) controller.frame(10)
   return controller
@@ -42,13 +42,13 @@ export const press = (controller: Controller, ...keys: readonly string[]): Contr
   return controller
 }
 
-/** Lets what broke an invariant be played back to its end. */
+/** Advances until the current playback has finished. */
 export const watch = (controller: Controller): Controller => {
   for (let frames = 0; frames < 80; frames++) controller.frame(100)
   return controller
 }
 
-/** Lets what is played again come to its end. */
+/** Advances until the current rerun has finished. */
 export const settle = (controller: Controller): Controller => {
   while (controller.session.mode === "working") controller.frame(10)
   return controller
@@ -58,12 +58,12 @@ const faults = (...spelled: readonly string[]) => Result.getOrThrow(parseFaults(
 
 const lost = (): Controller => wait(press(sit("replication/lost-write"), "x"), 10_000)
 
-/** A story until its invariant breaks. */
+/** Runs a scenario until its violation. */
 const told = (name: string): Controller => wait(sit(name), 100_000)
 
 const shopping = (): Controller => press(wait(sit(shop.name), 500), "space")
 
-/** The moments that every panel must be able to show. */
+/** The states that every panel must be able to show. */
 export const scenes = {
   "the opening": () => press(sit("replication/lost-write"), "space"),
   "just broken": () => watch(lost()),

@@ -1,4 +1,4 @@
-/** A scenario of several parts: a replicated log, a sharded store and a queue side by side, each telling a story of its own. */
+/** A test scenario with three independent parts: a replicated log, a sharded store and a queue. */
 import { type Input, inPart, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 
@@ -9,7 +9,7 @@ const within = (as: string, { operations, core }: Input): Pick<Input, "operation
   core: core.map((id) => inPart(as, id)),
 })
 
-/** Scenarios of one part each, in one world; without the faults that their stories tell of. */
+/** Combines single-part scenarios into one scenario, without their scripted faults. */
 export const together = (name: string, parts: Readonly<Record<string, Scenario>>): Scenario => {
   const all = Object.entries(parts)
   const [[, first]] = all as [[string, Scenario]]
@@ -34,7 +34,6 @@ export const together = (name: string, parts: Readonly<Record<string, Scenario>>
   }
 }
 
-/** The smallest shop that has all of them. */
 export const shop = together("shop/small", {
   accounts: scenario("replication/lost-write"),
   orders: scenario("ring/join-under-load"),

@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * The grown-up shop over a real terminal: one order is followed through every system; a link of its way is cut, and an invariant
- * breaks; the fault is looked up, another design survives it, and the line that is printed breaks the invariant again.
+ * An end-to-end test of the full shop in a real terminal. It traces an order through every system, cuts a link on its path to violate
+ * an invariant, switches to a design that holds, and replays the violation from the printed token.
  */
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
@@ -20,10 +20,10 @@ const keys = {
   enter: "\r",
 }
 
-it("an order is followed, a link of its way cut, and another design chosen", { timeout: 240_000 }, async () => {
+it("a user traces an order, cuts a link on its path, and switches to a design that holds", { timeout: 240_000 }, async () => {
   const command = [process.execPath, bin, "run", "shop/end-to-end", "--tui", "--design", "page=other-session"]
   using screen = openPty(command, { columns: 120, rows: 40 })
-  /** Presses a key until the screen shows something, at most so many times. */
+  /** Presses a key until the screen matches, up to a limit. */
   const pressUntil = async (key: string, wanted: RegExp, most = 100) => {
     for (let times = 0; times < most && !wanted.test(screen.text()); times++) {
       const before = screen.bytes()
@@ -33,7 +33,7 @@ it("an order is followed, a link of its way cut, and another design chosen", { t
     expect(screen.text()).toMatch(wanted)
   }
 
-  // On a busy machine frames are few, and an entry that others push away may be on none of them.
+  // Filter first: on a busy machine, the entry could scroll out of view between two frames.
   screen.press("w2/placed in ap")
   await screen.until("filter: placed in ap")
   screen.press(`${keys.enter} `)
@@ -49,7 +49,7 @@ it("an order is followed, a link of its way cut, and another design chosen", { t
   screen.press("q")
   await screen.until(() => !screen.text().includes("events caused by o"))
 
-  // The view no longer hears of what happens.
+  // Cut the link from the event store to the projection.
   screen.press("1")
   await pressUntil(keys.left, /▸ c\d/)
   await pressUntil(keys.up, /▸ us-east/)
@@ -63,7 +63,7 @@ it("an order is followed, a link of its way cut, and another design chosen", { t
   await screen.until(`✗ ${shown}`, 60_000)
   await screen.until("confirmation page without", 20_000)
 
-  // Back to the cause, and to another design.
+  // Rewind to the cause, then switch the design.
   screen.press("{{")
   await screen.until("PAST")
   screen.press("d")

@@ -1,7 +1,7 @@
 /**
- * The screen's lifecycle: opens the alternate screen, hands over keys, keeps the frame clock, and gives the terminal back however
- * it ends. Ink is the host (raw mode, key parsing, screen, suspension); the tree it renders is empty, and every cell is painted
- * on a canvas that a surface shows. Here and in the player is the only wall clock.
+ * The lifecycle of the terminal UI: it opens the alternate screen, dispatches keys, runs the frame clock, and restores the terminal on
+ * every kind of exit. Ink only provides raw mode, key parsing and suspension. Its React tree is empty, because all cells are painted
+ * on a `Canvas` and written by a `Surface`.
  */
 import { render, type SuspendTerminal, useApp, useInput, usePaste } from "ink"
 import { Canvas } from "./terminal/canvas.ts"
@@ -16,42 +16,42 @@ import { capturePrinted } from "./terminal/printed.ts"
 import { Surface } from "./terminal/surface.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
-/** How a screen ended, and the last lines printed to the console that it covered. */
+/** Why the UI exited, and the last lines that were logged to the console while it was open. */
 export type Ended = End & { readonly printed: readonly string[] }
 
-/** What a running screen can be asked. */
+/** A handle to the running UI. */
 export interface Screen {
   readonly quit: () => void
-  /** Paints at once and lets the frame clock run: something has changed that no key changed. */
+  /** Repaints and restarts the frame clock. Call it after a change that no key press caused. */
   readonly wake: () => void
-  /** Paints everything anew, in another theme. */
+  /** Switches the theme and repaints every cell. */
   readonly theme: (name: ThemeName) => void
-  /** Frames per second that the terminal keeps up with; less than wanted where it is slow. */
+  /** The current frame rate. It drops below the requested rate on a slow terminal. */
   readonly fps: () => number
 }
 
-/** The two streams must be terminals; the process is the one that ctrl+z stops. */
+/** Both streams must be TTYs. Ctrl+Z suspends the process group of `process`. */
 export interface ScreenOptions extends Outside {
   readonly theme: ThemeName
   readonly ascii: boolean
-  /** Frames per second while something moves. */
+  /** The target frame rate during animation. */
   readonly fps: number
-  /** Paints a frame on an empty canvas as large as the terminal. */
+  /** Paints a frame on an empty canvas of the terminal's size. */
   readonly paint: (canvas: Canvas, screen: Screen) => void
-  /** A key was pressed: "a", "A", "space", "left", "shift+left", "enter", "ctrl+c", … Its effect is painted at once. */
+  /** Handles a key such as "a", "A", "space", "shift+left" or "ctrl+c". A repaint follows immediately. */
   readonly key: (name: string, screen: Screen) => void
-  /** Something was done with the mouse. */
+  /** Handles a mouse event. */
   readonly mouse?: (pointing: Pointing, canvas: Canvas) => void
-  /** The terminal has another size; it is painted anew. */
+  /** Called when the terminal is resized, before the repaint. */
   readonly resized?: (columns: number, rows: number) => void
-  /** Moves the world on by what the wall clock went on. False where nothing moves: then the clock rests until a key. */
+  /** Advances by the elapsed wall time. Returning false stops the frame clock until the next key. */
   readonly frame: (wallMillis: number) => boolean
 }
 
-/** How long a process that asked to be stopped may go on before it is. */
+/** How long to wait for SIGTSTP to take effect, in milliseconds. */
 const stopMillis = 50
 
-/** A terminal that does not know its size has the size that all of them had. */
+/** Creates a canvas of the terminal's size, or of 80×24 if the terminal reports no size. */
 const canvasOf = ({ columns, rows }: NodeJS.WriteStream, level: ColourLevel): Canvas =>
   level === "none" ? Canvas.colourless(columns || 80, rows || 24) : new Canvas(columns || 80, rows || 24)
 
@@ -60,7 +60,7 @@ interface HostProps {
   readonly suspender: (suspend: SuspendTerminal) => void
 }
 
-/** An empty tree that hears the keys. */
+/** An empty React component that forwards key presses and pastes. */
 const Host = ({ keys, suspender }: HostProps) => {
   suspender(useApp().suspendTerminal)
   useInput((input, key) => keys(keysOf(input, key)))
@@ -68,7 +68,7 @@ const Host = ({ keys, suspender }: HostProps) => {
   return null
 }
 
-/** Opens the screen. Resolves when the terminal has been given back; never rejects. */
+/** Opens the terminal UI. Resolves after the terminal has been restored, and never rejects. */
 export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
   const { stdin, stdout, process } = options
   const level = colourLevel(process.env, stdout.isTTY, () => stdout.getColorDepth())
@@ -82,7 +82,7 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
     ended ??= how
     ink.unmount()
   }
-  /** What a caller's mistake throws ends the screen before it can garble it. */
+  /** Runs a callback. An exception closes the UI, so that its stack trace does not garble the screen. */
   const guarded = <A,>(act: () => A): A | undefined => {
     if (ended !== undefined) return undefined
     try {
@@ -97,10 +97,10 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
     if (suspended) return
     canvas.clear()
     options.paint(canvas, screen)
-    // Who paints may have quit.
+    // The paint callback may have quit.
     if (ended === undefined) surface.frame(canvas)
   }
-  /** Paints once all input at hand is read, before anything else happens. */
+  /** Schedules one paint for after all buffered input has been handled. */
   const repaint = (): void => {
     if (awaitsPaint) return
     awaitsPaint = true
@@ -124,7 +124,7 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
     suspended = true
     clock.rest()
     await suspendTerminal?.(async () => {
-      // The whole job, as when a terminal sees the key: a shell must not wait for npm, and npm for a child that was stopped.
+      // Stop the whole process group, as a terminal does. Otherwise the shell waits for npm, which waits for its stopped child.
       process.kill(0, "SIGTSTP")
       await new Promise((resolve) => setTimeout(resolve, stopMillis))
     })

@@ -1,23 +1,23 @@
-/** Browsing the trace: which of its rows are shown, how far it is scrolled back, and the filter while it is being typed. */
+/** The state of the trace panel: its filter, its scroll position and its cached rows. */
 import type { Describable } from "#run"
 import { Filter } from "./filter.ts"
 import { Listing } from "./listing.ts"
 
 export class Browse extends Filter {
-  /** Every entry, and not only what a story would tell. */
+  /** Whether to show all entries instead of only the key events. */
   every = false
-  /** How many rows it is scrolled back. */
+  /** The number of rows scrolled back. */
   scroll = 0
   #listing: Listing | undefined
 
-  /** The rows that are wanted of a run; with `only`, no others than these entries. */
+  /** Returns the row list for the current filter. `only` restricts it to the given entries. */
   list(run: Describable, index: number, only: ReadonlySet<number> | undefined): Listing {
     const wanted = { filter: this.filter, every: this.every, only }
     if (this.#listing?.suits(run, wanted) !== true) this.#listing = new Listing(run, wanted, index)
     return this.#listing
   }
 
-  /** Whether a long trace has still to be looked through for what matches. */
+  /** Whether the filter is still scanning a long trace. */
   get searching(): boolean {
     return this.filter !== "" && this.#listing?.whole === false
   }

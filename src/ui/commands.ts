@@ -1,4 +1,4 @@
-/** What keys can ask for, and what whoever carries it out can see. */
+/** The interface through which key bindings, the mouse and detail pages use the controller. */
 import type { FaultKind } from "#world"
 import type { Browse } from "./browse.ts"
 import type { Listing } from "./listing.ts"
@@ -14,7 +14,6 @@ export interface Commands {
   readonly selection: Selection
   readonly browse: Browse
   readonly faultActions: {
-    /** The selected node. */
     readonly node: NodeView | undefined
     strikeNode(kind: FaultKind): void
     strikeLinks(kind: FaultKind): void
@@ -23,14 +22,14 @@ export interface Commands {
   }
 
   // Time
-  /** Whether time still waits where the scenario opens. */
+  /** Whether the session is still paused at the scenario's opening. */
   readonly isOpening: boolean
   toggle(): void
   live(): void
   reverse(): void
   again(): void
   step(entries: number): void
-  /** In microseconds, as all times here. */
+  /** Moves by a duration in microseconds, the unit of all times here. */
   shift(micros: number): void
   seek(at: number): void
   scrub(direction: 1 | -1): void
@@ -39,13 +38,13 @@ export interface Commands {
   steady(): void
   forget(): void
 
-  // Looking
+  // Navigation
   own(): readonly Own[]
   list(): Listing
   turn(to: string | 1 | -1): void
   zoom(): void
   move(rows: number): void
-  /** Selects what lies in a direction on the stage, or the link that leads there. */
+  /** Selects the next node in a direction in the cluster view, or the link to that node. */
   go(direction: Direction, what: "node" | "link"): void
   type(): void
   showEvery(): void
@@ -53,15 +52,15 @@ export interface Commands {
   changeTheme(): void
   changeMouse(): void
 
-  // The session
+  // Session
   open(what: Menu | "help"): void
   explain(): void
   measure(): void
   escape(): void
   copyLine(): void
   quit(keep?: boolean): void
-  /** Says something in a toast. */
+  /** Shows a toast. */
   say(words: string, tone?: "ok" | "warn" | "bad"): void
-  /** Shows an invariant that has just broken. */
+  /** Shows a newly violated invariant, if there is one. */
   notice(): void
 }

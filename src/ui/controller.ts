@@ -1,6 +1,6 @@
 /**
- * The controller: what a person has in front of them. It turns keys into what they do to the session and to what is shown, and makes
- * the scene of each frame. It reads no wall clock: `frame` tells it how much time has gone by.
+ * The controller of the terminal UI. It applies key presses to the session and the selection, and builds the `Scene` of each frame. It
+ * never reads the wall clock: the caller passes the elapsed time to `frame`.
  */
 
 import type { Design } from "#kit"
@@ -28,26 +28,26 @@ import { type Past, sequenceOfBreak, sequenceOfOperation } from "./stage/sequenc
 import { Stage } from "./stage/stage.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
-/** How fast virtual time may go, in virtual seconds per second. */
+/** The selectable speeds, in virtual seconds per wall second. */
 const speeds = [1 / 8, 1 / 4, 1 / 2, 1, 2, 4, 8, 16, 32, 64]
 const usualSpeed = speeds.indexOf(1)
 
-/** So much work is done in the first frame while a run is played again, in events. */
+/** The number of events to simulate in the first frame of a rerun. */
 const firstSlice = 12_000
 
-/** Then as much as lets a frame take so long, in milliseconds: the screen stays alive, and little time is idle. */
+/** The target duration of later frames of a rerun, in milliseconds. It balances responsiveness and throughput. */
 const busyMillis = 100
 
-/** How long a toast stays, in wall milliseconds. */
+/** How long a toast is shown, in wall milliseconds. */
 const toastMillis = 4000
 
-/** A second of virtual time, in microseconds. */
+/** One second, in microseconds. */
 const second = 1_000_000
 
-/** What is played back, for how many milliseconds so far, and whether it is looked at step by step. */
+/** A playback in progress: its elapsed milliseconds, and whether the user is stepping through it. */
 interface Playing {
   readonly playback: Playback
-  /** The stage of the run that it broke in, where another design is played beside it. */
+  /** The cluster view of the failed run, when another design is shown next to it. */
   readonly against?: Stage
   millis: number
   isStopped?: boolean
@@ -56,16 +56,16 @@ interface Playing {
 interface ControllerOptions {
   readonly session: Session
   readonly scenarios: readonly Scenario[]
-  /** Sessions that were ended before, the latest first. */
+  /** Earlier sessions, newest first. */
   readonly recent?: readonly Recent[]
-  /** Looks at this instant first, in microseconds. */
+  /** The time to open at, in microseconds. */
   readonly at?: number
-  /** Puts text into the person's clipboard. */
+  /** Copies text to the clipboard. */
   readonly copy?: (text: string) => void
   readonly theme?: (next: ThemeName) => void
-  /** Has the terminal tell of the mouse, or leave it to select text. */
+  /** Turns mouse reporting on, or off so that the terminal can select text. */
   readonly mouse?: (isOn: boolean) => void
-  /** Lets time go by steadily from the start. */
+  /** Starts at constant speed instead of automatic slow motion. */
   readonly isSteady?: boolean
 }
 
@@ -77,18 +77,17 @@ export class Controller implements Commands {
   readonly faultActions = new FaultActions(this)
   readonly browse = new Browse()
   readonly #overlays = new Overlays()
-  /** Where the session opened, unless somebody named an instant. */
+  /** The time at which the session opened. Undefined if the caller chose the time. */
   #opensAt: number | undefined
-  /** The broken invariant that is shown, and the latest that was. */
+  /** The violation that is being shown, and the latest one that was shown. */
   #broken: Break | undefined
   #lit: Break | undefined
-  /** How it broke, played back, and for how many milliseconds. */
   #playing: Playing | undefined
-  /** What was played back last, and on which stage; and the same while another design is played. */
+  /** The latest playback of a violation, and the one to show side by side when a rerun with another design finishes. */
   #told: { readonly playback: Playback; readonly stage: Stage } | undefined
   #next: { readonly playback: Playback; readonly stage: Stage } | undefined
   #toast: { readonly words: string; readonly tone: "ok" | "warn" | "bad"; until: number } | undefined
-  /** Keys that were pressed while a run was played again. */
+  /** Keys that were pressed during a rerun. They are handled when it finishes. */
   readonly #waiting: string[] = []
   #wall = 0
   #slow: number | undefined
@@ -97,14 +96,14 @@ export class Controller implements Commands {
   #theme: ThemeName = "dark"
   #hasMouse = true
   #stage: Stage
-  /** How fast time goes where it follows what is new: for the first time, and in the past once more. */
+  /** The automatic speed controls for live time and for replaying the past. */
   #pace: Pace
   #pastPace: Pace | undefined
-  /** Whether it goes steadily instead. */
+  /** Whether the speed is constant instead of automatic. */
   #isSteady: boolean
-  /** Whether the person has asked to leave, and whether the last frame is to stay. */
+  /** Whether the user has quit. "keep" leaves the last frame in the terminal. */
   left: "no" | "quit" | "keep" = "no"
-  /** The scenario that they have left for, where it has a screen of its own. */
+  /** The scenario that the user switched to, if it has its own UI. */
   elsewhere: Scenario | undefined
 
   constructor(options: ControllerOptions) {
@@ -116,11 +115,11 @@ export class Controller implements Commands {
     this.#begin(options.at)
   }
 
-  /** Goes to where the scenario opens, or to an instant to look at, whatever breaks on the way; and waits there. */
+  /** Runs to the scenario's opening and pauses. With `at`, runs to that time instead, past any violations. */
   #begin(at?: number): void {
     const { session, selection } = this
     const { selects, ...opening } = this.#opening
-    // Nothing has power before the first microsecond.
+    // Nodes boot in the first microsecond.
     const opens = at ?? Math.max(1, opening.at)
     while (session.head < opens && !session.run.ended && (session.playing || at !== undefined)) {
       session.playing = true
@@ -133,7 +132,7 @@ export class Controller implements Commands {
     selection.turnTo(own?.isMap === true ? own.panel : "stage")
     if (selects !== undefined) selection.select(selects, session.view)
     this.notice()
-    // Who names an instant wants to see that one, unless it is where something breaks.
+    // Skip the playback of an earlier violation, so that the user sees the requested time.
     if (at !== undefined && (this.#lit?.at ?? at) < at - second / 500) this.#goOn()
   }
 
@@ -148,7 +147,7 @@ export class Controller implements Commands {
 
   // Frames
 
-  /** Lets wall time go by (milliseconds since the last frame); says whether there is anything new to see. */
+  /** Advances by `millis` of wall time. Returns whether the scene changed. */
   frame(millis: number): boolean {
     const { session } = this
     if (session.watches === undefined) this.#watch()
@@ -167,12 +166,12 @@ export class Controller implements Commands {
     return this.#stamp() !== before
   }
 
-  /** How many times as fast as usual somebody wants it. */
+  /** The speed multiplier that the user selected. */
   get #factor(): number {
     return speeds[this.#speed] ?? 1
   }
 
-  /** How fast virtual time goes by, in microseconds a second. */
+  /** The current speed, in virtual microseconds per wall second. */
   get #rate(): number {
     const { mode } = this.session
     if (this.#playing !== undefined) return this.#playing.playback.after(this.#playing.millis).rate
@@ -185,16 +184,16 @@ export class Controller implements Commands {
     const { expects, about } = session.scenario
     const { calmAt } = session.rehearsed
     const aim = (): Aim => {
-      // Whoever is asked to press a key has all the time.
+      // Do not fast-forward while the scenario waits for the user to press a key.
       if (!this.faultActions.struck && asksForKey(this.#opening)) return "nowhere"
       if (expects === "violated" && !session.breaks.some(({ name }) => about.includes(name))) return "break"
-      // What goes on after the story is told has nothing new to tell.
+      // Nothing new happens after the script has ended.
       return session.at < calmAt ? "next" : "nowhere"
     }
     return new Pace(session.run.world.transport, this.stage, aim)
   }
 
-  /** How much virtual time goes by while so many milliseconds do on the wall, in microseconds. */
+  /** Converts wall milliseconds to virtual microseconds at the current speed. */
   #microsIn(millis: number): number {
     const { session } = this
     if (this.#isSteady || session.mode === "reverse") return (this.#rate * millis) / 1000
@@ -206,7 +205,7 @@ export class Controller implements Commands {
     return this.#pastPace.through(session.run.trace, session.index, session.at, millis, this.#factor).micros
   }
 
-  /** Goes on with the next seed where a story that is held open has been told. */
+  /** Restarts with the next seed when an open-ended session has ended. */
   #beginAgain(): void {
     const { next } = this.session
     if (next === undefined) return
@@ -214,7 +213,7 @@ export class Controller implements Commands {
     this.say(`the scenario has ended and restarts with seed ${next.run.input.seed}`)
   }
 
-  /** Lets time go by; where a message waits for a decision meanwhile, time stops and it is asked for. */
+  /** Advances virtual time. If an intercepted message pauses the session, opens the delivery menu. */
   #pass(millis: number): void {
     const { session } = this
     const went = session.playing
@@ -222,7 +221,7 @@ export class Controller implements Commands {
     if (went && !session.playing && session.pendingMessage !== undefined) this.open("delivery")
   }
 
-  /** Whether time goes by, or work is done, so that frames are wanted. */
+  /** Whether an animation or background work needs more frames. */
   get moving(): boolean {
     const { mode } = this.session
     const time = mode === "live" || mode === "replay" || mode === "reverse" || mode === "working"
@@ -235,7 +234,7 @@ export class Controller implements Commands {
     return `${this.#playing?.millis} ${session.at} ${session.index} ${session.mode} ${session.progress?.share ?? ""} ${this.#toast?.words ?? ""} ${this.browse.searching}`
   }
 
-  /** Shows an invariant that has just broken. */
+  /** Shows a newly violated invariant, if there is one. */
   notice(): void {
     const news = this.session.takeNews()
     if (news === undefined) return
@@ -245,20 +244,20 @@ export class Controller implements Commands {
     this.browse.scroll = 0
   }
 
-  /** What can be played back by now. */
+  /** The data from which playbacks are built. */
   get #past(): Past {
     const { session, stage } = this
     return { run: session.run, tokens: stage.tokens, view: session.view, befell: session.snapshots.befell }
   }
 
-  /** Plays something back on the stage. */
+  /** Starts a playback in the cluster view. */
   #tell(playback: Playback, against?: Stage): void {
     this.#playing = { playback, millis: 0, ...(against !== undefined && { against }) }
     this.selection.zoomed = false
     this.selection.turnTo("stage")
   }
 
-  /** Plays back how an invariant broke. */
+  /** Starts the playback of a violation. */
   #show(broken: Break): void {
     this.#broken = broken
     const playback = new Playback(sequenceOfBreak(this.#past, broken))
@@ -266,7 +265,7 @@ export class Controller implements Commands {
     this.#tell(playback)
   }
 
-  /** Plays back what broke before, now that the same input was played under another design as well. */
+  /** After a rerun with another design that holds, plays back the earlier violation side by side with it. */
   #compare(): void {
     const next = this.#next
     this.#next = undefined
@@ -280,14 +279,14 @@ export class Controller implements Commands {
     this.session.seek(Math.round(playing.playback.after(playing.millis).at))
   }
 
-  /** Goes on after what was played back. */
+  /** Ends the playback and returns to the latest time. */
   #goOn(): void {
     this.#broken = undefined
     this.#playing = undefined
     this.session.live()
   }
 
-  /** Says that fewer frames are drawn than were wanted. */
+  /** Sets the frame rate to show in the header. Pass undefined when the terminal keeps up. */
   draws(fps: number | undefined): void {
     this.#slow = fps
   }
@@ -328,7 +327,7 @@ export class Controller implements Commands {
     }
     if (broken !== undefined || playing !== undefined) {
       this.#goOn()
-      // Any key goes on; one with a meaning of its own does that instead.
+      // Any key ends the playback. Space, enter, escape and unbound keys also resume the run; other keys run their command.
       if (binding === undefined || key === "space" || key === "enter" || key === "escape") {
         this.session.playing = true
         return
@@ -371,7 +370,7 @@ export class Controller implements Commands {
     else session.seek(to)
   }
 
-  /** Lets the run itself go on for so long, where it is looked at already. */
+  /** Advances a paused run by `micros` and pauses again. */
   #through(micros: number): void {
     const { session } = this
     session.playing = true
@@ -433,15 +432,15 @@ export class Controller implements Commands {
     else session.again(session.at - second, session.at)
   }
 
-  // Looking
+  // Navigation
 
-  /** The parts that have a panel of their own, with their pictures. */
+  /** Returns the system-specific panels. */
   own(): readonly Own[] {
     const { run, view } = this.session
     return ownOf({ parts: run.parts, pictures: run.parts.map(({ as }) => view.picture(as)) })
   }
 
-  /** Gives the keys to the panel with a number, or to the one after or before. */
+  /** Focuses the panel with a given number, or the next or previous panel. */
   turn(to: string | 1 | -1): void {
     const selection = this.selection
     const own = this.own()
@@ -450,7 +449,7 @@ export class Controller implements Commands {
       const panel = everyPanel(own).find((each) => numberOf(each, own) === to)
       if (panel !== undefined) selection.turnTo(panel)
     }
-    // Keys act on what the picture shows.
+    // Select a node of the part that the focused panel shows, so that fault keys apply to that part.
     const part = own.find(({ panel }) => panel === selection.focus)?.part
     if (part !== undefined && this.faultActions.node?.part !== part)
       selection.selectChief(this.session.view.nodes, part)
@@ -478,14 +477,14 @@ export class Controller implements Commands {
     if (what === "node") selection.node = next
   }
 
-  /** Has time follow what is new in the run that is played. */
+  /** Attaches automatic slow motion to the current run. */
   #watch(): void {
     const pace = this.#paceOf()
     this.#pace = pace
     this.session.watches = (entry) => !this.#isSteady && pace.see(entry)
   }
 
-  /** The stage on which the session is played. */
+  /** The cluster view of the current run. */
   get stage(): Stage {
     const { session } = this
     if (!this.#stage.shows(session.run)) this.#stage = Stage.of(session, this.#stage)
@@ -502,7 +501,7 @@ export class Controller implements Commands {
     this.browse.scroll = 0
   }
 
-  /** Looks at the next entry that the trace panel shows. */
+  /** Jumps to the next or previous entry that matches the trace filter. */
   nextMatch(direction: 1 | -1): void {
     const { session } = this
     const { index } = session
@@ -550,12 +549,12 @@ export class Controller implements Commands {
     this.#overlays.open(what)
   }
 
-  /** Tells all about what is selected, and what the panel shows. */
+  /** Opens the detail page of the current selection. */
   explain(): void {
     this.#overlays.tell(detailOf(this))
   }
 
-  /** Tells what was measured so far. */
+  /** Opens the page of metrics. */
   measure(): void {
     this.#overlays.tell({ title: "measurements", lines: measuredIn(this.session.run) })
   }
@@ -572,7 +571,7 @@ export class Controller implements Commands {
     }
   }
 
-  /** Sessions that ended before, read when somebody looks at them first. */
+  /** Returns earlier sessions. Their tokens are decoded on first use. */
   #before(): readonly Choice<Start>[] {
     const { recent = [], scenarios } = this.#options
     this.#recent ??= playable(recent, scenarios)
@@ -593,7 +592,7 @@ export class Controller implements Commands {
       this.say("that is already the current design", "warn")
     else {
       this.session.redesign(design)
-      // What broke is told once more, beside the design that may survive it.
+      // When the rerun finishes, play back the violation next to the new design.
       this.#next = this.#told
     }
   }
@@ -607,7 +606,7 @@ export class Controller implements Commands {
     this.#enter(new Session(scenario, input === undefined ? {} : { input }))
   }
 
-  /** Takes up another session, from its beginning. */
+  /** Switches to another session, at its opening. */
   #enter(session: Session): void {
     this.session = session
     this.#broken = undefined
@@ -631,7 +630,7 @@ export class Controller implements Commands {
     return new Map(this.session.run.parts.map(({ as, system }) => [as, as === "" ? system.name : as]))
   }
 
-  /** How things stand; among several parts, in that of the selected node. */
+  /** The status line. With several parts, it describes the part of the selected node. */
   #headline(): string {
     const { run, view } = this.session
     const part = view.cast[this.selection.node]?.part ?? ""
@@ -713,7 +712,7 @@ export class Controller implements Commands {
 
 const nothing: ReadonlySet<number> = new Set()
 
-/** What one can do where an invariant has broken. */
+/** The footer hints during a playback. */
 const playbackHints: readonly Hint[] = [
   { keys: "r", label: "replay" },
   { keys: "d", label: "try another design" },
@@ -726,7 +725,7 @@ const hint = (keys: string, label: string): Hint => ({ keys, label })
 
 const goesOn = hint("space", "play")
 
-/** The keys that the last row tells of, each with what it says: the very same in each frame. */
+/** The bindings that have a footer hint. The hints are created once, so that frames can compare them by identity. */
 const hinted = bindings.flatMap((binding) =>
   binding.hint === undefined ? [] : [[binding, hint(binding.shown, binding.hint)] as const],
 )

@@ -1,4 +1,4 @@
-/** What says the same need not be worked out again: from frame to frame, most of a screen does. */
+/** Structural equality and memoization. Most of the screen is unchanged between frames and need not be recomputed. */
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -22,7 +22,7 @@ const sameFields = (one: Fields, other: Fields): boolean => {
   return more === 0
 }
 
-/** Whether two lists or plain objects hold the same; all else is the same only as itself. */
+/** Compares arrays and plain objects structurally, and all other values by identity. */
 export const deepEqual = (one: unknown, other: unknown): boolean => {
   if (one === other) return true
   if (typeof one !== "object") return Object.is(one, other)
@@ -30,7 +30,7 @@ export const deepEqual = (one: unknown, other: unknown): boolean => {
   return isPlain(one) && isPlain(other) && sameFields(one, other)
 }
 
-/** The same function, which remembers what it made last. It must see nothing but what it is given, and nobody may change that later. */
+/** Caches the last result of `make`, which must be pure. Its argument must not be mutated afterwards. */
 export const memoized = <Of, Made>(make: (of: Of) => Made): ((of: Of) => Made) => {
   let last: { readonly of: Of; readonly made: Made } | undefined
   return (of) => {

@@ -1,4 +1,4 @@
-/** What a person does to the running world, and a word about what each action did. */
+/** Injects and heals faults on the selected node or link, and reports each action in a toast. */
 import { sayFault } from "#run"
 import { type Fault, type FaultKind, faultShape } from "#world"
 import type { Commands } from "./commands.ts"
@@ -8,7 +8,7 @@ import type { NodeView } from "./session/view.ts"
 
 export class FaultActions {
   readonly #controller: Commands
-  /** Whether they have done anything yet. */
+  /** Whether the user has injected any fault yet. */
   struck = false
 
   constructor(controller: Commands) {
@@ -20,7 +20,7 @@ export class FaultActions {
     return this.#controller.session.view.nodes[this.#controller.selection.node]
   }
 
-  /** What the user points at: the selected link, if there is one, else the selected node. */
+  /** The selected link, or else the selected node. */
   get target(): Target | undefined {
     const { nodes } = this.#controller.session.view
     const { link } = this.#controller.selection
@@ -37,13 +37,13 @@ export class FaultActions {
     return this.#controller.session.view.troubles.map(({ fault }) => fault)
   }
 
-  /** Strikes the selected node with a fault of a kind in its usual strength, or ends that fault if it is in force. */
+  /** Toggles a fault of default strength on the selected node. */
   strikeNode(kind: FaultKind): void {
     const target = this.#nodeTarget
     if (target !== undefined) this.#strikeKind(kind, target)
   }
 
-  /** The same for what the selected node or link sends. */
+  /** Toggles a fault of default strength on the selected link, or on the selected node's outgoing links. */
   strikeLinks(kind: FaultKind): void {
     const target = this.target
     if (target !== undefined) this.#strikeKind(kind, target)
@@ -57,7 +57,7 @@ export class FaultActions {
       this.#controller.say(`${target.id} is a client: only network faults apply to it`, "warn")
   }
 
-  /** Ends what keeps a node down, if anything does. */
+  /** Heals the faults that keep a node down. Returns false if the node is not down. */
   #restart(id: string): boolean {
     const node = this.#controller.session.view.nodes.find((each) => each.id === id)
     if (node?.health !== "down" && node?.health !== "stopping") return false
@@ -90,7 +90,7 @@ export class FaultActions {
     this.#controller.notice()
   }
 
-  /** Lets a person decide what becomes of each message of the selected link; or of none any more. */
+  /** Toggles interception of the selected link, or reopens the delivery menu if a message is pending. */
   intercept(): void {
     const { session } = this.#controller
     if (session.pendingMessage !== undefined) this.#controller.open("delivery")
@@ -129,7 +129,7 @@ export class FaultActions {
     else session.playing = true
   }
 
-  /** What the message says that waits for a decision. */
+  /** The description of the pending intercepted message. */
   get asked(): string | undefined {
     const { pendingMessage, run } = this.#controller.session
     return pendingMessage === undefined ? undefined : this.#controller.list().say(run.trace.entry(pendingMessage.entry))

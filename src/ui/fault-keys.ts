@@ -1,7 +1,6 @@
-/** The letter of each fault: the same on the screen, in its menus, and while a site grows. */
 import type { FaultKind } from "#world"
 
-/** `j`, `k` and `q` move in menus and close them. */
+/** The key of each fault kind, shared by the bindings, the menus and the game. `j`, `k` and `q` are reserved for menus. */
 export const faultKeys: Readonly<Record<FaultKind, string>> = {
   latency: "l",
   loss: "o",
@@ -13,7 +12,7 @@ export const faultKeys: Readonly<Record<FaultKind, string>> = {
   isolate: "i",
   clog: "L",
   swizzle: "n",
-  // What becomes of one message is what may become of all.
+  // Single-message faults reuse the keys of the corresponding link faults.
   drop: "o",
   late: "l",
   twice: "d",

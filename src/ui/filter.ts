@@ -1,13 +1,12 @@
-/** Words that somebody types to find something. */
 
 const longest = 60
 
 export class Filter {
   filter = ""
-  /** Whether it is being typed. */
+  /** Whether the filter has the keyboard. */
   typing = false
 
-  /** Takes a key while it is being typed. */
+  /** Handles a key while the user is typing. */
   type(key: string): void {
     if (key === "enter") this.typing = false
     else if (key === "escape") {

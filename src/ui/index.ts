@@ -1,4 +1,4 @@
-/** A view of the trace. Draws; never decides. */
+/** The entry point of the terminal UI. The UI displays traces; it never decides a verdict. */
 import { outsidePromises } from "#sim"
 import { type Ended, openScreen } from "./app.tsx"
 import { Controller } from "./controller.ts"
@@ -20,13 +20,13 @@ import type { ThemeName } from "./terminal/theme.ts"
 export type { Beat, Ended, Ending, LessonsOptions, Recent, Shown, ShowOptions }
 export { rehearseTalk, showLessons, showTalk }
 
-/** Frames a second while something moves. */
+/** The target frame rate during animation. */
 const fps = 30
 
-/** Asks the terminal to put text into the clipboard (OSC 52). */
+/** The escape sequence that copies text to the clipboard (OSC 52). */
 const clipboard = (text: string): string => `\u001b]52;c;${btoa(text)}\u0007`
 
-/** Shows a scenario until its person leaves. The two streams must be terminals. */
+/** Shows a scenario until the user quits. Both streams must be TTYs. */
 export const show = (options: ShowOptions): Promise<Shown> =>
   isGrowing(options.scenario) && options.session.input === undefined ? showGrowing(options, show) : showSession(options)
 
@@ -34,7 +34,7 @@ const showSession = async (options: ShowOptions): Promise<Shown> => {
   const { stdin, stdout, process, ascii, scenario, scenarios, recent, at } = options
   let theme: ThemeName = "dark"
   let changeTheme: ((theme: ThemeName) => void) | undefined
-  // It may play up to where it begins: programs may wait for promises there, as in every frame.
+  // The constructor simulates up to the opening. As in every frame, simulated programs may await promises there.
   const controller = await outsidePromises(
     () =>
       new Controller({

@@ -1,7 +1,4 @@
-/**
- * The key table: what each key does, what it is called, and when it means something. The keyboard, the footer and the help are
- * all made from it, so none of them can say what another does not.
- */
+/** The table of key bindings. Key dispatch, the footer and the help are all generated from it, so they cannot disagree. */
 
 import type { FaultKind } from "#world"
 import type { Commands } from "./commands.ts"
@@ -11,13 +8,13 @@ import type { Direction } from "./stage/neighbours.ts"
 export interface Binding {
   readonly group: "time" | "actions" | "look" | "session"
   readonly keys: readonly string[]
-  /** As people write the keys. */
+  /** The keys as shown in the footer and the help. */
   readonly shown: string
-  /** In the footer, the most useful ones; undefined for those that only the help names. */
+  /** The label in the footer. Bindings without one appear only in the help. */
   readonly hint?: string
-  /** In the help. */
+  /** The description in the help. */
   readonly words: string
-  /** Why it can do nothing just now; undefined where it can. */
+  /** Returns why the binding is currently disabled, or undefined if it is enabled. */
   readonly idle?: (controller: Commands) => string | undefined
   readonly act: (controller: Commands, key: string) => void
 }
@@ -28,7 +25,7 @@ const storm = (controller: Commands): string | undefined =>
 const past = (controller: Commands): string | undefined =>
   controller.session.index <= 1 ? "this is the start of the run" : undefined
 
-/** Strikes what is selected with a fault, or ends that fault. */
+/** Creates a binding that toggles a fault on the selection. */
 const striking = (kind: FaultKind, words: string, how: "strikeNode" | "strikeLinks" = "strikeNode"): Binding => ({
   group: "actions",
   keys: [faultKeys[kind]],
@@ -38,7 +35,7 @@ const striking = (kind: FaultKind, words: string, how: "strikeNode" | "strikeLin
   act: (controller) => controller.faultActions[how](kind),
 })
 
-/** The keys, in the order in which the footer would show them. */
+/** All bindings, in footer order. */
 export const bindings: readonly Binding[] = [
   {
     group: "time",
@@ -341,7 +338,7 @@ export const bindingOf = (key: string): Binding | undefined => byKey.get(key)
 
 const groups = { time: "TIME", actions: "ACTIONS", look: "VIEW", session: "SESSION" } as const
 
-/** The help, as lines. */
+/** Returns the lines of the help page. */
 export const helpLines = (): readonly string[] =>
   (Object.keys(groups) as (keyof typeof groups)[]).flatMap((group, nth) => [
     ...(nth === 0 ? [] : [""]),

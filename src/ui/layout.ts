@@ -1,37 +1,37 @@
 /**
- * Where everything lies on a screen of a given size. Three arrangements, for small, medium and large terminals; in each, nothing
- * moves unless the size does. Where panels share a place, the one is seen that had the keys last.
+ * The positions of the panels, in three arrangements: for small, medium and large terminals. Rectangles depend only on the terminal's
+ * size. Where panels share a rectangle, the most recently focused one is shown.
  */
 import { memoized } from "./deep-equal.ts"
 import { everyPanel, type Own, type PanelName, type Scene } from "./scene.ts"
 import type { Rect } from "./terminal/canvas.ts"
 
-/** The smallest terminal that everything fits in. */
+/** The smallest supported terminal. */
 export const least = { columns: 80, rows: 24 } as const
 
-/** From these sizes on there is room for the medium and the large arrangement. */
+/** The minimum sizes of the medium and large arrangements. */
 const mediumFrom = { columns: 110, rows: 34 } as const
 const largeFrom = { columns: 180, rows: 54 } as const
 
 export interface Layout {
   readonly header: Rect
   readonly headline: Rect
-  /** The panels that are shown, in reading order. */
+  /** The visible panels, in reading order. */
   readonly panels: readonly (readonly [name: PanelName, rect: Rect])[]
   readonly footer: Rect
-  /** All between headline and footer. */
+  /** The area between the headline and the footer. */
   readonly body: Rect
 }
 
-/** Which panels there are, and which of them somebody wants to see. */
+/** The part of a scene that determines the layout. */
 export type Wanted = Pick<Scene, "focus" | "recent" | "zoomed"> & {
   readonly own: readonly Pick<Own, "panel" | "isMap">[]
 }
 
-/** A rectangle and the panels that share it, the usual one first. */
+/** A rectangle and the panels that share it. The first is the default. */
 type SharedRect = readonly [rect: Rect, ...panels: readonly PanelName[]]
 
-/** Cuts a rectangle from the top into rows of the given heights; the last one takes what is left. */
+/** Splits a rectangle into rows of the given heights, plus a last row for the remainder. */
 const rowsOf = ({ x, y, width, height }: Rect, heights: readonly number[]): readonly Rect[] => {
   const rows: Rect[] = []
   let from = y
@@ -43,7 +43,7 @@ const rowsOf = ({ x, y, width, height }: Rect, heights: readonly number[]): read
   return rows
 }
 
-/** Cuts a rectangle from the left into columns of the given widths; the last one takes what is left. */
+/** Splits a rectangle into columns of the given widths, plus a last column for the remainder. */
 const columnsOf = ({ x, y, width, height }: Rect, widths: readonly number[]): readonly Rect[] =>
   rowsOf({ x: y, y: x, width: height, height: width }, widths).map((row) => ({
     x: row.y,
@@ -54,19 +54,19 @@ const columnsOf = ({ x, y, width, height }: Rect, widths: readonly number[]): re
 
 const share = (whole: number, of: number): number => Math.round(whole * of)
 
-/** Which panels share which places; `isMap` where the first picture of a part is a map. */
+/** Assigns panels to rectangles. `isMap` is true if the only system-specific panel is a world map. */
 type Arrange = (body: Rect, own: readonly PanelName[], isMap: boolean) => readonly SharedRect[]
 
-/** Of a part that lies on earth, the map is what there is to see. */
+/** A world map replaces the cluster view as the default panel. */
 const stageOf = (own: readonly PanelName[], isMap: boolean): readonly [PanelName, ...PanelName[]] =>
   isMap ? [own[0] ?? "stage", "stage"] : ["stage"]
 
-/** The stage is all there is; the others take its place when they have the keys. */
+/** Only the cluster view is shown. Another panel replaces it when focused. */
 const small: Arrange = (body, own, isMap) => [
   [body, ...stageOf(own, isMap), ...own.filter((each) => !isMap || each !== own[0]), "trace", "invariants", "metrics"],
 ]
 
-/** The stage above; below it the trace, the invariants, and what is measured or a part's own picture. */
+/** The cluster view is on top. Below it are the trace, the invariants, and the metrics or a system-specific panel. */
 const medium: Arrange = (body, own, isMap) => {
   const [stage, below] = rowsOf(body, [share(body.height, 0.68)]) as [Rect, Rect]
   const widths = [share(body.width, 0.42), share(body.width, 0.29)]
@@ -79,7 +79,7 @@ const medium: Arrange = (body, own, isMap) => {
   ]
 }
 
-/** The stage with the trace below it, and all else beside them. */
+/** The cluster view and the trace are on the left, and all other panels on the right. */
 const large: Arrange = (body, own, isMap) => {
   const [left, right] = columnsOf(body, [share(body.width, 0.68)]) as [Rect, Rect]
   const [stage, trace] = rowsOf(left, [share(left.height, 0.74)]) as [Rect, Rect]
@@ -104,11 +104,11 @@ const large: Arrange = (body, own, isMap) => {
 const holds = (columns: number, rows: number, size: { readonly columns: number; readonly rows: number }): boolean =>
   columns >= size.columns && rows >= size.rows
 
-/** Of the panels that share a place, the one that had the keys last, or else the usual one. */
+/** Returns the most recently focused panel of a shared rectangle, or else its default. */
 const seenAt = ([, ...panels]: SharedRect, { focus, recent }: Wanted): PanelName =>
   [focus, ...recent].find((each) => panels.includes(each)) ?? (panels[0] as PanelName)
 
-/** Where everything lies; undefined where the terminal is too small. */
+/** Returns the layout, or undefined if the terminal is too small. */
 export const layoutOf = (columns: number, rows: number, { focus, recent, zoomed, own }: Wanted): Layout | undefined =>
   holds(columns, rows, least) ? laidOut({ columns, rows, wanted: { focus, recent, zoomed, own } }) : undefined
 

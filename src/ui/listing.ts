@@ -1,24 +1,23 @@
 /**
- * The trace as a list of rows, filtered. What matched is remembered and only what is new is looked at, so that a filter over a
- * long run costs no more per frame than one over a short run. It goes as far back as entries are at hand: nobody wants to wait for
- * an hour to be executed again.
+ * The filtered rows of the trace panel. Matches are cached and only new entries are scanned, so the cost per frame does not grow with
+ * the run. The list covers only entries that are still in memory, because recovering older ones needs a rerun.
  */
 import { type Describable, entryDescriber, isNotable } from "#run"
 import { type Entry, Kind } from "#sim"
 import { wayOf } from "./names.ts"
 import type { TraceRow } from "./scene.ts"
 
-/** What rows are wanted. */
+/** The criteria that select rows. */
 export interface Wanted {
-  /** Part of a row, in any case; with `!` in front, what is not part of it; empty for what a story would tell. */
+  /** A case-insensitive substring of the row. A leading `!` negates it. If empty, only key events match. */
   readonly filter: string
-  /** Every entry, and not only what a story would tell. */
+  /** Whether an empty filter matches all entries instead of only the key events. */
   readonly every: boolean
-  /** Only these, if given: the entries that led to a broken invariant. */
+  /** Restricts the rows to these entries, such as the causal chain of a violation. */
   readonly only: ReadonlySet<number> | undefined
 }
 
-/** So many entries are looked at in one frame at most. */
+/** The maximum number of entries to scan per frame. */
 const patience = 20_000
 
 const told = new Set<number>([Kind.call, Kind.return, Kind.drop, Kind.refuse, Kind.defect])
@@ -38,7 +37,7 @@ const toneOf = (entry: Entry, notable: boolean): TraceRow["tone"] => {
   return quiet.has(kind) ? "dim" : "plain"
 }
 
-/** Who an entry is about: a node, or the two ends of a message. */
+/** Formats the node of an entry, or the sender and receiver of a message. */
 export const whoOf = (run: Describable, { kind, node, peer, cause }: Entry): string => {
   const who = (index: number) => run.world.nodes[index] ?? { id: "world", part: "" }
   if (kind === Kind.send) return wayOf(who(node), who(peer))
@@ -55,13 +54,13 @@ export class Listing {
   readonly #wanted: Wanted
   readonly #notable: (entry: Entry) => boolean
   readonly #say: (entry: Entry) => string
-  /** Entries from `low` to `high` were looked at; these of them matched, in order. */
+  /** The scanned range of entries is `low` to `high`. `matches` holds its matching entries in order. */
   #low: number
   #high: number
-  /** The first entry that is looked at at all. */
+  /** The oldest entry that may be scanned. */
   #first = 0
   #matches: number[] = []
-  /** The rows that were shown last. What is said of a fault depends on the input, which tells how long it lasts. */
+  /** The last rows returned. They are valid for one input only, because a fault's description includes its duration. */
   #shown: { readonly input: Describable["input"] | undefined; readonly rows: readonly TraceRow[] } = {
     input: undefined,
     rows: [],
@@ -76,13 +75,13 @@ export class Listing {
     this.#high = index
   }
 
-  /** Whether it lists what is wanted of that run. */
+  /** Whether this list was created for the same run and criteria. */
   suits(run: Describable, { filter, every, only }: Wanted): boolean {
     const { filter: had, every: all, only: chosen } = this.#wanted
     return this.#run === run && filter === had && every === all && only === chosen
   }
 
-  /** The rows among the first `index` entries, the latest first, after skipping some; those that are lit are marked. */
+  /** Returns matching rows among the first `index` entries, newest first, after skipping `skip`. Entries in `lit` are highlighted. */
   rows(index: number, most: number, skip: number, lit: ReadonlySet<number>): readonly TraceRow[] {
     this.#cover(index, most + skip)
     const end = this.#end(index)
@@ -98,18 +97,18 @@ export class Listing {
     return rows.toReversed()
   }
 
-  /** How many are known to match among the first `index` entries. */
+  /** Returns the number of matches found so far among the first `index` entries. */
   count(index: number): number {
     this.#cover(index, 0)
     return this.#end(index)
   }
 
-  /** Whether all that came before has been looked at. */
+  /** Whether the scan has reached the oldest entry. */
   get whole(): boolean {
     return this.#low === this.#first
   }
 
-  /** How many of the matches are among the first `index` entries. */
+  /** Counts the cached matches before `index`, by binary search. */
   #end(index: number): number {
     let low = 0
     let high = this.#matches.length
@@ -121,15 +120,15 @@ export class Listing {
     return low
   }
 
-  /** The first entry from `index` on, and before `end`, that is shown. */
+  /** Returns the first matching entry from `index` up to, but not including, `end`. */
   after(index: number, end: number): number | undefined {
-    // What is executed again on the way takes a while.
+    // Limit the scan if the entries were dropped, because they have to be recomputed.
     const last = this.#run.trace.keeps(index) ? end : Math.min(end, index + patience)
     for (let entry = index; entry < last; entry++) if (this.#matchesEntry(entry)) return entry
     return undefined
   }
 
-  /** What an entry says. */
+  /** Describes an entry. */
   say(entry: Entry): string {
     return this.#say(entry)
   }
@@ -149,7 +148,7 @@ export class Listing {
     }
     for (; this.#high < index; this.#high++) if (this.#matchesEntry(this.#high)) this.#matches.push(this.#high)
     const earlier: number[] = []
-    // With a filter everything is looked at in the end, to say how much matches.
+    // With a filter, scan the whole trace eventually, so that the match count is complete.
     const enough = this.#wanted.filter === "" ? most - this.#end(index) : Number.POSITIVE_INFINITY
     while (this.#low > this.#first && earlier.length < enough && left-- > 0) {
       this.#low--

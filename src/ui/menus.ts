@@ -1,6 +1,6 @@
 /**
- * The menus: what faults a target can have, what other designs there are. Each is made from the tables that
- * the rest of the product uses, so whatever is added there is on the screen.
+ * The contents of the fault, delivery, design and scenario menus. They are generated from the same tables as the rest of the product,
+ * so new faults, designs and scenarios appear automatically.
  */
 
 import { type Design, isCorrect } from "#kit"
@@ -11,15 +11,14 @@ import type { MenuItem } from "./scene.ts"
 import { choicesApart, type DesignRun } from "./session/design-runs.ts"
 import type { FaultRequest, Session } from "./session/session.ts"
 
-/** What a person can choose from. */
 export type Menu = "palette" | "designs" | "picker" | "delivery" | "everything"
 
-/** A row of a menu, and what picking it does. */
+/** A menu row and the value that it selects. */
 export interface Choice<A> extends MenuItem {
   readonly value: A
 }
 
-/** A row that is only there to be read: what the rows below it have in common. */
+/** Creates a section heading, which cannot be selected. */
 export const headingOf = (label: string, words: string): Choice<never> => ({
   label,
   words,
@@ -27,12 +26,12 @@ export const headingOf = (label: string, words: string): Choice<never> => ({
   value: undefined as never,
 })
 
-/** What the user points at: a node or client, or a link between two. */
+/** The selected node, client or link. */
 export type Target =
   | { readonly _tag: "node"; readonly id: string; readonly client: boolean; readonly region: string }
   | { readonly _tag: "link"; readonly from: string; readonly to: string }
 
-/** How strong a fault may be by hand, the usual strength first, in its kind's unit. */
+/** The selectable strengths of a fault for each unit. The first is the default. */
 const doses: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
   none: [undefined],
   micros: [200_000, 20_000, 1_000_000],
@@ -42,7 +41,7 @@ const doses: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
   ppm: [10_000, -10_000, 100_000],
 }
 
-/** For how long a fault from node to node plans, in microseconds. */
+/** The selectable durations of a fault that moves from node to node, in microseconds. */
 const plans = [5_000_000, 15_000_000]
 
 const strengths = (kind: FaultKind): readonly (number | undefined)[] => {
@@ -50,7 +49,7 @@ const strengths = (kind: FaultKind): readonly (number | undefined)[] => {
   return optional ? plans : doses[unit]
 }
 
-/** Every strength and mode of a kind, the usual one first. */
+/** Returns all combinations of strength and mode for a fault kind, default first. */
 const variants = (kind: FaultKind): readonly Pick<FaultRequest, "value" | "mode">[] => {
   const { modes } = faultShape(kind)
   return [undefined, ...modes.slice(1)].flatMap((mode) =>
@@ -62,8 +61,8 @@ const variants = (kind: FaultKind): readonly Pick<FaultRequest, "value" | "mode"
 }
 
 /**
- * What a kind is aimed at when the user points at a target; undefined where it cannot have that fault. What concerns many nodes
- * concerns those of its part, which are all of them where there is only one.
+ * Returns the target string of a fault kind for the selection, or undefined if the kind does not apply to it. A multi-node fault
+ * targets all nodes of the selection's part.
  */
 const aimAt = (kind: FaultKind, target: Target, nodes: readonly string[], isWhole: boolean): string | undefined => {
   const { aim, family } = faultShape(kind)
@@ -77,16 +76,16 @@ const aimAt = (kind: FaultKind, target: Target, nodes: readonly string[], isWhol
       const rest = nodes.filter((id) => id !== alone)
       return nodes.includes(alone) && rest.length > 0 ? `${alone}|${rest.join("+")}` : undefined
     },
-    // One message is decided on where it is held back: `m` does that.
+    // Single-message faults are injected by intercepting a link with `m`.
     message: () => undefined,
   }
   return place[aim]()
 }
 
-/** A fault as a menu offers it: to strike with, or to end the one of that id. */
+/** A choice in the fault menu: it injects a fault, or heals the fault with the id `healed`. */
 export type Stroke = FaultRequest & { readonly healed: string | undefined }
 
-/** Every fault that a target can have; `nth` says which strength is shown of a row, by its kind. */
+/** Returns every fault that applies to a target. `nth` holds the index of the selected strength for each kind. */
 export const palette = (
   target: Target,
   session: Session,
@@ -118,7 +117,7 @@ export const palette = (
   })
 }
 
-/** What may become of a message that waits for a decision; `nth` says which delay is shown. */
+/** Returns the options for an intercepted message. `nth` is the index of the selected delay. */
 export const deliveries = (target: string, nth: number): readonly Choice<FaultRequest | "let go">[] => {
   const delays = doses.micros
   const delay = delays[((nth % delays.length) + delays.length) % delays.length] ?? 0
@@ -137,7 +136,7 @@ export const deliveries = (target: string, nth: number): readonly Choice<FaultRe
   ]
 }
 
-/** What came of a value, where it was tried beside others. */
+/** Returns the verdict mark of a design value, if it was compared with other values in this session. */
 const verdictOf = (designRuns: readonly DesignRun[], choice: string, value: string): string | undefined => {
   if (!choicesApart(designRuns.map(({ design }) => design)).includes(choice)) return undefined
   const tried = designRuns.findLast(({ design }) => design[choice] === value)
@@ -145,7 +144,7 @@ const verdictOf = (designRuns: readonly DesignRun[], choice: string, value: stri
   return tried.verdict === "violated" ? "✗" : tried.verdict === "holds" ? "✔" : "…"
 }
 
-/** Every value of every choice. */
+/** Returns every value of every design choice. */
 export const designs = (session: Session): readonly Choice<Design>[] => {
   const { scenario, design: now, designRuns } = session
   const parts = Object.entries(scenario.parts)

@@ -1,4 +1,4 @@
-/** What lies over the panels: menus to pick from and pages to read. Its keys are its own while it is there. */
+/** The state and key handling of menus and pages. An open overlay receives all keys. */
 
 import type { Design } from "#kit"
 import type { Scenario } from "#run"
@@ -13,7 +13,7 @@ import type { FaultRequest, Session } from "./session/session.ts"
 
 type Page = "help" | "detail"
 
-/** What was picked. */
+/** The selected value, tagged with its menu. */
 export type Picked =
   | { readonly menu: "palette"; readonly value: Stroke }
   | { readonly menu: "designs"; readonly value: Design }
@@ -21,20 +21,20 @@ export type Picked =
   | { readonly menu: "delivery"; readonly value: FaultRequest | "let go" }
   | { readonly menu: "key"; readonly value: string }
 
-/** What menus and pages are made from. */
+/** The data from which menus and pages are built. */
 export interface Matter {
   readonly session: Session
   readonly scenarios: readonly Scenario[]
-  /** Sessions that were ended before, the latest first. */
+  /** Earlier sessions, newest first. */
   readonly recent: () => readonly Choice<Start>[]
   readonly target: Target | undefined
-  /** What the message says that waits for a decision. */
+  /** The description of the pending intercepted message. */
   readonly waiting: string | undefined
-  /** The keys that mean something now. */
+  /** The bindings that are currently enabled. */
   readonly keys: readonly Pick<Binding, "keys" | "shown" | "words">[]
 }
 
-/** A page as it was when somebody asked for it. */
+/** The contents of a detail page, fixed when the page opens. */
 export interface Detail {
   readonly title: string
   readonly lines: readonly (string | StyledLine)[]
@@ -58,7 +58,7 @@ export class Overlays {
   #what: Menu | Page | undefined
   #detail: Detail = { title: "", lines: [] }
   #chosen = 0
-  /** Which strength of a fault is shown, by kind. */
+  /** The index of the selected strength for each fault kind. */
   readonly #doses = new Map<FaultKind, number>()
   #filter = new Filter()
 
@@ -73,7 +73,7 @@ export class Overlays {
     this.#chosen = 0
   }
 
-  /** Shows all about one thing. */
+  /** Opens a detail page. */
   tell(detail: Detail): void {
     this.#what = "detail"
     this.#detail = detail
@@ -84,11 +84,11 @@ export class Overlays {
     this.#what = undefined
   }
 
-  /** Takes a key; returns what was picked, if something was. */
+  /** Handles a key. Returns the selection if the key made one. */
   press(key: string, matter: Matter): Picked | undefined {
     const what = this.#what
     if (what === undefined) return undefined
-    // While somebody types, a letter is a letter.
+    // While the user is typing, `j` and `k` are text and do not move the cursor.
     if (this.#filter.typing && (steps[key] === undefined || key.length === 1) && key !== "enter") {
       this.#filter.type(key)
       this.#chosen = 0
@@ -123,12 +123,12 @@ export class Overlays {
     return menu === "everything" ? (picked.value as Picked) : ({ menu, value: picked.value } as Picked)
   }
 
-  /** What is offered and matches. */
+  /** Returns the rows that match the filter. */
   #rows(menu: Menu, matter: Matter): readonly Choice<unknown>[] {
     return search(this.#choices(menu, matter), this.#filter.filter)
   }
 
-  /** All that can be done from here: keys, faults, designs and scenarios. */
+  /** Returns the rows of the global search: scenarios, designs, faults and keys. */
   #everything(matter: Matter): readonly Choice<Picked>[] {
     const keys = matter.keys.map(({ keys: [key = ""], shown, words }) => {
       return { label: words, words: "", note: shown, value: { menu: "key", value: key } } as const

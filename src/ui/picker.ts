@@ -1,31 +1,31 @@
-/** The picker: every system with its scenarios, and the sessions that ended last. */
+/** The scenario menu lists every system with its scenarios, followed by recent sessions. */
 import * as Result from "effect/Result"
 import { decodeToken, type Input, type Scenario } from "#run"
 import { type Choice, headingOf } from "./menus.ts"
 
-/** A session that ended: the token that plays it again, and what came of it. */
+/** An earlier session: its replay token and a summary of its result. */
 export interface Recent {
   readonly token: string
   readonly words: string
 }
 
-/** What a session is begun with: a scenario's story, or a whole input. */
+/** What a session starts from: a scenario's script, or a complete input. */
 export interface Start {
   readonly scenario: Scenario
   readonly input?: Input
 }
 
-/** The first half of a scenario's name. */
+/** Returns the part of a scenario's name before the slash. */
 const familyOf = ({ name }: Scenario): string => name.split("/")[0] ?? name
 
-/** What a family of scenarios is about: the description of the system that bears its name, if one does. */
+/** Describes a family of scenarios, using the system of the same name if there is one. */
 const descriptionOf = (family: string, scenarios: readonly Scenario[]): string =>
   scenarios
     .flatMap(({ parts }) => Object.values(parts))
     .map(({ system }) => system)
     .find(({ name }) => name === family)?.description ?? "Several systems run together."
 
-/** What a token plays, where its scenario is known and its format read. */
+/** Decodes a token. Returns undefined if its format or scenario is unknown. */
 const startOf = (token: string, scenarios: readonly Scenario[]): Start | undefined => {
   const decoded = decodeToken(token, scenarios)
   if (Result.isFailure(decoded)) return undefined
@@ -34,7 +34,7 @@ const startOf = (token: string, scenarios: readonly Scenario[]): Start | undefin
   return scenario === undefined ? undefined : { scenario, input }
 }
 
-/** The sessions that can still be played. */
+/** Returns the earlier sessions that can still be replayed. */
 export const playable = (recent: readonly Recent[], scenarios: readonly Scenario[]): readonly Choice<Start>[] =>
   recent.flatMap(({ token, words }) => {
     const value = startOf(token, scenarios)

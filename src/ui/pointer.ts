@@ -1,4 +1,4 @@
-/** What a click, a drag and the wheel do, by where on the screen they are. */
+/** Handles clicks, drags and the mouse wheel, according to the panel under the pointer. */
 import type { Commands } from "./commands.ts"
 import { layoutOf } from "./layout.ts"
 import type { Extent } from "./panels/earth/land.ts"
@@ -7,7 +7,7 @@ import type { Scene } from "./scene.ts"
 import type { Stage } from "./stage/stage.ts"
 import type { Pointing } from "./terminal/mouse.ts"
 
-/** So many rows go by with each notch of the wheel. */
+/** The rows to scroll per wheel notch. */
 const notch = 3
 
 export const point = (

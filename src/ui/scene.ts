@@ -1,7 +1,4 @@
-/**
- * A scene: all that one frame shows, as plain values. Panels are pure functions of it, so a frame can be drawn without a
- * terminal, and of any moment.
- */
+/** The `Scene`: all the data that one frame shows. Panels are pure functions of it, so any moment can be painted without a terminal. */
 
 import type { Picture } from "#kit"
 import type { Entry } from "#sim"
@@ -16,64 +13,64 @@ import type { Token } from "./terminal/theme.ts"
 /** The panels that every scenario has. */
 export const panelNames = ["stage", "trace", "invariants", "metrics", "timeline"] as const
 
-/** Besides these, each part may have a picture of its own. */
+/** The name of a part's system-specific panel. */
 type OwnPanel = `own ${string}`
 export type PanelName = (typeof panelNames)[number] | OwnPanel
 
-/** The picture that a part has of itself. */
+/** A part's system-specific panel. */
 export interface Own {
   readonly panel: OwnPanel
-  /** The part's name; empty for the only one. */
+  /** The part's name, which is empty if the scenario has one part. */
   readonly part: string
   readonly system: string
   readonly picture: Picture
-  /** A map wants more room than other pictures. */
+  /** Whether the panel is a world map, which needs more space. */
   readonly isMap?: boolean
 }
 
-/** Every panel in reading order, the timeline last. */
+/** Returns all panels in reading order, with the timeline last. */
 export const everyPanel = (own: readonly Pick<Own, "panel">[]): readonly PanelName[] => [
   ...panelNames.slice(0, -1),
   ...own.map(({ panel }) => panel),
   "timeline",
 ]
 
-/** The number that focuses a panel, its place in reading order: 0 is the tenth, and none the others after it. */
+/** Returns the digit that focuses a panel: its position in reading order, "0" for the tenth, and "" for later ones. */
 export const numberOf = (panel: PanelName, own: readonly Pick<Own, "panel">[]): string => {
   const nth = everyPanel(own).indexOf(panel) + 1
   return nth > 10 ? "" : String(nth % 10)
 }
 
-/** A row of the trace as it is shown. */
+/** A row of the trace panel. */
 export interface TraceRow {
   readonly entry: Entry
-  /** Who it happened to: a node, or two with an arrow. */
+  /** The node, or the sender and receiver joined by an arrow. */
   readonly who: string
   readonly words: string
   readonly tone: "plain" | "dim" | "ok" | "warn" | "bad" | "info"
-  /** It led to the invariant that broke. */
+  /** Whether the entry is in the causal chain of a violation. */
   readonly lit: boolean
 }
 
 export interface MenuItem {
-  /** The key that picks it at once, if there is one. */
+  /** The item's shortcut key. */
   readonly key?: string
   readonly label: string
-  /** What it does, in words. */
+  /** The item's description. */
   readonly words: string
-  /** On the right: a unit, a verdict, what it is now. */
+  /** A note on the right, such as a strength, a verdict or "current". */
   readonly note?: string
-  /** It cannot be picked: it says what the rows below it have in common. */
+  /** Whether the item is a section heading, which cannot be selected. */
   readonly isHeading?: boolean
 }
 
-/** A line of a page that looks different from the others. */
+/** A line of a page that has its own style. */
 export interface StyledLine {
   readonly words: string
   readonly look: Token
 }
 
-/** What lies over the panels, if anything does. */
+/** A menu or page on top of the panels. */
 export type Overlay =
   | {
       readonly _tag: "menu"
@@ -81,9 +78,9 @@ export type Overlay =
       readonly badge?: string
       readonly items: readonly MenuItem[]
       readonly chosen: number
-      /** The keys that mean something here. */
+      /** The line of key hints. */
       readonly hint: string
-      /** It lies where a broken invariant is told, so that nodes and trace can be seen beside it. */
+      /** Whether the menu should leave the nodes and the trace visible. */
       readonly aside?: boolean
     }
   | {
@@ -104,61 +101,61 @@ export interface Scene {
   readonly progress: { readonly share: number; readonly why: string } | undefined
   readonly scenario: string
   readonly seed: number
-  /** Virtual seconds per second, as time goes by just now; and whether it always goes so. */
+  /** The current speed in virtual seconds per wall second, and whether it is constant. */
   readonly speed: number
   readonly isSteady: boolean
-  /** How many times as fast as usual somebody wants it. */
+  /** The speed multiplier that the user selected. */
   readonly factor: number
-  /** Frames a second, where they are fewer than wanted. */
+  /** The frame rate, if it is below the target. */
   readonly slow: number | undefined
   readonly designRuns: readonly DesignRunLabel[]
-  /** The invariants, the broken ones first. */
+  /** The status of each invariant, violated ones first. */
   readonly standings: readonly InvariantStatus[]
-  /** The selected one, by its place among them. */
+  /** The index of the selected invariant. */
   readonly invariant: number
-  /** How things stand, and what the person is asked. */
+  /** The system's status line, and the question for the user. */
   readonly headline: string
   readonly question: string
   readonly view: View
-  /** What people call each part: one without a name has its system's. */
+  /** The display name of each part. An unnamed part uses its system's name. */
   readonly parts: ReadonlyMap<string, string>
-  /** The parts that have a panel of their own. */
+  /** The system-specific panels. */
   readonly own: readonly Own[]
-  /** The run that was left for this one, if there is one to compare with. */
+  /** The previous run, if there is one to compare with. */
   readonly beside: Beside | undefined
-  /** The latest instant, in microseconds. */
+  /** The latest simulated time, in microseconds. */
   readonly head: number
-  /** How often the timeline shows half as much as it could. */
+  /** The zoom level of the timeline. Each level halves the visible range. */
   readonly enlarged: number
   readonly activity: { readonly busy: readonly number[]; readonly stretch: number }
   readonly marks: readonly Mark[]
   readonly breaks: readonly Break[]
-  /** The invariant that has just broken, while it is shown. */
+  /** The violation that is being shown. */
   readonly broken: Break | undefined
   readonly playing: Glance["playing"]
-  /** The stage of the run before, where what broke there is played back beside this one. */
+  /** The cluster view of the previous run, during a side-by-side playback. */
   readonly against: Stage | undefined
-  /** The rows of the trace up to the moment that is looked at, the latest first, at most so many. */
+  /** Returns a limited number of trace rows up to the displayed time, newest first. */
   readonly rows: (most: number) => readonly TraceRow[]
-  /** How many rows the trace is scrolled back. */
+  /** The number of rows that the trace is scrolled back. */
   readonly scroll: number
-  /** What the trace is filtered by, and whether it is being typed. */
+  /** The trace filter. */
   readonly filter: string
-  /** How many entries match, while there is a filter. */
+  /** The number of matching entries, if there is a filter. */
   readonly matches: number | undefined
   readonly typing: boolean
-  /** Whether the trace shows every entry, and not only what a story would tell. */
+  /** Whether the trace shows all entries instead of only the key events. */
   readonly every: boolean
   readonly focus: PanelName
-  /** The panels that had the keys before, the latest first: of those that share a place, that one is seen. */
+  /** Previously focused panels, newest first. They decide which of the panels that share a rectangle is shown. */
   readonly recent: readonly PanelName[]
   readonly zoomed: boolean
-  /** The node that the user's keys would act on, as an index, and the link that leads from it, if one is selected. */
+  /** The index of the selected node, and the selected link from it, if any. */
   readonly selected: number
   readonly link: Link | undefined
   readonly stage: Stage
   readonly overlay: Overlay | undefined
   readonly toast: { readonly words: string; readonly tone: "ok" | "warn" | "bad" } | undefined
-  /** The keys that mean something now, the most useful first. */
+  /** The enabled keys, most useful first. */
   readonly hints: readonly Hint[]
 }

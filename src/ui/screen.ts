@@ -1,4 +1,4 @@
-/** The whole frame: every panel where it belongs, and over them what has to be said just now. */
+/** Paints a whole frame: the bars, the panels and the overlays. */
 import { type Layout, layoutOf, least } from "./layout.ts"
 import { footer } from "./panels/footer.ts"
 import { header } from "./panels/header.ts"
@@ -30,13 +30,13 @@ export const paintTooSmall = (canvas: Canvas): void => {
   canvas.text(Math.max(0, Math.floor((canvas.width - columnsOf(words)) / 2)), Math.floor(canvas.height / 2), words)
 }
 
-/** The body without the timeline, where what a key did has left its mark. */
+/** Returns the area for toasts. It excludes the timeline, which shows the effect of the key. */
 const aboveTimeline = ({ body, panels }: Layout): Rect => {
   const [, rect] = panels.find(([name]) => name === "timeline") ?? []
   return rect === undefined || panels.length === 1 ? body : { ...body, height: rect.y - body.y }
 }
 
-/** Paints a frame on an empty canvas as large as the terminal. */
+/** Paints a frame on an empty canvas of the terminal's size. */
 export const paintScreen = (canvas: Canvas, scene: Scene): void => {
   const layout = layoutOf(canvas.width, canvas.height, scene)
   if (layout === undefined) {
@@ -54,6 +54,6 @@ export const paintScreen = (canvas: Canvas, scene: Scene): void => {
   if (scene.progress !== undefined) progress(canvas, scene.progress, layout.body)
   if (scene.overlay?._tag === "menu") menu(canvas, scene.overlay, layout.body)
   if (scene.overlay?._tag === "page") page(canvas, scene.overlay, layout.body)
-  // What a key did is old news once an invariant has broken.
+  // A violation hides the toast.
   if (scene.toast !== undefined && scene.broken === undefined) toast(canvas, scene.toast, aboveTimeline(layout))
 }

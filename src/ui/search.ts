@@ -1,7 +1,7 @@
-/** Finds rows by what somebody types: names that begin with it come first, then names that have it, then what is said of them. */
+/** Text search: the input field of a filter, and the fuzzy ranking of menu rows. */
 import type { MenuItem } from "./scene.ts"
 
-/** Whether the letters stand in some words in this order, others between them. */
+/** Whether `letters` is a subsequence of the text. */
 const hasLetters = (words: string, letters: string): boolean => {
   let at = 0
   for (const letter of letters) {
@@ -11,7 +11,7 @@ const hasLetters = (words: string, letters: string): boolean => {
   return true
 }
 
-/** How well a row fits: the lower, the better; infinite where it does not. */
+/** Ranks a row, best first: label prefix, label substring, description substring, label subsequence. Infinity means no match. */
 const rankOf = ({ label, words }: MenuItem, sought: string): number => {
   const name = label.toLowerCase()
   if (name.startsWith(sought)) return 0
@@ -20,7 +20,7 @@ const rankOf = ({ label, words }: MenuItem, sought: string): number => {
   return hasLetters(name, sought.replaceAll(" ", "")) ? 3 : Number.POSITIVE_INFINITY
 }
 
-/** The rows that fit, the best first; all of them, with their headings, where nothing is sought. */
+/** Returns the matching rows, best first. An empty query returns all rows, including headings. */
 export const search = <Item extends MenuItem>(rows: readonly Item[], typed: string): readonly Item[] => {
   const sought = typed.trim().toLowerCase()
   if (sought === "") return rows

@@ -1,4 +1,4 @@
-/** What a person looks at: the panel that has the keys, those that had them before, and what is selected. */
+/** The user's focus and selection: the focused panel, the zoom, and the selected node, link and invariant. */
 import { everyPanel, type Own, type PanelName } from "./scene.ts"
 import type { Link, NodeView, View } from "./session/view.ts"
 
@@ -6,15 +6,15 @@ const mostEnlarged = 5
 
 export class Selection {
   focus: PanelName = "stage"
-  /** The panels that had the keys before, the latest first. */
+  /** Previously focused panels, newest first. */
   recent: readonly PanelName[] = []
   zoomed = false
-  /** How often the timeline shows half as much as it could, but around the moment that is looked at. */
+  /** The zoom level of the timeline. Each level halves the visible range. */
   enlarged = 0
-  /** The selected node, as its index, and the link that leads from it, if one is selected. */
+  /** The index of the selected node, and the selected link from it, if any. */
   node = 0
   link: Link | undefined
-  /** The selected invariant, as its place among those that are shown. */
+  /** The index of the selected invariant in display order. */
   invariant = 0
 
   turnTo(panel: PanelName): void {
@@ -27,13 +27,13 @@ export class Selection {
     this.enlarged = Math.max(0, Math.min(mostEnlarged, this.enlarged + by))
   }
 
-  /** The panel after this one, or the one before, in reading order. */
+  /** Focuses the next or previous panel in reading order. */
   turnBy(places: 1 | -1, own: readonly Own[]): void {
     const names = everyPanel(own)
     this.turnTo(names[(names.indexOf(this.focus) + places + names.length) % names.length] as PanelName)
   }
 
-  /** Selects a node, or a link as `a->b`. */
+  /** Selects a node by its id, or a link written as `a->b`. */
   select(target: string, view: View): void {
     const [from = -1, to] = target.split("->").map((id) => view.nodes.findIndex((node) => node.id === id))
     if (to === undefined) this.node = from
@@ -43,7 +43,7 @@ export class Selection {
     }
   }
 
-  /** Selects the node that the others look to, which is the one that people want to break; of all, or of one part. */
+  /** Selects the leader, which users most often want to crash, or else the first node. `part` limits the search to one part. */
   selectChief(nodes: readonly NodeView[], part?: string): void {
     const among = nodes.filter((node) => part === undefined || node.part === part)
     this.link = undefined

@@ -1,4 +1,3 @@
-/** What a screen is opened with, and what came of it. */
 import type { Scenario } from "#run"
 import type { Ended } from "./app.tsx"
 import type { Recent } from "./picker.ts"
@@ -10,16 +9,16 @@ export interface ShowOptions {
   readonly process: NodeJS.Process
   readonly ascii: boolean
   readonly scenario: Scenario
-  /** What the person may pick instead. */
+  /** The scenarios that the menu offers. */
   readonly scenarios: readonly Scenario[]
-  /** Sessions that were ended before, the latest first. */
+  /** Earlier sessions, newest first. */
   readonly recent: readonly Recent[]
   readonly session: SessionOptions
-  /** The instant to look at first, in microseconds. */
+  /** The time to open at, in microseconds. */
   readonly at?: number
 }
 
-/** How the screen ended, what the session came to, and the last frame if it is to stay. */
+/** Why the UI exited, the session's result, and the last frame if the user chose to keep it. */
 export interface Shown {
   readonly ended: Ended
   readonly ending: Ending

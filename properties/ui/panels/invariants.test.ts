@@ -1,4 +1,4 @@
-/** Invariants: what is broken comes first and cannot be overlooked; each has its description where there is room. */
+/** Tests of the invariants panel: order, counts and descriptions. */
 import { describe, expect, it } from "vitest"
 import { invariants } from "../../../src/ui/panels/invariants.ts"
 import type { Scene } from "../../../src/ui/scene.ts"
@@ -42,7 +42,7 @@ const lines = (width: number, height: number): readonly string[] =>
     .map((row) => row.slice(1, -1).trim())
 
 describe("the invariants", () => {
-  it("are listed broken first, then as they were given", () => {
+  it("are listed in the scene's order, with a status and a note", () => {
     expect(lines(40, 9).filter((line) => line !== "")).toEqual([
       expect.stringMatching(/^✗ mango +at 2\.866 s$/),
       expect.stringMatching(/^✗ lemon +at 2\.866 s$/),
@@ -52,7 +52,7 @@ describe("the invariants", () => {
     ])
   })
 
-  it("are counted on the border if they were checked, in red once one is broken", () => {
+  it("are counted in the badge once checked, in red if one is violated", () => {
     const canvas = paint(invariants, scene, 40, 12)
     expect(rowsOf(canvas)[0]).toContain("2/4")
     expect(tokenOfWords(canvas, "2/4")).toBe("bad")
@@ -61,7 +61,7 @@ describe("the invariants", () => {
     expect(tokenOfWords(whole, "1/1")).toBe("dim")
   })
 
-  it("say what they are about, how they broke, or what they wait for, where there is room for all", () => {
+  it("show their description, violation or pending condition if all of these fit", () => {
     expect(lines(60, 12)).toEqual([
       expect.stringMatching(/^✗ mango/),
       "n1 lost it",
@@ -77,7 +77,7 @@ describe("the invariants", () => {
     expect(lines(60, 11).join("\n")).not.toContain("invariants")
   })
 
-  it("are one row where nobody has checked them yet, until somebody looks for them", () => {
+  it("collapse into one row while unchecked, unless the panel is focused", () => {
     const standings = [
       standing("plum", "untested", { isAbout: true }),
       standing("zebra", "holds"),
@@ -92,7 +92,7 @@ describe("the invariants", () => {
     expect(told("invariants")).toEqual(["… plum", "✔ zebra", "… apple", "… berry"])
   })
 
-  it("keep their names where there is no room for what is beside them", () => {
+  it("drop their note before truncating their name", () => {
     const long = { ...scene, standings: [standing("acknowledged-writes-survive", "broken")] }
     const row = rowsOf(paint(invariants, long, 33, 9))[1] ?? ""
     expect(row).toBe("│ ✗ acknowledged-writes-survive │")

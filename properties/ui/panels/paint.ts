@@ -1,4 +1,4 @@
-/** How a panel is looked at in a test: painted on a canvas of its own, and read back cell by cell. */
+/** Test helpers that paint a panel on its own canvas and read the cells back. */
 import type { Panel } from "../../../src/ui/panels/panel.ts"
 import type { Scene } from "../../../src/ui/scene.ts"
 import type { View } from "../../../src/ui/session/view.ts"
@@ -13,30 +13,30 @@ export const paint = (panel: Panel, scene: Scene, width: number, height: number)
 
 export const rowsOf = (canvas: Canvas): readonly string[] => canvas.toString().split("\n")
 
-/** What a cell means. */
+/** Returns the colour token of a cell. */
 export const tokenAt = (canvas: Canvas, x: number, y: number): Token =>
   tokenOf(canvas.styles[y * canvas.width + x] ?? 0)
 
-/** Where words begin on a canvas. */
+/** Returns the position of text on a canvas. Throws if the text is missing. */
 export const find = (canvas: Canvas, words: string): { readonly x: number; readonly y: number } => {
   const y = rowsOf(canvas).findIndex((row) => row.includes(words))
   if (y < 0) throw new Error(`there is no ${JSON.stringify(words)} in\n${canvas.toString()}`)
   return { x: rowsOf(canvas)[y]?.indexOf(words) ?? -1, y }
 }
 
-/** What a cell means where words begin. */
+/** Returns the colour token of the first cell of some text. */
 export const tokenOfWords = (canvas: Canvas, words: string): Token => {
   const { x, y } = find(canvas, words)
   return tokenAt(canvas, x, y)
 }
 
-/** What panels read of a view. */
+/** The fields of a view that panels read. */
 type Seen = Pick<
   View,
   "at" | "cast" | "nodes" | "flights" | "flying" | "lostMessages" | "troubles" | "clientMetrics" | "calm" | "lag"
 >
 
-/** The same scene with something else to be seen. */
+/** Returns a copy of a scene with some fields of its view replaced. */
 export const seeing = (scene: Scene, instead: Partial<Seen>): Scene => {
   const { at, cast, nodes, flights, flying, lostMessages, troubles, clientMetrics, calm, lag } = scene.view
   const seen: Seen = { at, cast, nodes, flights, flying, lostMessages, troubles, clientMetrics, calm, lag, ...instead }

@@ -1,4 +1,4 @@
-/** The panel of the event store: the log and how far everybody has read it, two stores, two shapes of a table, and who waits for whom. */
+/** Tests of the projection panel: the log and its readers, the two stores, the table migration and lock waits. */
 import { describe, expect, it } from "vitest"
 import { Run } from "#run"
 import { scenarios } from "#scenarios"
@@ -78,37 +78,37 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
     expect(row("log")).toMatch(/^log +■■◆■✔■▸ +6 events$/)
   })
 
-  it("each reader has its caret under the event that is next, and a bar as long as its backlog", () => {
+  it("each reader has a caret under its next event, and a bar for its backlog", () => {
     expect(row("p1")).toMatch(/^p1 +──────↑ +caught up$/)
     expect(row("p2")).toMatch(/^p2 +──↑━━━ +-4 41 ms$/)
     expect(row("p1").indexOf("↑")).toBe(row("log").indexOf("▸"))
     expect(tokenOfWords(canvas, "-4 41")).toBe("warn")
   })
 
-  it("the two stores are counted apart where they differ", () => {
+  it("differences between the two stores are marked and counted", () => {
     expect(row("stores")).toMatch(/^stores ●✗● +1 differ$/)
     expect(tokenOfWords(canvas, "1 differ")).toBe("bad")
   })
 
-  it("both shapes of the table have the cursor between what is filled and what is not", () => {
+  it("the table's old and new columns both show the backfill cursor", () => {
     expect(row("euros")).toMatch(/^euros +■✗■▸■ +releases 1 2$/)
     expect(row("cents")).toMatch(/^cents +■✗■▸· +expand$/)
     const { x, y } = find(canvas, "■✗■▸·")
     expect([0, 1, 3, 4].map((column) => tokenAt(canvas, x + column, y))).toEqual(["ok", "bad", "mark", "faint"])
   })
 
-  it("a queue for a row is as long as it is, and a circle is seen", () => {
+  it("a row lock lists its waiters, and a deadlock is marked", () => {
     expect(row("day/0")).toMatch(/^day\/0 ← a1 ← a2 ← a3 +2 waiting$/)
     expect(row("user/0")).toMatch(/deadlocked$/)
     expect(tokenOfWords(canvas, "user/0 ←")).toBe("bad")
   })
 
-  it("a payment is shown without a join, and marked where its payer has another name by now", () => {
+  it("a denormalized payment is marked if its payer's name is stale", () => {
     expect(row("payment/1")).toMatch(/^payment\/1 +ann ✗ +3 +12\.50 ✔$/)
     expect(tokenOfWords(canvas, "ann")).toBe("bad")
   })
 
-  it("cuts what there is no room for, and says so", () => {
+  it("contents that do not fit are truncated, with an indicator", () => {
     const many = { ...everything, summaries: Array.from({ length: 30 }, () => payment) }
     expect(rowsOf(paint(many, width, height)).at(-1)).toMatch(/\+\d+ rows$/)
     const events = Array.from({ length: 500 }, () => "added" as const)
@@ -122,7 +122,7 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
   })
 })
 
-it("before anything has happened, it says so", () => {
+it("the panel shows a placeholder before the first event", () => {
   expect(rowsOf(paint(empty, 46, 10))[0]).toBe("no events yet")
 })
 
@@ -140,7 +140,7 @@ describe("the picture of a run", () => {
   const drawn = projection.picture?.(stage) as ProjectionPicture
   for (const entry of entries) drawn.see(entry)
 
-  it("shows everybody behind the log, and what each node keeps", () => {
+  it("reports each reader's position and each node's role", () => {
     const { log, table, products, summaries } = drawn.viewModel(game.now)
     expect(log.readers.map(({ name }) => name)).toEqual(["olap", "p1", "p2"])
     for (const { position, lag } of log.readers) {
@@ -154,7 +154,7 @@ describe("the picture of a run", () => {
     expect(drawn.headline()).toMatch(/^\d+ events/)
   })
 
-  it("can be drawn of a moment that is past: a copy stays as it was", () => {
+  it("can be copied, and later entries do not change the copy", () => {
     const half = projection.picture?.(stage) as ProjectionPicture
     const middle = Math.floor(entries.length / 2)
     for (const entry of entries.slice(0, middle)) half.see(entry)

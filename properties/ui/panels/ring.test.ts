@@ -1,4 +1,4 @@
-/** The sharded store as a picture: owners in colour, keys where they move, loads, and old maps marked. */
+/** Tests of the hash ring panel: owners, moving keys, loads and stale shard maps. */
 import { beforeAll, describe, expect, it } from "vitest"
 import { type Input, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -23,7 +23,7 @@ const scenario = named("ring/join-under-load")
 const crash = { id: "f", kind: "crash", target: "s2", at: 3_500_000 } as const
 const { trace, world } = run(scenario, { ...scenario.story(1), faults: [crash] })
 
-/** The picture at some instants of one run, in milliseconds. */
+/** The pictures of one run, by time in milliseconds. */
 const pictures = new Map<number, RingPicture>()
 const before = 1300
 const moving = 1600
@@ -57,7 +57,7 @@ const painted = (millis: number, width: number, height: number, canvas = new Can
 
 const isBraille = (code: number): boolean => code > 0x2800 && code <= 0x28ff
 
-/** The colours in which the circle is drawn. */
+/** Returns the colours of the circle. */
 const colours = (canvas: Canvas): ReadonlySet<string> => {
   const seen = new Set<string>()
   canvas.codes.forEach((code, cell) => {
@@ -69,19 +69,19 @@ const colours = (canvas: Canvas): ReadonlySet<string> => {
 const hueOf = (name: string): string => hue(world.nodes.findIndex(({ id }) => id === name))
 
 describe.each(sizes)("the ring at %i×%i", (width, height) => {
-  it("has the letter of each owner where there are no colours", () => {
+  it("uses a letter for each owner on a monochrome terminal", () => {
     const rows = painted(before, width, height, Canvas.colourless(width, height)).toString().split("\n")
     const circle = rows.map((row) => row.slice(0, height * 2)).join("")
     for (const letter of "1234") expect(circle).toContain(letter)
     expect(circle).not.toMatch(/[\u2801-\u28ff]/)
   })
 
-  it("has a stretch in the colour of each owner, and none of a shard that stands by", () => {
+  it("has an arc in each owner's colour, and none for a standby shard", () => {
     expect([...colours(painted(before, width, height))].sort()).toEqual(["s1", "s2", "s3", "s4"].map(hueOf).sort())
     expect(colours(painted(after, width, height))).toContain(hueOf("s5"))
   })
 
-  it("shows keys that move in the colour of their new owner, and none once all is settled", () => {
+  it("shows moving keys in their new owner's colour, and none after resharding", () => {
     const dots = (millis: number) => {
       const canvas = painted(millis, width, height)
       const circle = rowsOf(canvas).map((row) => row.slice(0, 2 * Math.min(height, Math.floor((width - 2) / 4))))
@@ -92,7 +92,7 @@ describe.each(sizes)("the ring at %i×%i", (width, height) => {
     expect([dots(before), dots(after)]).toEqual([[], []])
   })
 
-  it("says the epoch, and how far a reshard has come", () => {
+  it("shows the epoch and the progress of resharding", () => {
     expect(painted(before, width, height).toString()).toContain("epoch 1")
     const meanwhile = painted(moving, width, height)
     expect(meanwhile.toString()).toContain("4 → 5")
@@ -100,14 +100,14 @@ describe.each(sizes)("the ring at %i×%i", (width, height) => {
     expect(painted(after, width, height).toString()).toMatch(/epoch 3[\s\S]*5 shards/)
   })
 
-  it("counts each shard's keys, and says who is down and who stands by", () => {
+  it("counts each shard's keys, and marks down and standby shards", () => {
     expect(painted(before, width, height).toString()).toMatch(/s1 +\d+% [━─]+ \d+ keys/)
     expect(painted(before, width, height).toString()).toMatch(/s5 .*(standby|idle)/)
     expect(tokenOfWords(painted(down, width, height), "s2 ")).toBe("bad")
     expect(painted(down, width, height).toString()).toMatch(/s2 .*down/)
   })
 
-  it("says in figures how much of the ring is whose", () => {
+  it("shows each shard's share of the ring as a percentage", () => {
     const shares = (millis: number) =>
       [
         ...painted(millis, width, height)
@@ -125,7 +125,7 @@ describe.each(sizes)("the ring at %i×%i", (width, height) => {
     }
   })
 
-  it("marks routers that go by an old map", () => {
+  it("shows the epoch of each router's shard map", () => {
     const canvas = painted(moving, width, height)
     const { routers } = at(moving).viewModel(moving * 1000)
     expect(routers.some(({ stale }) => stale) || routers.every(({ epoch }) => epoch === 2)).toBe(true)
@@ -134,7 +134,7 @@ describe.each(sizes)("the ring at %i×%i", (width, height) => {
 })
 
 describe("the picture", () => {
-  it("counts a load bar's requests over the last half second, the busiest in full", () => {
+  it("measures load over the last half second", () => {
     const { members } = at(moving).viewModel(moving * 1000)
     expect(Math.max(...members.map(({ load }) => load))).toBeGreaterThan(10)
     expect(
@@ -144,13 +144,13 @@ describe("the picture", () => {
     ).toEqual(members.map(() => 0))
   })
 
-  it("is another one after it was copied", () => {
+  it("can be copied, and later entries do not change the copy", () => {
     const early = at(before).viewModel(before * 1000)
     expect(early.members.map(({ name }) => name)).toEqual(["s1", "s2", "s3", "s4", "s5"])
     expect([early.epoch, at(after).viewModel(after * 1000).epoch]).toEqual([1, 3])
   })
 
-  it("says in a sentence what is going on", () => {
+  it("summarizes the state in its headline", () => {
     expect(at(before).headline()).toMatch(/^\d+ calls have been answered\.$/)
     expect(at(moving).headline()).toMatch(/^From 4 to 5 shards, copying in epoch 2: \d+ keys have moved\.$/)
   })
@@ -164,7 +164,7 @@ describe("the picture", () => {
 })
 
 describe("the panel", () => {
-  /** What it says at an instant of a story, in milliseconds. */
+  /** Returns the headline and the panel of a scenario at a time in milliseconds. */
   const said = (name: string, design: Input["design"], millis: number): string => {
     const { trace, world } = run(named(name), { ...named(name).story(1), design })
     const picture = pictureOf(world)
@@ -181,7 +181,7 @@ describe("the panel", () => {
     expect(said("ring/migration", { migrate: "shard-by-shard" }, 2200)).not.toMatch(/migrate|format/)
   })
 
-  it("shows which shard has too much to do, and which one has a celebrity", () => {
+  it("marks an overloaded shard, and a shard that is dedicated to a hot key", () => {
     expect(said("ring/hot-key", {}, 950)).toMatch(/s4 .*, overloaded/)
     const design = { route: "move-first" }
     expect(said("ring/celebrity-list", design, 1250)).toMatch(/k000 changes its shard, copying in epoch 2\./)

@@ -1,4 +1,4 @@
-/** Each panel by itself at the three sizes that it has on small, medium and large screens, as files to be looked at. */
+/** Snapshot tests of each panel at its sizes on small, medium and large terminals. */
 import { expect, it } from "vitest"
 import { invariants } from "../../../src/ui/panels/invariants.ts"
 import { metrics } from "../../../src/ui/panels/metrics.ts"
@@ -13,7 +13,7 @@ import { paint } from "./paint.ts"
 const shop = scenes["a shop of three systems"]().scene()
 const storm = scenes["five nodes in a storm"]().scene()
 
-/** A region is lost, and some of its users have found another. */
+/** A region is down, and some of its users have failed over. */
 const lost = sit("geodns/region-lost")
 lost.session.pass(52_000_000)
 const world = lost.scene()

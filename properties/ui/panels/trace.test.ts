@@ -1,4 +1,4 @@
-/** The trace: the latest at the bottom, what led to a broken invariant lit, and what it is filtered by on the border. */
+/** Tests of the trace panel: row order, the causal chain and the filter badge. */
 import { describe, expect, it } from "vitest"
 import { trace } from "../../../src/ui/panels/trace.ts"
 import type { Scene, TraceRow } from "../../../src/ui/scene.ts"
@@ -20,20 +20,20 @@ describe("the trace", () => {
     expect(lines.at(-1)).toContain("1.900 c1     w16: write b")
   })
 
-  it("marks the selected row, the last one, while it is scrolled back, and says how far", () => {
+  it("marks the last row and shows the offset when scrolled back", () => {
     const canvas = paint(trace, { ...opening, scroll: 12 }, 80, 8)
     expect(canvas.toString()).toMatch(/▸.*│\n╰/)
     expect(rowsOf(canvas)[0]).toContain("↑12  / filter: key events")
   })
 
-  it("begins at the top while there is little to tell", () => {
+  it("starts at the top when it has few rows", () => {
     const rows = opening.rows(2)
     const lines = linesOf({ ...opening, rows: () => rows })
     expect(lines[1]).toContain("▸ 1.900")
     expect(lines[2]).toMatch(/^│ +│$/)
   })
 
-  it("lights what led to a broken invariant", () => {
+  it("highlights the causal chain of a violation", () => {
     const canvas = paint(trace, sceneOf("just broken"), 80, 12)
     const lit = rowsOf(canvas).filter((line) => line.startsWith("│◆"))
     expect(lit.length).toBeGreaterThan(4)
@@ -43,7 +43,7 @@ describe("the trace", () => {
     expect(rowsOf(canvas)[0]).toContain("◆ causal chain")
   })
 
-  it("names nodes in their hues, and both ends of a message", () => {
+  it("colours the sender and the receiver of a message", () => {
     const row: TraceRow = {
       entry: { ...opening.rows(1)[0]?.entry, at: 7 } as TraceRow["entry"],
       who: "n2→n3",
@@ -57,7 +57,7 @@ describe("the trace", () => {
     expect(tokenOfWords(canvas, "x")).toBe("warn")
   })
 
-  it("says what it is filtered by, how much matches, and where the next letter goes", () => {
+  it("shows the filter, the number of matches and the text cursor", () => {
     const border = (scene: Scene) => rowsOf(paint(trace, scene, 80, 8))[0]
     expect(border(opening)).toContain("/ filter: key events ╮")
     expect(border({ ...opening, every: true })).toContain("/ filter: all ╮")
@@ -65,7 +65,7 @@ describe("the trace", () => {
     expect(border({ ...opening, filter: "append", matches: 3, typing: true })).toContain("/ filter: append█  3 found ╮")
   })
 
-  it("says so where there is nothing to show", () => {
+  it("shows a placeholder when it is empty", () => {
     expect(linesOf({ ...opening, rows: () => [] }).join("")).toContain("no events yet")
     expect(linesOf({ ...opening, rows: () => [], filter: "x" }).join("")).toContain("no events match the filter")
   })

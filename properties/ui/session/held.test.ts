@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Every scenario can be held open: the session that plays it live leaves the trace that its input, told to its end, leaves headless. */
+/** Every scenario can run as an open-ended session, and the session's input produces the same trace headless. */
 import { expect, it } from "vitest"
 import { Run } from "#run"
 import { scenarios } from "#scenarios"
@@ -13,7 +13,7 @@ it.each(sample(scenarios, 4).map((scenario) => [scenario.name, scenario] as cons
     session.playing = true
     session.pass(100_000)
   }
-  // An invariant that breaks stops the clock amid an instant; a moment later all of it has happened.
+  // A violation pauses between entries of the same time. Advance slightly, so that all of them are included.
   const { head } = session
   while (session.head <= head) {
     session.playing = true

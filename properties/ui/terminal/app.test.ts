@@ -1,7 +1,4 @@
-/**
- * The lifecycle of a screen, with a terminal and a process that are made up: what a key, a resize, a stop and each ending does,
- * and how the frame clock runs and rests.
- */
+/** Tests of the UI's lifecycle with a fake terminal and process: keys, resizing, suspension, exits and the frame clock. */
 import { Console } from "node:console"
 import { EventEmitter } from "node:events"
 import { PassThrough } from "node:stream"
@@ -9,15 +6,15 @@ import { afterEach, describe, expect, it, vi } from "vitest"
 import { type Ended, openScreen, type Screen, type ScreenOptions } from "../../../src/ui/app.tsx"
 import { FrameClock } from "../../../src/ui/terminal/clock.ts"
 
-// Vitest's console has all that Node's has, but this.
+// Vitest's console lacks Node's `Console` constructor.
 Object.assign(console, { Console })
 
-/** Long enough for whatever was caused to have happened, an escape that may begin a longer key included. */
+/** Waits for pending effects, including the timeout that distinguishes the escape key from an escape sequence. */
 const settled = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 30))
 
 const eventually = (so: () => void): Promise<void> => vi.waitFor(so, { interval: 2, timeout: 10_000 })
 
-/** All screens that a test left open, so that none of them outlives it. */
+/** The screens that a test opened. They are closed after each test. */
 const open: { readonly screen: Screen; readonly ended: Promise<Ended> }[] = []
 afterEach(async () => {
   for (const { screen, ended } of open.splice(0)) {
@@ -26,7 +23,7 @@ afterEach(async () => {
   }
 })
 
-/** A screen of 40 by 6 that shows its keys, on a terminal that remembers what it was told. */
+/** Opens a 40×6 screen that displays the keys pressed, on a fake terminal that records its output. */
 const openFake = async (given: Partial<ScreenOptions> = {}) => {
   const said: string[] = []
   const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode: vi.fn(), ref: vi.fn(), unref: vi.fn() })
@@ -70,8 +67,8 @@ const openFake = async (given: Partial<ScreenOptions> = {}) => {
   return { said, stdin, stdout, process, keys, paint, ended, screen, all: () => said.join("") }
 }
 
-describe("a screen that opens", () => {
-  it("switches the terminal's modes, paints once, and is silent until something happens", async () => {
+describe("an open screen", () => {
+  it("switches the terminal's modes, paints once, and then writes nothing while idle", async () => {
     const { all, said, paint, stdin } = await openFake()
     expect(all()).toContain("\u001b[?1049h")
     expect(all()).toContain("\u001b[?2004h")
@@ -83,7 +80,7 @@ describe("a screen that opens", () => {
     expect(said.length).toBe(before)
   })
 
-  it("writes nothing but whole frames and mode switches, from beginning to end", async () => {
+  it("writes only whole frames and mode switches", async () => {
     const { said, screen, stdin, ended } = await openFake()
     stdin.write("j")
     await settled()
@@ -134,7 +131,7 @@ describe("a key", () => {
     expect(keys).toEqual(names)
   })
 
-  it("is painted at once, and keys that come together are painted together", async () => {
+  it("causes an immediate repaint, which keys in the same chunk share", async () => {
     const { stdin, paint, all } = await openFake({ fps: 1, frame: () => true })
     const before = paint.mock.calls.length
     stdin.write("jk\u001b[A")
@@ -144,7 +141,7 @@ describe("a key", () => {
     expect(all()).toContain("j k up")
   })
 
-  it("wakes the frame clock, which rests again once nothing moves", async () => {
+  it("wakes the frame clock, which stops again when the animation ends", async () => {
     let moves = 0
     const frame = vi.fn(() => moves-- > 0)
     const { stdin, paint } = await openFake({ frame })
@@ -158,7 +155,7 @@ describe("a key", () => {
     expect(paint.mock.calls.length).toBe(before + 1 + 3)
   })
 
-  it("ctrl+l writes the whole screen anew, and is nobody else's", async () => {
+  it("ctrl+l redraws the whole screen, and is not forwarded", async () => {
     const { stdin, said, keys } = await openFake()
     const first = said.findLast((text) => text.includes("40x6"))
     stdin.write("\f")
@@ -169,7 +166,7 @@ describe("a key", () => {
 })
 
 describe("a running screen", () => {
-  it("is painted anew in another size", async () => {
+  it("is redrawn after a resize", async () => {
     const resized = vi.fn()
     const { stdout, said } = await openFake({ resized })
     Object.assign(stdout, { columns: 20, rows: 3 }).emit("resize")
@@ -182,14 +179,14 @@ describe("a running screen", () => {
     expect(said.at(-1)).toContain("20x3")
   })
 
-  it("is 80 by 24 where the terminal does not know", async () => {
+  it("is 80×24 if the terminal reports no size", async () => {
     const resized = vi.fn()
     const { stdout } = await openFake({ resized })
     Object.assign(stdout, { columns: 0, rows: 0 }).emit("resize")
     expect(resized).toHaveBeenLastCalledWith(80, 24)
   })
 
-  it("is painted anew in another theme", async () => {
+  it("is redrawn after a theme change", async () => {
     const { screen, said } = await openFake()
     screen.theme("light")
     await settled()
@@ -212,7 +209,7 @@ describe("a running screen", () => {
     expect(paint).toHaveBeenCalledTimes(2)
   })
 
-  it("leaves frames out while the terminal is busy, and pays what it owes", async () => {
+  it("skips frames under backpressure, and repaints when the stream drains", async () => {
     const { stdout, stdin, said, all } = await openFake()
     const { write } = stdout
     stdout.write = (text, done) => !write(text, done)
@@ -229,7 +226,7 @@ describe("a running screen", () => {
 })
 
 describe("ctrl+z", () => {
-  /** A moving screen that is asked to stop: what it had said by then, and what it says from then on. */
+  /** Presses ctrl+z on an animated screen, and records the output before and after the process stops. */
   const suspension = async (platform: string) => {
     const frame = vi.fn(() => true)
     const fake = await openFake({ frame })
@@ -253,7 +250,7 @@ describe("ctrl+z", () => {
     return { ...fake, frame, frames, until, since, rawAtStop: () => rawAtStop }
   }
 
-  it("gives the terminal back, stops the whole job, and takes the terminal again afterwards", async () => {
+  it("restores the terminal, stops the process group, and reopens the screen on resume", async () => {
     const { process, stdin, keys, frame, frames, until, since, rawAtStop } = await suspension("linux")
     await eventually(() => expect(since()).toContain("40x6"))
     expect(process.kill.mock.calls).toEqual([[0, "SIGTSTP"]])
@@ -276,7 +273,7 @@ describe("ctrl+z", () => {
     await eventually(() => expect(keys).toEqual(["j"]))
   })
 
-  it("lets nothing be painted while the job is stopped", async () => {
+  it("prevents painting while the process is stopped", async () => {
     const { process, stdout, said, since, screen } = await suspension("linux")
     await eventually(() => expect(process.kill).toHaveBeenCalled())
     const before = said.length
@@ -287,7 +284,7 @@ describe("ctrl+z", () => {
     await eventually(() => expect(since()).toContain("40x6"))
   })
 
-  it("does nothing where there is no such thing", async () => {
+  it("does nothing on Windows", async () => {
     const { process, said } = await suspension("win32")
     await settled()
     expect(process.kill).not.toHaveBeenCalled()
@@ -303,20 +300,20 @@ describe("a screen ends", () => {
   type Fake = Awaited<ReturnType<typeof openFake>>
 
   it.each<readonly [string, object, (fake: Fake) => unknown]>([
-    ["when it is told to", { by: "quit" }, ({ screen }) => screen.quit()],
+    ["on quit", { by: "quit" }, ({ screen }) => screen.quit()],
     ["when its input ends", { by: "quit" }, ({ stdin }) => stdin.end()],
     ["when its input fails", { by: "quit" }, ({ stdin }) => stdin.emit("error", lost)],
-    ["when the terminal is gone", { by: "quit" }, ({ stdout }) => stdout.emit("error", lost)],
+    ["when its output fails", { by: "quit" }, ({ stdout }) => stdout.emit("error", lost)],
     ["on SIGINT", { by: "signal", signal: "SIGINT" }, ({ process }) => process.emit("SIGINT")],
     ["on SIGTERM", { by: "signal", signal: "SIGTERM" }, ({ process }) => process.emit("SIGTERM")],
     ["on SIGHUP", { by: "signal", signal: "SIGHUP" }, ({ process }) => process.emit("SIGHUP")],
     [
-      "on an error nobody caught",
+      "on an uncaught exception",
       { by: "error", error: lost },
       ({ process }) => process.emit("uncaughtException", lost),
     ],
     [
-      "on a rejection nobody handled",
+      "on an unhandled rejection",
       { by: "error", error: lost },
       ({ process }) => process.emit("unhandledRejection", lost),
     ],
@@ -347,7 +344,7 @@ describe("a screen ends", () => {
     expect(fake.all()).toMatch(/\?1049l.*\?25h/s)
   })
 
-  it("with the last two hundred lines printed to the console that it covered, which is given back", async () => {
+  it("with the last 200 lines of console output, and restores the console", async () => {
     const log = console.log
     const { screen, ended, all } = await openFake()
     expect(console.log).not.toBe(log)
@@ -362,7 +359,7 @@ describe("a screen ends", () => {
     expect(console.log).toBe(log)
   })
 
-  it("and what was about to happen does not: neither a frame, nor the next of two keys", async () => {
+  it("and discards pending frames and keys", async () => {
     const pressed: string[] = []
     const fake = await openFake({
       key: (name, screen) => {
@@ -382,7 +379,7 @@ describe("a screen ends", () => {
     )
   })
 
-  it.each(["paint", "frame"])("and a %s in which it does so shows nothing more", async (name) => {
+  it.each(["paint", "frame"])("and writes no further frame if the %s callback quits", async (name) => {
     let quit = (): void => {}
     let painted = 0
     const fake = await openFake({
@@ -414,7 +411,7 @@ describe("a screen ends", () => {
     expect(timers()).toBeLessThan(before)
   })
 
-  it("and nothing of it goes on: no frame, no key, no paint", async () => {
+  it("and ignores later wake-ups, keys and resizes", async () => {
     const frame = vi.fn(() => true)
     const { screen, ended, stdin, stdout, paint, keys, said } = await openFake({ frame })
     screen.quit()
@@ -438,7 +435,7 @@ describe("the frame clock", () => {
     vi.useRealTimers()
   })
 
-  it("calls a frame after each interval, with the time since the last, for as long as something moves", () => {
+  it("calls frame at each interval with the elapsed time, until it returns false", () => {
     vi.useFakeTimers()
     const frame = vi.fn<(wallMillis: number) => boolean>((): boolean => frame.mock.calls.length < 4)
     const clock = clockOf(() => 20, frame)
@@ -456,7 +453,7 @@ describe("the frame clock", () => {
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it("rests at once when it is told to", () => {
+  it("stops immediately on request", () => {
     vi.useFakeTimers()
     const frame = vi.fn(() => true)
     const clock = clockOf(() => 20, frame)
@@ -470,7 +467,7 @@ describe("the frame clock", () => {
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it("keeps its pace where frames take time, and starts anew where one takes too long", () => {
+  it("keeps its schedule when frames take time, and restarts it after a late frame", () => {
     vi.useFakeTimers()
     const at: number[] = []
     const start = performance.now()
@@ -487,7 +484,7 @@ describe("the frame clock", () => {
     expect(at).toEqual([50, 100, 150, 320, 370, 420])
   })
 
-  it("asks for its pace before each frame", () => {
+  it("reads the frame rate before each frame", () => {
     vi.useFakeTimers()
     let fps = 20
     const frame = vi.fn<(wallMillis: number) => boolean>((): boolean => {

@@ -1,12 +1,12 @@
 /**
- * A small screen for the tests that need a process: it shows what it was told, moves while it is not paused, and breaks in every
- * way on request. `COLUMNS x ROWS`, the keys so far and the number of frames are on it.
+ * A small UI for tests that need a real process. It shows its size, the keys pressed and a frame count, and certain keys make it fail
+ * in different ways.
  */
 import type { Canvas } from "../../../src/ui/terminal/canvas.ts"
 
-process.env.NODE_ENV = "production" // React asks when it is loaded
+process.env.NODE_ENV = "production" // React reads this when it is loaded.
 
-// Node cannot run the sources of a component, so the tests run what was built.
+// Node cannot run TSX sources, so import the build output.
 const built = new URL("../../../dist/ui/app.js", import.meta.url).href
 const { openScreen }: typeof import("../../../src/ui/app.tsx") = await import(built)
 

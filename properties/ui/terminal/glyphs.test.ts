@@ -1,6 +1,4 @@
-/**
- * Glyphs: each that enters a cell takes one column in a terminal, and each has an ASCII that keeps states apart.
- */
+/** Tests that every allowed glyph is one column wide, and that ASCII fallbacks keep states distinct. */
 import xterm from "@xterm/headless"
 import { describe, expect, it } from "vitest"
 import { asciiOf, cellOf, glyphs, heights } from "../../../src/ui/terminal/glyphs.ts"
@@ -9,7 +7,7 @@ const code = (glyph: string): number => glyph.codePointAt(0) ?? 0
 const ascii = (glyph: string): string => String.fromCodePoint(asciiOf(cellOf(code(glyph))))
 const entering = Array.from({ length: 0x11000 }, (_, each) => each).filter((each) => cellOf(each) === each)
 
-describe("the glyphs that enter a cell", () => {
+describe("the allowed glyphs", () => {
   it("take one column each", async () => {
     const terminal = new xterm.Terminal({ cols: entering.length + 1, rows: 1, allowProposedApi: true })
     await new Promise<void>((resolve) => terminal.write(String.fromCodePoint(...entering), resolve))
@@ -19,11 +17,11 @@ describe("the glyphs that enter a cell", () => {
     expect(entering.filter((each, column) => line?.getCell(column)?.getCode() !== each)).toEqual([])
   })
 
-  it("are single units of UTF-16, as cells are written", () => {
+  it("are single UTF-16 code units, as the encoder assumes", () => {
     expect(entering.filter((each) => each > 0xffff || (each >= 0xd800 && each < 0xe000))).toEqual([])
   })
 
-  it("are those of the screen, and neither wide nor widthless ones", () => {
+  it("include the UI's glyphs, and exclude wide and zero-width characters", () => {
     for (const glyph of [...Object.values(glyphs), ...heights, ..."╭╮╰╯│─━┃⠿×±−µ≤"])
       expect(cellOf(code(glyph))).toBe(code(glyph))
     for (const glyph of ["⚡", "⛔", "⌛", "中", "Ａ", "\u0301", "\u200b", "\u00ad", "\u009b", "\n"]) {
@@ -42,12 +40,12 @@ describe("in ASCII", () => {
     expect(new Set(states.map(ascii)).size).toBe(states.length)
   })
 
-  it("marks on a timeline differ from each other and from its columns", () => {
+  it("timeline marks differ from each other and from the bars", () => {
     const marks = [glyphs.fault, glyphs.cure, glyphs.violated, glyphs.now, ...heights]
     expect(new Set(marks.map(ascii)).size).toBe(marks.length)
   })
 
-  it("borders and bars keep their shape, braille its weight, and letters become ?", () => {
+  it("borders and bars keep their shape, braille keeps its density, and accented letters become ?", () => {
     expect(Array.from("╭─╮│╰╯━─▸→⠀⠁⠛⣿é", ascii).join("")).toBe("+-+|++=->> .=#?")
   })
 })

@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * A screen on a real terminal: whatever ends it, the terminal is given back as it was and what went wrong can be read; it says
- * nothing while nothing moves; and it honours what the environment says of colours.
+ * Tests in a real pseudo-terminal: every exit restores the terminal and leaves errors readable, an idle UI writes nothing, and the
+ * colour environment variables are respected.
  */
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
@@ -9,7 +9,7 @@ import { openPty, type Pty, type PtyOptions } from "../../../src/dev/tools/pty.t
 
 const fixture = fileURLToPath(new URL("fixture.ts", import.meta.url))
 
-/** A fixture on a terminal of its own, once it has painted. */
+/** Starts the fixture in a new pseudo-terminal, and waits for its first frame. */
 const openFixture = async (args: readonly string[] = [], options: PtyOptions = {}): Promise<Pty> => {
   const pty = openPty([process.execPath, fixture, ...args], { columns: 100, rows: 30, ...options })
   await pty.until("frame ")
@@ -18,18 +18,18 @@ const openFixture = async (args: readonly string[] = [], options: PtyOptions = {
 
 const pause = (millis: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, millis))
 
-describe("a terminal is given back as it was", () => {
+describe("the terminal is restored", () => {
   it.concurrent.each<readonly [string, number, string, (pty: Pty) => void]>([
-    ["a q and what was printed before", 0, "printed 3\nto the console\nended by quit", (pty) => pty.press("jjCq")],
+    ["q, with captured console output", 0, "printed 3\nto the console\nended by quit", (pty) => pty.press("jjCq")],
     ["an error in a key", 4, "Error: broken in key", (pty) => pty.press("K")],
     ["an error while painting", 4, "Error: broken in paint", (pty) => pty.press("P")],
     ["an error in a frame", 4, "Error: broken in frame", (pty) => pty.press("F")],
     ["an error in a timer", 4, "Error: broken in a timer", (pty) => pty.press("T")],
-    ["a rejection that nobody handles", 4, "Error: broken in an invariant", (pty) => pty.press("R")],
+    ["an unhandled rejection", 4, "Error: broken in an invariant", (pty) => pty.press("R")],
     ["SIGTERM", 143, "ended by signal SIGTERM", (pty) => pty.kill("SIGTERM")],
     ["SIGINT", 130, "ended by signal SIGINT", (pty) => pty.kill("SIGINT")],
     ["SIGHUP", 129, "ended by signal SIGHUP", (pty) => pty.kill("SIGHUP")],
-  ])("after %s, with code %i and %j to read", async (_, code, says, act) => {
+  ])("after %s, with exit code %i and the output %j", async (_, code, says, act) => {
     using pty = await openFixture()
     expect(pty.modes()).toEqual({ mainScreen: false, cursor: false, bracketedPaste: true, mouse: true })
     act(pty)
@@ -45,7 +45,7 @@ describe("a terminal is given back as it was", () => {
     expect(pty.text()).not.toContain("fixture ─")
   })
 
-  it.concurrent("while the job is stopped by ctrl+z, and taken again when it goes on", async () => {
+  it.concurrent("while ctrl+z suspends the job, and the UI reopens on fg", async () => {
     using pty = openPty(["bash", "--norc", "--noprofile", "-i"], { columns: 100, rows: 30, env: { PS1: "shell> " } })
     await pty.until("shell>")
     pty.press(`"${process.execPath}" "${fixture}"\r`)
@@ -68,7 +68,7 @@ describe("a terminal is given back as it was", () => {
 })
 
 describe("the mouse", () => {
-  it.concurrent("is told of by where it was, and never taken for keys", async () => {
+  it.concurrent("is reported with its position, and never as keys", async () => {
     using pty = await openFixture()
     pty.press("j\u001b[<0;5;7M\u001b[<0;5;7m\u001b[<32;6;7Mk\u001b[<65;1;1M")
     await pty.until("wheel down@0,0")
@@ -76,16 +76,16 @@ describe("the mouse", () => {
   })
 })
 
-describe("a terminal that goes away", () => {
-  it.concurrent("takes the process along, quietly", async () => {
+describe("a terminal that hangs up", () => {
+  it.concurrent("ends the process without an error", async () => {
     using pty = await openFixture()
     pty.hangUp()
     expect([0, 129]).toContain((await pty.ended).code)
   })
 })
 
-describe("a still screen", () => {
-  it.concurrent("says nothing, and answers a key at once however slow its frames are", async () => {
+describe("an idle screen", () => {
+  it.concurrent("writes nothing, and responds to a key immediately even at a low frame rate", async () => {
     using pty = await openFixture(["0.2", "still"])
     await pty.until("╯")
     await pause(300)
@@ -102,8 +102,8 @@ describe("a still screen", () => {
   })
 })
 
-describe("a screen in a storm of sizes", () => {
-  it.concurrent("comes out as it went in", async () => {
+describe("a screen that is resized rapidly", () => {
+  it.concurrent("is unchanged when it returns to its original size", async () => {
     using pty = await openFixture(["30", "still"], { columns: 120, rows: 40 })
     await pty.until("╯")
     const before = JSON.stringify(pty.cells())
@@ -125,23 +125,23 @@ describe("a screen in a storm of sizes", () => {
   })
 })
 
-describe("what the environment says", () => {
+describe("environment variables", () => {
   const bare = { COLORTERM: undefined }
   it.concurrent.each<readonly [string, PtyOptions["env"], readonly RegExp[], readonly RegExp[]]>([
     [
-      "NO_COLOR leaves weights only, and states differ in ASCII",
+      "NO_COLOR leaves only bold and faint, and states differ in ASCII",
       { NO_COLOR: "1", ASCII: "1" },
       [/[[;]1m/, /[[;]2m/, /\+ holds x violated ~ unknown/],
       [/\[(\d+;)*[39]\d(;\d+)*m/, /\P{ASCII}/u],
     ],
     [
-      "COLORTERM brings all colours, in CI too",
+      "COLORTERM enables true colour, in CI too",
       { CI: "", INK_SCREEN_READER: "true" },
       [/38;2;\d+;\d+;\d+m/],
       [/38;5;/],
     ],
-    ["TERM brings 256", bare, [/38;5;\d+m/], [/38;2;/]],
-    ["another TERM brings 16", { ...bare, TERM: "xterm" }, [/\[92m/], [/38;/]],
+    ["TERM enables 256 colours", bare, [/38;5;\d+m/], [/38;2;/]],
+    ["another TERM enables 16 colours", { ...bare, TERM: "xterm" }, [/\[92m/], [/38;/]],
   ])("%s", async (_, env, has, lacks) => {
     using pty = await openFixture(["30", "still"], { env: env ?? {} })
     expect(pty.modes().mainScreen).toBe(false)

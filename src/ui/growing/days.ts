@@ -1,12 +1,12 @@
-/** The days of a site as it is built now. They are one run, which goes on when somebody asks for the next day. */
+/** The simulated days of one site design. They form a single run, which advances on demand. */
 import { type Input, Run, type RunResult, type Scenario } from "#run"
 import { type DayTold, Diary } from "#systems"
 import { designOf, type Remedy } from "./remedies.ts"
 
 const second = 1_000_000
-/** A day is told once whoever came in its last hour has been served, or has left. */
+/** A day can be reported once the requests of its last hour have completed or timed out. */
 const endOf = (day: number): number => (24 * day + 2.5) * second
-/** So much is played at a time, while somebody looks on. */
+/** The virtual time to simulate in one step, in microseconds. */
 const piece = second / 4
 
 export class Days {
@@ -23,12 +23,12 @@ export class Days {
     return this.#run.now >= endOf(day) || this.#run.ended
   }
 
-  /** Plays a little more of what leads up to the end of a day. */
+  /** Simulates one more step towards the end of a day. */
   play(day: number): void {
     this.#run.advance(Math.min(endOf(day), this.#run.now + piece))
   }
 
-  /** Tells a day; plays what is missing. */
+  /** Returns the results of a day, after simulating whatever is missing. */
   tell(day: number): DayTold {
     this.#run.advance(endOf(day))
     const { trace } = this.#run
@@ -36,7 +36,7 @@ export class Days {
     return this.#diary.day(day)
   }
 
-  /** What it came to, as a run that ends now. */
+  /** Ends the run at the current time and returns its result. */
   end(): RunResult {
     const run = this.#run
     if (!run.ended) run.settle(run.now + 1)

@@ -1,17 +1,20 @@
-/** The rules: the load doubles every day, a day that fails asks for a remedy, and the same days are played again. */
+/**
+ * The rules of the growing-site game. The load doubles every day. When a day fails, the player chooses a remedy, and the same days run
+ * again.
+ */
 import type { Input, RunResult, Scenario } from "#run"
 import { type Cause, type DayTold, lastDay } from "#systems"
 import { Days } from "./days.ts"
 import { builtIn, canBuild, type Remedy } from "./remedies.ts"
 import { type Moment, strikeAt, type strikes } from "./strikes.ts"
 
-/** Whether a scenario's story is played by these rules. */
+/** Whether a scenario opens as this game. */
 export const isGrowing = ({ name }: Scenario): boolean => name === "site/growing-up"
 
-/** Found by trying all sets: eight remedies never last for twelve days. */
+/** The fewest remedies that last 12 days. An exhaustive search showed that 8 are never enough. */
 export const fewest = 9
 
-/** What was changed, and how far the site came with it. */
+/** A change to the site, and the last day that the site reached with it. */
 export interface Attempt {
   readonly change: PlanChange | undefined
   readonly end: DayTold
@@ -21,36 +24,36 @@ export type PlanChange =
   | { readonly is: "struck"; readonly by: string; readonly moment: Moment }
   | { readonly is: "healed" }
 
-/** A day as it was when it failed first, and what ended that. */
+/** A day as it was when it first failed, and the remedy that fixed it. */
 export interface FailedDay {
   readonly day: DayTold
   readonly ended?: Remedy
 }
 
-/** How long an hour takes on the screen, in milliseconds: on a new day, on the last one that was seen before, and before that. */
+/** The wall milliseconds per simulated hour: for a new day, for the last day of the previous attempt, and for earlier days. */
 const pace = { anew: 150, again: 30, before: 3 }
 
 export class Game {
   readonly #scenario: Scenario
   #input: Input
-  /** Those of the story, which no hand has made. */
+  /** The number of scripted faults. The player's faults follow them in the input. */
   readonly #fated: number
   #site: Days
   built: readonly Remedy[]
-  /** `choose`: the last day has failed, and something can be built. */
+  /** In `choose`, the last day has failed and the player can build a remedy. */
   step: "begin" | "play" | "choose" | "end" = "begin"
-  /** The days that were seen since it was built so, and the one that is looked at. */
+  /** The days of the current attempt. The last one is being shown. */
   days: readonly DayTold[] = []
-  /** How much of the last one has been seen, in hours. */
+  /** How many hours of the last day have been shown. */
   hours = 0
   readonly attempts: Attempt[] = []
   readonly failedDays = new Map<number, FailedDay>()
   change: PlanChange | undefined
-  /** What the last remedy did for the day that had failed. */
+  /** The effect of the last remedy on the day that had failed. */
   relief: { readonly remedy: Remedy; readonly before: DayTold; readonly after: DayTold } | undefined
   hints = 0
 
-  /** Begins with what is built by the input's design. */
+  /** Starts with the remedies that the input's design already has. */
   constructor(scenario: Scenario, input = scenario.story(1)) {
     this.#scenario = scenario
     this.#input = input
@@ -59,7 +62,7 @@ export class Game {
     this.#site = new Days(scenario, input, this.built)
   }
 
-  /** What the last attempt came to. */
+  /** Returns the result of the last attempt. */
   end(): RunResult {
     return this.#site.end()
   }
@@ -68,12 +71,12 @@ export class Game {
     return this.days.at(-1)
   }
 
-  /** The cause of the failure that is looked at. */
+  /** The cause of the current failure. */
   get symptom(): Cause | undefined {
     return this.step === "choose" ? this.today?.worst.cause : undefined
   }
 
-  /** How many remedies did not bring the site a day further. */
+  /** The number of remedies that did not gain a day. */
   get inVain(): number {
     return this.attempts.filter(
       ({ change, end }, nth) =>
@@ -81,7 +84,7 @@ export class Game {
     ).length
   }
 
-  /** The day on which the attempt before has ended. */
+  /** The day on which the previous attempt ended. */
   get #reached(): number {
     return this.attempts.at(-1)?.end.day ?? 0
   }
@@ -100,12 +103,12 @@ export class Game {
       this.#replay(this.built.slice(0, -1), { remedy, is: "taken back" })
   }
 
-  /** What the user has done. */
+  /** The faults that the player injected. */
   get struck(): Input["faults"] {
     return this.#input.faults.slice(this.#fated)
   }
 
-  /** Has something go wrong, and plays the same days again. */
+  /** Injects a fault and reruns the same days. */
   strike(strike: (typeof strikes)[number], moment: Moment): void {
     if (this.step !== "choose" && this.step !== "end") return
     const { faults } = this.#input
@@ -113,14 +116,14 @@ export class Game {
     this.#replay(this.built, { is: "struck", by: strike.name, moment })
   }
 
-  /** Undoes all that the user has done. */
+  /** Removes all faults that the player injected. */
   heal(): void {
     if (this.struck.length === 0 || this.step === "play") return
     this.#input = { ...this.#input, faults: this.#input.faults.slice(0, this.#fated) }
     this.#replay(this.built, { is: "healed" })
   }
 
-  /** Whether the next day has yet to be played; then `work` plays a little of it. */
+  /** Whether the simulation is ahead of the animation. If it is not, call `work`. */
   get isAhead(): boolean {
     return this.step !== "play" || this.days.length === lastDay || this.#site.isPlayed(this.days.length + 1)
   }
@@ -128,7 +131,7 @@ export class Game {
     this.#site.play(this.days.length + 1)
   }
 
-  /** Lets time pass on the screen. A day that was not yet played is waited for. */
+  /** Advances the animation. It waits at the end of a day until the next day has been simulated. */
   pass(millis: number): void {
     if (this.step !== "play") return
     const { today } = this
@@ -143,7 +146,7 @@ export class Game {
     }
   }
 
-  /** Begins, or goes to the end of the day and on to the next. */
+  /** Starts the game, or skips to the end of the current day. */
   goOn(): void {
     if (this.step === "begin") this.step = "play"
     if (this.step !== "play") return

@@ -1,4 +1,4 @@
-/** From one server to many regions: a story with a screen of its own, on which somebody builds what the site needs. */
+/** The growing-site game, "From one server to many regions". It has its own UI, in which the player scales a site. */
 import { openScreen } from "../app.tsx"
 import { least } from "../layout.ts"
 import { paintTooSmall } from "../screen.ts"
@@ -9,10 +9,10 @@ import { paintGrowing } from "./paint.ts"
 import { Player } from "./player.ts"
 
 const fps = 30
-/** For so many milliseconds of a frame the days ahead are played, so that keys are heard meanwhile. */
+/** The milliseconds per frame spent on simulating ahead. The limit keeps the keyboard responsive. */
 const workMillis = 20
 
-/** Shows the site until its person leaves. `show` opens a scenario that they want to see in between. */
+/** Runs the game until the player quits. `show` opens a related scenario, after which the game resumes. */
 export const showGrowing = async (
   options: ShowOptions,
   show: (options: ShowOptions) => Promise<Shown>,
@@ -44,7 +44,7 @@ export const showGrowing = async (
       frame: (millis) => {
         const until = performance.now() + workMillis
         while (!game.isAhead && performance.now() < until) game.work()
-        // Playing the days may take a while; that is no time on the screen.
+        // Cap the elapsed time, so that a slow simulation step does not make the animation jump.
         game.pass(Math.min(millis, 100))
         return game.step === "play"
       },

@@ -1,4 +1,4 @@
-/** What is seen of a growing site: the days and their hours, its machines, what can be built, and a few words. */
+/** Paints the growing-site game: the grid of days and hours, the site's components, the remedies and the status text. */
 import {
   busyness,
   type Cause,
@@ -23,23 +23,23 @@ import { canBuild, designOf, remedies } from "./remedies.ts"
 import { type Moment, momentOf, strikes } from "./strikes.ts"
 import { percent, remedyWords, symptomWords, type Told } from "./words.ts"
 
-/** What is looked at. */
+/** The page of the game that is shown. */
 export type View = "site" | "faults" | "attempts" | "explained"
 
 export interface Sight {
   readonly game: Game
   readonly view: View
-  /** Where something goes wrong next, if somebody wants that. */
+  /** The cursor for injecting the next fault. */
   readonly moment: Moment
   readonly hints: readonly Hint[]
-  /** Whether glyphs alone have to say everything. */
+  /** Whether the terminal lacks colour or Unicode. */
   readonly isPlain: boolean
 }
 
 const capital = (words: string): string => words.charAt(0).toUpperCase() + words.slice(1)
 const lostIn = ({ lost }: HourTold): number => Object.values(lost).reduce((sum, each) => sum + each, 0)
 
-/** Where everything is: on 80 columns and 24 lines, or on 120 and 40. */
+/** Computes the layout. There are two: for 80×24 and for 120×40. */
 const planOfScreen = ({ width, height }: Canvas) => {
   const isWide = width >= 118 && height >= 38
   const [hour, line, top] = isWide ? [3, 2, 4] : [2, 1, 2]
@@ -51,7 +51,7 @@ type Screen = ReturnType<typeof planOfScreen>
 const calm = ["calm1", "calm2", "calm3", "calm4"] as const
 const most = Math.max(...busyness)
 
-/** An hour, from its top line down: it is filled as high as the share of requests that were slow or failed. */
+/** Paints one hour as a bar whose height grows with the share of slow or failed requests. */
 const paintHour = (canvas: Canvas, screen: Screen, y: number, told: Told, nth: number, isPlain: boolean): void => {
   const hour = told.hours[nth] as HourTold
   const share = lostIn(hour) / Math.max(1, hour.requests)
@@ -67,7 +67,7 @@ const paintHour = (canvas: Canvas, screen: Screen, y: number, told: Told, nth: n
   }
 }
 
-/** What is still to come: bars as long as the load is high. */
+/** Paints a future day as a bar whose length is proportional to its load. */
 const paintFuture = (canvas: Canvas, screen: Screen, y: number, day: number, isFirst: boolean): void => {
   const long = (rateOf(day) / rateOf(lastDay)) * 24 * screen.hour
   const whole = "█".repeat(long) + ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"][Math.ceil((long % 1) * 7)]
@@ -100,7 +100,7 @@ const paintDays = (canvas: Canvas, screen: Screen, { game, isPlain }: Sight): vo
   }
 }
 
-/** What the user has done, and where they are. */
+/** Paints the player's faults and the fault cursor. */
 const paintStrikes = (canvas: Canvas, screen: Screen, { game, moment, view }: Sight): void => {
   const mark = ({ day, hour }: Moment, glyph: string, look: Style) =>
     canvas.text(screen.left + hour * screen.hour, screen.top + day * screen.line - 1, glyph, look)
@@ -118,7 +118,7 @@ const paintStrikes = (canvas: Canvas, screen: Screen, { game, moment, view }: Si
 
 const nameOf = (cause: Cause): string => (cause === "faults" ? "faults" : symptomWords[cause].name)
 
-/** What can be built and what is; at the end, what ended each symptom, and its stage of growth. */
+/** Paints the list of remedies. At the end, paints the remedy that fixed each failed day, and its growth stage. */
 const paintRemedies = (canvas: Canvas, screen: Screen, { game, view }: Sight): void => {
   if (view === "faults") return
   if (game.step === "end") {
@@ -151,7 +151,7 @@ interface Part {
   readonly is: string
 }
 
-/** The parts that a request passes, and how busy each is. On one machine, three of them share a box. */
+/** Paints the components on a request's path with their utilization. Three of them share a box on a single machine. */
 const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
   const day = told(game, game.today)
   const at = game.step === "choose" ? (day?.worst.hour ?? 0) : Math.max(0, Math.ceil(game.hours) - 1)
@@ -205,7 +205,7 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
   }
 }
 
-/** The symptom, in figures; or, if the last remedy did not end it, what that did, and what is still so. */
+/** Describes the failure with its metrics. If the last remedy did not fix it, also describes that remedy's effect. */
 const failureIn = (game: Game, day: Told): readonly [headline: string, why: string] => {
   const { cause, lost, hour } = day.worst
   if (cause === "faults") return ["", ""]

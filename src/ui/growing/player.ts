@@ -1,4 +1,4 @@
-/** Somebody who plays: what keys do, and what is seen then. It reads no wall clock. */
+/** The controller of the growing-site game: it handles keys and builds each frame's state. It never reads the wall clock. */
 import type { Scenario } from "#run"
 import { faultKeys } from "../fault-keys.ts"
 import type { Hint } from "../scene.ts"
@@ -9,7 +9,7 @@ import { remedies } from "./remedies.ts"
 import { type Moment, strikes } from "./strikes.ts"
 import { remedyWords, symptomWords } from "./words.ts"
 
-/** By days, and by hours. */
+/** The cursor movement of each arrow key, in days and hours. */
 const moves: Readonly<Record<string, readonly [down: number, right: number]>> = {
   up: [-1, 0],
   down: [1, 0],
@@ -21,10 +21,10 @@ export class Player {
   readonly game: Game
   readonly #scenarios: readonly Scenario[]
   #view: View = "site"
-  /** Whether the person has asked to leave; or the scenario that they want to see instead. */
+  /** "quit" if the player has quit, or the scenario that the player wants to open. */
   left: "no" | "quit" | Scenario = "no"
   theme: ThemeName = "dark"
-  /** Where something goes wrong next. */
+  /** The cursor for injecting the next fault. */
   #moment: Moment = { day: 1, hour: 12 }
 
   constructor(game: Game, scenarios: readonly Scenario[]) {
@@ -32,7 +32,7 @@ export class Player {
     this.#scenarios = scenarios
   }
 
-  /** The scenario that has the symptom for real. */
+  /** The scenario that simulates the current symptom in detail. */
   get #real(): Scenario | undefined {
     const { symptom } = this.game
     if (symptom === undefined || symptom === "faults") return undefined

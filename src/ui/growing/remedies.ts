@@ -1,4 +1,4 @@
-/** What can be built, in the order of the list on the screen. */
+/** The remedies that the player can build, in display order, and their mapping to a site design. */
 import type { SiteDesign } from "#systems"
 
 export const remedies = [
@@ -16,13 +16,13 @@ export const remedies = [
 ] as const satisfies readonly (keyof SiteDesign)[]
 export type Remedy = (typeof remedies)[number]
 
-/** A larger machine can be had three times: each has twice as many cores. */
+/** A larger machine can be built 3 times, and doubles the cores each time. Other remedies can be built once. */
 const most = (remedy: Remedy): number => (remedy === "cores" ? 3 : 1)
 
 export const canBuild = (built: readonly Remedy[], remedy: Remedy): boolean =>
   built.filter((each) => each === remedy).length < most(remedy)
 
-/** What was built on a site of this design. */
+/** Returns the remedies that a design includes. */
 export const builtIn = (design: Partial<SiteDesign>): readonly Remedy[] =>
   remedies.flatMap((each): readonly Remedy[] => {
     if (each !== "cores") return design[each] === "yes" ? [each] : []
@@ -31,7 +31,7 @@ export const builtIn = (design: Partial<SiteDesign>): readonly Remedy[] =>
 
 const coresOf = ["4", "8", "16", "32"] as const
 
-/** The design of a site on which this was built. */
+/** Returns the design that includes the given remedies. */
 export const designOf = (built: readonly Remedy[]): SiteDesign => {
   const has = (remedy: Remedy) => (built.includes(remedy) ? "yes" : "no")
   return {

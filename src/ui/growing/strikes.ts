@@ -1,9 +1,9 @@
-/** What can go wrong at any hour of any day, by hand. */
+/** The faults that the player can inject at any hour of any day. */
 import type { Input } from "#run"
 
 type Fault = Input["faults"][number]
 
-/** An hour of a day, from midnight on. */
+/** A day (from 1) and an hour of that day (from 0). */
 export interface Moment {
   readonly day: number
   readonly hour: number
@@ -12,7 +12,7 @@ export interface Moment {
 interface Strike {
   readonly name: string
   readonly fault: Pick<Fault, "kind" | "target" | "value">
-  /** How many hours it lasts. */
+  /** The duration of the fault. */
   readonly hours: number
 }
 
@@ -23,7 +23,7 @@ export const strikes: readonly Strike[] = [
   { name: "email is down", fault: { kind: "crash", target: "mail" }, hours: 3 },
 ]
 
-/** A second is an hour. */
+/** One simulated second represents one hour. */
 const hourMicros = 1_000_000
 
 export const strikeAt = ({ fault, hours }: Strike, { day, hour }: Moment, id: string): Fault => ({
@@ -33,7 +33,7 @@ export const strikeAt = ({ fault, hours }: Strike, { day, hour }: Moment, id: st
   for: hours * hourMicros,
 })
 
-/** When a fault begins. */
+/** Returns the day and hour at which a fault starts. */
 export const momentOf = ({ at }: Fault): Moment => {
   const hours = Math.floor(at / hourMicros)
   return { day: 1 + Math.floor(hours / 24), hour: hours % 24 }

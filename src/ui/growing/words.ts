@@ -1,19 +1,19 @@
-/** What the screen says about a remedy and about a symptom. Every figure comes from the day that was played. */
+/** The game's text for each remedy and symptom. All numbers come from the simulated day. */
 import { type Cause, type DayTold, machinesOf, type Place, type SitePlan } from "#systems"
 import { grouped } from "../panels/figures.ts"
 import type { Remedy } from "./remedies.ts"
 
-/** A day, and what the site consisted of. */
+/** The results of a day, with the site's configuration. */
 export interface Told extends DayTold {
   readonly plan: SitePlan
 }
 
 export const percent = (share: number): string => `${Math.round(share * 100)} %`
 
-/** At the hour in which the day failed. */
+/** The utilization of a component in the day's worst hour. */
 const busy = ({ hours, worst }: Told, place: Place): string => percent(hours[worst.hour]?.busy[place] ?? 0)
 
-/** How many connections each database would have to accept then. */
+/** The number of connections that each database would need in the day's worst hour. */
 const connectionsOf = ({ day, plan, worst }: Told): string =>
   grouped(plan.connectionsOf(plan.serversAt(day, worst.hour)))
 const machines = ({ day, plan }: Told) => machinesOf(plan, day)
@@ -22,13 +22,13 @@ interface RemedyWords {
   readonly key: string
   readonly name: string
   readonly is: string
-  /** The stage of growth in which article 000 has it. */
+  /** The growth stage to which article 000 assigns this remedy. */
   readonly stage: string
-  /** What it did, in figures. */
+  /** Describes the remedy's measured effect. */
   readonly did: (told: Told) => string
 }
 
-/** `e`, `f` and `h` have a meaning of their own. */
+/** The keys `e`, `f` and `h` are skipped because they have other meanings. */
 export const remedyWords: Readonly<Record<Remedy, RemedyWords>> = {
   index: {
     key: "a",
@@ -114,14 +114,14 @@ export const remedyWords: Readonly<Record<Remedy, RemedyWords>> = {
 
 interface SymptomWords {
   readonly name: string
-  /** What is full, or refuses. */
+  /** The component that is saturated or rejects requests. */
   readonly place: Place
-  /** What the person sees: never what would help. */
+  /** Describes the symptom without revealing the remedy. */
   readonly is: (told: Told, before: DayTold | undefined) => string
-  /** Why another remedy did not end it. */
+  /** Explains why the symptom remains after a wrong remedy. */
   readonly still: (told: Told) => string
   readonly hints: readonly [look: string, act: string]
-  /** The scenarios that have it for real, the best first. */
+  /** The scenarios that simulate this symptom in detail, best first. */
   readonly scenarios: readonly string[]
 }
 

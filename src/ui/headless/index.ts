@@ -1,4 +1,4 @@
-/** The screen without a terminal: a controller, and what its user would see. For recordings, and to measure what a frame costs. */
+/** The UI without a terminal: controllers, and functions that paint their frames. Recordings and benchmarks use it. */
 import type { Controller } from "../controller.ts"
 import { paintGrowing } from "../growing/paint.ts"
 import type { Player } from "../growing/player.ts"
@@ -13,7 +13,7 @@ export { Player } from "../growing/player.ts"
 export { helpLines } from "../keys.ts"
 export { Guide } from "../lesson/guide.ts"
 export { Presenter } from "../lesson/presenter.ts"
-/** How the land of a map is written down, for whoever writes it anew. */
+/** The coastline encoding, for the tool that generates the coastline. */
 export { farthest, letters, westernmost } from "../panels/earth/rings.ts"
 export { Session } from "../session/session.ts"
 
@@ -27,14 +27,14 @@ export const frameOf = (
   return canvas
 }
 
-/** What somebody sees who lets a site grow. */
+/** Paints a frame of the growing-site game. */
 export const growingFrameOf = (player: Player, columns: number, rows: number): Canvas => {
   const canvas = new Canvas(columns, rows)
   paintGrowing(canvas, player.sight(false))
   return canvas
 }
 
-/** What somebody sees who takes a lesson. */
+/** Paints a frame of a lesson. */
 export const lessonFrameOf = (guide: Guide, columns: number, rows: number): Canvas => {
   const canvas = new Canvas(columns, rows)
   paintLesson(canvas, guide.sight())

@@ -1,11 +1,11 @@
-/** The stage of the screen as lessons use it. */
+/** The tutor's `Display`, implemented by the cluster view. */
 import { type Display, hint, type Playable } from "#lessons"
 import type { Scenario } from "#run"
 import type { Family } from "#world"
 import { Controller } from "../controller.ts"
 import { Session } from "../session/session.ts"
 
-/** The keys that strike the selected node, and what they do. */
+/** Returns the keys that inject faults of a family, with their description. */
 const strikes = (family: Family | undefined): { readonly keys: string; readonly says: string } => {
   if (family === "network") return { keys: "i f", says: "i isolates the selected node" }
   if (family === "node") return { keys: "x f", says: "x crashes the selected node" }
@@ -25,14 +25,14 @@ export class LessonStage implements Display {
     return this.#controller
   }
 
-  /** At the earliest, a run is seen when its nodes have been started. */
+  /** Shows a run at time `at`, but no earlier than the boot of its nodes. */
   show({ scenario, input }: Playable, at: number, plays = false): void {
     const session = new Session(scenario, { input })
     this.#controller = new Controller({ session, scenarios: this.#scenarios, at: Math.max(1, at) })
     session.playing = plays
   }
 
-  /** It stands still where something breaks, and the screen itself plays that back. */
+  /** Pauses at the violation. The controller then starts the playback by itself. */
   showBreak(playable: Playable, { at }: { readonly at: number }): void {
     this.show(playable, at)
   }

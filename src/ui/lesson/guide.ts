@@ -1,4 +1,7 @@
-/** A lesson on the screen: the tutor's words beside the stage, whose own keys work where somebody may do something to the run. */
+/**
+ * The controller of a lesson. It shows the tutor's text next to the cluster view, and forwards keys to the cluster view when the step
+ * allows it.
+ */
 import { type Hint, hint, type Lesson, type Line, type Step, Tutor, type TutorOptions } from "#lessons"
 import type { Scenario } from "#run"
 import { bindingOf } from "../keys.ts"
@@ -11,7 +14,7 @@ interface GuideOptions extends Omit<TutorOptions, "display"> {
   readonly scenarios: readonly Scenario[]
 }
 
-/** What is seen of a lesson. */
+/** Everything that one frame of a lesson shows. */
 export interface Sight {
   readonly step: Step
   readonly title: string
@@ -20,7 +23,7 @@ export interface Sight {
   readonly scene: Scene
 }
 
-/** Keys that only look around, or move in time. */
+/** Whether a key only navigates, without changing the run. */
 const looksAround = (key: string): boolean => ["time", "look"].includes(bindingOf(key)?.group ?? "")
 
 export class Guide {
@@ -29,7 +32,7 @@ export class Guide {
   readonly #isTold: boolean
   readonly #stage: LessonStage
   readonly #tutor: Tutor
-  /** Whether they have asked to leave, or to go on with the next lesson. */
+  /** Whether the learner has quit, or asked for the next lesson. */
   left: "no" | "quit" | "next" = "no"
 
   constructor({ number, scenarios, ...options }: GuideOptions) {
@@ -40,14 +43,14 @@ export class Guide {
     this.#tutor = new Tutor({ ...options, display: this.#stage })
   }
 
-  /** Lets wall time go by (milliseconds since the last frame); says whether anything still moves. */
+  /** Advances by `millis` of wall time. Returns whether more frames are needed. */
   frame(millis: number): boolean {
     this.#stage.controller.frame(millis)
     this.#tutor.frame(millis)
     return this.#stage.controller.moving || this.#tutor.isBusy
   }
 
-  /** Plays a little of what will be asked for; says whether there is more. */
+  /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
   work(): boolean {
     return this.#tutor.work()
   }

@@ -1,4 +1,4 @@
-/** Lessons on the screen: a list to pick from, and one after the other on the stage. */
+/** Lessons and talks in the terminal UI: the entry points and the lesson menu. */
 import type { Lesson, Notes } from "#lessons"
 import { type Ended, openScreen } from "../app.tsx"
 import { least } from "../layout.ts"
@@ -13,22 +13,22 @@ import { Presenter, type PresenterOptions } from "./presenter.ts"
 export interface LessonsOptions
   extends ListOptions,
     Pick<ShowOptions, "stdin" | "stdout" | "process" | "ascii" | "scenarios"> {
-  /** Begins with this one, and not with the list. */
+  /** The lesson to open instead of the menu. */
   readonly first?: Lesson
-  /** Faults with which somebody met its challenge: those are played first. */
+  /** Faults that solve the lesson's challenge. They are run first. */
   readonly shown?: string
   readonly keep: (lesson: Lesson, notes: Notes) => void
-  /** The line by which others can have it judged. */
+  /** Returns the command with which others can check the learner's answers. */
   readonly share: (lesson: Lesson, notes: Notes) => string
 }
 
 export type TalkOptions = PresenterOptions & Pick<ShowOptions, "stdin" | "stdout" | "process" | "ascii">
 
 const fps = 30
-/** For so many milliseconds of a frame runs are played ahead, so that keys are heard meanwhile. */
+/** The milliseconds per frame spent on precomputing runs. The limit keeps the keyboard responsive. */
 const workMillis = 12
 
-/** Lets time go by, and plays ahead what will be asked for; says whether there is more to see or to do. */
+/** Precomputes runs, then advances by one frame. Returns whether more frames are needed. */
 const passing = (shown: Guide | Presenter, millis: number): boolean => {
   const until = performance.now() + workMillis
   let isAhead = false
@@ -36,7 +36,7 @@ const passing = (shown: Guide | Presenter, millis: number): boolean => {
   return shown.frame(Math.min(millis, 100)) || !isAhead
 }
 
-/** Plays a talk until its speaker leaves. */
+/** Presents a talk until the speaker quits. */
 export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOptions): Promise<Ended> => {
   const presenter = new Presenter(options)
   return openScreen({
@@ -54,7 +54,7 @@ export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOpti
   })
 }
 
-/** Shows lessons until somebody has had enough. */
+/** Shows lessons until the learner quits. */
 export const showLessons = (options: LessonsOptions): Promise<Ended> => {
   const { lessons, first, shown, notesOf, keep, share, ...screen } = options
   const guideTo = (lesson: Lesson, shown?: string): Guide =>
@@ -70,7 +70,7 @@ export const showLessons = (options: LessonsOptions): Promise<Ended> => {
   let list = new LessonList(options)
   let lesson = first
   let guide = lesson && guideTo(lesson, shown)
-  /** The one after this, or the list after the last. */
+  /** Opens the next lesson, or the menu after the last one. */
   const goOn = (): void => {
     lesson = lesson && lessons[lessons.indexOf(lesson) + 1]
     guide = lesson && guideTo(lesson)

@@ -1,4 +1,4 @@
-/** The lessons to pick from: what is done of each, with what score, and how long it took. */
+/** The lesson menu, with the progress, score and time spent for each lesson. */
 import { type Lesson, type Notes, type Played, sayNotes, saySpent } from "#lessons"
 import type { MenuItem, Overlay } from "../scene.ts"
 
@@ -10,18 +10,18 @@ export interface ListOptions {
 
 export class LessonList {
   readonly #options: ListOptions
-  /** The cursor, and the digits that were typed to move it. */
+  /** The cursor, and the digits typed to move it. */
   #chosen: number
   #typed = ""
 
-  /** It begins at the first lesson that is not over. */
+  /** The cursor starts at the first unfinished lesson. */
   constructor(options: ListOptions) {
     this.#options = options
     const next = options.lessons.findIndex((lesson) => !options.notesOf(lesson).isOver)
     this.#chosen = Math.max(0, next)
   }
 
-  /** The lesson that a key picks, if it does. */
+  /** Handles a key. Returns a lesson if the key chose one. */
   press(key: string): Lesson | undefined {
     const { lessons } = this.#options
     if (key === "enter" || key === "space") return lessons[this.#chosen]

@@ -1,4 +1,4 @@
-/** How a lesson looks: the stage, and words beside it, or below it where the terminal is small. */
+/** Paints a lesson: the cluster view, with the text next to it or, on a small terminal, below it. */
 
 import { gap, type Line, nameOf } from "#lessons"
 import { sayFault } from "#run"
@@ -16,9 +16,9 @@ import { style } from "../terminal/theme.ts"
 
 import type { Sight } from "./guide.ts"
 
-/** From so many columns on, words stand beside the stage. */
+/** The minimum width for placing the text next to the cluster view, in columns. */
 const wideFrom = 110
-/** How wide they are there, and how many lines they have below it. */
+/** The width of the text next to the cluster view, and its height below it. */
 const side = 42
 const below = 9
 
@@ -43,10 +43,10 @@ const placesOn = ({ width, height }: Canvas): Places => {
   }
 }
 
-/** What one chooses from. */
+/** Whether a line is a multiple-choice option. */
 const isOption = ({ lead = "" }: Line): boolean => /^[a-z]$/.test(lead)
 
-/** Options stand in as few rows as they have room in. */
+/** Paints options in as few rows as possible. */
 const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): number => {
   let [x, y] = [0, top]
   for (const { lead = "", words, look } of options) {
@@ -58,7 +58,7 @@ const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): nu
   return y + 1
 }
 
-/** How much room there must be for what stands out to the left, up to the next gap. */
+/** Returns the width of the widest line prefix before the next gap. */
 const leftOf = (lines: readonly Line[]): number => {
   const end = lines.indexOf(gap)
   return Math.max(0, ...lines.slice(0, end < 0 ? lines.length : end).map(({ lead = "" }) => columnsOf(lead) + 2))
@@ -70,7 +70,7 @@ const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): vo
   let y = 0
   let left = 0
   for (const [nth, { lead, words, look = "plain" }] of others.entries()) {
-    // Between two gaps, words begin at one column, wherever something stands out to their left.
+    // Align the text of all prefixed lines between two gaps.
     if (nth === 0 || others[nth - 1] === gap) left = leftOf(others.slice(nth))
     if (words === "") {
       if (isWide) y++

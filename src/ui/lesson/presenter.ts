@@ -1,6 +1,6 @@
 /**
- * A talk: one beat after the other, each a step of a lesson or a run. One key goes on, as clickers send it; every other key does what it
- * always does. A beat begins exactly as it was rehearsed, because each is a run of its own.
+ * The controller of a talk, which is a list of beats (slides). Each beat is a lesson step or a run. Space and page down advance, as
+ * presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
 import { type Lesson, noNotes, type Playable, type Played, type Step } from "#lessons"
 import type { Scenario } from "#run"
@@ -12,9 +12,9 @@ import { Guide } from "./guide.ts"
 import { paintLesson } from "./paint.ts"
 
 export type Beat = {
-  /** As it was written. */
+  /** The beat's line in the talk file. */
   readonly line: string
-  /** For the speaker. */
+  /** The speaker note. */
   readonly note: string
 } & (
   | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: Step }
@@ -25,7 +25,7 @@ export interface PresenterOptions {
   readonly beats: readonly Beat[]
   readonly played: Played
   readonly scenarios: readonly Scenario[]
-  /** Hears of each beat that begins. */
+  /** Called when a beat starts. */
   readonly begins: (nth: number) => void
 }
 
@@ -59,7 +59,7 @@ export class Presenter {
     return controller
   }
 
-  /** The beat behind this one; or the one after that, where an answer of the audience has shown it already. */
+  /** The index of the next beat. A "watch" beat is skipped if the audience's prediction has already shown it. */
   get #next(): number {
     const { beats } = this.#options
     const [beat, next] = [beats[this.#nth], beats[this.#nth + 1]]
@@ -83,14 +83,14 @@ export class Presenter {
     else if (!ahead.has(key)) this.#shown.press(key)
   }
 
-  /** Lets time go by; says whether anything moves. */
+  /** Advances by `millis` of wall time. Returns whether more frames are needed. */
   frame(millis: number): boolean {
     const shown = this.#shown
     if (shown instanceof Guide) return shown.frame(millis)
     return shown.frame(millis) || shown.moving
   }
 
-  /** Plays a little of what will be asked for; says whether there is more. */
+  /** Precomputes a slice of the runs that later steps need. Returns whether work remains. */
   work(): boolean {
     return this.#shown instanceof Guide && this.#shown.work()
   }
@@ -101,17 +101,17 @@ export class Presenter {
     else paintScreen(canvas, this.#shown.scene())
   }
 
-  /** What broke in this beat by now. */
+  /** The names of the invariants violated so far in this beat. */
   get broken(): readonly string[] {
     const { breaks } = this.#shown instanceof Guide ? this.#shown.sight().scene : this.#shown.session
     return breaks.map(({ name }) => name)
   }
 }
 
-/** How long a beat takes at most that never rests, in milliseconds. */
+/** The time limit for a beat whose animation never stops, in milliseconds. */
 const longest = 60_000
 
-/** Plays a talk as an audience would see it, without a screen: how long each beat moves, in milliseconds, and what breaks in it. */
+/** Runs a talk without a terminal. Yields each beat with its animation time in milliseconds and its violated invariants. */
 export function* rehearseTalk(options: PresenterOptions) {
   const presenter = new Presenter(options)
   for (const beat of options.beats) {

@@ -1,4 +1,4 @@
-/** What `e` tells of whatever is selected, and below it what the panel shows. */
+/** The detail pages. `e` explains the selection and the focused panel, and `v` lists the metrics. */
 import type { Entry } from "#sim"
 import type { Commands } from "../commands.ts"
 import type { Detail } from "../overlays.ts"

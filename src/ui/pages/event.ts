@@ -1,4 +1,4 @@
-/** All about an event: what it says, what it came of, and the whole journey of the operation that it belongs to. */
+/** The detail page of an event: its description, its causes, and the trace of its operation. */
 import { operationName } from "#consistency"
 import { type Describable, type OperationTrace, type TracedStep, traceOperation } from "#run"
 import type { Entry } from "#sim"
@@ -10,14 +10,14 @@ import { heading } from "./line.ts"
 
 type Say = (entry: Entry) => string
 
-/** How wide the names before the words are. */
+/** Returns the width of the node column. */
 const whoWidth = (run: Describable, entries: readonly Entry[]): number =>
   entries.reduce((most, entry) => Math.max(most, whoOf(run, entry).length), 0)
 
 const told = (run: Describable, entry: Entry, say: Say, width: number): string =>
   `${inSeconds(entry.at).padStart(8)}  ${whoOf(run, entry).padEnd(width)}  ${say(entry)}`.trimEnd()
 
-/** An event and all that caused it, the latest first. */
+/** Returns an event and its chain of causes, newest first. */
 const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
   const chain: Entry[] = []
   for (let at = index; at >= 0; at = trace.entry(at).cause) chain.push(trace.entry(at))
@@ -25,8 +25,8 @@ const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
 }
 
 /**
- * A journey as steps: when, how long after the call, who, and what. First the chain that the answer waited for, one step after
- * the other; then whatever else came of it.
+ * Formats an operation's trace, one event per line: time, time since the call, node and description. The critical path of the response
+ * comes first, followed by the other events that the call caused.
  */
 export const journeyLines = (
   run: Describable,

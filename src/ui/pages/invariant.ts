@@ -1,4 +1,4 @@
-/** All about an invariant: its description, how its verdict came about, what other designs made of it, and the report where it broke. */
+/** The detail page of an invariant: its description, its verdict history, its verdict under other designs, and any failure report. */
 
 import type { InvariantKind } from "#consistency"
 import { formatReport, reportOf } from "#report"
@@ -16,7 +16,7 @@ const kinds: Readonly<Record<InvariantKind, string>> = {
   sometimes: "Coverage: this must be true at least once, or the run is inconclusive.",
 }
 
-/** What became of it, moment by moment. */
+/** Formats the verdict history. */
 const historyOf = ({
   state,
   brokeAt,
@@ -34,7 +34,7 @@ const historyOf = ({
   ]
 }
 
-/** What came of it under a design. */
+/** Formats an invariant's verdict under one design. */
 const conditionOf = ({ results }: DesignRun, invariant: string): string => {
   const result = results.find(({ part, name }) => inPart(part, name) === invariant)
   if (result?.violation !== undefined) return `${glyphs.violated} violated at ${inSeconds(result.violation.at)} s`
@@ -42,7 +42,7 @@ const conditionOf = ({ results }: DesignRun, invariant: string): string => {
   return `${glyphs.unknown} ${result === undefined || result.exercised === 0 ? "never checked" : "no verdict"}`
 }
 
-/** Arrowheads that every terminal draws in one column. */
+/** Replacement arrowheads that are one column wide in every terminal. */
 const heads: Readonly<Record<string, string>> = { "▶": "▸", "◀": "◂" }
 
 const reportLines = (session: Session, name: string): readonly string[] =>

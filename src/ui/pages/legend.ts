@@ -1,4 +1,4 @@
-/** What a panel shows, and what to try there. Of a part's own picture, its system says what it is about. */
+/** The legend of each panel: what it shows and what to try. A system-specific panel uses its system's description. */
 import { type Describable, inPart } from "#run"
 import type { Own, PanelName, panelNames, StyledLine } from "../scene.ts"
 import { heading, prose } from "./line.ts"
@@ -54,7 +54,7 @@ const legends: Readonly<Record<(typeof panelNames)[number], Legend>> = {
   },
 }
 
-/** How to read the picture of a system, where that needs to be said. */
+/** Extra explanations of system-specific panels, by system name. */
 const readings: Readonly<Record<string, string>> = {
   geodns:
     "Lines connect each city to the regions that its users send requests to, with a dot per user if there are few. A region that is down is red, as are the lines to it. The table shows each region's load, the region that DNS returns for each city, and the remaining TTL of that cached record.",
@@ -65,7 +65,7 @@ const readings: Readonly<Record<string, string>> = {
     "Each consumer group shows its messages by state. Each unfinished message has a mark that shows its number of delivery attempts.",
 }
 
-/** What a part's own picture is about, and the questions that its designs answer. */
+/** Builds the legend of a system-specific panel from the system's description and design choices. */
 const ownLegend = ({ scenario }: Describable, { part, system: name }: Own): Legend => {
   const system = scenario.parts[part]?.system
   const choices = Object.entries(system?.designs ?? {})

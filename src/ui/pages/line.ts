@@ -1,12 +1,12 @@
-/** What pages are made of: lines no wider than the smallest terminal has room for. */
+/** Helpers that format the lines of a page to fit the smallest terminal. */
 import { wrap } from "../panels/wrap.ts"
 import type { StyledLine } from "../scene.ts"
 
-/** Columns of a page in a terminal of 80. */
+/** The width of a page in an 80-column terminal. */
 export const pageWidth = 76
 
 export const heading = (words: string): StyledLine => ({ words, look: "mark" })
 
-/** Prose, set in so many columns. */
+/** Wraps text to the page width, with an indent. */
 export const prose = (words: string, indent = 0): readonly string[] =>
   wrap(words, pageWidth - indent).map((line) => `${" ".repeat(indent)}${line}`)

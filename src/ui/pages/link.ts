@@ -1,4 +1,4 @@
-/** All about a link: what it is like, what is under way on it, and what is wrong with it. */
+/** A link's page shows its latency, its faults, and its in-flight and lost messages. */
 import { sayFault, sayReason } from "#run"
 import { faultShape } from "#world"
 import { inSeconds, millis } from "../panels/figures.ts"

@@ -1,4 +1,4 @@
-/** What was measured of a run so far, of each part by itself. */
+/** The page of a run's metrics so far. */
 import type { Run } from "#run"
 import { inSeconds } from "../panels/figures.ts"
 import type { StyledLine } from "../scene.ts"

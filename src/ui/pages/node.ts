@@ -1,4 +1,4 @@
-/** All about a node: how it is, how far its log has come, what befell it; and of a client, what it asked for last. */
+/** The detail pages of nodes and links. A node's page shows its health, log positions and faults, and a client's latest operation. */
 import { type Describable, sayFault, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { faultShape } from "#world"
@@ -8,7 +8,7 @@ import type { StyledLine } from "../scene.ts"
 import type { NodeView, View } from "../session/view.ts"
 import { journeyLines } from "./event.ts"
 
-/** The latest call of a client, or -1. */
+/** Returns the entry of a client's latest call, or -1. */
 const latestCall = ({ trace }: Describable, { index, asks }: NodeView, end: number): number => {
   if (asks !== undefined) return asks
   for (let at = end - 1; at >= 0; at--) {

@@ -1,4 +1,4 @@
-/** This run and the one before it: where they part, how they differ at this moment, and what each did first after they parted. */
+/** The page that compares this run with the previous one: where they diverge, how their nodes differ, and their next events. */
 import { type Describable, entryDescriber, inPart, type Run, sayFaultAt } from "#run"
 import { whoOf } from "../listing.ts"
 import { inSeconds } from "../panels/figures.ts"
@@ -8,15 +8,15 @@ import type { Session } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
 import { heading } from "./line.ts"
 
-/** So much of each run is told after they part. */
+/** The number of events listed for each run after the divergence. */
 const mostTold = 8
 
-/** What a node is just now, in a word. */
+/** Returns a node's role, or its health if it is not up. */
 const roleOf = ({ health, picture, role }: NodeView): string => (health === "up" ? picture?.role || role : health)
 
 const faultsOf = ({ input }: Run): string => input.faults.map(sayFaultAt).join(", ") || "none"
 
-/** What a run did from the instant at which it parts from the other, without what only repeats where messages are. */
+/** Formats the first events of a run from the time `since` on. */
 const next = (run: Describable, since: number): readonly string[] => {
   const say = entryDescriber(run)
   const { trace } = run

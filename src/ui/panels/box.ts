@@ -1,10 +1,10 @@
-/** Boxes that lie over the panels: in the middle of a rectangle, with a margin that keeps what is beside them apart. */
+/** Paints the overlays, which are boxes on top of the panels: menus, pages, toasts and the progress bar. */
 import type { Canvas, Frame, Rect } from "../terminal/canvas.ts"
 
-/** A strip no wider than this beside a box shows nothing that could be read: the box takes it. */
+/** A box expands over margins of at most this many columns, because nothing readable fits in them. */
 const scrap = 3
 
-/** A rectangle of a size in the middle of another, no larger than that. */
+/** Centres a rectangle of the given size in `within`, and limits it to that area. */
 export const centred = (within: Rect, size: { readonly width: number; readonly height: number }): Rect => {
   const width = size.width + 2 * scrap >= within.width ? within.width : size.width
   const height = Math.min(within.height, size.height)
@@ -16,7 +16,7 @@ export const centred = (within: Rect, size: { readonly width: number; readonly h
   }
 }
 
-/** Empties a rectangle and draws a box in it. Returns the canvas inside, a column in from the border on either side. */
+/** Clears a rectangle and draws a box. Returns the inner canvas, with one column of padding on each side. */
 export const over = (canvas: Canvas, rect: Rect, frame: Frame): Canvas => {
   canvas.clear({ ...rect, x: rect.x - 1, width: rect.width + 2 })
   const inside = canvas.box(rect, frame)

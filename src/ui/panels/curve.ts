@@ -1,9 +1,9 @@
-/** A curve of columns ▁ to █ in as many rows as a canvas has, the latest value at the right; where there is nothing, a dot. */
+/** A bar chart of ▁ to █ that fills the canvas's height. The latest value is on the right, and a zero or missing value is a dot. */
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs, heights } from "../terminal/glyphs.ts"
 import type { Style } from "../terminal/theme.ts"
 
-/** The tallest column stops short of the row above, so that curves below each other stay apart. */
+/** The gap above the tallest bar, in eighths of a row. It separates stacked charts. */
 const headroom = 1
 
 export const paintCurve = (canvas: Canvas, values: readonly (number | undefined)[], style: Style): void => {

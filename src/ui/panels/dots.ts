@@ -1,11 +1,8 @@
-/**
- * Dots finer than cells: braille has two by four of them in each. They are gathered and then painted; where strokes cross, a cell
- * has the dots of both, and the look of the later one.
- */
+/** Sub-cell drawing with braille characters, which have 2×4 dots. Where lines cross, a cell gets the dots of both and the later style. */
 import type { Canvas } from "../terminal/canvas.ts"
 import type { Style } from "../terminal/theme.ts"
 
-/** Dots in a cell, across and down. */
+/** The number of dots in a cell, horizontally and vertically. */
 export const across = 2
 export const down = 4
 
@@ -19,7 +16,7 @@ const bits = [
 
 const braille = 0x2800
 
-/** No canvas is wider. */
+/** An upper bound on the canvas width, used to pack a cell's coordinates into one key. */
 const farthest = 0x10000
 
 interface Cell {
@@ -32,7 +29,7 @@ interface Cell {
 export class Dots {
   readonly #cells = new Map<number, Cell>()
 
-  /** A dot, by its column and row among all dots. */
+  /** Sets a dot. The coordinates are in dots, not cells. */
   put(column: number, row: number, look: Style): void {
     const x = Math.floor(column / across)
     const y = Math.floor(row / down)
@@ -46,7 +43,7 @@ export class Dots {
     }
   }
 
-  /** Whether a cell has any. */
+  /** Whether a cell contains any dot. */
   has(x: number, y: number): boolean {
     return this.#cells.has(y * farthest + x)
   }

@@ -1,16 +1,16 @@
-/** How numbers are written on the screen: short, of a steady width, and never with more digits than can be read in passing. */
+/** Compact formatting of numbers and times, and fitting text into a given width. */
 
-/** An instant or a length of time in seconds, from microseconds: `2.866`. */
+/** Formats microseconds as seconds: `2.866`. */
 export const inSeconds = (micros: number, digits = 3): string => (micros / 1_000_000).toFixed(digits)
 
-/** An instant as a clock shows it: `00:12.480`. */
+/** Formats microseconds as a clock: `00:12.480`. */
 export const clock = (micros: number): string => {
   const millis = Math.round(micros / 1000)
   const two = (value: number): string => String(Math.floor(value)).padStart(2, "0")
   return `${two(millis / 60_000)}:${two((millis / 1000) % 60)}.${String(millis % 1000).padStart(3, "0")}`
 }
 
-/** A length of time that is still growing: `350 ms`, `2.1 s`, `12 s`. */
+/** Formats an elapsed time in microseconds, rounded down: `350 ms`, `2.1 s`, `12 s`. */
 export const lasting = (micros: number): string =>
   micros < 1_000_000
     ? `${Math.floor(micros / 1000)} ms`
@@ -18,17 +18,17 @@ export const lasting = (micros: number): string =>
       ? `${inSeconds(Math.floor(micros / 100_000) * 100_000, 1)} s`
       : `${Math.floor(micros / 1_000_000)} s`
 
-/** A whole number with its thousands apart: `1 284`. */
+/** Formats an integer with spaces between thousands: `1 284`. */
 export const grouped = (value: number): string => String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, " ")
 
-/** Milliseconds from microseconds, with a decimal while there are few of them: `0`, `3.6`, `199`, `1 284`. */
+/** Formats microseconds as milliseconds, with one decimal below 10: `0`, `3.6`, `199`, `1 284`. */
 export const millis = (micros: number): string =>
   micros === 0 || micros >= 9_950 ? grouped(micros / 1000) : (micros / 1000).toFixed(1)
 
-/** Virtual seconds per second: `1×`, `1/8×`. */
+/** Formats a constant speed, in virtual seconds per wall second: `1×`, `1/8×`. */
 export const pace = (speed: number): string => (speed < 1 ? `1/${Math.round(1 / speed)}×` : `${Math.round(speed)}×`)
 
-/** How fast time goes by that follows what is new, rounded so that it can be read. */
+/** Formats an automatic speed, coarsely rounded so that it stays readable while it changes: `20× slower`. */
 export const tempo = (speed: number): string => {
   const times = speed < 1 ? 1 / speed : speed
   const rounded = times < 10 ? Math.round(times) : Number(times.toPrecision(1))

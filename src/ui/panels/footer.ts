@@ -1,4 +1,4 @@
-/** The last row: the keys that mean something now, as many as there is room for; how to get help and how to leave, always. */
+/** The footer lists as many enabled keys as fit. It always includes help and quit. */
 import type { Hint } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import type { Panel } from "./panel.ts"

@@ -1,8 +1,7 @@
 /**
- * A name and its regions on a map of the world: users as ways from their cities to the regions that they ask, with as many dots
- * under way as there are users; beside it what each region has to do, and where the people of each city are sent, for how long yet.
- *
- * A region has its colour wherever it is meant. One that is down is red, and so is the way of whoever still asks it.
+ * The GeoDNS panel. A world map connects each city to the regions that its users send requests to, with a moving dot per user. A table
+ * shows each region's load, and each city's users and remaining TTL. Each region has its own colour; a region that is down is red, and
+ * so are the arcs to it.
  */
 import type { CityViewModel, GeodnsViewModel, RegionViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
@@ -16,18 +15,18 @@ import type { Degrees } from "./earth/rings.ts"
 import { lasting } from "./figures.ts"
 import { clipped } from "./fitting.ts"
 
-/** What the panel draws, at an instant in microseconds. */
+/** The source of the panel's data. Times are in microseconds. */
 export interface GeodnsSource {
   readonly viewModel: (at: number) => GeodnsViewModel
-  /** The region or city that a node stands in. */
+  /** Returns the region or city of a node. */
   readonly placeOf: (node: number) => string
 }
 
-/** A dot takes so long from a city to a region, in microseconds: slow enough to be followed. */
+/** The travel time of a dot from a city to a region, in microseconds. It is slow enough for the eye to follow. */
 const journey = 1_600_000
-/** No more dots than these are under way on one way. */
+/** The maximum number of moving dots on one arc. */
 const mostDots = 6
-/** Of the way of those who are not served every second stretch of so many dots is drawn. */
+/** The dash length of an arc whose users are not served, in dots. */
 const dash = 3
 
 const isWell = ({ up, trusted }: Pick<RegionViewModel, "up" | "trusted">): boolean => up && trusted
@@ -35,14 +34,14 @@ const isWell = ({ up, trusted }: Pick<RegionViewModel, "up" | "trusted">): boole
 const lookOf = (region: Pick<RegionViewModel, "up" | "trusted" | "index">): Token =>
   isWell(region) ? hue(region.index) : "bad"
 
-/** What the map shows, and how figures beside it change all the time is not among it. */
+/** The data that the map shows. It excludes loads and TTLs, which change in every frame and would defeat the paint cache. */
 interface World {
   readonly regions: readonly Omit<RegionViewModel, "load">[]
   readonly cities: readonly Omit<CityViewModel, "left">[]
   readonly talks: GeodnsViewModel["talks"]
-  /** The instant by which users have come so far on their way; 0 where there are none. */
+  /** The time that positions the moving dots, or 0 if there are no users. */
   readonly at: number
-  /** The place that the user's keys would act on. */
+  /** The place of the selected node. */
   readonly selected: string
 }
 
@@ -54,7 +53,7 @@ const worldOf = ({ regions, cities, talks, at }: GeodnsViewModel, selected: stri
   selected,
 })
 
-/** Users of a city who ask the same region. */
+/** The users of one city who send requests to the same region. */
 interface Flow {
   readonly from: World["cities"][number]
   readonly to: World["regions"][number]
@@ -97,7 +96,7 @@ class WorldMap {
     }
   }
 
-  /** Paints who goes where, and returns the dots of it. */
+  /** Paints all arcs, and returns the dots of the users' arcs. */
   #ways(): Dots {
     const { regions, talks, at } = this.#world
     const placeOf = (name: string) => regions.find((region) => region.name === name)
@@ -161,16 +160,16 @@ class WorldMap {
   }
 }
 
-/** From this width on the cities have their names on the map. */
+/** The minimum map width for labelling cities, in columns. */
 const roomForCities = 90
 
 const paintWorld = (canvas: Canvas, world: World): void => new WorldMap(canvas, world).paint()
 
-/** A column for names, and one for figures at the end of a row. */
+/** The widths of the table's name and value columns. */
 const nameWidth = 13
 const figureWidth = 7
 
-/** How much a region has to do, of all that it can. */
+/** Paints a region's load as a share of its capacity. */
 const paintLoad = (canvas: Canvas, y: number, region: RegionViewModel): void => {
   canvas.text(0, y, clipped(region.name, nameWidth - 1), style(lookOf(region), "bold"))
   const width = canvas.width - nameWidth - figureWidth
@@ -181,7 +180,7 @@ const paintLoad = (canvas: Canvas, y: number, region: RegionViewModel): void => 
   if (region.up) canvas.right(canvas.width, y, `${Math.round(region.load * 100)} %`, isOver ? "warn" : "dim")
 }
 
-/** The people of a city, each in the colour of the region that they ask; and for how long their resolver leads there. */
+/** Paints a city's users in the colours of their regions, and the remaining TTL of the city's cached record. */
 const paintCity = (canvas: Canvas, y: number, city: CityViewModel, { regions }: GeodnsViewModel): void => {
   canvas.text(0, y, clipped(city.name, nameWidth - 1), city.misleads ? "bad" : "dim")
   const room = canvas.width - nameWidth - figureWidth
@@ -234,10 +233,10 @@ const paintFigures = (canvas: Canvas, viewModel: GeodnsViewModel): void => {
   }
 }
 
-/** The figures beside the map are so wide; on a narrow canvas there are none. */
+/** Returns the width of the table next to the map, or 0 on a narrow canvas. */
 const figuresWidth = (width: number): number => (width >= 110 ? 38 : width >= 66 ? 27 : 0)
 
-/** Paints a name and its regions as they are at an instant, in microseconds. */
+/** Paints the panel for the time `at`, in microseconds. */
 export const geodnsPanel = (canvas: Canvas, picture: GeodnsSource, at: number, selected = -1): void => {
   const viewModel = picture.viewModel(at)
   const beside = figuresWidth(canvas.width)

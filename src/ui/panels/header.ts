@@ -1,6 +1,6 @@
 /**
- * The first row: what this is, whether time goes by, what is played, and how it ended under each design so far. Where there is
- * no room, what matters least goes first.
+ * The single-row bars of the screen: header, headline and footer. The header shows the mode, the scenario and each design's verdict,
+ * and drops the least important items when space is short.
  */
 import type { Scene } from "../scene.ts"
 import type { DesignRunLabel } from "../session/design-runs.ts"
@@ -10,21 +10,21 @@ import { type Style, style, type Token } from "../terminal/theme.ts"
 import { inSeconds, pace, plural, tempo } from "./figures.ts"
 import type { Panel } from "./panel.ts"
 
-/** Words in one style. */
+/** A span of text in one style. */
 interface Piece {
   readonly words: string
   readonly style: Style
 }
 
-/** All that the row shows. */
+/** The data that the header shows. */
 interface Told extends Pick<Scene, "scenario" | "seed" | "slow" | "designRuns"> {
   readonly mode: Piece
-  /** How fast time goes by. */
+  /** The formatted speed. */
   readonly rate: string
   readonly cast: Scene["view"]["cast"]
 }
 
-/** The mode is told by glyph, word and colour: it must be seen without reading. */
+/** Each mode has a glyph, a word and a colour, so that it can be recognized at a glance. */
 const modes: Readonly<Record<Scene["mode"], { readonly words: (scene: Scene) => string; readonly style: Token }>> = {
   live: { words: () => `${glyphs.alive} LIVE`, style: "ok" },
   paused: { words: () => `${glyphs.paused} PAUSED`, style: "warn" },
@@ -54,7 +54,7 @@ const verdicts = {
 
 const separator: Piece = { words: " │ ", style: "border" }
 
-/** How a design fared; at length, with the moment it broke. */
+/** Formats a design's verdict. `atLength` adds the time of the violation. */
 const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, atLength: boolean): readonly Piece[] => {
   const { glyph, style: look } = verdicts[verdict]
   const when = atLength && brokeAt !== undefined ? ` at ${inSeconds(brokeAt, 1)} s` : ""
@@ -67,7 +67,7 @@ const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, a
 const joined = (designRuns: readonly DesignRunLabel[], atLength: boolean): readonly Piece[] =>
   designRuns.flatMap((designRun, nth) => [...(nth === 0 ? [] : [separator]), ...formatDesignRun(designRun, atLength)])
 
-/** Verdicts from the most to the least that can be said; the current design is always among them. */
+/** Returns alternatives for the verdicts, longest first. All of them include the current design. */
 const verdictsOf = ({ designRuns }: Told): readonly (readonly Piece[])[] => [
   joined(designRuns, true),
   joined(designRuns, false),
@@ -79,7 +79,7 @@ const verdictsOf = ({ designRuns }: Told): readonly (readonly Piece[])[] => [
   ),
 ]
 
-/** What is played, from the most to the least that can be said. */
+/** Returns alternatives for the description of the run, longest first. */
 const playedOf = ({ scenario, seed, rate: pace, slow, cast }: Told): readonly (readonly Piece[])[] => {
   const clients = cast.filter(({ client }) => client).length
   const name: Piece = { words: scenario, style: "plain" }
@@ -100,7 +100,7 @@ const paint = (canvas: Canvas, x: number, pieces: readonly Piece[]): void => {
   for (const { words, style: look } of pieces) taken += canvas.text(taken, 0, words, look)
 }
 
-/** What is said on the left and on the right: as much as there is room for, and rather more of the verdicts. */
+/** Chooses the longest left and right parts that fit. The verdicts on the right have priority. */
 const fitted = (told: Told, room: number): readonly [left: readonly Piece[], right: readonly Piece[]] => {
   const lefts = playedOf(told)
   for (const right of verdictsOf(told)) {
@@ -118,7 +118,7 @@ const paintRow = (canvas: Canvas, told: Told): void => {
   paint(canvas, Math.max(x, canvas.width - 1 - width(right)), right)
 }
 
-/** How fast time goes by; where it stands still, only what somebody has changed of that. */
+/** Formats the speed. While time is stopped, it is shown only if the user has changed it. */
 const rateOf = ({ mode, playing, isSteady, speed, factor }: Scene): string => {
   if (playing !== undefined) return "replay"
   if (isSteady) return pace(speed)

@@ -1,4 +1,4 @@
-/** The line under the header: how things stand, and what the person is asked. */
+/** The headline, below the header, shows the system's status, the scenario's question and the active faults. */
 import { sayFault } from "#run"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -7,7 +7,7 @@ import { plural } from "./figures.ts"
 import { fitting } from "./fitting.ts"
 import type { Panel } from "./panel.ts"
 
-/** What befell the world is told in no more columns than this: the question matters more. */
+/** The maximum width of the fault summary, in columns. */
 const most = 60
 
 export const headline: Panel = (canvas, scene) => {
@@ -25,7 +25,7 @@ export const headline: Panel = (canvas, scene) => {
     return
   }
   let x = 1
-  // Where there is no room for both, the question matters more.
+  // If only one fits, prefer the question.
   const fits = columnsOf(scene.headline) + columnsOf(scene.question) + 3 <= canvas.width
   if (scene.headline !== "" && (fits || scene.question === ""))
     x += canvas.text(x, 0, scene.headline, "plain", canvas.width - x - 1) + 1

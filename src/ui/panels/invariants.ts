@@ -1,6 +1,6 @@
 /**
- * The invariants: what is broken first, then what the scenario is about, then as the system lists them; with their descriptions where
- * there is room. Among several parts each has a row, and those of one part are told below its own.
+ * The invariants panel. It lists violated invariants first, then those that the scenario is about, then the rest. With several parts,
+ * each part has a summary row, and one part is expanded.
  */
 import type { Scene } from "../scene.ts"
 import type { InvariantStatus } from "../session/session.ts"
@@ -20,7 +20,7 @@ const looks = {
   Record<InvariantStatus["state"], { readonly glyph: string; readonly glyphStyle: Style; readonly nameStyle: Style }>
 >
 
-/** On the right: when it broke, or how often it was put to the test. */
+/** The note on the right: the time of the violation, or the number of checks. */
 const noteOf = ({ state, brokeAt, exercised }: InvariantStatus): string =>
   state === "broken"
     ? `at ${inSeconds(brokeAt ?? 0)} s`
@@ -28,7 +28,7 @@ const noteOf = ({ state, brokeAt, exercised }: InvariantStatus): string =>
       ? `${grouped(exercised)}×`
       : "not checked yet"
 
-/** What else there is to say: how it broke, what it waits for, or what it says. */
+/** The detail text: the reason for the violation, what the invariant is waiting for, or its description. */
 const wordsOf = ({ words, description, untolerated }: InvariantStatus): string =>
   untolerated === undefined ? (words ?? description) : `${untolerated}; ${words}`
 
@@ -39,15 +39,15 @@ interface InvariantRow {
   readonly nameStyle: Style
   readonly note: string
   readonly noteStyle: Style
-  /** Below it, in as many lines as they take. */
+  /** The detail text, wrapped below the row. */
   readonly words: string
   readonly selected: boolean
-  /** It was another way in the run before, at this moment. */
+  /** Whether the status differed in the previous run at the same time. */
   readonly apart: boolean
   readonly indent: number
 }
 
-/** Whether it was broken in the run before by the moment that is looked at, and is not here; or the other way round. */
+/** Whether exactly one of this run and the previous run had violated the invariant by the displayed time. */
 const isApart = ({ name, state }: InvariantStatus, { beside, view }: Scene): boolean =>
   beside !== undefined && (beside.broken.get(name) ?? Number.POSITIVE_INFINITY) <= view.at !== (state === "broken")
 
@@ -62,7 +62,7 @@ const rowOf = (standing: InvariantStatus, scene: Scene, name = standing.name, in
   indent,
 })
 
-/** A part in a row of its own: as its worst invariant, for what is broken is told above. */
+/** Builds the summary row of a part. It omits violated invariants, which are listed at the top. */
 const partRow = (part: string, standings: readonly InvariantStatus[]): InvariantRow => {
   const holding = standings.filter(({ state }) => state === "holds").length
   const state = holding > 0 ? "holds" : "untested"
@@ -80,7 +80,7 @@ const partRow = (part: string, standings: readonly InvariantStatus[]): Invariant
   }
 }
 
-/** Those of a single system: what nobody has checked yet is one row, until somebody looks for it there. */
+/** Builds the rows for a single system. Unchecked invariants collapse into one row unless the panel is focused. */
 const rowsOfOne = (scene: Scene, height: number): readonly InvariantRow[] => {
   const { standings, focus } = scene
   const later = standings.filter(({ state, isAbout }) => state === "untested" && !isAbout)
@@ -104,7 +104,7 @@ const rowsOfOne = (scene: Scene, height: number): readonly InvariantRow[] => {
   ]
 }
 
-/** No more rows than told, so that every part has one; but whoever has the keys there goes through all of them. */
+/** Builds at most `height` rows, so that every part stays visible. A focused panel lists the selected part in full. */
 const rowsOf = (scene: Scene, height: number): readonly InvariantRow[] => {
   const { standings, invariant, focus, view, selected } = scene
   const parts = Map.groupBy(standings, ({ part }) => part)
@@ -155,7 +155,7 @@ export const invariants: Panel = (canvas, scene) => {
   const { standings } = scene
   const broken = standings.filter(({ state }) => state === "broken").length
   const holding = standings.filter(({ state }) => state === "holds").length
-  // Invariants that have not been checked yet count neither way.
+  // Unchecked invariants are not counted.
   const badge = `${holding}/${holding + broken}`
   const inside = framed(canvas, scene, "invariants", [badge], broken > 0 ? style("bad", "bold") : "dim")
   inside.print(paintRows, rowsOf(scene, inside.height))

@@ -1,4 +1,4 @@
-/** A menu over the panels: what can be picked, what it does, and why some of it cannot be picked now. */
+/** A menu has a row for each item: key, label, description and note. */
 import type { MenuItem, Overlay } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -18,10 +18,10 @@ interface Columns {
   readonly note: number
 }
 
-/** Where the name of a row begins, beside keys so wide. */
+/** Returns the column of the labels, given the width of the key column. */
 const afterKey = (key: number): number => (key === 0 ? 2 : 3 + key)
 
-/** Where a row says what picking it does, and how much room there is for that. */
+/** Returns the column and width of the descriptions. */
 const wordsIn = (width: number, { key, label, note }: Columns): { readonly x: number; readonly room: number } => {
   const x = afterKey(key) + label + 2
   return { x, room: width - x - (note === 0 ? 0 : note + 2) }
@@ -65,7 +65,7 @@ export const menu = (canvas: Canvas, { title, badge, items, chosen, hint }: Menu
   for (const [nth, item] of items.slice(first, first + height).entries()) {
     paintItem(inside, nth, item, first + nth === chosen, columns)
   }
-  // What has no room in its row is said in full below.
+  // If the selected item's description is truncated, repeat it below the list.
   const selected = items[chosen]
   if (selected !== undefined && columnsOf(selected.words) > wordsIn(inside.width, columns).room) {
     for (const [nth, line] of wrap(selected.words, inside.width).slice(0, 2).entries())

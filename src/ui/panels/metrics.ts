@@ -1,6 +1,6 @@
 /**
- * What clients feel: how much is answered, how fast, and how far replicas are behind, each over the last minute; and beside it
- * what they felt at this moment of the run before, where that was something else.
+ * The metrics panel: throughput, latency and replication lag over the last minute. It also shows the previous run's value where that
+ * differs.
  */
 
 import { type Sample, sampleMicros } from "../session/client-metrics.ts"
@@ -17,7 +17,7 @@ interface Metric {
   readonly style: Token
   readonly of: (beat: Sample) => number | undefined
   readonly write: (value: number) => string
-  /** How several samples become one column: what is counted by its mean, what is measured by the worst. */
+  /** Combines the samples of one column: the mean for counts, the maximum for durations. */
   readonly join: (values: readonly number[]) => number
 }
 
@@ -50,23 +50,20 @@ const table: readonly Metric[] = [
   measured("lag", "warn", ({ lag }) => lag),
 ]
 
-/** All that changes with each beat, and not in between. */
+/** The chart data, which changes once per sample. */
 interface Beats {
   readonly samples: readonly Sample[]
-  /** How many there were before these. */
+  /** The number of samples before these. */
   readonly first: number
-  /** The one at this moment of the run before. */
+  /** The previous run's sample at the same time. */
   readonly before: Sample | undefined
 }
 
-/** How many samples go into a column, so that all fit, and one that has only begun. */
+/** Returns the number of samples per column, leaving room for one partial column. */
 const beatsPerColumn = (samples: number, width: number): number =>
   Math.max(1, Math.ceil(samples / Math.max(1, width - 1)))
 
-/**
- * The values of a metric, one for each column, the latest last. Beats are joined by when they were, not by how long ago, so that
- * a column keeps its value while it moves.
- */
+/** Returns one value per column, oldest first. Samples are grouped by absolute time, so a column keeps its value as the chart scrolls. */
 const columnsOf = ({ of, join }: Metric, { samples, first }: Beats, per: number): readonly (number | undefined)[] => {
   const columns: number[][] = []
   for (const [nth, beat] of samples.entries()) {
@@ -78,7 +75,7 @@ const columnsOf = ({ of, join }: Metric, { samples, first }: Beats, per: number)
   return columns.map((values) => (values.length === 0 ? undefined : join(values)))
 }
 
-/** Where the columns of the panel end: what it is, how much, in which unit. */
+/** The column positions of the title, the value and the unit. */
 const title = 1
 const value = 17
 const unit = 20
@@ -91,10 +88,10 @@ const paintFigure = (canvas: Canvas, y: number, name: string, words: string, of:
   canvas.text(value + 1, y, of, "dim")
 }
 
-/** No curve is higher than this many rows. */
+/** The maximum height of a chart, in rows. */
 const mostRows = 4
 
-/** How many rows a metric has, and how many of them its curve takes: from three on, one keeps curves apart. */
+/** Returns the rows per metric and the height of its chart. With 3 or more rows, one is left blank as a separator. */
 const rowsIn = ({ height }: Canvas): readonly [rows: number, curve: number] => {
   const rows = Math.max(1, Math.min(mostRows, Math.floor(height / (table.length + 1))))
   return [rows, rows > 2 ? rows - 1 : rows]

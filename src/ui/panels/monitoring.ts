@@ -1,4 +1,4 @@
-/** A dashboard: a row for each server, the worst first, with bars for how long requests take and how busy its processor is. */
+/** The monitoring panel: a dashboard with a row per server, worst first, that shows latency, CPU use and request counts. */
 import type { DashboardPicture, DashboardRow } from "#systems"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -11,11 +11,11 @@ interface Column {
   readonly of: (row: DashboardRow) => string
 }
 
-/** How long something took, if there was anything. */
+/** Formats a latency, or a dot if the server had no requests. */
 const took = (millis: number, { requests }: DashboardRow): string =>
   requests === 0 ? glyphs.between : `${grouped(millis)} ms`
 
-/** What says least comes last, and is left out where there is no room. */
+/** The columns, most important first. Those that do not fit are omitted. */
 const columns: readonly Column[] = [
   { title: "p99", width: 9, of: (row) => took(row.p99, row) },
   { title: "CPU", width: 9, of: ({ is, processor }) => (is === "silent" ? is : `${processor} %`) },

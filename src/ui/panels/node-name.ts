@@ -1,4 +1,4 @@
-/** A node's name in its own hue: one per node, the same wherever it is named. */
+/** Each node's name has a fixed colour. */
 
 import type { NodeInfo } from "#run"
 import { memoized } from "../deep-equal.ts"
@@ -11,13 +11,13 @@ const arrow = "→"
 
 export const hueOf = ({ index }: Pick<NodeView, "index">): Token => hue(index)
 
-/** The hue of a node that is known by its name; what is no node has none. */
+/** Returns a lookup from node id to colour. Unknown ids are dim. */
 export const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token) => {
   const known = new Map(cast.map(({ id }, index) => [id, hueOf({ index })]))
   return (id) => known.get(id) ?? "dim"
 })
 
-/** Paints `n1` or `n1→n2`, each name in its hue, whether it says its part or not; no wider than told. */
+/** Paints `n1` or `n1→n2` in at most `width` columns, with each name in its colour. The second name may omit its part. */
 export const paintWho = (
   canvas: Canvas,
   x: number,
@@ -35,7 +35,7 @@ export const paintWho = (
   canvas.text(x + taken, y, to, hueOfId(to.includes(".") ? to : part + to), width - taken)
 }
 
-/** How wide the longest way from node to node is when it is written. */
+/** Returns the width of the longest possible link name. */
 export const wayWidth = memoized((cast: readonly NodeInfo[]): number => {
   const longest = (names: readonly string[]): number => names.reduce((most, name) => Math.max(most, name.length), 0)
   return longest(cast.map(({ id }) => id)) + longest(cast.map(nameOf)) + arrow.length

@@ -1,4 +1,4 @@
-/** A page over the panels: lines to read, scrolled. */
+/** A page is scrollable text. */
 import type { Overlay, StyledLine } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { centred, over } from "./box.ts"

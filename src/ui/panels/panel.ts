@@ -1,4 +1,4 @@
-/** What every panel is: a pure function that paints a scene on the canvas it is given, border and all. */
+/** The `Panel` type, a pure function that paints a scene on a canvas, and helpers for borders and scrolling. */
 import { numberOf, type PanelName, type Scene } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import type { Style } from "../terminal/theme.ts"
@@ -6,7 +6,7 @@ import { fitting } from "./fitting.ts"
 
 export type Panel = (canvas: Canvas, scene: Scene) => void
 
-/** What a border shows. */
+/** The data that a border shows. */
 interface Border {
   readonly name: PanelName
   readonly own: Scene["own"]
@@ -22,13 +22,10 @@ const paintBorder = (canvas: Canvas, { name, own, title, badges, badgeStyle, foc
   canvas.box({ x: 0, y: 0, width, height }, { key: numberOf(name, own), title, badge, badgeStyle, focused })
 }
 
-/** What a border needs beside its words: corners, blanks, the key. */
+/** The columns that a border needs for its corners, spaces and focus key. */
 const trimmings = 8
 
-/**
- * The border of a panel, with the key that brings the keyboard to it, and the first of the badges that there is room for.
- * Returns the canvas inside.
- */
+/** Paints a panel's border with its focus key, its title and the first badge that fits. Returns the inner canvas. */
 export const framed = (
   canvas: Canvas,
   scene: Scene,

@@ -1,4 +1,4 @@
-/** How far a run has come that is played again, and why that is done. */
+/** The progress bar of a rerun, with the reason for the rerun. */
 import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { centred, over } from "./box.ts"

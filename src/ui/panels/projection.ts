@@ -1,7 +1,6 @@
 /**
- * A store of events and those who follow it: the log, and below it how far everybody has read it, with a bar as long as the backlog;
- * the products of two stores, one cell each; the table that gets a new shape, with the cursor of its backfill; and the rows that
- * transactions wait for.
+ * The projection (CQRS) panel. It shows the event log with each reader's position and backlog, the agreement between two product
+ * stores, a table migration with its backfill cursor, and the row locks that transactions wait for.
  */
 import type { ProjectionPicture, ProjectionViewModel } from "#systems"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
@@ -9,7 +8,7 @@ import { glyphs } from "../terminal/glyphs.ts"
 import type { Style } from "../terminal/theme.ts"
 import { fitting } from "./fitting.ts"
 
-/** The column behind the names of rows. */
+/** The width of the name column. */
 const named = 7
 
 type Log = ProjectionViewModel["log"]
@@ -18,7 +17,7 @@ type Table = NonNullable<ProjectionViewModel["table"]>
 type Wait = ProjectionViewModel["waits"][number]
 type Summary = ProjectionViewModel["summaries"][number]
 
-/** One row of the panel. */
+/** Paints one row of the panel. */
 type LinePainter = (canvas: Canvas, y: number) => void
 
 const looks: Readonly<Record<Log["events"][number], readonly [glyph: string, look: Style]>> = {
@@ -31,13 +30,13 @@ const looks: Readonly<Record<Log["events"][number], readonly [glyph: string, loo
   withdrawn: [glyphs.down, "warn"],
 }
 
-/** What stands to the right of a strip takes as much as the longest of such words. */
+/** The width of the text to the right of a strip. */
 const tailWidth = 14
 
-/** The width of a strip of cells between its name and its tail. */
+/** Returns the width of the strip of cells between the name and the text on the right. */
 const stripOf = ({ width }: Canvas): number => Math.max(0, width - named - tailWidth)
 
-/** The log shows as many of the latest events as there is room for; `first` is the position of its first cell. */
+/** Returns the log position of the first visible event. The panel shows as many of the latest events as fit. */
 const firstOf = (canvas: Canvas, { events }: Log): number => Math.max(0, events.length - (stripOf(canvas) - 1)) + 1
 
 const paintLog = (canvas: Canvas, y: number, log: Log): void => {
@@ -56,7 +55,7 @@ const paintLog = (canvas: Canvas, y: number, log: Log): void => {
 const sayBehind = (behind: number, lag: number): readonly string[] =>
   behind === 0 ? ["caught up"] : [`-${behind} ${Math.round(lag / 1000)} ms`, `-${behind}`]
 
-/** The caret stands under the event that a reader will take next; from there on a bar shows its backlog. */
+/** Paints a caret under the reader's next event, followed by a bar for its backlog. */
 const paintReader = (canvas: Canvas, y: number, reader: Reader, log: Log): void => {
   const { name, position, lag, emptied } = reader
   const head = log.events.length
@@ -80,13 +79,13 @@ const paintProducts = (canvas: Canvas, y: number, products: readonly boolean[]):
   canvas.right(canvas.width, y, differing === 0 ? "all agree" : `${differing} differ`, differing === 0 ? "dim" : "bad")
 }
 
-/** Rows of the table share a cell where there are more of them than cells: the worst of them is shown. */
+/** Groups table rows into cells when there are more rows than cells. A cell shows the worst of its rows. */
 const cellsOf = (canvas: Canvas, { rows }: Table): readonly Table["rows"][] => {
   const each = Math.ceil(rows.length / Math.max(1, stripOf(canvas) - 1))
   return Array.from({ length: Math.ceil(rows.length / each) }, (_, nth) => rows.slice(nth * each, (nth + 1) * each))
 }
 
-/** One shape of the table, with the cursor of the backfill between what it has filled and what not. */
+/** Paints the old or new column of the table, with the backfill cursor. */
 const paintShape = (canvas: Canvas, y: number, table: Table, shape: "old" | "new"): void => {
   const { cursor, rows, releases, step } = table
   canvas.text(0, y, shape === "old" ? "euros" : "cents", "strong")
@@ -113,7 +112,7 @@ const paintWait = (canvas: Canvas, y: number, { row, holder, waiting, circle }: 
   canvas.right(canvas.width, y, tail, circle ? "bad" : "warn")
 }
 
-/** Columns of the payments, as shares of what stands behind their names. */
+/** The share of the remaining width that the payer column takes. */
 const nameShare = 0.45
 
 const paintSummaryHead: LinePainter = (canvas, y) => {
@@ -133,7 +132,7 @@ const paintSummary = (canvas: Canvas, y: number, { key, name: payer, stale, item
   canvas.right(canvas.width, y, `${(cents / 100).toFixed(2)} ${settled ? glyphs.holds : glyphs.between}`, "plain")
 }
 
-/** What there is to show, the log first. */
+/** Returns the panel's rows, starting with the log. */
 const linesOf = ({ log, products, table, waits, counted, summaries }: ProjectionViewModel): readonly LinePainter[] => [
   ...(log.events.length === 0 ? [] : [(canvas: Canvas, y: number) => paintLog(canvas, y, log)]),
   ...(log.events.length === 0
@@ -159,7 +158,7 @@ const linesOf = ({ log, products, table, waits, counted, summaries }: Projection
   ...summaries.map((summary) => (canvas: Canvas, y: number) => paintSummary(canvas, y, summary)),
 ]
 
-/** Paints everything as it was at an instant, in microseconds. */
+/** Paints the panel for the time `at`, in microseconds. */
 export const projectionPanel = (canvas: Canvas, picture: Pick<ProjectionPicture, "viewModel">, at: number): void => {
   const lines = linesOf(picture.viewModel(at))
   if (lines.length === 0) canvas.text(0, 0, "no events yet", "dim")

@@ -1,6 +1,6 @@
 /**
- * The sharded store: the ring with each stretch in its owner's colour, keys where they lie as they move, what each shard
- * holds and has to do, and by which map every router goes.
+ * The hash ring panel. It shows the ring with each arc in its owner's colour, the keys that are moving, each shard's keys and load,
+ * and the epoch of each router's shard map.
  */
 import type { RingPicture, RingViewModel, ShardViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
@@ -9,38 +9,38 @@ import { hue, type Style, style } from "../terminal/theme.ts"
 import { across, Dots, down } from "./dots.ts"
 import { clipped, fitting } from "./fitting.ts"
 
-/** How many dots wide the circle is drawn. */
+/** The thickness of the circle, in dots. */
 const thickness = 2
 
-/** Columns between the circle and what stands beside it. */
+/** The columns between the circle and the table. */
 const gap = 2
 
-/** A name, a bar of at least so many columns, and figures. */
+/** The minimum width of a load bar, in columns. */
 const leastBar = 4
 
-/** Behind a name, where the line is wide enough: how much of the ring is its, which the circle says in colours only. */
+/** The width of the column that shows a shard's share of the ring, and the minimum table width for including it. */
 const share = { width: 5, from: 24 }
 
 const hueOf = ({ index, up, member }: ShardViewModel): Style => (up ? (member ? hue(index) : "dim") : "bad")
 
-/** A point of the circle in dots; it begins at the top and goes clockwise. */
+/** Returns the dot at a fraction of the circle, clockwise from the top. */
 const place = (share: number, middle: readonly [number, number], radius: number): readonly [number, number] => {
   const angle = 2 * Math.PI * share
   return [Math.round(middle[0] + radius * Math.sin(angle)), Math.round(middle[1] - radius * Math.cos(angle))]
 }
 
-/** What stands in the middle of the circle: what is being done about it. */
+/** The resharding status, shown in the middle of the circle. */
 type Change = Pick<RingViewModel, "epoch" | "from" | "to" | "step" | "moved" | "celebrity" | "format">
 
-/** What the circle shows: nothing of how busy shards are, which changes all the time. */
+/** The data that the circle shows. It excludes loads, which change in every frame and would defeat the paint cache. */
 interface Circle {
   readonly change: Change
-  /** The look of each owner, and the owner of each of many equal stretches. */
+  /** The style of each shard, and the owner of each of many equal arcs. */
   readonly looks: readonly Style[]
   readonly owners: readonly number[]
-  /** What stands for each owner where there are no colours: the last letter of its name. */
+  /** The last letter of each shard's name, which replaces its colour on a monochrome terminal. */
   readonly letters: readonly string[]
-  /** Keys that move, in the colour of who gets them. */
+  /** The keys that are moving, in the colour of their new owner. */
   readonly moving: readonly { readonly at: number; readonly look: Style }[]
 }
 
@@ -146,7 +146,7 @@ const paintShards = (
   }
 }
 
-/** Each router with the epoch of its map, the old ones marked; as many as there is room for. */
+/** Paints as many routers as fit, each with the epoch of its shard map. Stale maps are marked. */
 const paintRouters = (canvas: Canvas, routers: RingViewModel["routers"]): void => {
   let x = canvas.text(0, 0, "routers", "dim") + 1
   let y = 0
@@ -161,7 +161,7 @@ const paintRouters = (canvas: Canvas, routers: RingViewModel["routers"]): void =
   }
 }
 
-/** Paints the store as it was at an instant, in microseconds. */
+/** Paints the panel for the time `at`, in microseconds. */
 export const ringPanel = (canvas: Canvas, picture: RingPicture, at: number): void => {
   const viewModel = picture.viewModel(at)
   const size = Math.min(canvas.height, Math.floor((canvas.width - gap) / 4))

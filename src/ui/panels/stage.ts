@@ -1,8 +1,8 @@
-/** The stage as a panel: it has no border, for the picture needs the room. */
+/** The cluster view as a panel, for one run or for two designs side by side. It has no border, to save space. */
 import { paintVersus } from "../stage/versus.ts"
 import type { Panel } from "./panel.ts"
 
-/** A second, in microseconds. */
+/** One second, in microseconds. */
 const second = 1_000_000
 
 export const stage: Panel = (

@@ -1,4 +1,4 @@
-/** The pictures that parts have of themselves: one painting for each system that has more to show than the stage does. */
+/** The system-specific panels, for systems that have more to show than the cluster view does. */
 
 import type { Picture } from "#kit"
 import type { ResolvedPart } from "#run"
@@ -11,10 +11,10 @@ import { framed } from "./panel.ts"
 import { projectionPanel } from "./projection.ts"
 import { ringPanel } from "./ring.ts"
 
-/** Paints a system's picture of an instant, in microseconds; the user's keys would act on the node with the index `selected`. */
+/** Paints a system's panel for the time `at`, in microseconds. `selected` is the index of the selected node. */
 type Painting = (canvas: Canvas, picture: never, at: number, selected: number) => void
 
-/** By the name of the system. */
+/** The painters, by system name. */
 const paintings: Readonly<Record<string, Painting>> = {
   geodns: geodnsPanel,
   monitoring: monitoringPanel,
@@ -24,11 +24,11 @@ const paintings: Readonly<Record<string, Painting>> = {
 
 interface Staged {
   readonly parts: readonly ResolvedPart[]
-  /** Of each part, if it has one. */
+  /** The picture of each part, if it has one. */
   readonly pictures: readonly (Picture | undefined)[]
 }
 
-/** The parts that have a panel of their own, with their pictures. Only a system of names draws a map. */
+/** Returns the parts that have a system-specific panel. Only GeoDNS draws a world map. */
 export const ownOf = memoized(({ parts, pictures }: Staged): readonly Own[] =>
   parts.flatMap((part, nth) => {
     const { name } = part.system

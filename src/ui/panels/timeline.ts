@@ -1,7 +1,7 @@
 /**
- * The timeline: how busy the run was, what befell it and where, and the moment that is looked at. A column is always a whole
- * number of the stretches that activity is told in, and their number doubles when the run has come to the end of the line, so
- * that columns stand still in between. Enlarged, it turns half a page at a time.
+ * The timeline panel: the run's activity, its faults and violations, and the current position. A column covers a whole number of
+ * activity buckets. That number doubles when the run reaches the right edge, so columns stay in place in between. When zoomed in, the
+ * timeline scrolls by half a page.
  */
 import type { Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
@@ -12,7 +12,7 @@ import { framed, type Panel } from "./panel.ts"
 
 type Activity = Scene["activity"]
 
-/** How long a column is, in microseconds, and how many are left of the first one. */
+/** The duration of a column in microseconds, and the number of columns scrolled off to the left. */
 interface Scale {
   readonly micros: number
   readonly from: number
@@ -20,7 +20,7 @@ interface Scale {
 
 const columnAt = ({ micros, from }: Scale, at: number): number => Math.floor(at / micros) - from
 
-/** So that this run fits, and the one before it; or what is around the moment that is looked at. */
+/** Returns a scale that fits this run and the previous one or, when zoomed in, the time around the current position. */
 const scaleIn = ({ head, activity, beside, enlarged, view }: Scene, width: number): Scale => {
   const least = Math.max(activity.stretch, beside?.activity.stretch ?? 0)
   let micros = least
@@ -30,7 +30,7 @@ const scaleIn = ({ head, activity, beside, enlarged, view }: Scene, width: numbe
   return { micros: finer, from: finer === micros ? 0 : half * Math.max(0, Math.floor(view.at / finer / half) - 1) }
 }
 
-/** How busy a run was, column by column. */
+/** Returns the number of trace entries in each column. */
 const columnsOf = ({ busy, stretch }: Activity, { micros, from }: Scale): readonly number[] => {
   const per = micros / stretch
   const columns: number[] = []
@@ -42,7 +42,7 @@ const columnsOf = ({ busy, stretch }: Activity, { micros, from }: Scale): readon
   return columns
 }
 
-/** Three times what is usual, so that an even load is a low line, in which stalls and bursts can be seen. */
+/** Returns the full-scale value: 3× the median, so that a steady load is a low line on which stalls and bursts stand out. */
 const tallestOf = (columns: readonly number[]): number => {
   const busy = columns.filter((count) => count > 0).sort((a, b) => a - b)
   return 3 * (busy[busy.length >> 1] ?? 0)
@@ -57,10 +57,10 @@ const paintActivity = (canvas: Canvas, scene: Scene, scale: Scale): void => {
     canvas.within({ x: from, y: 0, width, height: 1 }).spark(0, 0, width, values.slice(from), "faint", tallest)
   }
   canvas.fill({ x: 0, y: 0, width, height: 1 }, glyphs.between, "faint")
-  // Where this run has not come to yet, that of the run before it.
+  // Beyond the end of this run, show the previous run.
   faint(columns.length, before)
   canvas.spark(0, 0, columns.length, columns, "accent", tallest)
-  // What came after the moment that is looked at may yet be undone.
+  // Activity after the current position is faint, because a new fault would discard it.
   faint(columnAt(scale, scene.view.at) + 1, columns)
 }
 
@@ -73,7 +73,7 @@ const marks = {
   broken: { glyph: glyphs.violated, style: style("bad", "bold") },
 } as const satisfies Readonly<Record<string, { readonly glyph: string; readonly style: Style }>>
 
-/** What befell the run, and the moment that is looked at; where marks meet, the graver one is seen. */
+/** Paints the marks for faults, violations and the current position. Where marks share a column, the more important one wins. */
 const paintMarks = (canvas: Canvas, scene: Scene, scale: Scale): void => {
   const { view, breaks, beside, head } = scene
   const broke = [...(beside?.broken.values() ?? [])].map((at) => ({ what: "broken" as const, at }))
@@ -91,7 +91,7 @@ const paintMarks = (canvas: Canvas, scene: Scene, scale: Scale): void => {
   }
 }
 
-/** Steps of a scale that people count in, in seconds. */
+/** The candidate tick intervals of the time axis, in seconds. */
 const steps = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600]
 const leastStep = 10
 
@@ -112,16 +112,16 @@ const badgesOf = ({ view, head, beside }: Scene): readonly string[] => {
   return [`${glyphs.differs} previous run, diverged at ${inSeconds(beside.since)} s  ${now}`, now]
 }
 
-/** How long the line is where the time stands beside it. */
+/** Returns the width of the one-row timeline, which leaves room for the clock. */
 const besideClock = ({ view }: Scene, width: number): number => width - clock(view.at).length - 1
 
-/** The instant that a column of the panel stands for, in microseconds. */
+/** Returns the time at a column of the panel, in microseconds. */
 export const instantAt = (
   scene: Scene,
   { width, height }: Pick<Canvas, "width" | "height">,
   column: number,
 ): number => {
-  // Beside a border there is a blank.
+  // Skip the border and one column of padding.
   const [place, room] = height === 1 ? [column, besideClock(scene, width)] : [Math.max(0, column - 2), width - 4]
   const { micros, from } = scaleIn(scene, room)
   return (from + place) * micros
@@ -129,7 +129,7 @@ export const instantAt = (
 
 export const timeline: Panel = (canvas, scene) => {
   if (canvas.height === 1) {
-    // On a small screen there is room for nothing but the line and the time.
+    // A small terminal has room only for the line and the clock.
     const line = canvas.within({ x: 0, y: 0, width: besideClock(scene, canvas.width), height: 1 })
     const scale = scaleIn(scene, line.width)
     paintActivity(line, scene, scale)

@@ -1,4 +1,4 @@
-/** A toast: what a key did, for a moment, in the corner where nothing else happens. */
+/** A toast briefly reports the effect of a key in the bottom right corner. */
 import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"

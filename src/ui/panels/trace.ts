@@ -1,4 +1,4 @@
-/** The trace as a log: the selected row at the bottom, and what came before it above; the chain of causes that broke an invariant lit up. */
+/** The trace panel: a log with the selected row at the bottom. It highlights the causal chain of a violation. */
 import type { Scene, TraceRow } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
@@ -26,22 +26,22 @@ const badgeOf = (scene: Scene): string => {
   return `${back}/ filter: ${words}${found}`
 }
 
-/** What somebody did matters more than who it was: names in full take no more than a quarter, where that is enough to tell them. */
+/** The node column takes at most a quarter of the panel's width, but may always take this many columns. */
 const leastWay = 12
 
-/** As wide as the latest instant is when it is written. */
+/** Returns the width of the time column. */
 const timeWidth = ({ head }: Scene): number => Math.max(6, inSeconds(head).length)
 
-/** The rows, the latest first; and whose they can be. */
+/** The data that the panel shows. Rows are newest first. */
 interface Told {
   readonly rows: readonly TraceRow[]
   readonly cast: Scene["view"]["cast"]
-  /** How wide the time is. */
+  /** The width of the time column. */
   readonly time: number
   readonly focused: boolean
 }
 
-/** How wide the columns are, and which hue a node has. */
+/** The column widths and the colours of nodes. */
 interface Columns {
   readonly time: number
   readonly way: number

@@ -1,13 +1,13 @@
-/** The faults in force, said in a word or two beside what they befell. */
+/** Finds the active faults on a node or link, and formats short labels for them. */
 import { nameOfFault, sayStrength } from "#run"
 import { type Fault, faultShape, groupsOf, linkEnds, nodesOf } from "#world"
 import type { NodeView, View } from "../session/view.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 
-/** A fault in a word or two: `slow disk ×20`. */
+/** Formats a fault briefly: `slow disk ×20`. */
 export const shortly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${sayStrength(fault)}`.trimEnd()
 
-/** Faults from the most to the least that can be said of them; nothing at all where there are none. */
+/** Returns alternative labels for a list of faults, longest first, or none if the list is empty. */
 export const troublesIn = (faults: readonly Fault[]): readonly string[] => {
   const [first, ...rest] = faults.map(({ kind }) => nameOfFault(kind))
   if (first === undefined) return []
@@ -19,7 +19,7 @@ export const troublesIn = (faults: readonly Fault[]): readonly string[] => {
 
 const meets = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
 
-/** Whether a fault is aimed at a node, alone or with others. */
+/** Whether a fault targets a node, alone or in a group. */
 const strikes = ({ kind, target }: Fault, { id, region, client }: NodeView): boolean => {
   switch (faultShape(kind).aim) {
     case "node":
@@ -39,17 +39,17 @@ const strikes = ({ kind, target }: Fault, { id, region, client }: NodeView): boo
   }
 }
 
-/** The faults in force on a node. */
+/** Returns the active faults on a node. */
 export const troublesOf = (node: NodeView, view: Pick<View, "troubles">): readonly Fault[] =>
   view.troubles.map(({ fault }) => fault).filter((fault) => strikes(fault, node))
 
 const isEverywhere = ({ kind, target }: Fault): boolean => faultShape(kind).aim === "link" && target === "*->*"
 
-/** The faults in force on every way there is. */
+/** Returns the active faults that affect all links. */
 export const troublesEverywhere = (view: View): readonly Fault[] =>
   view.troubles.map(({ fault }) => fault).filter(isEverywhere)
 
-/** The faults in force that are aimed at the way from one node to another, besides those on every way. */
+/** Returns the active faults on one link, except those that affect all links. */
 export const troublesBetween = (from: string, to: string, view: View): readonly Fault[] =>
   view.troubles
     .map(({ fault }) => fault)

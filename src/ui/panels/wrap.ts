@@ -1,4 +1,4 @@
-/** Words in lines of a given width, broken between words; a word that is too long for a line is broken where the line ends. */
+/** Wraps text to `width` columns. A word that is longer than a line is split. */
 export const wrap = (words: string, width: number): readonly string[] => {
   const lines: string[] = []
   let line = ""

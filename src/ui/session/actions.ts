@@ -1,20 +1,20 @@
-/** What the user does to a run, and how that becomes part of its input. */
+/** The user's changes to a run: injecting, healing and stopping faults, and intercepting a link. All of them become part of the input. */
 import type { Input } from "#run"
 import { type Fault, faultShape } from "#world"
 
-/** For how long a fault plans that goes from node to node, where nobody says so, in microseconds. */
+/** The default duration of a fault that moves from node to node, in microseconds. */
 const usualPlan = 5_000_000
 
-/** What a person did, and the instant from which it shows. */
+/** A user action and the time at which it takes effect. */
 export type FaultAction =
   | { readonly _tag: "struck"; readonly at: number; readonly fault: Fault }
   | { readonly _tag: "healed"; readonly at: number; readonly id: string }
   | { readonly _tag: "calmed"; readonly at: number }
 
-/** A fault as a person picks it: what and whom, from now on. */
+/** A fault as the user requests it, without an id or a start time. */
 export type FaultRequest = Pick<Fault, "kind" | "target"> & Partial<Pick<Fault, "value" | "mode">>
 
-/** The faults that the user made, and the ends that they put to some or to all, as part of an input. */
+/** Applies the user's actions to an input. */
 export const inputOf = (origin: Input, actions: readonly FaultAction[]): Input => {
   let { faults, calmAt } = origin
   for (const action of actions) {
@@ -29,7 +29,7 @@ export const inputOf = (origin: Input, actions: readonly FaultAction[]): Input =
   return { ...origin, faults, calmAt, until: calmAt + origin.until - origin.calmAt }
 }
 
-/** A fault that goes from node to node must say how long it plans for, since nobody knows when faults stop. */
+/** Gives an explicit duration to a fault that moves from node to node. It needs one, because a session's end is not known in advance. */
 export const planned = (fault: Fault): Fault =>
   faultShape(fault.kind).optional && fault.value === undefined
     ? { ...fault, value: fault.for ?? usualPlan, for: fault.for ?? usualPlan }

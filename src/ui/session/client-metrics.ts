@@ -1,30 +1,27 @@
-/**
- * What clients felt, in buckets of half a second over the last minute: how many calls were answered, how long that took, and
- * how far the slowest replica was behind.
- */
+/** Client metrics over the last minute, in buckets of 0.5 s: successful and failed calls, latency percentiles and replication lag. */
 
-/** A stretch of time that is over; durations in microseconds. */
+/** A completed bucket. Durations are in microseconds. */
 export interface Sample {
   readonly answered: number
-  /** Refused, or without an answer. */
+  /** Calls that were rejected or got no response. */
   readonly failed: number
-  /** Of the calls that were answered; undefined where there were none. */
+  /** Latency percentiles of the successful calls, or undefined if there were none. */
   readonly p50: number | undefined
   readonly p95: number | undefined
   readonly p99: number | undefined
   readonly lag: number
 }
 
-/** The length of a bucket in microseconds, and how many are remembered. */
+/** The length of a bucket in microseconds, and the number of buckets kept. */
 export const sampleMicros = 500_000
 const remembered = 120
 
-/** So many calls took so long, in microseconds. */
+/** A latency in microseconds, and the number of calls that had it. */
 type Latency = readonly [micros: number, many: number]
 
 const sum = (latencies: readonly Latency[]): number => latencies.reduce((all, [, many]) => all + many, 0)
 
-/** The value below which a share of the sorted ones lies: the nearest rank. */
+/** Returns a percentile of sorted latencies, by the nearest-rank method. */
 const rank = (sorted: readonly Latency[], percent: number): number | undefined => {
   let left = Math.max(1, Math.ceil((sum(sorted) * percent) / 100))
   return sorted.find(([, many]) => {
@@ -37,10 +34,10 @@ export class ClientMetrics {
   #samples: readonly Sample[] = []
   #latencies: Latency[] = []
   #failed = 0
-  /** When the bucket under way ends. */
+  /** The end of the current bucket. */
   #ends = sampleMicros
 
-  /** The buckets that are over, oldest first: another list whenever one is. */
+  /** The completed buckets, oldest first. The array is replaced, not mutated, when a bucket completes. */
   get samples(): readonly Sample[] {
     return this.#samples
   }
@@ -62,7 +59,7 @@ export class ClientMetrics {
     this.#failed += many
   }
 
-  /** Ends the buckets that are over at an instant; `lag` tells how far the slowest replica is behind at the end of one. */
+  /** Completes all buckets that end by `at`. `lag` returns the slowest replica's lag at the end of a bucket. */
   reach(at: number, lag: (at: number) => number): void {
     while (at >= this.#ends) {
       const sorted = this.#latencies.sort(([one], [other]) => one - other)

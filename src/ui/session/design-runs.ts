@@ -1,25 +1,24 @@
-/** The designs that an input was played under, and what to call them side by side. */
+/** The designs with which an input has been run, and labels that distinguish them. */
 
 import type { Design } from "#kit"
 import { type InvariantResult, inPart, type Scenario } from "#run"
 import { memoized } from "../deep-equal.ts"
 
-/** A design that the same input was played under, and what came of it. */
+/** The result of running the session's input with one design. */
 export interface DesignRun {
-  /** Every choice. */
+  /** The values of all choices. */
   readonly design: Design
-  /** What an input says of it: only what differs from the scenario's own. */
+  /** Only the choices that differ from the scenario's design, as the input records them. */
   readonly chosen: Design
   readonly verdict: "violated" | "holds" | "unknown"
-  /** When it broke, in microseconds. */
+  /** The time of the first violation, in microseconds. */
   readonly brokeAt: number | undefined
-  /** How each invariant stood. */
   readonly results: readonly InvariantResult[]
 }
 
-/** What is said of a designRun beside others. */
+/** The summary of a `DesignRun` that the header shows. */
 export interface DesignRunLabel extends Pick<DesignRun, "verdict" | "brokeAt"> {
-  /** Only the choices that tell it from the others; and how many they are. */
+  /** The choices that distinguish this design from the others. `brief` gives only their number. */
   readonly label: string
   readonly brief: string
   readonly current: boolean
@@ -27,7 +26,7 @@ export interface DesignRunLabel extends Pick<DesignRun, "verdict" | "brokeAt"> {
 
 export const sameDesign = (left: Design, right: Design): boolean => choicesApart([left, right]).length === 0
 
-/** The choices in which designs differ from each other. */
+/** Returns the choices in which the designs differ. */
 export const choicesApart = ([first = {}, ...others]: readonly Design[]): readonly string[] =>
   Object.keys(first).filter((choice) => others.some((design) => design[choice] !== first[choice]))
 
@@ -38,12 +37,12 @@ const usualDesign = ({ parts }: Scenario): Design =>
     ),
   )
 
-/** The choices that tell designs apart, or one alone from the sound defaults. */
+/** Returns the choices that distinguish the designs. A single design is compared with the defaults. */
 const toldOf = memoized(({ designs, scenario }: { readonly designs: readonly Design[]; readonly scenario: Scenario }) =>
   choicesApart(designs.length > 1 ? designs : [...designs, usualDesign(scenario)]),
 )
 
-/** Runs of designs by what tells them apart. The last one is current. */
+/** Labels each run with the choices that distinguish it. The last run is the current one. */
 export const labelRuns = (designRuns: readonly DesignRun[], scenario: Scenario): readonly DesignRunLabel[] => {
   const told = toldOf({ designs: designRuns.map(({ design }) => design), scenario })
   return designRuns.map(({ design, verdict, brokeAt }, nth) => ({

@@ -1,2 +1,2 @@
-/** A run that a user controls, and its past: what the screen looks at. The door for benches; it reaches neither a terminal nor a wall clock. */
+/** The entry point for benchmarks: a session, which uses neither a terminal nor the wall clock. */
 export { Session } from "./session.ts"

@@ -1,17 +1,17 @@
 /**
- * A link on which a person decides what becomes of each message. The link is clogged, and each decision is a fault that strikes
- * one message: all of it is in the input, and here is only which link it is, and what waits there.
+ * Interception lets the user decide the fate of each message on a link. The link is clogged, and each decision is a single-message
+ * fault, so the input records everything.
  */
 import type { Run } from "#run"
 import { type Entry, Kind } from "#sim"
 import type { Fault } from "#world"
 import type { View } from "./view.ts"
 
-/** A message that waits for a decision. */
+/** An intercepted message that waits for the user's decision. */
 export interface PendingMessage {
-  /** Its `send` entry. */
+  /** The index of its `send` entry. */
   readonly entry: number
-  /** What a fault calls it. */
+  /** The fault target that identifies the message. */
   readonly target: string
 }
 
@@ -19,7 +19,7 @@ export class Intercept {
   readonly target: string
   readonly #from: number
   readonly #to: number
-  /** Whether a message has been held back there since this was asked last. */
+  /** Whether a message has been held since the last call of `takeHeld`. */
   #held = false
 
   constructor({ cast }: Run, from: string, to: string) {
@@ -28,7 +28,7 @@ export class Intercept {
     this.#to = cast.findIndex(({ id }) => id === to)
   }
 
-  /** Whether an entry says that a message is held back there: time stops at it. */
+  /** Whether an entry holds a message on this link, which pauses the run. */
   awaits({ kind, node, peer }: Entry): boolean {
     const isHeld = kind === Kind.hold && node === this.#from && peer === this.#to
     this.#held ||= isHeld
@@ -41,12 +41,12 @@ export class Intercept {
     return held
   }
 
-  /** The clog, while it is in force. */
+  /** Returns the clog fault while it is active. */
   clog({ troubles }: View): Fault | undefined {
     return troubles.findLast(({ fault }) => fault.kind === "clog" && fault.target === this.target)?.fault
   }
 
-  /** The message that has waited longest. */
+  /** Returns the oldest held message. */
   pending(view: View, run: Run): PendingMessage | undefined {
     if (this.clog(view) === undefined) return undefined
     for (const { from, to, held, number, entry } of view.flights) {

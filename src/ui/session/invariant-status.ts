@@ -1,45 +1,48 @@
-/** How invariants stand at a moment of a run, and what led to those that broke. */
+/** The status of each invariant at a point in a run, and the causal chains of violations. */
 import type { EvidenceStep } from "#consistency"
 import { type InvariantResult, inPart, sayUntolerated } from "#run"
 import type { Trace } from "#sim"
 
-/** An invariant as it stood at a moment. */
+/** The status of an invariant at one point in a run. */
 export interface InvariantStatus {
   readonly part: string
-  /** With its part's name, where that has one. */
+  /** The name, qualified by its part. */
   readonly name: string
   readonly kind: InvariantResult["kind"]
   readonly description: string
   readonly state: "broken" | "holds" | "untested"
-  /** How it broke, or why nobody can say. */
+  /** The reason for the violation, or what an unchecked invariant is waiting for. */
   readonly words: string | undefined
-  /** Set for a violation under faults that the design does not tolerate: a clause that says so, and names them. */
+  /** Set if the violation occurred under faults that the design does not tolerate. The clause names those faults. */
   readonly untolerated: string | undefined
-  /** In microseconds, like the instant at which it was put to the test first. */
+  /** The times of the violation and of the first check, in microseconds. */
   readonly brokeAt: number | undefined
   readonly testedAt: number | undefined
   readonly exercised: number
-  /** Whether the scenario is about it, and not about all of them. */
+  /** Whether the scenario's `about` list singles out this invariant. */
   readonly isAbout: boolean
 }
 
-/** A broken invariant, with the entries that led to it. */
+/** A violated invariant, with the entries that led to it. */
 export interface Break {
   readonly name: string
   readonly description: string
   readonly because: string
-  /** As in `InvariantStatus`. */
+  /** See `InvariantStatus.untolerated`. */
   readonly untolerated: string | undefined
   readonly at: number
   readonly entry: number
-  /** The steps of its proof, and the entries of it. */
+  /** The checker's explanation, and the entries that it cites. */
   readonly steps: readonly EvidenceStep[]
   readonly evidence: readonly number[]
-  /** The entries that prove it, and all that those go back to. */
+  /** The evidence, its transitive causes, and the faults in between. */
   readonly chain: ReadonlySet<number>
 }
 
-/** Every invariant after so many entries: the broken ones, what the scenario is about, the others; `calm`: faults had stopped by then. */
+/**
+ * Returns each invariant's status after `index` entries: violated ones first, then those in `about`, then the rest. `calm` is whether
+ * faults had stopped by then.
+ */
 export const statusesOf = (
   results: readonly InvariantResult[],
   index: number,
@@ -49,7 +52,7 @@ export const statusesOf = (
   const standings = results.map(
     ({ part, name, kind, description, violation, tested, exercised, waits, untolerated }): InvariantStatus => {
       const broken = violation !== undefined && violation.entry < index
-      // A liveness property has not been checked while it still waits.
+      // A liveness invariant counts as unchecked while it is still waiting.
       const isTested =
         tested !== undefined && tested.entry < index && (kind !== "eventually" || (calm && waits === undefined))
       return {
@@ -71,7 +74,7 @@ export const statusesOf = (
   return standings.sort((a, b) => rank(a) - rank(b))
 }
 
-/** The invariants that have broken, in the order in which they did; `befell` are the entries of what befell the world. */
+/** Returns the violations in order of occurrence. `faultEntries` are the trace indexes of faults and their effects. */
 export const breaksOf = (
   broken: readonly InvariantResult[],
   trace: Trace,
@@ -81,12 +84,12 @@ export const breaksOf = (
     .flatMap(({ part, name, description, violation, untolerated: faults }): readonly Break[] => {
       if (violation === undefined) return []
       const chain = new Set<number>()
-      // In their order, for what is long ago is executed again.
+      // Visit entries in ascending order, because reading a dropped entry reruns the input.
       for (const from of [...violation.evidence, violation.entry].sort((a, b) => a - b)) {
         for (let entry = from; entry >= 0 && !chain.has(entry); entry = trace.entry(entry).cause) chain.add(entry)
       }
       const { because, at, entry, steps = [], evidence } = violation
-      // What befell the world meanwhile belongs to the story.
+      // Include the faults between the first evidence and the violation.
       const first = Math.min(...violation.evidence, entry)
       for (const each of befell) if (each >= first && each < entry) chain.add(each)
       const untolerated = faults && sayUntolerated(faults)

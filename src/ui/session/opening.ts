@@ -1,8 +1,8 @@
-/** Where a session opens, and whether its story comes to an end by itself. */
+/** The time and question with which a session opens, and whether its script has to end for a violation to show. */
 import { inPart, type Opening, type Scenario } from "#run"
 import type { Fault } from "#world"
 
-/** So long before the first fault a scenario opens that says nothing of it, in microseconds. */
+/** By default, a scenario opens this many microseconds before its first fault. */
 const before = 100_000
 
 export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Opening =>
@@ -12,10 +12,10 @@ export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Open
       faults.length === 0 ? "Press x. Does every invariant hold?" : "Faults are coming. Does every invariant hold?",
   }
 
-/** Whether nothing breaks until the user does as the question says. */
+/** Whether the opening question asks the user to press a key. */
 export const asksForKey = ({ question }: Opening): boolean => question.includes("Press ")
 
-/** Whether what a scenario breaks shows only once the faults have stopped. */
+/** Whether the scenario's violation can be detected only after faults have stopped. */
 export const breaksInTheEnd = ({ parts, expects, about }: Scenario): boolean =>
   expects === "violated" &&
   Object.entries(parts).some(([as, { system }]) =>

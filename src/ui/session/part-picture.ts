@@ -1,4 +1,4 @@
-/** What there is to see of a part: what its nodes hold, which all systems tell alike, and the picture that it may have of itself. */
+/** Combines a part's two pictures: the generic one of its nodes' state, and its system-specific one. */
 import type { NodePicture, Picture, PictureContext, System } from "#kit"
 import type { Entry } from "#sim"
 
@@ -19,7 +19,7 @@ export class PartPicture {
   node(index: number): NodePicture | undefined {
     const [state, own] = [this.#state?.node(index), this.own?.node(index)]
     if (state === undefined || own === undefined) return own ?? state
-    // Two may lead at once, and a picture of its own may know of one.
+    // Two nodes may both be leaders, and the system-specific picture may know only one of them.
     const { isLeader, term } = state.isLeader ? state : own
     return { ...state, ...own, isLeader, term, holds: [...(own.holds ?? []), ...(state.holds ?? [])] }
   }
@@ -30,5 +30,5 @@ export class PartPicture {
 }
 
 export const pictureOf = ({ picture, state }: Pick<System, "picture" | "state">, context: PictureContext) =>
-  // Most systems have no picture but that of their state.
+  // For most systems, the state picture is the only picture.
   new PartPicture(picture?.(context), state === picture ? undefined : state?.(context))

@@ -1,27 +1,24 @@
-/**
- * The previous of the run that was left behind when somebody went back, or took another design, and did something else: where it
- * parts from the run of now, and how things stood in it at the same moment.
- */
+/** The previous run, kept for comparison after the user changes the past or the design. It finds where the two runs diverge. */
 import { inPart, type Run } from "#run"
 import type { Mark, Missing, Snapshots } from "./snapshots.ts"
 import type { NodeView, View } from "./view.ts"
 
-/** The first run beside the one of now, at one moment of both. */
+/** The previous run at the displayed time of the current run. */
 export interface Beside {
   readonly run: Run
-  /** The instant from which they differ, in microseconds; undefined as long as they do not. */
+  /** The time at which the runs diverge, in microseconds. Undefined while they are identical. */
   readonly since: number | undefined
-  /** How far the first run had come. */
+  /** The latest time of the previous run. */
   readonly head: number
-  /** How it was at the same moment; undefined where it had not come so far. */
+  /** The previous run's view at the same time. Undefined if it did not get that far, or has not diverged. */
   readonly view: View | undefined
   readonly activity: Snapshots["activity"]
-  /** What befell it, and which invariants broke when. */
+  /** The previous run's timeline marks, and the time of each of its violations. */
   readonly marks: readonly Mark[]
   readonly broken: ReadonlyMap<string, number>
 }
 
-/** Whether a node's health or role is not what it is in the other run. */
+/** Whether a node's health, role or term differs between two runs. */
 export const differs = (here: NodeView, there: NodeView | undefined): boolean =>
   there !== undefined &&
   (here.health !== there.health ||
@@ -31,18 +28,18 @@ export const differs = (here: NodeView, there: NodeView | undefined): boolean =>
 export class PreviousRun {
   readonly #snapshots: Snapshots
   readonly #other: Run
-  /** How many entries the two are known to share, and the instant at which they part. */
+  /** The number of entries known to be identical, and the time of divergence. */
   #exportd: number
   #since: number | undefined
 
-  /** The two runs are known to be the same for the first `shared` entries. */
+  /** The first `shared` entries of the two runs must be identical. */
   constructor(snapshots: Snapshots, other: Run, shared: number) {
     this.#snapshots = snapshots
     this.#other = other
     this.#exportd = shared
   }
 
-  /** Looks for where the other run parts from this one, as far as both have come. */
+  /** Searches the entries that both runs have so far for the first difference. */
   compare(): void {
     const [there, here] = [this.#snapshots.trace, this.#other.trace]
     const end = Math.min(there.length, here.length)
@@ -58,7 +55,7 @@ export class PreviousRun {
     }
   }
 
-  /** What must be executed before it can be seen at an instant. */
+  /** Returns the rerun that is needed before the previous run can be shown at `at`, if any. */
   missing(at: number): Missing | undefined {
     return this.#isSeen(at) ? this.#snapshots.missing(at) : undefined
   }

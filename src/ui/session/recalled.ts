@@ -1,22 +1,21 @@
 /**
- * What the snapshots of a run have dropped: the same input, executed again. That second run goes on where it is, and starts anew only
- * for what is older than its own snapshots, which reach as far back as those of the run. So whoever goes back step by step does
- * not start anew at each.
+ * Recovers dropped history by running the same input again. The second run keeps its own window of snapshots and restarts only for
+ * times before that window, so stepping backwards does not restart it at each step.
  */
 import { type Input, Run } from "#run"
 import type { Entry, Recall, Trace } from "#sim"
 
-/** So far the second run goes on while somebody waits, in microseconds. */
+/** The second run advances synchronously by at most this many microseconds. Longer gaps show a progress bar. */
 const readily = 10_000_000
 
-/** It is played in slices of so many microseconds, so that no more piles up than is kept. */
+/** The second run advances in slices of this many microseconds, so that old entries are dropped as it goes. */
 const slice = 100_000
 
-/** Snapshots of a run. */
+/** The part of `Snapshots` that this file uses. */
 interface Kept {
   readonly run: Run
   readonly trace: Trace
-  /** The oldest moment that is kept. */
+  /** The oldest point that is still in memory. */
   readonly from: { readonly index: number; readonly at: number }
   readonly follow: () => void
 }
@@ -32,18 +31,18 @@ export class Recalled<Snapshots extends Kept> implements Recall {
     this.#follow = follow
   }
 
-  /** The second run, unless it has dropped what is asked for. */
+  /** Returns the second run. Restarts it if the input changed or it has dropped the requested data. */
   #unless(hasDropped: (again: Snapshots) => boolean): Snapshots {
     const { scenario, input } = this.#run
     if (this.#again === undefined || this.#input !== input || hasDropped(this.#again)) {
       this.#input = input
-      // Nobody asks how invariants stand in it: that is known.
+      // Skip the invariants, whose results are already known.
       this.#again = this.#follow(new Run(scenario, input, { only: "", digest: false, figures: false }))
     }
     return this.#again
   }
 
-  /** Lets the second run go on until it has come far enough. */
+  /** Advances the second run until it reaches the time `until`, has `entries` entries, or ends. */
   #play(again: Snapshots, until: number, entries: number): Snapshots {
     const { run, trace } = again
     while (run.now < until && trace.length < entries && !run.ended) {
@@ -68,13 +67,13 @@ export class Recalled<Snapshots extends Kept> implements Recall {
     return trace !== undefined && index <= trace.length ? trace.keptBefore(index) : index
   }
 
-  /** The snapshots after so many entries. */
+  /** Returns snapshots that cover the first `index` entries. */
   after(index: number): Snapshots {
     const again = this.#unless(({ from }) => index < from.index)
     return this.#play(again, Number.POSITIVE_INFINITY, index)
   }
 
-  /** The snapshots that must go on before an instant can be seen, or a moment shortly before it, after so many entries. */
+  /** Returns the second run's snapshots if they are too far behind `at` to catch up synchronously. They also cover entry `index`. */
   missing(at: number, index: number): Snapshots | undefined {
     const again = this.#unless(({ from }) => from.index > 0 && (at < from.at || index < from.index))
     return at - again.run.now > readily ? again : undefined

@@ -1,10 +1,9 @@
 /**
- * A session: a run under way, what the user has done to it, and the moment that is looked at.
+ * A session: a run in progress, the user's actions on it, and the displayed time.
  *
- * It knows no wall clock: `pass` says how much virtual time goes by. Looking back folds the snapshots; doing something else back
- * there plays the input again from its start, in slices, with what the user had done by then, because fibers cannot be copied.
- * Looking at what is so long ago that it was dropped does the same.
- * At every moment the session is an input, and playing that input headless leaves the same trace.
+ * It never reads the wall clock; the caller advances virtual time with `pass`. The past is shown from snapshots. Fibers cannot be
+ * copied, so changing the past reruns the input from the start, in slices. Showing history that was dropped does the same. A session
+ * always corresponds to an input that produces the same trace when run headless.
  */
 
 import type { Design } from "#kit"
@@ -33,16 +32,16 @@ import type { View } from "./view.ts"
 
 export type { Break, FaultRequest, InvariantStatus }
 
-/** A session that nobody ends is over after an hour of virtual time, in microseconds. */
+/** The default length of an open-ended session: one virtual hour, in microseconds. */
 const longest = 3_600_000_000
 
-/** What broke less than this ago is what one looks at, in microseconds: a frame of a fast clock is as long. */
+/** A violation within this many microseconds counts as the current position. One frame at high speed can be this long. */
 const justNow = 300_000
 
-/** A run that is being played again up to an instant, and what comes after that. */
+/** A rerun up to a given time, and the callback for its completion. */
 interface Task {
   readonly snapshots: Snapshots
-  /** The run that it is played instead of. */
+  /** The run that the rerun replaces. */
   readonly previous?: PreviousRun
   readonly until: number
   readonly why: string
@@ -52,33 +51,33 @@ interface Task {
 export interface SessionOptions {
   readonly seed?: number
   readonly design?: Design
-  /** Instead of those of the story. */
+  /** Replaces the scripted faults. */
   readonly faults?: readonly Fault[]
-  /** Plays this input to its own end, instead of a story that is held open. */
+  /** Runs this input to its end, instead of an open-ended script. */
   readonly input?: Input
   /**
-   * For how long the story is held open, in microseconds: an hour where nobody says so. One that breaks something only once the
-   * faults have stopped is held no longer than it is told.
+   * The length of an open-ended session in microseconds, one hour by default. A script whose violation shows only after faults stop is
+   * never extended.
    */
   readonly lasts?: number
-  /** How much of the past is kept at hand. */
+  /** How much history to keep in memory. */
   readonly window?: Window
 }
 
-/** What a session ends in. */
+/** The result of a session. */
 export interface Ending {
-  /** The run to remember: under the design that broke its invariant, if one did, else under the last one. */
+  /** The run to save: the last one that violated an invariant, or else the current one. */
   readonly result: RunResult
   readonly designRuns: readonly DesignRunLabel[]
-  /** What the last design had different from that of the result. */
+  /** The choices in which the current design differs from the design of `result`. */
   readonly otherwise: Design
 }
 
 export class Session {
   readonly scenario: Scenario
-  /** Whether the story is held open until somebody quits. */
+  /** Whether the script is extended until the user quits. */
   readonly open: boolean
-  /** The input without what the user has done. */
+  /** The input without the user's actions. */
   #origin: Input
   #actions: readonly FaultAction[] = []
   #run: Run
@@ -86,30 +85,27 @@ export class Session {
   readonly #options: SessionOptions
   #task: Task | undefined
   #designRuns: readonly DesignRun[] = []
-  /** The moment looked at: undefined for the latest one. */
+  /** The displayed position, or undefined for the latest one. */
   #glance: { readonly index: number; readonly at: number } | undefined
-  /** Whether time goes by, and whether it goes back. */
+  /** Whether time is running, and whether it runs backwards. */
   playing = true
   #backwards = false
-  /** The run that was left for this one. */
+  /** The run that this one replaced. */
   #previous: PreviousRun | undefined
-  /** The link on which a person decides what becomes of each message. */
+  /** The intercepted link, if any. */
   #intercept: Intercept | undefined
-  /** Where replaying stops, in microseconds. */
+  /** The time at which a replay stops, in microseconds. */
   #stopAt: number | undefined
-  /** How many broken invariants have been noticed, and the one that was noticed last until somebody asks. */
+  /** The number of violations seen so far, and the latest one that the controller has not taken yet. */
   #noticed = 0
   #news: Break | undefined
   #breaks: readonly Break[] = []
   #judged: { readonly moment: readonly unknown[]; readonly results: readonly InvariantResult[] } | undefined
   #sayable: Describable | undefined
   #design: { readonly of: Run; readonly design: Design } | undefined
-  /**
-   * Sees what happens in the run that is shown as time goes by for the first time; where it says so, time goes no further at once.
-   * Another run needs another one.
-   */
+  /** Called for each new entry of the current run. Returning true ends the current `pass` early. A rerun clears it. */
   watches: ((entry: Entry) => boolean) | undefined
-  /** Whether this is no longer the scenario as it is told, but what the user has made of it. */
+  /** Whether the user has changed the scenario's input or design. */
   #changed: boolean
 
   constructor(scenario: Scenario, options: SessionOptions = {}) {
@@ -139,9 +135,9 @@ export class Session {
     return run
   }
 
-  // What there is to see
+  // State
 
-  /** The run that is shown. */
+  /** The current run. */
   get run(): Run {
     return this.#run
   }
@@ -150,12 +146,12 @@ export class Session {
     return this.#snapshots
   }
 
-  /** The story as it is told where nobody holds it open, or the input that is played. */
+  /** The input for the dry run: the script at its normal length, or the given input. */
   get rehearsed(): Input {
     return this.open ? { ...this.scenario.story(this.#origin.seed), design: this.#origin.design } : this.#origin
   }
 
-  /** What must be known of the run that is shown to say what happened in it. */
+  /** The data needed to describe the current run's entries. */
   get sayable(): Describable {
     const run = this.#run
     if (this.#sayable?.trace !== run.trace) {
@@ -171,17 +167,17 @@ export class Session {
     return this.#sayable
   }
 
-  /** The instant that has been reached, in microseconds. */
+  /** The latest simulated time, in microseconds. */
   get head(): number {
     return this.#run.now
   }
 
-  /** The instant that is looked at. */
+  /** The displayed time, in microseconds. */
   get at(): number {
     return this.#glance?.at ?? this.head
   }
 
-  /** How many entries of the trace have happened by the moment that is looked at. */
+  /** The number of trace entries up to the displayed position. */
   get index(): number {
     return this.#glance?.index ?? this.#run.trace.length
   }
@@ -197,20 +193,20 @@ export class Session {
     return this.playing && !this.#run.ended ? "live" : "paused"
   }
 
-  /** How far the playing again has come (0 to 1), and why it is done. */
+  /** The progress of the current rerun (0 to 1), and its reason. */
   get progress(): { readonly share: number; readonly why: string } | undefined {
     const task = this.#task
     if (task === undefined) return undefined
     return { share: task.until === 0 ? 1 : task.snapshots.run.now / task.until, why: task.why }
   }
 
-  /** Every choice of the design as it is played now. */
+  /** The values of all choices in the current design. */
   get design(): Design {
     if (this.#design?.of !== this.#run) this.#design = { of: this.#run, design: designOf(this.#run) }
     return this.#design.design
   }
 
-  /** The designs that this input was played under, the current one last. */
+  /** The designs with which this input has been run. The current one is last. */
   get designRuns(): readonly DesignRun[] {
     return [...this.#designRuns, this.#designRun()]
   }
@@ -233,13 +229,13 @@ export class Session {
     }
   }
 
-  /** A broken invariant with all that a report of it needs. */
+  /** Returns the data for the failure report of a violated invariant. */
   finding(invariant: string): Finding {
     const input = this.inputAt(this.calmAt)
     return { scenario: this.scenario, input, result: { ...this.#whole.result(), input }, invariant }
   }
 
-  /** The run with all its entries: a report reads them in any order. */
+  /** The run with its complete trace, rerun if necessary. A report reads entries in any order. */
   get #whole(): Run {
     if (this.#snapshots.from.index === 0) return this.#run
     const run = new Run(this.scenario, this.#run.input)
@@ -247,12 +243,12 @@ export class Session {
     return run
   }
 
-  /** When faults stop if it is quit now. */
+  /** The time at which faults would stop if the user quit now. */
   get calmAt(): number {
     return nextMillisecond(this.head)
   }
 
-  /** Every invariant as it stands in the run by now: put together once for each moment, since a frame asks several times. */
+  /** The current results of all invariants. They are cached, because a frame reads them several times. */
   get #results(): readonly InvariantResult[] {
     const run = this.#run
     const moment = [run, run.now, run.trace.length, run.ended] as const
@@ -261,31 +257,31 @@ export class Session {
     return this.#judged.results
   }
 
-  /** Every invariant as it stood at the moment that is looked at, the broken ones first, then what the scenario is about. */
+  /** The status of each invariant at the displayed position, in display order. */
   get invariantStatuses(): readonly InvariantStatus[] {
     return statusesOf(this.#results, this.index, this.view.calm, this.scenario.about)
   }
 
-  /** The invariants that have broken by the latest moment, in the order in which they did. */
+  /** All violations up to the latest time, in order. */
   get breaks(): readonly Break[] {
     const broken = this.#results.filter(({ verdict }) => verdict === "violated")
     if (broken.length !== this.#breaks.length) this.#breaks = breaksOf(broken, this.#run.trace, this.#snapshots.befell)
     return this.#breaks
   }
 
-  /** The invariant that broke since this was asked last: time has stopped there. */
+  /** Returns the violation that paused the session since the last call, if any. */
   takeNews(): Break | undefined {
     const news = this.#news
     this.#news = undefined
     return news
   }
 
-  /** The run that was left for this one, at the moment that is looked at; undefined where there is none. */
+  /** The previous run at the displayed time, if there is one. */
   get beside(): Beside | undefined {
     return this.#previous?.beside(this.at)
   }
 
-  /** Forgets the run that was left for this one; says whether there was one. */
+  /** Discards the previous run. Returns whether there was one. */
   forget(): boolean {
     const had = this.#previous !== undefined
     this.#previous = undefined
@@ -294,10 +290,7 @@ export class Session {
 
   // Time
 
-  /**
-   * Lets so much virtual time go by (microseconds), or plays on what is being played again, with no more than so many events.
-   * Where an invariant breaks meanwhile, time stops.
-   */
+  /** Advances by `micros` of virtual time, or continues a rerun, for at most `events` events. A violation pauses the session. */
   pass(micros: number, events = 50_000): void {
     if (this.#task !== undefined) this.#work(this.#task, events)
     else if (!this.playing) return
@@ -322,7 +315,7 @@ export class Session {
     this.playing = false
   }
 
-  /** A story is told for the sake of some invariants, and others that its design breaks as well do not interrupt it. */
+  /** Whether a violation should pause the session. An unchanged scenario ignores system invariants that it is not about. */
   #matters({ name, entry }: Break): boolean {
     const { about, parts } = this.scenario
     if (about.includes(name)) return true
@@ -334,7 +327,7 @@ export class Session {
         : this.#actions.some(({ at }) => at > previous.at)
     )
       return true
-    // What any system must keep is no aside.
+    // Built-in invariants, which apply to every system, always pause.
     return !Object.entries(parts).some(([as, { system }]) =>
       system.invariants.some((each) => inPart(as, each.name) === name),
     )
@@ -350,7 +343,7 @@ export class Session {
     }
   }
 
-  /** Lets time go back from the moment that is looked at, to the start. */
+  /** Plays backwards from the displayed time to the start. */
   reverse(): void {
     this.#stopAt = undefined
     this.playing = true
@@ -364,17 +357,14 @@ export class Session {
     this.#backwards = false
   }
 
-  /** Looks at an instant, after all that happened in it. */
+  /** Displays the state after all entries at the time `at`. */
   #look(at: number): void {
     this.#once(at, () => {
       this.#glance = { index: this.#run.trace.since(at + 1), at }
     })
   }
 
-  /**
-   * Looks somewhere as soon as it can be seen: what was dropped is executed again first. It is at an instant, or shortly before
-   * it, after so many entries.
-   */
+  /** Calls `look` once the time `at` and the entry `index` are in memory. Starts a rerun first if they were dropped. */
   #once(at: number, look: () => void, index?: number): void {
     const missing = this.#snapshots.missing(at, index) ?? this.#previous?.missing(at)
     if (missing === undefined) {
@@ -391,7 +381,7 @@ export class Session {
     }
   }
 
-  /** Looks at the latest moment again. */
+  /** Returns to the latest time. */
   live(): void {
     this.#backwards = false
     this.#once(this.head, () => {
@@ -399,13 +389,13 @@ export class Session {
     })
   }
 
-  /** Stops time, or lets it go on. */
+  /** Pauses or resumes. */
   toggle(): void {
     this.playing = !this.playing
     this.#backwards = false
   }
 
-  /** Looks at an instant, no later than the latest moment, and stops there. */
+  /** Moves to a time, but not beyond the latest one, and pauses. */
   seek(at: number): void {
     this.playing = false
     this.#backwards = false
@@ -414,7 +404,7 @@ export class Session {
     else this.#look(Math.max(0, at))
   }
 
-  /** Looks so many entries of the trace further on, or further back, and stops there. */
+  /** Moves forwards or backwards by a number of trace entries, and pauses. */
   step(entries: number): void {
     this.playing = false
     this.#backwards = false
@@ -430,7 +420,7 @@ export class Session {
     else this.live()
   }
 
-  /** Lets the run itself take a step: as little as makes an entry. */
+  /** Advances the run until it adds a trace entry. */
   #next(): void {
     const { trace } = this.#run
     const before = trace.length
@@ -439,14 +429,14 @@ export class Session {
     this.#notice()
   }
 
-  /** Looks at the next fault, cure or broken invariant after the moment looked at, or the one before; says whether there is one. */
+  /** Jumps to the next or previous fault, heal or violation. Returns false if there is none. */
   jump(direction: 1 | -1): boolean {
     const { index, at: now } = this
-    // Whoever looks at the end sees what has just broken already.
+    // When jumping back from the latest time, skip a violation that has just occurred.
     const isSeen = ({ at }: Break) => direction < 0 && now === this.head && now - at < justNow
     const breaks = this.breaks.filter((each) => !isSeen(each))
     const marks = [...this.#snapshots.marks, ...breaks].sort((a, b) => a.entry - b.entry)
-    // One looks at a mark when it is the latest entry that has happened.
+    // The position is on a mark when the mark is the last visible entry.
     const mark =
       direction > 0 ? marks.find(({ entry }) => entry >= index) : marks.findLast(({ entry }) => entry < index - 1)
     if (mark === undefined) return false
@@ -461,7 +451,7 @@ export class Session {
     return true
   }
 
-  /** Plays a stretch of the past once more and stops at its end. */
+  /** Replays a range of the past, and pauses at its end. */
   again(from: number, until: number): void {
     this.#look(Math.max(0, from))
     this.#stopAt = Math.min(until, this.head)
@@ -471,7 +461,7 @@ export class Session {
 
   // Actions
 
-  /** Lets a fault befall the moment that is looked at. */
+  /** Injects a fault at the displayed time. */
   strike(request: FaultRequest): void {
     this.#from("inject the fault", () => {
       const at = this.head + 1
@@ -482,30 +472,30 @@ export class Session {
     })
   }
 
-  /** Holds back every message on a link from now on, and stops time at each, so that a person can decide what becomes of it. */
+  /** Starts holding every message on a link. The session pauses at each one for the user's decision. */
   intercept(from: string, to: string): void {
     this.#intercept = new Intercept(this.#run, from, to)
     this.strike({ kind: "clog", target: this.#intercept.target })
   }
 
-  /** Whether a person decides what becomes of messages. */
+  /** Whether a link is being intercepted. */
   get isIntercepting(): boolean {
     return this.#intercept?.clog(this.view) !== undefined
   }
 
-  /** The message that has waited longest for a person's decision. */
+  /** The oldest intercepted message that waits for a decision. */
   get pendingMessage(): PendingMessage | undefined {
     return this.#intercept?.pending(this.view, this.#run)
   }
 
-  /** Lets all go that is held back, and decides no more. */
+  /** Stops intercepting and releases all held messages. */
   letGo(): void {
     const clog = this.#intercept?.clog(this.view)
     this.#intercept = undefined
     if (clog !== undefined) this.heal([clog.id])
   }
 
-  /** Ends faults that are in force at the moment that is looked at. One whose plan depends on its end cannot be ended early. */
+  /** Heals active faults at the displayed time. A fault whose schedule depends on its end time cannot be healed early. */
   heal(ids: readonly string[]): void {
     this.#from("heal the fault", () => {
       const at = this.head + 1
@@ -520,7 +510,7 @@ export class Session {
     })
   }
 
-  /** Plays the same input, with all that the user has done, under another design up to now. */
+  /** Reruns the input and the user's actions with another design, up to the latest time. */
   redesign(design: Design): void {
     const before = this.#designRun()
     const origin = { ...this.#origin, design: { ...this.#origin.design, ...design } }
@@ -535,7 +525,7 @@ export class Session {
     })
   }
 
-  /** Stops all faults at the moment that is looked at, and plays on to the end, where all is judged. */
+  /** Stops all faults at the displayed time and runs to the end, where liveness is checked. */
   judge(): void {
     const calmAt = nextMillisecond(this.at)
     const known = new Set(this.breaks.map(({ name }) => name))
@@ -552,13 +542,13 @@ export class Session {
     })
   }
 
-  /** Gives up what is being played again; nothing has changed, but that time does not go back any more. */
+  /** Cancels the current rerun. The session is unchanged, except that reverse play stops. */
   cancel(): void {
     if (this.#task !== undefined && this.#backwards) this.toggle()
     this.#task = undefined
   }
 
-  /** Does something at the moment that is looked at: where that is past, what came after it is undone first. */
+  /** Performs an action at the displayed time. If that is in the past, first reruns up to it and discards what came later. */
   #from(why: string, act: () => void): void {
     if (this.#glance === undefined) {
       act()
@@ -568,7 +558,7 @@ export class Session {
     const actions = this.#actions.filter((action) => action.at <= at)
     this.#play(this.#origin, actions, at, `rewinding to ${why}`, () => {
       this.#noticed = this.breaks.length
-      // What other designs made of another past says nothing of this one.
+      // The verdicts of other designs no longer apply, because the input has changed.
       this.#designRuns = []
       act()
     })
@@ -577,7 +567,7 @@ export class Session {
   #play(origin: Input, actions: readonly FaultAction[], until: number, why: string, after: () => void): void {
     const run = this.#start(inputOf(origin, actions))
     const snapshots = new Snapshots(run, this.#options.window)
-    // What nobody has changed is the same.
+    // With the same design, the two traces are identical up to `until`.
     const shared = origin === this.#origin ? this.#run.trace.since(until + 1) : 0
     const previous = new PreviousRun(this.#snapshots, run, shared)
     this.#task = {
@@ -607,18 +597,18 @@ export class Session {
     const { run } = snapshots
     const { simulation } = run.world
     const limit = simulation.events + events
-    // An invariant that breaks on the way interrupts, and is noticed in the end.
+    // A violation interrupts `advance`, so keep calling it. Violations are reported when the rerun finishes.
     while (run.now < until && !run.ended && simulation.events < limit) run.advance(until, limit - simulation.events)
     previous?.compare()
     snapshots.follow()
     if (run.now >= until || run.ended) afterwards()
   }
 
-  // The end
+  // Ending
 
   /**
-   * The same story under the next seed, where this one has been told and nobody has stopped it: none can go on for ever, since nodes
-   * and judges remember every write.
+   * A session with the next seed, if this open-ended one has played to its end. Sessions must be finite, because nodes and checkers
+   * keep every write in memory.
    */
   get next(): Session | undefined {
     const { seed, design, calmAt } = this.#origin
@@ -627,7 +617,7 @@ export class Session {
     return new Session(this.scenario, { ...this.#options, seed: (seed + 1) >>> 0, design })
   }
 
-  /** The input that this session is, if it is quit at an instant. */
+  /** Returns the input that reproduces this session if faults stop at `calmAt`. */
   inputAt(calmAt: number): Input {
     const { input } = this.#run
     if (!this.open) return input
@@ -638,8 +628,8 @@ export class Session {
   }
 
   /**
-   * Ends the session: faults stop at the next whole millisecond, and the calm is played headless. A session that plays
-   * an input to its own end goes on to that.
+   * Ends the session. Faults stop at the next whole millisecond, and the recovery phase runs headless. A session with a fixed input
+   * runs to that input's end.
    */
   end(): Ending {
     this.cancel()
@@ -651,7 +641,7 @@ export class Session {
     while (!this.#run.ended) this.#run.advance(this.#run.input.until)
     const result = { ...this.#run.result(), input }
     const broke = designRuns.findLast(({ verdict }) => verdict === "violated")
-    // The current design was labelled before its run was played to the end, where it may have met an error.
+    // The current design was labelled before its run finished, and the run may have ended in an error since.
     const labels = labelRuns(designRuns, this.scenario).map((label) =>
       endedInError(result) && label.current && label.verdict === "holds"
         ? { ...label, verdict: "unknown" as const }
@@ -669,7 +659,7 @@ export class Session {
   }
 }
 
-/** The next whole millisecond after an instant, in microseconds. */
+/** Returns the first whole millisecond after `at`, in microseconds. */
 const nextMillisecond = (at: number): number => (Math.floor(at / 1000) + 1) * 1000
 
 const designOf = (run: Run): Design =>

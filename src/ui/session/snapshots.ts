@@ -1,7 +1,6 @@
 /**
- * The snapshots of a run: the view of its latest moment, and of any moment before. Views are kept at intervals, so that looking
- * anywhere folds a few thousand entries at most. What is older than a window is dropped, with its entries, and executed again when
- * somebody looks at it. It also remembers what a timeline shows: how busy the run was, and where something befell it.
+ * Periodic snapshots of a run's `View`, so that showing any time replays at most a few thousand entries. Snapshots and entries older
+ * than a window are dropped, and recomputed on demand. The timeline's activity and marks are collected here too.
  */
 
 import type { Run } from "#run"
@@ -11,11 +10,11 @@ import { pictureOf } from "./part-picture.ts"
 import { Recalled } from "./recalled.ts"
 import { View } from "./view.ts"
 
-/** So many views are kept for each chunk of the trace, and so many entries lie between two of them. */
+/** The number of snapshots per trace chunk, and the number of entries between two snapshots. */
 const viewsPerChunk = 2
 const interval = chunkRows / viewsPerChunk
 
-/** What is kept of a run: all that happened in the latest so many microseconds, and at least so many entries. */
+/** The history to keep: at least the last `micros` microseconds, and at least `entries` entries. */
 export interface Window {
   readonly micros: number
   readonly entries: number
@@ -23,11 +22,11 @@ export interface Window {
 
 const usualWindow: Window = { micros: 120_000_000, entries: 16 * chunkRows }
 
-/** How busy the run was is told in at most so many stretches of equal length; where they run out, two become one. */
+/** The maximum number of activity buckets. When it is reached, adjacent buckets are merged in pairs. */
 const mostStretches = 4096
 const firstStretch = 50_000
 
-/** Snapshots of a run that must go on until an instant before something can be seen. */
+/** A rerun that must advance to `until` before a position can be shown. */
 export interface Missing {
   readonly snapshots: Snapshots
   readonly until: number
@@ -35,11 +34,11 @@ export interface Missing {
 
 const befalls = new Set<number>([Kind.fault, Kind.heal, Kind.crash, Kind.stopped, Kind.damage])
 
-/** Something worth jumping to. */
+/** A point on the timeline that the user can jump to. */
 export interface Mark {
   readonly what: "fault" | "heal" | "calm"
   readonly at: number
-  /** Its entry. */
+  /** The index of its trace entry. */
   readonly entry: number
 }
 
@@ -79,12 +78,12 @@ export class Snapshots {
     this.#kept.push(this.#head.copy())
   }
 
-  /** The view of the latest moment. */
+  /** The view at the latest time. */
   get head(): View {
     return this.#head
   }
 
-  /** The oldest view that is kept. */
+  /** The oldest snapshot in memory. */
   get from(): View {
     return this.#kept[0] as View
   }
@@ -93,22 +92,22 @@ export class Snapshots {
     return this.run.trace
   }
 
-  /** The entries of all that befell the world so far, in order. */
+  /** The trace indexes of all faults, heals, crashes, stops and disk damage so far, in order. */
   get befell(): readonly number[] {
     return this.#befell
   }
 
-  /** What befell the run so far, in order. */
+  /** The timeline marks so far, in order. */
   get marks(): readonly Mark[] {
     return this.#marks
   }
 
-  /** Entries per stretch since the start, and the length of a stretch in microseconds. */
+  /** The number of entries in each bucket since the start, and the length of a bucket in microseconds. */
   get activity(): { readonly busy: readonly number[]; readonly stretch: number } {
     return { busy: this.#busy, stretch: this.#stretch }
   }
 
-  /** Sees what has happened since it looked last. */
+  /** Processes the entries that were added since the last call. */
   follow(): void {
     const { trace, now } = this.run
     while (this.#head.index < trace.length) {
@@ -122,7 +121,7 @@ export class Snapshots {
     this.#head.reach(now)
   }
 
-  /** Drops what is older than the window, by whole chunks of the trace. */
+  /** Drops whole trace chunks that are older than the window. */
   #forget(): void {
     const { micros, entries } = this.#window
     const isOld = (view: View | undefined) => view !== undefined && view.at < this.#head.at - micros
@@ -131,9 +130,9 @@ export class Snapshots {
     this.trace.forget(this.from.index, this.from.entries)
   }
 
-  /** What must be executed before an instant can be seen, or a moment shortly before it, after so many entries. */
+  /** Returns the rerun that is needed before the time `at` and the entry `index` can be shown, if any. */
   missing(at: number, index = Number.POSITIVE_INFINITY): Missing | undefined {
-    // Who looks at a moment also reads the entries before it: the first chunk is there for that.
+    // Treat the first kept chunk as a margin, because the trace panel also reads the entries before a position.
     const first = this.#kept[viewsPerChunk] ?? this.from
     if (this.from.index === 0 || (at >= first.at && index >= first.index)) return undefined
     const until = Math.min(at, first.at)
@@ -141,7 +140,7 @@ export class Snapshots {
     return snapshots && { snapshots, until }
   }
 
-  /** The view after so many entries, at an instant not before the last of them. It lasts until the next one is asked for. */
+  /** Returns the view after `index` entries, at a time no earlier than the last of them. It is valid until the next call. */
   at(index: number, instant: number): View {
     const { from: oldest, trace } = this
     if (index < oldest.index) return this.#recalled.after(index).at(index, instant)

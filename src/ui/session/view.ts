@@ -1,6 +1,6 @@
 /**
- * What there is to see at a moment: a fold over the trace, entry by entry. It asks nothing of the world, so any moment of the
- * past can be seen again; it can be copied, so that looking back need not begin at the beginning.
+ * The `View`: the cluster's visible state, computed as a fold over the trace. It does not read the live state of nodes, so any past
+ * time can be rebuilt. Copies of it serve as snapshots.
  */
 import type { Called, Returned } from "#consistency"
 import { type Answered, isAnswered, middles, type NodePicture, type Picture } from "#kit"
@@ -11,57 +11,56 @@ import { deepEqual } from "../deep-equal.ts"
 import { ClientMetrics } from "./client-metrics.ts"
 import type { PartPicture } from "./part-picture.ts"
 
-/** How a node is: up, frozen, asked to stop, down, or not there any more. */
 export type Health = "up" | "paused" | "stopping" | "down"
 
 export interface NodeView extends NodeInfo {
   readonly index: number
   readonly health: Health
-  /** Since when, in microseconds. */
+  /** The time of the last change of health, in microseconds. */
   readonly since: number
   readonly picture: NodePicture | undefined
-  /** For a client: what it waits for just now, as the `call` entry that asked. */
+  /** The `call` entry of a client's pending operation. */
   readonly asks: number | undefined
-  /** Since when it waits for that, in microseconds. */
+  /** The time of a client's latest call, in microseconds. */
   readonly askedAt: number
-  /** What it was told last, as the `return` entry. */
+  /** The `return` entry of a client's last completed operation. */
   readonly told: number | undefined
 }
 
-/** A way from one node to another, by their indexes. */
+/** A directed link between two nodes, given by their indexes. */
 export interface Link {
   readonly from: number
   readonly to: number
 }
 
-/** A message that was sent and has neither arrived nor died. */
+/** A message in flight. */
 export interface Flight {
   readonly number: number
   readonly from: number
   readonly to: number
   readonly sentAt: number
-  /** Its `send` entry. */
+  /** The index of its `send` entry. */
   readonly entry: number
-  /** Why it is held back, if it is. */
+  /** Why the message is held, if it is. */
   readonly held?: Reason
 }
 
-/** A message that died. */
+/** A dropped message. */
 export interface LostMessage extends Flight {
   readonly reason: Reason
   readonly lostAt: number
 }
 
-/** A fault in force. */
+/** An active fault. */
 export interface Trouble {
   readonly fault: Fault
   readonly entry: number
 }
 
-/** So many dead messages are remembered. */
+/** The number of dropped messages to keep. */
 const mostFallen = 64
 
-/** What changes of a node. */
+/** The mutable part of a `NodeView`. */
 interface NodeState {
   health: Health
   since: number
@@ -70,11 +69,11 @@ interface NodeState {
   told: number | undefined
 }
 
-/** What the network knows of messages by their numbers. */
+/** The lookup from a message's number to its key. */
 export type Messages = Pick<Transport, "keyOf">
 
 export class View {
-  /** How many entries it has seen, and the instant it shows, in microseconds. */
+  /** The number of entries applied, and the current time in microseconds. */
   index = 0
   at = 0
   readonly #cast: readonly NodeInfo[]
@@ -84,11 +83,11 @@ export class View {
   #lostMessages: LostMessage[] = []
   #troubles: readonly Trouble[] = []
   #calls = new Map<number, number>()
-  /** How long the latest message took that arrived, by link. */
+  /** The latency of the last delivered message on each link. */
   #usual = new Map<number, number>()
   #clientMetrics = new ClientMetrics()
   #calm = false
-  /** As they were when somebody asked last, and the parts in which something has happened since. */
+  /** The cached node views, and the parts that have had entries since they were computed. */
   #nodes: readonly NodeView[] = []
   readonly #changed: Set<string>
 
@@ -118,7 +117,7 @@ export class View {
     return copy
   }
 
-  /** Every node and client as the run set it up: the same list at every moment. */
+  /** All nodes and clients. The array never changes. */
   get cast(): readonly NodeInfo[] {
     return this.#cast
   }
@@ -129,7 +128,7 @@ export class View {
     return this.#nodes
   }
 
-  /** A node; the very same as before where nothing has changed, so that whoever shows it sees that at once. */
+  /** Builds a node's view. Returns the previous object if nothing changed, so that callers can compare by identity. */
   #nodeOf(cast: NodeInfo, index: number): NodeView {
     const before = this.#nodes[index]
     if (before !== undefined && !this.#changed.has(cast.part)) return before
@@ -145,7 +144,7 @@ export class View {
     return isSame ? before : { ...cast, ...state, index, picture }
   }
 
-  /** Messages on their way, in the order in which they were sent. */
+  /** The messages in flight, in sending order. */
   get flights(): Iterable<Flight> {
     return this.#flights.values()
   }
@@ -154,23 +153,23 @@ export class View {
     return this.#flights.size
   }
 
-  /** How long the latest message took that arrived on a link, in microseconds. */
+  /** Returns the latency of the last delivered message on a link, in microseconds. */
   usual(from: number, to: number): number | undefined {
     return this.#usual.get(from * this.#cast.length + to)
   }
 
-  /** The links on which something has ever arrived, in the order in which it did first. */
+  /** The links that have delivered a message, in order of first delivery. */
   get ways(): readonly { readonly from: number; readonly to: number }[] {
     const { length } = this.#cast
     return [...this.#usual.keys()].map((key) => ({ from: Math.floor(key / length), to: key % length }))
   }
 
-  /** Messages that died, the latest last. */
+  /** Recently dropped messages, oldest first. */
   get lostMessages(): readonly LostMessage[] {
     return this.#lostMessages
   }
 
-  /** Faults in force, in the order in which they began. */
+  /** The active faults, oldest first. */
   get troubles(): readonly Trouble[] {
     return this.#troubles
   }
@@ -184,7 +183,7 @@ export class View {
     return this.#calm
   }
 
-  /** The entries that it refers to: whoever shows it reads them. */
+  /** The trace entries that this view refers to, and that painting it will read. */
   get entries(): readonly number[] {
     return [
       ...[...this.#flights.values(), ...this.#lostMessages, ...this.#troubles].map(({ entry }) => entry),
@@ -192,17 +191,17 @@ export class View {
     ]
   }
 
-  /** The picture of a part, where its system draws one. */
+  /** Returns a part's system-specific picture, if it has one. */
   picture(part: string): Picture | undefined {
     return this.#pictures.get(part)?.own
   }
 
-  /** By how much the slowest copy that is up shows less than it should, in microseconds. */
+  /** The replication lag of the slowest live replica, in microseconds. */
   get lag(): number {
     return this.#lag(this.at)
   }
 
-  /** Lets time pass in which nothing happens. */
+  /** Advances the time without applying an entry. */
   reach(at: number): void {
     this.at = at
     this.#clientMetrics.reach(at, (instant) => this.#lag(instant))
@@ -266,7 +265,7 @@ export class View {
         this.#troubles = []
         return
       case Kind.fact:
-        // Users that ask in cohorts are clients too.
+        // Cohorts of users record their results as facts, and count as clients too.
         if (isAnswered(entry.value)) this.#crowd(entry.value)
         return
       case Kind.call: {
@@ -282,7 +281,7 @@ export class View {
     }
   }
 
-  /** A message that was held back goes on its way, or dies at once. */
+  /** Clears the hold on the message that a single-message fault targets. */
   #release({ target }: Fault): void {
     const key = messageAim(target)?.key
     for (const [number, { held, ...flight }] of this.#flights) {

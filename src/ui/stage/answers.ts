@@ -1,4 +1,4 @@
-/** The operations that went well, each read off the trace once: a frame asks for them again and again. */
+/** An incremental index of successful operations, which frames query repeatedly. */
 import type { Returned } from "#consistency"
 import { Kind, type Trace } from "#sim"
 
@@ -11,7 +11,7 @@ export class Answers {
     this.#trace = trace
   }
 
-  /** Those that were answered in the first so many entries, as far as these are kept. */
+  /** Returns the ids of the operations that succeeded in the first `index` entries, except those dropped before indexing. */
   before(index: number): readonly string[] {
     this.#read = Math.max(this.#read, this.#trace.keptBefore(index))
     for (; this.#read < index; this.#read++) {

@@ -1,4 +1,4 @@
-/** The boxes of the stage: nodes with what they hold, clients with what they wait for, and frames that several share. */
+/** Paints the boxes of the cluster view: nodes with their data, clients with their operations, and groups of nodes. */
 import type { ShownState, ShownThing } from "#kit"
 import { nameOf } from "../names.ts"
 import { lasting } from "../panels/figures.ts"
@@ -12,31 +12,31 @@ import { type Style, style } from "../terminal/theme.ts"
 import { counted, type Known, paintHolding } from "./holdings.ts"
 import type { Box } from "./plan.ts"
 
-/** What a frame of the stage is painted from. */
+/** The data from which the boxes are painted. */
 export interface Moment {
   readonly view: View
-  /** How much virtual time goes by in a second, in microseconds. */
+  /** The speed, in virtual microseconds per wall second. */
   readonly rate: number
-  /** The node that the keys act on. */
+  /** The index of the selected node. */
   readonly selected: number
   readonly isAiry: boolean
-  /** The nodes of the run that was left for this one. */
+  /** The nodes of the previous run. */
   readonly before: readonly NodeView[] | undefined
-  /** What is played back, if anything is. */
+  /** The operations and items that the current playback follows. */
   readonly subject: ReadonlySet<string> | undefined
-  /** What an operation is called, by its `call` or `return` entry, and whether all went well. */
+  /** Returns an operation's name, description and success, given its `call` or `return` entry. */
   readonly operation: (entry: number) => { readonly id: string; readonly words: string; readonly isWell: boolean }
 }
 
-/** For how long something new is lit, in seconds that people feel. */
+/** How long new data is highlighted, in wall seconds. */
 const glow = 0.45
 
-/** What can be compared of what nodes of a part hold. */
+/** Compares the data of nodes within a part, to find stale and unreplicated items. */
 export class Holdings {
-  /** The newest value of a name, and the role that has it. */
+  /** The newest value of each key, and the role that has it. */
   readonly #newest = new Map<string, ShownThing & { readonly role: string }>()
   readonly #homes = new Map<string, { readonly node: NodeView; readonly since: number }>()
-  /** The highest version of a name, where things have versions. */
+  /** The highest version of each versioned key. */
   readonly #versions = new Map<string, number>()
 
   readonly #nodes: readonly NodeView[]
@@ -69,14 +69,14 @@ export class Holdings {
     return this.#nodes === nodes
   }
 
-  /** What the others of a node's role have in order under a name. */
+  /** Returns the ordered items called `name` on each other node with the same role. */
   #cellsBeside(node: NodeView, name: string): readonly (readonly ShownThing[])[] {
     return this.#nodes
       .filter(({ part, role, client }) => part === node.part && role === node.role && !client)
       .flatMap((each) => (each === node ? [] : [cellsOf(each, name)]))
   }
 
-  /** What the leader would hold if all were well: another of its kind has had it. */
+  /** Returns an item of the playback's subject that a peer has but the leader lacks. */
   #missing(leader: NodeView, name: string, subject: ReadonlySet<string>): string | undefined {
     const found = (things: readonly ShownThing[]) => things.find(({ words }) => subject.has(words))?.words
     if (leader.picture?.isLeader !== true || leader.health !== "up" || found(cellsOf(leader, name)) !== undefined)
@@ -92,7 +92,7 @@ export class Holdings {
     return {
       isAlone: ({ key, words }) => {
         others ??= this.#cellsBeside(node, name)
-        // What is shown is among the latest, there as here.
+        // Search from the end, because visible items are recent on both nodes.
         const has = (things: readonly ShownThing[]) => things.findLast((thing) => thing.key === key)?.words === words
         return others.length > 0 && !others.some(has)
       },
@@ -114,7 +114,7 @@ export class Holdings {
 const cellsOf = ({ picture }: NodeView, name: string): readonly ShownThing[] =>
   picture?.holds?.find((state) => state.name === name && state.as === "cells")?.things ?? []
 
-/** A frame in heavy lines for whoever leads, so that it is seen without colours. */
+/** Draws a bold border, which identifies the leader without colour. */
 const emphasize = (canvas: Canvas, { x, y, width, height }: Rect, look: Style): void => {
   const [right, bottom] = [x + width - 1, y + height - 1]
   canvas.fill({ x: x + 1, y: bottom, width: width - 2, height: 1 }, glyphs.full, look)
@@ -154,7 +154,7 @@ const frameOf = (
   }
 }
 
-/** Who has nothing to do says nothing. */
+/** Whether a state has anything to show. Idle counters ("0 of …") are hidden. */
 const isWorthSaying = ({ things }: ShownState): boolean => things.some(({ words }) => !words.startsWith("0 of "))
 
 const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Holdings, moment: Moment): void => {
@@ -171,7 +171,7 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Hold
     style: line,
   })
   if (leads) emphasize(canvas, rect, style("leader", "bold"))
-  // Who has no power has no other trouble, and a partition is seen where it is.
+  // Omit the faults of a node that is down, and partitions, which are drawn as a line.
   const troubles = troublesOf(node, moment.view).filter(({ kind }) => node.health !== "down" && kind !== "partition")
   canvas.text(rect.x + 2, rect.y + rect.height - 1, fitting(troublesIn(troubles), rect.width - 4), "bad")
   const edge = moment.isAiry ? 1 : 0
@@ -180,7 +180,7 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Hold
   let y = 0
   for (const [nth, state] of holds.entries()) {
     if (y >= area.height) break
-    // The others get a row each at least.
+    // Leave at least one row for each remaining state.
     const height = Math.max(1, area.height - y - (holds.length - nth - 1))
     y += paintHolding(
       area.within({ x: 0, y, width: area.width, height }),
@@ -190,7 +190,7 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Hold
   }
 }
 
-/** What a client waits for and since when, or what it was told. */
+/** Paints a client's pending operation and its age, or else its last result. */
 const paintClient = (
   canvas: Canvas,
   { asks, askedAt, told }: NodeView,
@@ -206,7 +206,7 @@ const paintClient = (
   } else if (told !== undefined) {
     const { id, words, isWell } = operation(told)
     const own = isWell ? "ok" : "warn"
-    // What it was told is said where there is room for all of it.
+    // Show the result only if all of it fits.
     const line = columnsOf(id) + columnsOf(words) + 5 > canvas.width ? id : `${id} ${glyphs.sent} ${words}`
     canvas.text(
       0,
@@ -220,7 +220,7 @@ const paintClient = (
 const sizeOf = ({ picture }: NodeView): number =>
   (picture?.holds ?? []).reduce((sum, { things }) => sum + things.length, 0)
 
-/** A node of many, or all of a role, in one row. */
+/** Paints one node of a group, or all nodes of a role, in a single row. */
 const paintRow = (
   canvas: Canvas,
   members: readonly NodeView[],
@@ -262,13 +262,13 @@ const paintRow = (
     paintClient(rest, first, moment)
     return
   }
-  // The row of a role is that of who leads, or holds most.
+  // A role's row shows the data of its leader, or else of the node with the most items.
   const chief =
     members.find(({ picture }) => picture?.isLeader) ?? members.toSorted((a, b) => sizeOf(b) - sizeOf(a))[0] ?? first
   const state = chief.picture?.holds?.find(isWorthSaying)
   if (state === undefined) return
   if (isRole || state.as === "cells") rest.right(rest.width, 0, fitting([counted(state), ""], rest.width), "dim")
-  // In so little room half a value says nothing.
+  // Skip a list if none of its values fits, because a truncated value is useless.
   else if (state.as !== "list" || state.things.some(({ words }) => columnsOf(words) <= rest.width))
     paintHolding(rest, state, holdings.knownTo(chief, state.name, { ...moment, isAiry: false }))
 }

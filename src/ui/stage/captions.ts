@@ -1,4 +1,4 @@
-/** Captions beside the boxes where something happened, each where it covers least; numbers tell their order. */
+/** Places numbered captions next to the boxes where their events happened, so that they cover as little as possible. */
 import { memoized } from "../deep-equal.ts"
 import { wrap } from "../panels/wrap.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
@@ -14,17 +14,17 @@ const numberOf = (nth: number): string => numbers[nth] ?? glyphs.between
 
 type Size = Pick<Rect, "width" | "height">
 
-/** On less there are a few rows for the latest caption, and numbers stand at the boxes. */
+/** Whether all captions fit. A smaller canvas shows only the latest caption, with numbers on the boxes. */
 const isRoomy = ({ width, height }: Size): boolean => width >= 56 && height >= 20
 const latestRows = 2
 
-/** So many rows must be left below the boxes. */
+/** Returns the number of rows to reserve for captions below the boxes. */
 export const rowsBelow = (size: Size): number => (isRoomy(size) ? 0 : latestRows)
 
 interface Placed {
   readonly rect: Rect
   readonly lines: readonly string[]
-  /** Cells of boxes and of other captions that it hides. */
+  /** The weighted number of cells of boxes and other captions that this caption hides. */
   readonly covered: number
   readonly cost: number
 }
@@ -49,7 +49,7 @@ const placesAnywhere = ({ width, height }: Size): readonly Place[] =>
 
 const distance = (a: Place, b: Place): number => Math.abs(a.x - b.x) + 2 * Math.abs(a.y - b.y)
 
-/** The best place for a caption: beside its box, or the nearest free one where all of these hide something. */
+/** Places a caption next to its box, or at the nearest free position if every adjacent one hides something. */
 const placeFor = (
   canvas: Size,
   { boxes }: Plan,
@@ -96,14 +96,14 @@ const besideOf = ({ boxOf }: Plan, paths: Paths, { node, peer, words }: Caption)
   return { x: Math.round(x - words.length / 2), y: Math.round(y), width: 1, height: 1 }
 }
 
-/** What the places of captions depend on. */
+/** The inputs of caption placement. */
 interface Ground extends Size {
   readonly plan: Plan
   readonly paths: Paths
   readonly all: readonly Caption[]
 }
 
-/** Where all captions go: it takes long to find out, and is the same in each frame. */
+/** Places all captions. It is memoized, because placement is expensive and the same in every frame. */
 const placesOf = memoized(({ plan, paths, all, ...size }: Ground): readonly Placed[] => {
   const taken: Rect[] = []
   return all.map((caption) => {
@@ -118,7 +118,7 @@ const lookOf = ({ isBad }: Caption, isLatest: boolean): Style =>
 
 const markOf = ({ isBad }: Caption): Style => style(isBad ? "bad" : "warn", "bold")
 
-/** Paints the captions that were told by now; all have their places from the start, so that none moves. */
+/** Paints the captions reached so far. All captions are placed up front, so that none moves later. */
 export const paintCaptions = (
   canvas: Canvas,
   plan: Plan,

@@ -1,6 +1,6 @@
 /**
- * A run as a film on the stage, for whoever has no screen: it goes as fast as what is new deserves, and where something breaks, that is
- * played back. It is made in steps, and can be seen as far as it has come.
+ * A run as an animation of the cluster view, for exports. It slows down for new kinds of events, and ends with the playback of a
+ * violation. The run is simulated incrementally, and frames are available as far as it has got.
  */
 import { type Describable, type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
 import { type Break, breaksOf } from "../session/invariant-status.ts"
@@ -12,38 +12,38 @@ import { Playback } from "./playback.ts"
 import { sequenceOfBreak } from "./sequences.ts"
 import { type Glance, Stage } from "./stage.ts"
 
-/** How long a frame is seen, in milliseconds. */
+/** The duration of a frame, in milliseconds. */
 export const frameMillis = 1000 / 30
-/** What is not over by then is shown no longer, in frames. */
+/** The maximum number of frames before the playback. */
 const longest = 90 * 30
-/** Captions want so many rows besides the boxes, and so many in all. */
+/** The extra rows for captions, and the minimum total height. */
 const rowsOfCaptions = 12
 const leastRows = 20
 
-/** Where it stands still, nothing is new any more: so fast time goes by then, in microseconds a second. */
+/** The speed of a still frame, in microseconds per second. It is so low that nothing is highlighted as new. */
 const standing = 1
 
-/** So long before the first thing that is told it begins, in microseconds. */
+/** The film starts this many microseconds before the first event of interest. */
 const before = 250_000
 
-/** A frame before anything is played back: an instant, and how fast time goes by then, in microseconds a second. */
+/** A frame before the playback: its time, and the speed in virtual microseconds per wall second. */
 interface Frame {
   readonly at: number
   readonly rate: number
 }
 
-/** What one sees in a frame. */
+/** Any frame of the film. */
 export interface Shot extends Frame {
-  /** What is played back, and for how many milliseconds so far. */
+  /** The playback and its elapsed milliseconds. */
   readonly playing?: NonNullable<Glance["playing"]>
 }
 
 interface FilmOptions {
-  /** The instant at which it begins, in microseconds: else its opening, as that is known when somebody looks first. */
+  /** The start time in microseconds. By default it is `opening`, as of the first request for frames. */
   readonly from?: number
-  /** The invariants that it is about: else those of the scenario. */
+  /** The invariants of interest. By default they are the scenario's. */
   readonly about?: readonly string[]
-  /** Another film, made before: where the same nodes play in both, they stand in the same places. */
+  /** An earlier film whose layout is reused if it has the same nodes. */
   readonly after?: Film | undefined
 }
 
@@ -59,7 +59,7 @@ export class Film {
   #from: number | undefined
   #index: number | undefined
   #result: RunResult | undefined
-  /** What broke that it is about, or else what broke first, and how. */
+  /** The first violation of an invariant of interest, or else of any invariant, and its playback. */
   broken: Break | undefined
   playback: Playback | undefined
 
@@ -76,24 +76,24 @@ export class Film {
     this.#pace = new Pace(run.world.transport, this.stage, () => (this.broken === undefined ? "break" : "next"))
   }
 
-  /** The film of a whole run. */
+  /** Simulates a whole run and returns its film. */
   static whole(scenario: Scenario, input: Input, options: FilmOptions = {}): Film {
     const film = new Film(scenario, input, options)
     while (film.result === undefined) film.make(Number.POSITIVE_INFINITY)
     return film
   }
 
-  /** What the run came to; undefined until it has been played to its end. */
+  /** The run's result, or undefined until the run has ended. */
   get result(): RunResult | undefined {
     return this.#result
   }
 
-  /** The instant up to which the run has been played, in microseconds. */
+  /** The latest simulated time, in microseconds. */
   get now(): number {
     return this.#run.now
   }
 
-  /** The same, as a share of it all. */
+  /** The progress of the simulation, from 0 to 1. */
   get share(): number {
     return this.#result === undefined ? this.now / this.#run.input.until : 1
   }
@@ -102,7 +102,7 @@ export class Film {
     return this.#run.cast
   }
 
-  /** Plays so many events more. */
+  /** Simulates up to `events` more events. */
   make(events: number): void {
     if (this.#result !== undefined) return
     this.#run.advance(this.#run.input.until, events)
@@ -125,7 +125,7 @@ export class Film {
     this.playback = new Playback(sequenceOfBreak({ run: this.#run, tokens: this.stage.tokens, view, befell }, first))
   }
 
-  /** The instant at which it begins, in microseconds: shortly before the first thing that is told. */
+  /** The start time in microseconds: shortly before the playback's first event, or else before the first fault. */
   get opening(): number {
     if (this.#from !== undefined) return this.#from
     const { scenario, input } = this.#run
@@ -134,13 +134,13 @@ export class Film {
     return Math.max(0, Math.round(first - before))
   }
 
-  /** The instant up to which it is shown before anything is played back, as far as that is known. */
+  /** The time at which the frames before the playback end, as far as it is known. */
   get #until(): number {
     const { input, now } = this.#run
     return Math.min(this.broken?.at ?? input.calmAt, now)
   }
 
-  /** Whether all of it can be seen that comes before what is played back. */
+  /** Whether all frames before the playback exist. */
   get #isShot(): boolean {
     const last = this.#frames.at(-1)?.at ?? this.opening
     return (
@@ -150,7 +150,7 @@ export class Film {
     )
   }
 
-  /** Makes the frames that can be seen by now. */
+  /** Creates the frames for the part of the run that has been simulated. */
   #shoot(): void {
     const { trace } = this.#run
     const until = this.#until
@@ -165,7 +165,7 @@ export class Film {
     }
   }
 
-  /** How many frames can be seen by now, with what is played back; and from which on that is. */
+  /** The number of available frames including the playback, the first frame of the playback, and whether the film is complete. */
   get frames(): { readonly count: number; readonly told: number; readonly isWhole: boolean } {
     this.#shoot()
     const told = this.#frames.length
@@ -186,27 +186,27 @@ export class Film {
     return frame === undefined || isLast ? { at: this.#frames.at(-1)?.at ?? this.opening, rate: standing } : frame
   }
 
-  /** So many rows of at most so many it takes to show everybody, and what is said of them. */
+  /** Returns the height needed for all boxes and captions, up to the given maximum. */
   rowsIn(width: number, most: number): number {
     const wanted = this.stage.heightIn({ width, height: most }) + rowsOfCaptions
     return Math.min(most, Math.max(leastRows, wanted))
   }
 
-  /** The first frame that shows an instant, before anything is played back. */
+  /** Returns the first frame at or after a time, not counting the playback. */
   frameAt(at: number): number {
     const { told } = this.frames
     const frame = this.#frames.findIndex((each) => each.at >= at)
     return frame < 0 ? Math.max(0, told - 1) : frame
   }
 
-  /** The frames in which something befalls the world. */
+  /** The frames in which a fault starts or ends. */
   get blows(): readonly number[] {
     return this.#snapshots.marks.flatMap(({ what, at }) =>
       what === "calm" || at > this.#until ? [] : this.frameAt(at),
     )
   }
 
-  /** The first frame in which a step of what is played back is told in full. */
+  /** Returns the frame at the end of the playback's `nth` caption. */
   frameOfStep(nth: number): number {
     const { told } = this.frames
     let millis = 0
@@ -222,7 +222,7 @@ export class Film {
     return this.#viewAt(at).nodes
   }
 
-  /** Paints what is seen in a frame; `selected` is the node that somebody has chosen. */
+  /** Paints a frame. `selected` is the index of the selected node, or -1. */
   paint(canvas: Canvas, { at, rate, playing }: Shot, selected = -1): void {
     const view = this.#viewAt(at)
     this.stage.paint(canvas, { view, rate, selected, link: undefined, before: undefined, playing })

@@ -1,26 +1,26 @@
-/** What a node holds, as its box shows it: one way to paint each shape, the same for every system. */
+/** Paints the data inside a node's box. There is one painter for each shape of data, shared by all systems. */
 import type { ShownState, ShownThing } from "#kit"
 import type { NodeView } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, styleId, type Token, tokenOf } from "../terminal/theme.ts"
 
-/** What is known of a thing besides what its node says of it. */
+/** The context for painting a node's items, mostly from comparing it with other nodes. */
 export interface Known {
-  /** No other node of its kind has it. */
+  /** Whether no other node of the same role has the item. */
   readonly isAlone: (thing: ShownThing) => boolean
-  /** Another node has a newer value of it. */
+  /** Whether another node has a newer value of the item. */
   readonly isOld: (thing: ShownThing) => boolean
-  /** The node that had it first, for its colour in a pile, or the last letter of its name. */
+  /** The node that had the item first. An unordered item takes that node's colour, or the last letter of its name. */
   readonly homeOf: (thing: ShownThing) => Pick<NodeView, "index" | "id"> | undefined
-  /** What came after this instant has just come, in microseconds. */
+  /** Items added after this time, in microseconds, are highlighted as new. */
   readonly freshSince: number
   readonly isDown: boolean
-  /** What is played back, if anything is: all else is set back. */
+  /** The items that the current playback follows. All others are dimmed. */
   readonly subject: ReadonlySet<string> | undefined
-  /** What ought to be there and is not, where that is played back. */
+  /** An item of the playback that this node should have but lacks. */
   readonly missing: string | undefined
-  /** Whether there is a blank row between any two. */
+  /** Whether rows are double-spaced. */
   readonly isAiry: boolean
 }
 
@@ -37,11 +37,11 @@ const looks: Readonly<Record<Look, { readonly glyph: string; readonly colour: To
 const lookOf = (thing: ShownThing, known: Known) =>
   looks[thing.is === "kept" && known.isAlone(thing) ? "alone" : thing.is]
 
-/** Whether a thing is what is told of, or what was done for it: `w13`, `pay p2`. */
+/** Whether an item is in the playback's subject, or ends in an id that is: `w13`, `pay p2`. */
 const isAbout = ({ key, words }: ShownThing, subject: ReadonlySet<string>): boolean =>
   subject.has(key) || subject.has(words) || subject.has(/ ([a-z]\d+)$/.exec(words)?.[1] ?? "")
 
-/** In the dark only what would be missed can be seen; what is new is lit, and what would be lost is not to be overlooked. */
+/** Returns an item's style. New items and items at risk are highlighted. On a node that is down, only items at risk stand out. */
 const inkOf = (thing: ShownThing, known: Known, own: Style): Style => {
   const { subject } = known
   if (subject !== undefined) return isAbout(thing, subject) ? style("warn", "inverse", "bold") : "faint"
@@ -52,14 +52,14 @@ const inkOf = (thing: ShownThing, known: Known, own: Style): Style => {
   return own === "plain" ? style("strong", "bold") : style(tokenOf(styleId(own)), "inverse")
 }
 
-/** Names no longer than this; and with a value beside them, no shorter. */
+/** The maximum width of a name, and its minimum width next to a value. */
 const widest = 12
 const leastName = 5
 
 const widthOf = (names: readonly string[]): number =>
   Math.min(widest, Math.max(0, ...names.map((name) => columnsOf(name))))
 
-/** What comes in order, the latest last: whole rows of it, so that things stand still until a row is full. */
+/** Paints ordered items, newest last. It scrolls by whole rows, so that items stay in place until a row is full. */
 const cells = (canvas: Canvas, { things: held }: ShownState, known: Known): number => {
   const { missing } = known
   const gone = missing === undefined ? undefined : ({ key: "", words: missing, is: "wrong", since: 0 } as const)
@@ -83,11 +83,11 @@ const cells = (canvas: Canvas, { things: held }: ShownState, known: Known): numb
   return rows * step
 }
 
-/** How many there are of what is called by a plural. */
+/** Formats the number of items with the state's plural name, which becomes singular for 1. */
 export const counted = ({ name, things: { length } }: ShownState): string =>
   `${length} ${length === 1 ? name.replace(/(?<!s)s$/, "") : name}`
 
-/** What has no order: by name where all have room, else a square each; and how many there are. */
+/** Paints unordered items and their count: by name if all fit, otherwise as one square each. */
 const pile = (canvas: Canvas, state: ShownState, known: Known): number => {
   const { things } = state
   const { width, height } = canvas
@@ -114,15 +114,15 @@ const pile = (canvas: Canvas, state: ShownState, known: Known): number => {
   return 1 + Math.ceil(seen.length / columns)
 }
 
-/** How much room there is for the name of a value: a name is known by its beginning, but a value only as a whole. */
+/** Returns the width available for a key. Keys are truncated before values, because a key's prefix is still recognizable. */
 const roomBeside = (value: string, width: number): number => {
   const wide = columnsOf(value)
   if (wide <= width - leastName) return width - 1 - wide
-  // Words that need all the room say enough by themselves, numbers do not.
+  // A text value may take the whole row, but a number needs its key.
   return wide <= width && /^\p{L}/u.test(value) ? 0 : width - 1 - Math.min(wide, Math.floor(width / 2))
 }
 
-/** A name and what it is, row by row; how full something is also as a bar. */
+/** Paints one key and value per row, with a bar for values that have a fill level. */
 const list = (canvas: Canvas, { things }: ShownState, known: Known): number => {
   const step = known.isAiry ? 2 : 1
   const rows = Math.min(Math.ceil(canvas.height / step), things.length)
@@ -146,7 +146,7 @@ const list = (canvas: Canvas, { things }: ShownState, known: Known): number => {
   return rows * step
 }
 
-/** Who waits for whom in a circle, if anybody does. */
+/** Returns a cycle in the wait-for graph, or an empty array. */
 const circleIn = (things: readonly ShownThing[]): readonly ShownThing[] => {
   const waiting = new Map(things.map((thing) => [thing.key, thing]))
   for (const start of things) {
@@ -160,7 +160,7 @@ const circleIn = (things: readonly ShownThing[]): readonly ShownThing[] => {
   return []
 }
 
-/** Who waits for what. Where two wait for each other, a circle of arrows says so. */
+/** Paints lock waits. A deadlock between two transactions is drawn as a cycle of arrows. */
 const waits = (canvas: Canvas, { things }: ShownState, known: Known): number => {
   const { width, height } = canvas
   const [first, second, ...others] = circleIn(things)
@@ -196,6 +196,6 @@ const waits = (canvas: Canvas, { things }: ShownState, known: Known): number => 
 
 const painters = { cells, pile, list, bars: list, waits } as const
 
-/** Paints something that a node holds, and returns the rows it took. */
+/** Paints one state of a node. Returns the number of rows used. */
 export const paintHolding = (canvas: Canvas, state: ShownState, known: Known): number =>
   state.things.length === 0 ? 0 : painters[state.as](canvas, state, known)

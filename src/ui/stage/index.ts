@@ -1,2 +1,2 @@
-/** The stage without a screen: the door for pages and pictures. */
+/** The entry point for exported pages and images: the cluster view without a terminal. The code calls the cluster view the "stage". */
 export { Film, frameMillis, type Shot } from "./film.ts"

@@ -1,6 +1,6 @@
 /**
- * Where everybody stands: in layers from the clients on, one behind the other along the longer side, with room between them for what
- * travels. It follows from the rehearsal and the size alone.
+ * Lays out the cluster view in layers along the longer side, starting with the clients and leaving gaps for messages. The layout
+ * depends only on the dry run and the size.
  */
 import type { NodeInfo } from "#run"
 import { nameOf } from "../names.ts"
@@ -14,12 +14,12 @@ type Layer = readonly Unplaced[]
 const clientWidth = { least: 11, most: 20 }
 const boxWidth = { least: 18, most: 54 }
 const leastGap = 10
-/** More nodes of a role than this are rows in one frame. */
+/** A role with more nodes than this is shown as rows in one box. */
 const mostApart = 8
 
 const isClients = (layer: Layer): boolean => layer.every(({ kind }) => kind === "client")
 
-/** The stage before its size is known. */
+/** Groups nodes into layers of boxes, and computes the height that each box needs. */
 class Company {
   readonly #rehearsal: Rehearsal
 
@@ -35,7 +35,7 @@ class Company {
     return { title: nameOf(this.#info(node)), nodes: [node], kind }
   }
 
-  /** Peers who talk to each other face each other in two layers, so that each pair has a clear way. */
+  /** Splits peers that exchange messages into two facing layers, so that each pair has a clear path. */
   #facing(boxes: Layer): readonly Layer[] {
     const nodes = new Set(boxes.flatMap((box) => box.nodes))
     const talk = [...this.#rehearsal.ways.keys()].map(endsOf).some((ends) => ends.every((end) => nodes.has(end)))
@@ -44,7 +44,7 @@ class Company {
     return [boxes.slice(0, first), boxes.slice(first)]
   }
 
-  /** The part that clients talk to, a layer for its clients and one or two for each role. */
+  /** Returns the layers of the client-facing part: one for the clients, and one or two for each role. */
   #layersOf(nodes: readonly number[], rows: number, isAlone: boolean): readonly Layer[] {
     const { depth, ways } = this.#rehearsal
     const clients = nodes.filter((node) => this.#info(node).client)
@@ -74,7 +74,7 @@ class Company {
       layer.some((box) => box.nodes.length > 0),
     )
     if (others.length === 0) return layers
-    // Every other part has a frame of its own, with a row for each role.
+    // Every other part gets one box, with a row for each role.
     const frames = others.flatMap((members): Layer => {
       const servers = members.filter((node) => !this.#info(node).client)
       return servers.length === 0
@@ -85,14 +85,14 @@ class Company {
     return [...layers, frames.slice(0, half), frames.slice(half)].filter((layer) => layer.length > 0)
   }
 
-  /** How many rows a box fills at its fullest, its frame included. */
+  /** Returns the height that a box needs for its largest contents, including the border. */
   rowsOf({ kind, nodes }: Unplaced, width: number, isAiry: boolean): number {
     if (kind === "client") return 3
     const framed = (rows: number) => (isAiry ? 2 * rows + 3 : rows + 2)
     if (kind === "rows") return framed(nodes.length)
     if (kind === "roles") return framed(new Set(nodes.map((node) => this.#info(node).role)).size)
     const { role, part } = this.#info(nodes[0] as number)
-    // All of one role have one size.
+    // All nodes of a role have the same size.
     const needs = new Map<string, Need>()
     for (const [node, some] of this.#rehearsal.needs) {
       const info = this.#info(node)
@@ -109,12 +109,12 @@ const rowsFor = ({ as, most }: Need, width: number, isAiry: boolean): number => 
   const spaced = (rows: number) => (isAiry ? 2 * rows : rows)
   if (as === "cells") return spaced(Math.min(isAiry ? 4 : 5, Math.ceil((most * (isAiry ? 6 : 5)) / width)))
   if (as === "pile") return (isAiry ? 3 : 1) + Math.ceil(most / (isAiry ? Math.floor(width / 2) : width))
-  // Two who wait for each other are drawn as a circle.
+  // Leave room for drawing a deadlock as a cycle.
   if (as === "waits") return Math.max(9, spaced(Math.min(8, most)))
   return spaced(Math.min(8, most))
 }
 
-/** Where boxes would be too small, the two smallest neighbours share a layer. */
+/** Merges the smallest adjacent layers until all layers fit. */
 const merged = (layers: readonly Layer[], room: number, isUpright: boolean): readonly Layer[] => {
   const least = (layer: Layer) =>
     isUpright ? (isClients(layer) ? 3 : 5) : isClients(layer) ? clientWidth.least : boxWidth.least
@@ -129,7 +129,7 @@ const merged = (layers: readonly Layer[], room: number, isUpright: boolean): rea
   return all
 }
 
-/** Shares out room: everybody gets what they want as far as there is enough, and the small ones first. */
+/** Divides space by max-min fairness: small requests are met first, and no request gets more than it asked for. */
 const shared = (wants: readonly number[], room: number, least: number): readonly number[] => {
   const given = wants.map((want) => Math.min(want, least))
   for (let left = room - given.reduce((sum, each) => sum + each, 0); left > 0; left--) {
@@ -146,7 +146,7 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) =
 
 interface Placed {
   readonly boxes: readonly Box[]
-  /** Whether everybody got the room that they want. */
+  /** Whether every box got its full height. */
   readonly fits: boolean
 }
 
@@ -158,7 +158,7 @@ interface Ground {
   readonly isAiry: boolean
 }
 
-/** Layers side by side. */
+/** Places the layers from left to right. */
 const across = ({ company, layers, width, height, isAiry }: Ground): Placed => {
   const many = layers.filter((layer) => !isClients(layer)).length
   const narrow = Math.max(clientWidth.least, Math.min(clientWidth.most, Math.round(width * 0.12)))
@@ -177,7 +177,7 @@ const across = ({ company, layers, width, height, isAiry }: Ground): Placed => {
     const heights = shared(wants, height - least * (layer.length - 1), 3)
     if (heights.some((given, nth) => given < (wants[nth] ?? 0))) fits = false
     const free = height - sum(heights)
-    // Clients stay together in the middle; the others stand as far apart as there is room.
+    // Clients stay close together in the middle. Other boxes spread out further.
     const apart = layer.length === 1 ? 0 : Math.min(isClients(layer) ? 2 : 6, free / (layer.length - 1))
     let y = (free - apart * (layer.length - 1)) / 2
     const placed = layer.map((box, nth): Box => {
@@ -191,7 +191,7 @@ const across = ({ company, layers, width, height, isAiry }: Ground): Placed => {
   return { boxes, fits }
 }
 
-/** Layers one below the other. */
+/** Places the layers from top to bottom. */
 const downward = ({ company, layers, width, height, isAiry }: Ground): Placed => {
   const widths = layers.map((layer) =>
     Math.min(isClients(layer) ? 15 : boxWidth.most, Math.floor((width - 2 * (layer.length - 1)) / layer.length)),
@@ -223,7 +223,7 @@ export const planOf = (rehearsal: Rehearsal, width: number, whole: number): Plan
   const { cast, speakers, hosts, places } = rehearsal
   if (places !== undefined) return planOnEarth(rehearsal, places, { width, height: whole })
   const everybody = cast.flatMap((_, node) => (hosts.has(node) || cast[node]?.role === "proxy" ? [] : node))
-  // Where nobody says anything worth seeing, all are there.
+  // If the dry run found no active nodes, show all nodes.
   const seen = speakers.size === 0 ? everybody : everybody.filter((node) => speakers.has(node))
   const others = everybody.filter((node) => !seen.includes(node) && cast[node]?.client === false)
   const height = whole - (others.length > 0 ? 1 : 0)

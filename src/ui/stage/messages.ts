@@ -1,4 +1,4 @@
-/** What travels on the stage. A message that dies turns red, its letters fly apart, and the reason stays for a moment. */
+/** Paints messages and links in the cluster view. A dropped message turns red, shatters, and briefly shows the reason. */
 import type { Reason } from "#sim"
 import { across, Dots, down } from "../panels/dots.ts"
 import type { Flight, LostMessage } from "../session/view.ts"
@@ -10,11 +10,11 @@ import type { Plan, Point } from "./plan.ts"
 import type { Leg } from "./playback.ts"
 import type { Token, Tokens } from "./tokens.ts"
 
-/** For how long a message lies where it died, in seconds that people feel. */
+/** How long a dropped message stays visible, in wall seconds. */
 const wreck = 1.1
-/** So far on its way a message dies, as a share. */
+/** The fraction of its path at which a message is shown as dropped. */
 const fallsAt = 0.5
-/** What is held back waits in front of whom it is for. */
+/** The fraction of its path at which a held message waits. */
 const waitsAt = 0.85
 
 const reasons: Partial<Readonly<Record<Reason, string>>> = {
@@ -26,9 +26,9 @@ const reasons: Partial<Readonly<Record<Reason, string>>> = {
 interface Spot {
   readonly token: Token | undefined
   readonly path: Path
-  /** How far it has come, from 0 to 1. */
+  /** The fraction of the path covered, from 0 to 1. */
   readonly share: number
-  /** For how long it has been dead, in seconds, and of what. */
+  /** The wall seconds since the message was dropped, and the reason. */
   readonly dead?: { readonly since: number; readonly reason: Reason }
   readonly held: boolean
 }
@@ -38,11 +38,11 @@ export interface Traffic {
   readonly lost: readonly LostMessage[]
   readonly at: number
   readonly rate: number
-  /** When a message arrives, by its number; undefined while nobody knows. */
+  /** Returns a message's arrival time, or undefined if it is not known yet. */
   readonly arrivalOf: (message: number) => number | undefined
   readonly tokens: Tokens
   readonly paths: Paths
-  /** What is played back, if anything is: only messages about it are seen. */
+  /** The subject of the current playback. Other messages are hidden. */
   readonly subject?: ReadonlySet<string>
 }
 
@@ -74,7 +74,7 @@ const spotsOf = ({ flights, lost, at, rate, arrivalOf, tokens, paths }: Traffic)
   return spots
 }
 
-/** Finds a place for words so that none covers another. */
+/** Places message labels so that they do not overlap. */
 class Air {
   readonly #canvas: Canvas
   readonly #isAiry: boolean
@@ -90,7 +90,7 @@ class Air {
     return isInside && !this.#taken.some((each) => each.y === y && each.x < x + width && x < each.x + each.width)
   }
 
-  /** Puts the first of these words that has room where it belongs, or a row beside. */
+  /** Paints the first alternative that fits at the point or in a nearby row. */
   put({ x, y }: Point, ways: readonly (readonly [words: string, look: Style])[]): void {
     for (const [words, look] of ways) {
       const width = columnsOf(words)
@@ -118,7 +118,7 @@ const trail = (dots: Dots, path: Path, from: number, to: number, look: Style): v
   }
 }
 
-/** A message leaves one box and reaches the other with its edge, not with its middle. */
+/** Shifts a label's centre, so that its edges touch the boxes at the ends of the path. */
 const edged = ({ from, to }: Path, { x, y }: Point, width: number, height: number): Point => {
   const squeeze = (at: number, start: number, way: number, size: number) =>
     Math.abs(way) <= size + 2
@@ -138,10 +138,10 @@ const shatter = (canvas: Canvas, label: string, { x, y }: Point, far: number): v
   }
 }
 
-/** Ways on which things travel are drawn where they are few. */
+/** Idle links are drawn only if there are at most this many. */
 const mostWays = 12
 
-/** The ways and tails of messages, which lie under the boxes. */
+/** Paints the links and the remaining paths of messages. Call it before painting the boxes. */
 export const paintWays = (
   canvas: Canvas,
   traffic: Traffic,
@@ -160,7 +160,7 @@ export const paintWays = (
   lines.paint(canvas)
 }
 
-/** The ways that something has gone by an instant. */
+/** Paints the paths that a playback's messages have covered by the time `at`. */
 export const paintLegs = (canvas: Canvas, paths: Paths, legs: readonly Leg[], at: number): void => {
   const lines = new Dots()
   for (const { from, to, sentAt, endsAt, isLost } of legs) {
@@ -199,7 +199,7 @@ export const paintMessages = (canvas: Canvas, traffic: Traffic, { isAiry, boxes 
       ])
   }
   if (subject !== undefined) return
-  // What nobody asked for is a speck, and dies as one.
+  // Background messages have no label, and are drawn as dots.
   const isCovered = ({ x, y }: Point) =>
     boxes.some(({ rect }) => x > rect.x - 1 && x < rect.x + rect.width && y > rect.y - 1 && y < rect.y + rect.height)
   for (const { token, path, share, dead } of spots) {

@@ -1,12 +1,12 @@
-/** What lies in a direction on the stage. */
+/** Keyboard navigation */
 import type { Point } from "./plan.ts"
 
 export type Direction = "left" | "right" | "up" | "down"
 
-/** A cell is twice as high as it is wide. */
+/** The ratio of a cell's height to its width. */
 const aspect = 2
 
-/** The point that one comes to first: what lies straight ahead is nearer than what lies beside the way. */
+/** Returns the nearest node in a direction. Sideways distance counts double. */
 export const nearest = (
   from: Point,
   points: Iterable<readonly [node: number, point: Point]>,

@@ -1,4 +1,4 @@
-/** A stage that is a map: everybody stands where they are on earth, with their boxes beside them, over as little as can be. */
+/** Lays out the cluster view on a world map. Each box is placed near its node's location, with as little overlap as possible. */
 import type { Earth } from "#world"
 import { nameOf } from "../names.ts"
 import { across, down } from "../panels/dots.ts"
@@ -6,7 +6,7 @@ import { dotOf, type Extent } from "../panels/earth/land.ts"
 import { type Box, overlap, type Plan } from "./plan.ts"
 import type { Rehearsal } from "./rehearsal.ts"
 
-/** How far a box may lie from its place, in rows; a row is as high as two columns are wide. */
+/** The candidate distances between a box and its location, in rows. One row equals two columns. */
 const distances = [1, 2, 3, 4, 5, 6, 8, 10, 13]
 const directions = [
   [1, 0],
@@ -21,7 +21,7 @@ const directions = [
 
 const within = (at: number, size: number, room: number): number => Math.round(Math.max(0, Math.min(room - size, at)))
 
-/** The side of a place on which something begins. */
+/** Returns the start coordinate of a box that lies before, centred on, or after `at`. */
 const beside = (direction: number, at: number, size: number): number =>
   direction < 0 ? at + 1 - size : direction === 0 ? at - Math.floor(size / 2) : at
 
@@ -30,7 +30,7 @@ export const planOnEarth = (
   places: Earth["places"],
   { width, height }: Extent,
 ): Plan => {
-  // There is room for clients, and for those who hold something.
+  // Only clients and nodes with data get a box.
   const seen = cast.flatMap(({ client }, node) => {
     return speakers.has(node) && (client || (needs.get(node)?.length ?? 0) > 0) ? node : []
   })
@@ -43,7 +43,7 @@ export const planOnEarth = (
     }),
   )
   const boxes: Box[] = []
-  // Whoever holds something comes first, and clients last.
+  // Place nodes first, then clients.
   for (const [node, pin] of [...pins].sort(([a], [b]) => Number(cast[a]?.client) - Number(cast[b]?.client))) {
     const info = cast[node]
     if (info === undefined) continue

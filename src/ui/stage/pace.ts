@@ -1,50 +1,49 @@
 /**
- * How fast time goes by on the stage: as fast as what is new deserves. The first message of a kind takes most of a second to cross,
- * the fiftieth is a flicker, and where nothing new happens time hurries on. So the first write is followed on its way, and so is
- * the first that is lost.
+ * Automatic slow motion. The first message of each kind takes most of a second to cross the screen, and repeats get faster. Time
+ * speeds up while nothing new happens. The user can thus follow the first write, and the first lost message.
  */
 import { type Entry, Kind, type Trace } from "#sim"
 import type { Transport } from "#world"
 import type { Stage } from "./stage.ts"
 
-/** How long something new takes to cross, in seconds; each further one of its kind takes so many times less. */
+/** The wall seconds that a new kind of message takes to cross, and the speed-up for each repeat. */
 const crossing = 0.8
 const habit = 1.45
-/** After so many of a kind, it holds nothing up. */
+/** After this many messages of a kind, that kind no longer slows time down. */
 const mostNew = 12
-/** The slowest and the fastest that time goes, in microseconds a second; and the fastest where it has nowhere to hurry to. */
+/** The minimum speed, the fast-forward speed and real time, in virtual microseconds per wall second. */
 const slowest = 1500
 const fastest = 4_000_000
 const asItIs = 1_000_000
-/** Where something is yet to break, it goes faster still after so many seconds without anything new, and by so much with each further one. */
+/** While a violation is expected, fast-forward accelerates after this many uneventful seconds, by this factor per second. */
 const patience = 6
 const impatience = 1.15
-/** How much faster it may go from one second to the next: it slows down at once, and quickens gently. */
+/** The maximum acceleration per second. Slowing down is immediate. */
 const quickening = 1.3 ** 30
-/** How long time stands where something befalls the world, in seconds. */
+/** How long time nearly stops at a fault, in wall seconds. */
 const shock = 0.9
 
 const blows = new Set<Kind>([Kind.crash, Kind.stopped, Kind.pause, Kind.resume, Kind.fault, Kind.heal, Kind.calm])
 
-/** What a message is taken to last that dies on its way, and the least that any counts for, in microseconds. */
+/** The assumed travel time of a dropped message, and the minimum for any message, in microseconds. */
 const usual = 3000
 const leastWay = 200
 
-/** Where time hurries to: what is yet to break, or whatever comes next. */
+/** The target of fast-forwarding: an expected violation, the next event, or none. */
 export type Aim = "break" | "next" | "nowhere"
 
 export class Pace {
   readonly #transport: Pick<Transport, "arrivalOf">
   readonly #stage: Stage
   readonly #aim: () => Aim
-  /** How often each kind of message was seen. */
+  /** The number of messages seen of each kind. */
   readonly #seen = new Map<string, number>()
-  /** What is new and under way: the message, since when, and how many of its kind came before. */
+  /** The in-flight messages that slow time down, each with its send time and the number of earlier messages of its kind. */
   #held: readonly { readonly message: number; readonly since: number; readonly times: number }[] = []
   #stands = 0
-  /** For how long nothing new has happened, in seconds. */
+  /** The wall seconds since the last new event. */
   #dull = 0
-  /** Microseconds a second. */
+  /** The current speed, in virtual microseconds per wall second. */
   rate = fastest / 10
 
   constructor(transport: Pick<Transport, "arrivalOf">, stage: Stage, aim: () => Aim) {
@@ -53,7 +52,7 @@ export class Pace {
     this.#aim = aim
   }
 
-  /** Sees something that happens; says whether time is not to go on beyond it at once. */
+  /** Processes an entry. Returns true if the current frame should end at it. */
   see(entry: Entry): boolean {
     const { kind, at, n, index, node, peer, value, cause, detail } = entry
     if (blows.has(kind) || (kind === Kind.boot && n > 0)) {
@@ -66,7 +65,7 @@ export class Pace {
     const { tokens, run } = this.#stage
     const look = tokens.lookOf(kind === Kind.send ? entry : run.trace.entry(cause))
     const { _tag: tag } = (value ?? {}) as { readonly _tag?: string }
-    // From afar one message of a part is like the other.
+    // Messages of a collapsed part all count as one kind.
     const what = `${kind} ${detail} ${talk.who} ${look} ${talk.isClose ? tag : ""}`
     const times = this.#seen.get(what) ?? 0
     if (times >= mostNew || tokens.of({ number: n, entry: kind === Kind.send ? index : cause }) === undefined)
@@ -77,8 +76,8 @@ export class Pace {
   }
 
   /**
-   * How far time goes after an instant of the past while so many milliseconds pass on the wall, in microseconds; `index` is the first entry
-   * that was not seen by then, and the first that is not seen afterwards.
+   * Advances through a recorded trace for `millis` of wall time, starting at the time `at` and the entry `index`. Returns the elapsed
+   * virtual microseconds and the index of the next unprocessed entry.
    */
   through(trace: Trace, index: number, at: number, millis: number, factor = 1): { micros: number; index: number } {
     const micros = factor * this.after(at, millis)
@@ -94,7 +93,7 @@ export class Pace {
     return this.#transport.arrivalOf(message) ?? since + usual
   }
 
-  /** How much virtual time goes by after an instant, in microseconds, while so many milliseconds do on the wall. */
+  /** Updates the speed, and returns the virtual microseconds that pass after `at` in `millis` of wall time. */
   after(at: number, millis: number): number {
     const seconds = millis / 1000
     this.#held = this.#held.filter((each) => this.#arrivalOf(each) > at)

@@ -1,4 +1,4 @@
-/** The ways that messages take: curves from the edge of one box to the edge of another, each direction in a lane of its own. */
+/** The paths of messages: curves between the edges of boxes, with a separate lane for each direction. */
 import type { Rect } from "../terminal/canvas.ts"
 import type { Plan, Point } from "./plan.ts"
 import { wayKey } from "./rehearsal.ts"
@@ -8,17 +8,17 @@ export interface Path {
   readonly from: Point
   readonly bend: Point
   readonly to: Point
-  /** How far it goes around something: 0 for a straight way. */
+  /** How far the path bends around obstacles. It is 0 for a straight path. */
   readonly detour: number
 }
 
-/** The point after a share (0 to 1) of a way. */
+/** Returns the point at a fraction (0 to 1) of a path. */
 export const along = ({ from, bend, to }: Omit<Path, "detour">, share: number): Point => {
   const [a, b, c] = [(1 - share) ** 2, 2 * share * (1 - share), share ** 2]
   return { x: a * from.x + b * bend.x + c * to.x, y: a * from.y + b * bend.y + c * to.y }
 }
 
-/** How far a point is from a way, in rows. */
+/** Returns the distance from a point to a path, in rows. */
 export const distance = (path: Path, { x, y }: Point): number =>
   Math.min(
     ...Array.from({ length: 41 }, (_, nth) => {
@@ -32,7 +32,7 @@ const middleOf = ({ x, y, width, height }: Rect): Point => ({ x: x + (width - 1)
 const covers = ({ x, y, width, height }: Rect, point: Point): boolean =>
   point.x >= x - 1 && point.x <= x + width && point.y >= y - 0.4 && point.y <= y + height - 0.6
 
-/** The box of a node, and the row at which it is met. */
+/** Returns a node's box, and the row at which paths attach to it. */
 const doorOf = ({ boxOf, isAiry }: Plan, node: number, roleOf: (node: number) => string) => {
   const box = boxOf.get(node)
   if (box === undefined) return undefined
@@ -46,14 +46,14 @@ const doorOf = ({ boxOf, isAiry }: Plan, node: number, roleOf: (node: number) =>
   return { rect, y }
 }
 
-/** Where a way begins and ends: at the sides that face each other. */
+/** Returns the endpoints of a path, on the facing sides of two boxes. */
 const endsOf = (plan: Plan, a: { readonly rect: Rect; readonly y: number }, b: typeof a): readonly [Point, Point] => {
   const [here, there] = [middleOf(a.rect), middleOf(b.rect)]
   const [right, down] = [there.x > here.x, there.y > here.y]
   const apartX = right ? b.rect.x - (a.rect.x + a.rect.width) : a.rect.x - (b.rect.x + b.rect.width)
   const apartY = down ? b.rect.y - (a.rect.y + a.rect.height) : a.rect.y - (b.rect.y + b.rect.height)
   if (apartX >= 5 && (!plan.isUpright || apartY < 1)) {
-    // Who goes right keeps to the upper lane.
+    // Messages that travel right use the upper lane.
     const lane = ({ height }: Rect) => (height > 3 ? 0.8 : height > 2 ? 0.5 : 0)
     const side = right ? -1 : 1
     return [
@@ -70,10 +70,10 @@ const endsOf = (plan: Plan, a: { readonly rect: Rect; readonly y: number }, b: t
   ]
 }
 
-/** How far a way may bend to either side, as shares of its length. */
+/** The candidate bends of a path, as fractions of its length. */
 const bends = [0, 0.15, -0.15, 0.35, -0.35, 0.6, -0.6, 0.9, -0.9]
 
-/** Over a map a way is an arc from place to place. */
+/** On a map, a path is an arc between two locations. */
 const arc = (from: Point, to: Point): Path => {
   const far = Math.hypot((to.x - from.x) / 2, to.y - from.y)
   return { from, to, bend: { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 - far * 0.45 }, detour: 0 }
@@ -108,7 +108,7 @@ const drawn = (plan: Plan, from: number, to: number, roleOf: (node: number) => s
   return paths.reduce((best, each) => (each.cost < best.cost - 0.01 ? each : best)).path
 }
 
-/** The ways of a plan, each drawn once; undefined between nodes that share a box. */
+/** A cache of the paths of a layout. Nodes that share a box have no path. */
 export class Paths {
   readonly #plan: Plan
   readonly #roleOf: (node: number) => string
@@ -119,7 +119,7 @@ export class Paths {
     this.#roleOf = roleOf
   }
 
-  /** Where a node is met. */
+  /** Returns the point that represents a node in its box. */
   doorOf(node: number): Point | undefined {
     const door = doorOf(this.#plan, node, this.#roleOf)
     return door === undefined ? undefined : { x: middleOf(door.rect).x, y: door.y }

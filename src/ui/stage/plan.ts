@@ -1,17 +1,17 @@
-/** Where everybody stands on a stage of one size. */
+/** The geometry of the cluster view: points, boxes, the computed layout, and neighbour search. */
 import type { Rect } from "../terminal/canvas.ts"
 
-/** In cells; a point may lie between two of them. */
+/** A position in cells. The coordinates may be fractional. */
 export interface Point {
   readonly x: number
   readonly y: number
 }
 
-/** One node or client, or several that share a frame. */
+/** The box of one node or client, or of a group. */
 export interface Box {
   readonly title: string
   readonly nodes: readonly number[]
-  /** `rows` has a row for each of its nodes, `roles` one for each of their roles. */
+  /** A `rows` box has a row for each node, and a `roles` box has a row for each role. */
   readonly kind: "client" | "node" | "rows" | "roles"
   readonly rect: Rect
 }
@@ -19,17 +19,17 @@ export interface Box {
 export interface Plan {
   readonly boxes: readonly Box[]
   readonly boxOf: ReadonlyMap<number, Box>
-  /** Whether layers lie one below the other, and not side by side. */
+  /** Whether the layers are stacked vertically. */
   readonly isUpright: boolean
-  /** Where there is room enough, rows stand apart and messages are three rows high. */
+  /** Whether there is room for double-spaced rows and for message labels that are 3 rows high. */
   readonly isAiry: boolean
-  /** Those of whom there is nothing to see: names on the last row. */
+  /** The nodes without a box. They are listed in the last row. */
   readonly others: readonly number[]
-  /** On a map: where nodes lie, as cells. Their boxes lie beside that. */
+  /** On a map, the cell of each node's location. Its box is placed nearby. */
   readonly pins?: ReadonlyMap<number, Point>
 }
 
-/** How many cells two places share. */
+/** Returns the number of cells in which two rectangles overlap. */
 export const overlap = (a: Rect, b: Rect): number =>
   Math.max(0, Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x)) *
   Math.max(0, Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y))

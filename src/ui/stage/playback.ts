@@ -1,30 +1,30 @@
 /**
- * A sequence of events played back in a few seconds: messages on their way, and a caption at each step, where it happened. Captions stay,
- * so that the last frame tells the whole story.
+ * A playback: a sequence of events animated in a few seconds, with messages in flight and a caption for each step. Captions stay
+ * visible, so the last frame shows the whole sequence.
  */
 
 export interface Caption {
   /** In microseconds. */
   readonly at: number
-  /** Where it happened: a node, or the way to another; -1 for the world. */
+  /** The node at which the event happened, or -1 for none. With `peer`, it happened on the link between them. */
   readonly node: number
   readonly peer?: number
   readonly words: string
   readonly isBad: boolean
 }
 
-/** A message of the story. */
+/** A message in the sequence. */
 export interface Leg {
   readonly from: number
   readonly to: number
   readonly sentAt: number
   readonly endsAt: number
   readonly isLost: boolean
-  /** What it carries; undefined where nobody asked for it. */
+  /** The message's label, or undefined for a background message. */
   readonly label: string | undefined
 }
 
-/** A stretch of virtual time, and how long it takes to be shown, in milliseconds. */
+/** A range of virtual time, and its duration in the playback in milliseconds. */
 interface Stretch {
   readonly from: number
   readonly to: number
@@ -32,34 +32,34 @@ interface Stretch {
   readonly caption?: Caption
 }
 
-/** Captions are there for as long as it takes to read them, and messages for as long as the eye needs. */
+/** The time for reading a caption, and the time for following a message, in milliseconds. */
 const readingMillis = (words: string): number => Math.min(1300, 500 + 11 * words.length)
 const flyingMillis = 480
-/** No story takes longer, in milliseconds. */
+/** The maximum duration of a playback, in milliseconds. */
 const longest = 6000
 
-/** What is told on a single instant goes by as slowly as this, in microseconds a second. */
+/** The nominal speed while a caption is shown, in virtual microseconds per wall second. */
 const standing = 1500
 
-/** What is played back. */
+/** The contents of a playback. */
 export interface Sequence {
-  /** What it is about, and a sentence on that. */
+  /** The headline's title and description. */
   readonly title: string
   readonly description: string
-  /** The operations and things that are followed. */
+  /** The operations and items to follow. */
   readonly subject: ReadonlySet<string>
-  /** In their order. */
+  /** The captions, in time order. */
   readonly captions: readonly Caption[]
   readonly legs: readonly Leg[]
-  /** The nodes whose boxes stay lit, where there is nothing to be followed. */
+  /** The nodes whose boxes are not dimmed. It is used when the subject is empty. */
   readonly lit: ReadonlySet<number>
-  /** The instant at which it is over. */
+  /** The end time, in microseconds. */
   readonly end: number
 }
 
 export class Playback {
   readonly sequence: Sequence
-  /** How long it takes, in milliseconds. */
+  /** The duration, in milliseconds. */
   readonly millis: number
   readonly #stretches: readonly Stretch[]
 
@@ -71,7 +71,7 @@ export class Playback {
     this.#stretches = planned.map((each) => ({ ...each, millis: (each.millis * this.millis) / millis }))
   }
 
-  /** The first two messages, and the last before each step. */
+  /** Chooses the messages to animate: the first two, and the last one before each caption. */
   #chosenLegs(): readonly Leg[] {
     const { captions, legs } = this.sequence
     const last = captions.flatMap(({ at, node }) => {
@@ -91,7 +91,7 @@ export class Playback {
     const stretches: Stretch[] = []
     for (const next of [...flying, ...reading].sort((a, b) => a.from - b.from || a.to - b.to)) {
       const before = stretches.at(-1)
-      // What flies at the same time is seen at the same time.
+      // Merge messages that are in flight at the same time into one segment.
       if (before?.caption === undefined && before !== undefined && next.caption === undefined && next.from < before.to)
         stretches[stretches.length - 1] = { ...before, to: Math.max(before.to, next.to) }
       else stretches.push(next)
@@ -99,7 +99,7 @@ export class Playback {
     return stretches
   }
 
-  /** Where it is after so many milliseconds: the virtual instant, how fast it goes by (microseconds a second), and how much was told. */
+  /** Returns the state after `millis`: the virtual time, the speed in microseconds per second, and the number of captions shown. */
   after(millis: number): { readonly at: number; readonly rate: number; readonly told: number } {
     let left = millis
     let told = 0
@@ -112,13 +112,13 @@ export class Playback {
     return { at: this.sequence.end, rate: standing, told }
   }
 
-  /** When it comes to the caption after the one that is told by now, or to the one before, in milliseconds. */
+  /** Returns the playback time of the next or previous caption, in milliseconds. */
   step(millis: number, direction: 1 | -1): number {
     const starts = [0]
     let sum = 0
     for (const { millis: takes, caption } of this.#stretches) {
       sum += takes
-      // At the end of its caption, so that it stands there in full.
+      // Stop at the end of the caption's segment.
       if (caption !== undefined) starts.push(sum - 1)
     }
     return (direction > 0 ? starts.find((each) => each > millis) : starts.findLast((each) => each < millis)) ?? millis

@@ -1,6 +1,6 @@
 /**
- * The story played once before it is shown: who says anything worth seeing, who asks whom, and how much each node holds at most. The
- * layout follows from that and from the size alone, so that nothing on the stage ever moves but messages.
+ * A dry run of the script, which finds the active nodes, their links, and the most data that each node holds. The layout is computed
+ * from it in advance, so that boxes never move during a run.
  */
 import { type Describable, type Input, type NodeInfo, Run, type Scenario } from "#run"
 import { Kind } from "#sim"
@@ -8,12 +8,12 @@ import { type Earth, MessageKind } from "#world"
 import { Snapshots } from "../session/snapshots.ts"
 import { Tokens } from "./tokens.ts"
 
-/** It ends after so many entries: who has said nothing by then is no chief part. */
+/** The dry run stops after this many entries. A node that is inactive until then gets no box. */
 const longest = 20_000
-/** So many events lie between two looks at what nodes hold. */
+/** The number of events between two samples of the nodes' data. */
 const stretch = 400
 
-/** How much room one kind of what a node holds takes. */
+/** The peak size of one of a node's states. */
 export interface Need {
   readonly name: string
   readonly as: "cells" | "pile" | "list" | "bars" | "waits"
@@ -22,25 +22,25 @@ export interface Need {
 
 export interface Rehearsal {
   readonly cast: readonly NodeInfo[]
-  /** Nodes and clients of which there is something to see. */
+  /** The nodes and clients that have data, or that send or receive labelled messages. */
   readonly speakers: ReadonlySet<number>
-  /** How many messages worth seeing went from one node to another. */
+  /** The number of labelled messages on each link. */
   readonly ways: ReadonlyMap<number, number>
-  /** How far from the clients a node is asked. */
+  /** Each node's distance from the clients, in request hops. */
   readonly depth: ReadonlyMap<number, number>
-  /** What each node holds, by the node. */
+  /** The peak sizes of each node's states. */
   readonly needs: ReadonlyMap<number, readonly Need[]>
-  /** Of proxies, the node that they ask for: they stand where that one does. */
+  /** For each proxy, the node on whose behalf it sends. The proxy shares that node's box. */
   readonly hosts: ReadonlyMap<number, number>
-  /** Where each region lies, if all of the only part lie on earth. */
+  /** The location of each region, if the scenario has one part and that part has a geography. */
   readonly places: Earth["places"] | undefined
 }
 
-/** Two nodes as one number. */
+/** Packs two node indexes into one key. */
 export const wayKey = (from: number, to: number): number => from * 10_000 + to
 export const endsOf = (way: number): readonly [from: number, to: number] => [Math.floor(way / 10_000), way % 10_000]
 
-/** How far each node is from the clients, along what is asked. */
+/** Computes each node's distance from the clients, by breadth-first search over the request links. */
 const depthsOf = (cast: readonly NodeInfo[], ways: Iterable<number>): ReadonlyMap<number, number> => {
   const depths = new Map(cast.flatMap(({ client, role }, index) => (client && role !== "proxy" ? [[index, 0]] : [])))
   const all = [...ways].map(endsOf)

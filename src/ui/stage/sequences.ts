@@ -1,4 +1,4 @@
-/** What can be played back: how an invariant broke, and the way of an operation. */
+/** Builds the sequences for playbacks: the steps to a violation, and the path of an operation. */
 import { type Run, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape, linkEnds } from "#world"
@@ -8,23 +8,23 @@ import type { View } from "../session/view.ts"
 import type { Caption, Leg, Sequence } from "./playback.ts"
 import type { Tokens } from "./tokens.ts"
 
-/** So many entries before the end are searched for the beginning. */
+/** The number of entries before the end that are searched for related messages. */
 const furthest = 60_000
 
-/** So many captions tell how an invariant broke, and so many the way of an operation. */
+/** The maximum number of captions for a violation, and for an operation. */
 const mostSteps = 5
 const mostStations = 9
 
-/** What a sequence is read off. */
+/** The data from which a sequence is built. */
 export interface Past {
   readonly run: Run
   readonly tokens: Tokens
   readonly view: View
-  /** The entries of all that befell the world so far. */
+  /** The trace indexes of all faults so far, and of their effects. */
   readonly befell: readonly number[]
 }
 
-/** What the sentences of a proof name: operations, and things that nodes hold. */
+/** Returns the operations and items that a checker's explanation mentions. */
 const subjectOf = ({ tokens, view }: Past, sentences: readonly string[]): ReadonlySet<string> => {
   const things = new Set(
     view.nodes.flatMap(({ picture }) =>
@@ -32,7 +32,7 @@ const subjectOf = ({ tokens, view }: Past, sentences: readonly string[]): Readon
     ),
   )
   const nodes = new Set(view.cast.map(({ id }) => id))
-  // `c2` is a client, and `call 2` an operation of that id.
+  // In the text, `c2` is a client, and `call 2` is the operation with the id `c2`.
   const words = sentences.flatMap((sentence) => sentence.replaceAll(/\bcall (?=\d)/g, "call-").split(/[\s,;:()“”]+/))
   const named = words.flatMap((word) => {
     const id = word.replace(/^call-/, "c")
@@ -56,14 +56,14 @@ const legsOf = ({ run, tokens }: Past, subject: ReadonlySet<string>, end: number
   return legs
 }
 
-/** Whom a partition cuts off: the smallest of its sides. */
+/** Returns the smallest side of a partition. */
 const cutOff = (target: string): readonly string[] =>
   target
     .split("|")
     .map((side) => side.split("+"))
     .reduce((least, side) => (side.length < least.length ? side : least))
 
-/** A fault as part of the story. */
+/** Builds the caption of a fault. */
 const captionOf = ({ cast }: Run, { at, value }: Entry): Caption => {
   const { kind, target } = value as Fault
   const indexOf = (id: string) => cast.findIndex((each) => each.id === id)
@@ -79,7 +79,7 @@ const captionOf = ({ cast }: Run, { at, value }: Entry): Caption => {
   return { at, node: from, ...(to >= 0 && { peer: to }), words: `${who}${words}`, isBad: true }
 }
 
-/** What befell the world meanwhile, or was still in force. */
+/** Returns captions for the faults that were active between the time `from` and the entry `end`. */
 const faultsSince = ({ run, befell }: Past, from: number, end: number): readonly Caption[] =>
   befell.flatMap((index) => {
     const entry = index <= end ? run.trace.entry(index) : undefined
@@ -88,7 +88,7 @@ const faultsSince = ({ run, befell }: Past, from: number, end: number): readonly
     return entry.at + (lasts ?? Number.POSITIVE_INFINITY) < from ? [] : captionOf(run, entry)
   })
 
-/** In order, each told once; of many the first and the last tell it. */
+/** Sorts and deduplicates captions, then removes middle ones until the limit is met. */
 const shortened = (all: readonly Caption[], most: number): readonly Caption[] => {
   const captions = all
     .filter(({ at, words }, nth) => !all.slice(0, nth).some((other) => other.at === at && other.words === words))
@@ -97,7 +97,7 @@ const shortened = (all: readonly Caption[], most: number): readonly Caption[] =>
   return captions
 }
 
-/** The way of what was lost, with the steps of the proof. */
+/** Builds the sequence of a violation from the checker's steps, the related messages and the faults. */
 export const sequenceOfBreak = (past: Past, broken: Break): Sequence => {
   const { trace } = past.run
   const { name, description, because, untolerated, steps, evidence, entry, at: end } = broken
@@ -110,7 +110,7 @@ export const sequenceOfBreak = (past: Past, broken: Break): Sequence => {
   })
   const from = Math.min(...proof.map(({ at }) => at), ...legs.map(({ sentAt }) => sentAt))
   const argument = shortened(proof, mostSteps)
-  // Of the faults there are those for which it leaves room: the latest, and each once.
+  // Fill the remaining captions with the latest distinct faults.
   const faults = faultsSince(past, from, entry).filter(
     ({ words }, nth, all) => ![...argument, ...all.slice(nth + 1)].some((other) => other.words === words),
   )
@@ -124,7 +124,7 @@ export const sequenceOfBreak = (past: Past, broken: Break): Sequence => {
   return { title: name, description, subject, captions, legs, lit, end }
 }
 
-/** Where the operation of an entry went until its client was answered; `boxOf` says who stands together. */
+/** Builds the sequence of an entry's operation, from call to response. `boxOf` identifies nodes that share a box. */
 export const sequenceOfOperation = (
   { run, tokens }: Past,
   from: number,

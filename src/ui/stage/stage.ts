@@ -1,6 +1,6 @@
 /**
- * The stage: one picture for every system. Nodes are boxes that show what they hold, messages travel between them, and what befalls
- * them is seen where it happens. It is laid out once for each size, after a rehearsal.
+ * The stage, which users know as the cluster view. It draws any system as boxes for nodes and their data, with messages moving between
+ * them and faults shown where they apply. It is laid out once per size, from a dry run.
  */
 import { type Called, operationName, type Returned } from "#consistency"
 import { type Describable, entryDescriber, type Run } from "#run"
@@ -25,38 +25,38 @@ import { endsOf, type Rehearsal, rehearse, wayKey } from "./rehearsal.ts"
 import { Tears } from "./tear.ts"
 import { Tokens } from "./tokens.ts"
 
-/** What is worked out once for a size. */
+/** The data that is cached for one size. */
 interface Scenery {
   readonly plan: Plan
   readonly paths: Paths
   readonly tears: Tears
-  /** By the way that they take. */
+  /** The kind of each link, by link key. */
   readonly talks: Map<number, Talk | undefined>
 }
 
-/** Who talks to whom, and whether each of them has a box. */
+/** The roles at the ends of a link, and whether neither end is in a collapsed part. */
 interface Talk {
   readonly who: string
   readonly isClose: boolean
 }
 
-/** What is looked at. */
+/** The inputs of one frame. */
 export interface Glance {
   readonly view: View
-  /** How much virtual time goes by in a second, in microseconds. */
+  /** The speed, in virtual microseconds per wall second. */
   readonly rate: number
   readonly selected: number
   readonly link: Link | undefined
-  /** The nodes of the run that was left for this one, as they were at this moment. */
+  /** The nodes of the previous run at the same time. */
   readonly before: readonly NodeView[] | undefined
-  /** What is played back, and for how many milliseconds so far. */
+  /** The current playback and its elapsed milliseconds. */
   readonly playing?: { readonly playback: Playback; readonly millis: number } | undefined
 }
 
 const isWithin = ({ x, y, width, height }: Rect, column: number, row: number): boolean =>
   column >= x && column < x + width && row >= y && row < y + height
 
-/** Sets back what is there, so that what is told is seen: names, what is broken and what the story is about stay. */
+/** Dims the canvas during a playback. Highlighted boxes, errors and the playback's subject keep their style. */
 const setBack = (canvas: Canvas, isLit: (x: number, y: number) => boolean): void =>
   canvas.restyle((look, x, y) => {
     const colour = tokenOf(look)
@@ -71,12 +71,12 @@ export class Stage {
   readonly answers: Answers
   readonly #say: (entry: Entry) => string
   readonly #rehearsal: Rehearsal
-  /** Who talks to whom. */
+  /** The links that carried labelled messages in the dry run. */
   readonly #ways: readonly (readonly [from: number, to: number])[]
   readonly #sceneries = new Map<string, Scenery>()
   #latest: Scenery | undefined
   #holdings = new Holdings([])
-  /** Whether nobody stands where the latest caption is told, if that has no other place. */
+  /** Whether a small layout reserves its bottom rows for the latest caption. */
   leavesRoom = false
 
   constructor(run: Run, sayable: Describable, rehearsal: Rehearsal) {
@@ -88,7 +88,7 @@ export class Stage {
     this.answers = new Answers(run.trace)
   }
 
-  /** The stage for what a session plays now. The same nodes stand where they stood before. */
+  /** Creates the stage for a session's current run. Reuses the layout of `before` if it has the same nodes. */
   static of(session: Pick<Session, "run" | "sayable" | "scenario" | "rehearsed">, before?: Stage): Stage {
     const { run, sayable, scenario } = session
     const names = (cast: Rehearsal["cast"]) => cast.map(({ id }) => id).join()
@@ -119,18 +119,18 @@ export class Stage {
     return scenery
   }
 
-  /** How many rows there are from the first box to the last. */
+  /** Returns the number of rows from the top box to the bottom box. */
   heightIn(size: Pick<Canvas, "width" | "height">): number {
     const rects = this.#sceneryFor(size).plan.boxes.map(({ rect }) => rect)
     return Math.max(0, ...rects.map(({ y, height }) => y + height)) - Math.min(size.height, ...rects.map(({ y }) => y))
   }
 
-  /** The box in which a node stands. */
+  /** Returns the box that contains a node. */
   boxOf(node: number): unknown {
     return (this.#latest ?? this.#sceneryFor({ width: 80, height: 20 })).plan.boxOf.get(node)
   }
 
-  /** The node that lies in a direction from another, as the stage was painted last. */
+  /** Returns a node's neighbour in a direction, in the most recently used layout. */
   neighbour(node: number, direction: Direction): number | undefined {
     const { paths, plan } = this.#latest ?? this.#sceneryFor({ width: 80, height: 20 })
     const others = [...plan.boxOf.keys()].filter((each) => each !== node)
@@ -142,7 +142,7 @@ export class Stage {
     return from === undefined ? others[0] : nearest(from, points, direction)
   }
 
-  /** The node at a cell, or the link that leads from it and goes by there; undefined where nothing is. */
+  /** Hit test: returns the node at a cell, or a link that passes near it, or undefined. */
   at(
     size: Pick<Canvas, "width" | "height">,
     { x, y }: Point,
@@ -161,7 +161,7 @@ export class Stage {
     return best === undefined || best.far > 1.5 ? undefined : best
   }
 
-  /** Who talks to whom, as far as that can be told apart on the stage; undefined where nothing is seen of it. */
+  /** Classifies a link by the roles at its ends. Returns undefined if the link is not visible. */
   talk(from: number, to: number): Talk | undefined {
     const { plan, talks } = this.#latest ?? this.#sceneryFor({ width: 80, height: 20 })
     const key = wayKey(from, to)
@@ -178,13 +178,13 @@ export class Stage {
     return { who: names.join(), isClose: boxes.every(({ kind }) => kind !== "roles") }
   }
 
-  /** An operation by the entry with which it was called, or answered. */
+  /** Describes an operation, given its `call` or `return` entry. */
   readonly #operation = (index: number) => {
     const entry = this.run.trace.entry(index)
     const { id, outcome } = entry.value as Called & Partial<Returned>
     const { part = "" } = this.run.cast[entry.node] ?? {}
     return {
-      // As nodes are, operations are called by their names within their part.
+      // Drop the part's prefix, as for node names.
       id: operationName(part !== "" && id.startsWith(`${part}-`) ? id.slice(part.length + 1) : id),
       words: this.#say(entry).slice(operationName(id).length + 2),
       isWell: entry.kind === Kind.call || outcome?._tag === "ok",
@@ -234,7 +234,7 @@ export class Stage {
       )
   }
 
-  /** Those of whom there is nothing to see, so that one sees who is down. */
+  /** Lists the nodes without a box, so that the user can see when they are down. */
   #paintOthers(canvas: Canvas, { others }: Plan, { view, selected }: Moment): void {
     if (others.length === 0) return
     const y = canvas.height - 1

@@ -1,4 +1,4 @@
-/** A partition tears the picture: a ragged line runs wherever those on one side are as near as those on the other. */
+/** Draws a network partition as a jagged line, equidistant from the boxes on its two sides. */
 import type { Fault } from "#world"
 import { across, Dots, down } from "../panels/dots.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
@@ -17,9 +17,9 @@ const torn = (plan: Plan, sides: readonly (readonly number[])[], { width, height
         side: sides.findIndex((side) => nodes.some((node) => side.includes(node))),
       }
     })
-    // A map is torn from edge to edge.
+    // On a map, ignore boxes on neither side, so that the line runs from edge to edge.
     .filter(({ side }) => plan.pins === undefined || side >= 0)
-  // Clients are on no side: nothing is torn between them.
+  // Clients are on neither side, so no line is drawn next to them.
   const sideAt = (x: number, y: number): number =>
     places.reduce(
       (nearest, { rect, side }) => {
@@ -45,7 +45,7 @@ const torn = (plan: Plan, sides: readonly (readonly number[])[], { width, height
   return dots
 }
 
-/** The tears of a plan, each worked out once. */
+/** A cache of the partition lines of a layout. */
 export class Tears {
   readonly #plan: Plan
   readonly #indexOf: ReadonlyMap<string, number>

@@ -1,6 +1,6 @@
 /**
- * What a message looks like on the stage: a label that says what it carries, or nothing where nobody asked for it. One name is one
- * thing: a write is called `w13` on its way as it is in every log.
+ * The labels of messages in the cluster view. A label names the operations that the message carries, so a write is `w13` both in
+ * flight and in every log. Background messages have no label.
  */
 import { isFailed } from "#kit"
 import { type Describable, entryDescriber, type Run } from "#run"
@@ -13,17 +13,17 @@ import type { Token as Colour } from "../terminal/theme.ts"
 export interface Token {
   readonly label: string
   readonly look: Colour
-  /** The operations that it is about. */
+  /** The ids of the operations that the message relates to. */
   readonly about: readonly string[]
 }
 
-/** Longer words say no more on their way. */
+/** A label wider than this many columns is replaced by operation ids. */
 const longest = 24
 
-/** Labels of messages that were seen lately. */
+/** The capacity of the label cache. */
 const mostKnown = 4000
 
-/** Gathers what names an operation, however deep inside. */
+/** Collects all operation ids in a value, recursively. */
 const namesIn = (value: unknown, isOperation: (id: string) => boolean, found: Set<string>): Set<string> => {
   if (typeof value === "string" && isOperation(value)) found.add(value)
   else if (typeof value === "object" && value !== null && !(value instanceof Uint8Array))
@@ -50,7 +50,7 @@ export class Tokens {
     return this.#operations.has(id)
   }
 
-  /** What a message looks like; undefined for chatter, which is a speck. */
+  /** Returns a message's label, or undefined for a background message. */
   of({ number, entry }: Pick<Flight, "number" | "entry">): Token | undefined {
     if (!this.#known.has(number)) {
       if (this.#known.size > mostKnown) this.#known.clear()
@@ -59,7 +59,7 @@ export class Tokens {
     return this.#known.get(number)
   }
 
-  /** The colour of what bears a label: of a request, a copy, an answer, or what failed. */
+  /** Returns a label's colour, which distinguishes failures, responses, client requests and messages between nodes. */
   lookOf({ value, detail, node }: Pick<Entry, "value" | "detail" | "node">): Colour {
     if (isFailed(value)) return "warn"
     return detail === MessageKind.answer ? "ok" : this.#run.cast[node]?.client === true ? "plain" : "accent"
@@ -71,7 +71,7 @@ export class Tokens {
     const operation = world.transport.operationOf(number)
     const names = [...namesIn(value, (id) => this.#operations.has(id), new Set())]
     const about = operation === "" || names.includes(operation) ? names : [...names, operation]
-    // What nobody waits for is worth seeing for what it carries.
+    // A datagram gets a label only if its payload names an operation.
     if (about.length === 0 || (detail === MessageKind.datagram && names.length === 0)) return undefined
     const words = detail === MessageKind.answer || names.length === 0 ? this.#say(entry) : joined(names)
     return {

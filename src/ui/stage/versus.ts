@@ -1,4 +1,4 @@
-/** Two designs under the same input, side by side on one clock: what one of them loses, the other keeps, and the price of each below. */
+/** Two designs side by side, with the same input and clock. A summary below each shows its kept writes and its latency. */
 import { grouped, millis } from "../panels/figures.ts"
 import { fitting } from "../panels/fitting.ts"
 import type { DesignRunLabel } from "../session/design-runs.ts"
@@ -8,7 +8,7 @@ import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
 import type { Glance, Stage } from "./stage.ts"
 
-/** One of two runs of the same input. */
+/** One of the two runs. */
 export interface Side {
   readonly stage: Stage
   readonly view: View
@@ -16,7 +16,7 @@ export interface Side {
   readonly playing: Glance["playing"]
 }
 
-/** How many writes were acknowledged that a log has, or had, and how many of them are on a node that is up. */
+/** Counts the acknowledged writes that appear in some log, and how many of them are on a node that is up. */
 const keptOf = ({ answers }: Stage, view: View): { readonly acknowledged: number; readonly kept: number } => {
   const held = new Map<string, boolean>()
   for (const { health, picture } of view.nodes)
@@ -32,7 +32,7 @@ const keptOf = ({ answers }: Stage, view: View): { readonly acknowledged: number
   return { acknowledged, kept }
 }
 
-/** What a design gave its clients by now, and what it cost them. */
+/** Formats a design's results so far: its kept writes or successful calls, and its latency. */
 const priceOf = ({ stage, view }: Side, width: number): string => {
   const { acknowledged, kept } = keptOf(stage, view)
   const { samples } = view.clientMetrics

@@ -1,7 +1,7 @@
 /**
- * The canvas: a grid of cells, each a code point and a style, and the few strokes that panels paint with. Nothing is ever
- * drawn outside: a stroke is clipped to the canvas, and a canvas `within` another is clipped to that one too, so that a panel
- * cannot spill into its neighbour. Coordinates are cells from the canvas' own top left corner.
+ * The canvas: a grid of cells, each with a code point and a style, and the drawing primitives for panels. All drawing is clipped,
+ * including by the enclosing canvases of `within`, so a panel cannot overwrite its neighbour. Coordinates are in cells from the
+ * canvas's top left corner.
  */
 import { cellOf, glyphs, heights } from "./glyphs.ts"
 import type { Pen } from "./pen.ts"
@@ -16,33 +16,33 @@ export interface Rect {
   readonly height: number
 }
 
-/** What stands on the border of a box: `╭─1 nodes ────── term 7 ╮`. */
+/** The labels and style of a box's border: `╭─1 nodes ────── term 7 ╮`. */
 export interface Frame {
-  /** The key that brings the panel to the front. */
+  /** The key that focuses the panel. */
   readonly key?: string | undefined
   readonly title?: string | undefined
   readonly titleStyle?: Style | undefined
-  /** On the right; it goes first where there is no room. */
+  /** A label on the right. It is dropped first when space is short. */
   readonly badge?: string | undefined
   readonly badgeStyle?: Style | undefined
   readonly focused?: boolean | undefined
-  /** The border's own style, where it has more to say than which panel is focused. */
+  /** Overrides the style that `focused` selects. */
   readonly style?: Style | undefined
 }
 
-/** A stretch of a bar, as a share (0 to 1) of the bar's width. */
+/** A segment of a bar, as a fraction (0 to 1) of the bar's width. */
 export interface Segment {
   readonly share: number
   readonly style: Style
 }
 
-/** Words that lie anywhere, not only on cells. */
+/** Text at fractional cell coordinates. */
 export interface Float {
   readonly x: number
   readonly y: number
   readonly words: string
   readonly style: StyleId
-  /** It reaches half a row above and below. */
+  /** Whether the text's background extends half a row above and below. */
   readonly isTall: boolean
 }
 
@@ -50,13 +50,13 @@ export interface Float {
 interface Grid extends Cells {
   readonly height: number
   readonly isColourless: boolean
-  /** What moves, for whoever can draw between cells; without it, it stands in the nearest ones. */
+  /** Moving text, for renderers that can draw between cells. If undefined, such text is rounded to cells. */
   floats: Float[] | undefined
-  /** The latest print of each place, by the place's first cell. */
+  /** The paint cache, keyed by the first cell of each area. */
   readonly prints: Map<number, Print>
 }
 
-/** Where a canvas lies in its grid, and what of it may be painted there. */
+/** A canvas's origin and clipping rectangle in its grid. */
 interface GridPlace {
   readonly grid: Grid
   readonly x: number
@@ -69,26 +69,26 @@ interface GridPlace {
 
 const space = 0x20
 
-/** A badge that would keep fewer columns than this says nothing. */
+/** A badge is omitted instead of being truncated to fewer columns than this. */
 const leastBadge = 4
 
-/** What takes no column: control characters, and marks that join what stands before them. */
+/** Zero-width characters: controls, format characters and combining marks. */
 const widthless = /[\p{Cc}\p{Cf}\p{Mn}\p{Me}]/u
 
 const codeOf = (glyph: string): number => cellOf(glyph.codePointAt(0) ?? space)
 
 const ellipsis = codeOf(glyphs.ellipsis)
 
-/** Blanks that look the same are equal, so that nothing is written for the difference. */
+/** Resets the style of a blank if it is invisible, so that identical-looking blanks cause no terminal output. */
 const shownStyle = (code: number, style: number): number => (code === space && !showsOnBlank(style) ? 0 : style)
 
 const isPlain = (code: number): boolean => code >= space && code < 0x7f
 
-/** Whether a code point takes no column. Most of what is said is ASCII, and most of the rest is known to take one. */
+/** Whether a code point has zero width. The first two tests avoid the regular expression for common characters. */
 const isWidthless = (code: number): boolean =>
   !isPlain(code) && cellOf(code) !== code && widthless.test(String.fromCodePoint(code))
 
-/** How many columns words take. */
+/** Returns the width of text, in columns. */
 export const columnsOf = (words: string): number => {
   let columns = 0
   for (let at = 0; at < words.length; at++) {
@@ -118,7 +118,7 @@ const whole = (width: number, height: number, isColourless = false): GridPlace =
 })
 
 export class Canvas {
-  /** In cells; what a canvas around this one clips is counted. */
+  /** The size in cells, including any part that an enclosing canvas clips. */
   readonly width: number
   readonly height: number
   readonly #place: GridPlace
@@ -129,19 +129,19 @@ export class Canvas {
     this.#place = place
   }
 
-  /** One for a terminal that shows no colours: what only a colour would tell apart has to have a name. */
+  /** Creates a canvas for a monochrome terminal. Painters then use letters where they would use colours. */
   static colourless(width: number, height: number): Canvas {
     return new Canvas(width, height, whole(width, height, true))
   }
 
-  /** One for a picture, in which what moves lies between cells as well. */
+  /** Creates a canvas for images, in which moving text keeps its fractional position. */
   static floating(width: number, height: number): Canvas {
     const canvas = new Canvas(width, height)
     canvas.#place.grid.floats = []
     return canvas
   }
 
-  /** What moves on the whole grid, where that is not painted into cells. */
+  /** The moving text of the whole grid. It is empty unless the canvas was created by `floating`. */
   get floats(): readonly Float[] {
     return this.#place.grid.floats ?? []
   }
@@ -160,7 +160,7 @@ export class Canvas {
     return this.#place.grid.styles
   }
 
-  /** A part of this canvas as a canvas of its own; it paints into the same cells. */
+  /** Returns a sub-canvas that paints into the same cells. */
   within(rect: Rect): Canvas {
     const { grid, x, y, left, top, right, bottom } = this.#place
     const width = Math.max(0, rect.width)
@@ -177,8 +177,8 @@ export class Canvas {
   }
 
   /**
-   * Paints a value on the whole of this canvas, which is empty. Where the same painting of the same value was here before, its cells
-   * are put down again; so it must see nothing but the value, and nobody may change that later.
+   * Calls `painting` on this canvas, which must be empty, or copies the cached cells if this area last showed an equal value.
+   * `painting` must be pure, and the value must not be mutated afterwards.
    */
   print<Of>(painting: (canvas: Canvas, of: Of) => void, of: Of): void {
     const { grid, left, top, right, bottom } = this.#place
@@ -199,7 +199,7 @@ export class Canvas {
     print.take(what, grid, at)
   }
 
-  /** Empties the canvas, or a rectangle of it. */
+  /** Clears the canvas, or a rectangle of it. */
   clear(rect: Rect = { x: 0, y: 0, width: this.width, height: this.height }): void {
     this.fill(rect, " ", "plain")
     const { grid, x: left, y: top } = this.#place
@@ -209,7 +209,7 @@ export class Canvas {
     })
   }
 
-  /** Words on their way. A tall one has half a row more above and below. */
+  /** Paints moving text at a fractional position. `isTall` adds half a row of background above and below. */
   float(x: number, y: number, words: string, style: Style, isTall = false): void {
     const { grid, x: left, y: top } = this.#place
     const id = styleId(style)
@@ -230,7 +230,7 @@ export class Canvas {
     this.#set(x, y, codeOf(glyph), styleId(style))
   }
 
-  /** Changes how cells look that are there already, by their own look and their place. */
+  /** Replaces the style of every cell, as a function of its current style and position. */
   restyle(change: (look: StyleId, x: number, y: number) => StyleId): void {
     const { grid, x, y, left, top, right, bottom } = this.#place
     for (let row = top; row < bottom; row++) {
@@ -256,18 +256,18 @@ export class Canvas {
     }
   }
 
-  /** Words from `x` on, cut with `…` after `width` columns or at the canvas' edge. Returns the columns they took. */
+  /** Paints text from `x`, truncated with `…` at `width` columns or at the canvas's edge. Returns the columns used. */
   text(x: number, y: number, words: string, style: Style = "plain", width = Number.POSITIVE_INFINITY): number {
     return this.#write(x, y, words, styleId(style), Math.min(width, this.width - x))
   }
 
-  /** Words that end just before column `end`, cut with `…` after `width` columns. Returns the columns they took. */
+  /** Paints right-aligned text that ends before column `end`, truncated with `…` at `width` columns. Returns the columns used. */
   right(end: number, y: number, words: string, style: Style = "plain", width = end): number {
     const columns = Math.max(0, Math.min(width, columnsOf(words)))
     return this.#write(end - columns, y, words, styleId(style), columns)
   }
 
-  /** A border around a rectangle, with a title and a badge. Returns the canvas inside it. */
+  /** Paints a border with a title and a badge. Returns the inner canvas. */
   box(rect: Rect, frame: Frame = {}): Canvas {
     const inside = this.within({ x: rect.x + 1, y: rect.y + 1, width: rect.width - 2, height: rect.height - 2 })
     if (rect.width < 2 || rect.height < 2) return inside
@@ -285,7 +285,7 @@ export class Canvas {
     return inside
   }
 
-  /** A line of `width` columns: its segments one after the other, and a faint track for what is left. */
+  /** Paints a stacked bar of `width` columns on a faint track. */
   bar(x: number, y: number, width: number, segments: readonly Segment[]): void {
     this.fill({ x, y, width, height: 1 }, glyphs.empty, "faint")
     let share = 0
@@ -299,8 +299,8 @@ export class Canvas {
   }
 
   /**
-   * Columns ▁ to █, one for each of the latest `width` values, the tallest for `max` (by default the largest of them). A gap
-   * (`undefined`) is a faint dot. A function picks each column's style by its value.
+   * Paints a sparkline of the last `width` values, scaled to `max` (by default the largest value). An undefined value is a faint dot.
+   * `style` may be a function of the value.
    */
   spark(
     x: number,
@@ -318,18 +318,18 @@ export class Canvas {
         continue
       }
       const share = Math.min(1, Math.max(0, value / tallest))
-      // Nothing out of nothing is no number, and the lowest.
+      // 0 / 0 gives NaN, which falls back to the lowest bar.
       const height = heights[Math.round(share * (heights.length - 1))] ?? heights[0]
       this.put(x + column, y, height, typeof style === "function" ? style(value) : style)
     }
   }
 
-  /** The rows as plain text, without trailing blanks. */
+  /** Returns the rows as plain text, without trailing blanks. */
   toString(): string {
     return this.#rows((row) => String.fromCodePoint(...row.map(({ code }) => code)).trimEnd())
   }
 
-  /** The rows as a terminal would be told them, each ending in the terminal's own style. */
+  /** Returns the rows with ANSI escape sequences. Each row ends by resetting the style. */
   toAnsi(pen: Pen): string {
     return this.#rows((row) => {
       let last = row.length
@@ -372,7 +372,7 @@ export class Canvas {
     place.grid.styles[at] = shownStyle(code, style)
   }
 
-  /** As many cells as there is room for; the last one says that there was more. */
+  /** Writes text into at most `room` cells. If it is truncated, the last cell is an ellipsis. */
   #write(x: number, y: number, words: string, style: number, room: number): number {
     if (room <= 0) return 0
     let columns = 0
@@ -390,7 +390,7 @@ export class Canvas {
     return columns
   }
 
-  /** The words on a border: this canvas is the border's stretch between its two corners. */
+  /** Paints a border's labels. This canvas is the top edge between the two corners. */
   #label({ key = "", title = "", titleStyle = "strong", badge = "", badgeStyle = "dim" }: Frame): void {
     let x = key === "" ? 0 : 1 + this.text(1, 0, key, "mark")
     if (title !== "") x += this.text(x, 0, ` ${title} `, titleStyle)

@@ -1,12 +1,9 @@
-/**
- * The frame clock. While a frame finds that something moves, the next one is due a frame later; once nothing moves it rests, with
- * no timer at all, until it is woken.
- */
+/** The frame clock. It schedules frames while something is animated, and otherwise holds no timer until it is woken. */
 
 export interface FrameClockOptions {
-  /** Milliseconds of the wall clock since the frame before, or since the clock was woken. False lets the clock rest. */
+  /** Receives the wall milliseconds since the previous frame or wake-up. Returning false stops the clock. */
   readonly frame: (wallMillis: number) => boolean
-  /** Frames per second; asked anew before each. */
+  /** Returns the frame rate. It is read before each frame. */
   readonly fps: () => number
 }
 
@@ -19,7 +16,7 @@ export class FrameClock {
     this.#options = options
   }
 
-  /** Runs, if it rests. */
+  /** Starts the clock if it is stopped. */
   wake(): void {
     if (this.#timer !== undefined) return
     this.#last = performance.now()
@@ -43,7 +40,7 @@ export class FrameClock {
     const moves = this.#options.frame(wallMillis)
     this.#timer = undefined
     if (!moves) return
-    // A frame that took less than its time costs none of the next; after one that took more, keys get a turn.
+    // Keep the schedule after a frame that was on time. After a late one, wait a full interval so that keys are handled.
     const done = performance.now()
     this.#expect(done - due < 1000 / this.#options.fps() ? due : done)
   }

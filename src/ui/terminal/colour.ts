@@ -1,9 +1,9 @@
 /**
- * How many colours a terminal shows, and the nearest it has to a colour. A person's word (NO_COLOR, FORCE_COLOR) comes before
- * what the terminal says of itself (no-color.org, force-color.org).
+ * Detects a terminal's colour depth, and converts RGB colours to its palette. NO_COLOR and FORCE_COLOR override the detection
+ * (no-color.org, force-color.org).
  */
 
-/** From nothing but bold and inverse up to sixteen million colours. */
+/** A terminal's colour depth. With "none", only attributes such as bold and inverse are available. */
 export type ColourLevel = "none" | "16" | "256" | "truecolor"
 
 type Environment = Readonly<Record<string, string | undefined>>
@@ -11,8 +11,8 @@ type Environment = Readonly<Record<string, string | undefined>>
 const forced: Readonly<Record<string, ColourLevel>> = { "0": "none", false: "none", "2": "256", "3": "truecolor" }
 
 /**
- * The colours to use. `depthOf` is what Node believes of the terminal, in bits: 1, 4, 8 or 24 (`getColorDepth`); it is asked last,
- * because Node prints a warning where a person contradicts themselves.
+ * Returns the colour depth to use. `depthOf` is Node's `getColorDepth`, in bits. It is called last, because Node prints a warning if
+ * both NO_COLOR and FORCE_COLOR are set.
  */
 export const colourLevel = (env: Environment, isTTY: boolean, depthOf: () => number): ColourLevel => {
   if ((env.NO_COLOR ?? "") !== "") return "none"
@@ -31,7 +31,7 @@ const channels = (rgb: number): readonly [red: number, green: number, blue: numb
   rgb & 0xff,
 ]
 
-/** The six steps of each side of xterm's colour cube. */
+/** The six channel values of xterm's colour cube. */
 const cubeSteps = [0, 95, 135, 175, 215, 255] as const
 
 const distance = (a: readonly number[], b: readonly number[]): number =>
@@ -43,7 +43,7 @@ const nearestStep = (channel: number): number =>
     0,
   )
 
-/** The nearest of xterm's 216 cube colours (16 to 231) and 24 greys (232 to 255). */
+/** Returns the index of the nearest of xterm's 216 cube colours (16 to 231) and 24 greys (232 to 255). */
 export const to256 = (rgb: number): number => {
   const wanted = channels(rgb)
   const [red, green, blue] = wanted.map(nearestStep) as unknown as readonly [number, number, number]
@@ -56,15 +56,15 @@ export const to256 = (rgb: number): number => {
     : 16 + 36 * red + 6 * green + blue
 }
 
-/** Less than this between the strongest and the weakest channel, and a colour is a grey. */
+/** A colour counts as grey if its channels differ by less than this. */
 const leastChroma = 0x40
 
-/** From this on, the strongest channel is a bright one. */
+/** A colour counts as bright if its strongest channel is at least this. */
 const leastBright = 0xc0
 
 /**
- * The parameter of the nearest of the sixteen colours (30 to 37, bright 90 to 97). People choose these colours, so only the hue
- * is sure: a grey becomes bright black, which is the one grey that shows on black and on white.
+ * Returns the SGR parameter of the nearest of the 16 colours (30 to 37, or 90 to 97 for bright). Users customize these, so only the
+ * hue is reliable. Every grey maps to bright black, which is visible on both black and white.
  */
 export const to16 = (rgb: number): number => {
   const [red, green, blue] = channels(rgb)

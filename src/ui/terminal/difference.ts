@@ -1,7 +1,6 @@
 /**
- * The difference between what a terminal shows and a canvas, as the fewest bytes that make them equal. The terminal's cells are
- * remembered, the place of its cursor is not: each difference begins by saying where, so that whatever else wrote to the
- * terminal spoils no more than the cells it wrote on.
+ * The diff between the terminal's contents and a canvas, as a short escape sequence. Each diff starts with an absolute cursor
+ * position, so foreign output damages only the cells that it overwrote.
  */
 import type { Canvas } from "./canvas.ts"
 import type { Pen } from "./pen.ts"
@@ -9,7 +8,7 @@ import { showsOnBlank } from "./theme.ts"
 
 const space = 0x20
 
-/** The longest gap between two changes that may be shorter to write again than to step over. */
+/** The longest gap of unchanged cells that may take fewer bytes to rewrite than to skip. */
 const longestGap = 3
 
 const bytesOf = (text: string): number => Buffer.byteLength(text)
@@ -21,12 +20,12 @@ export class Difference {
   #styles = new Uint16Array()
   #known = false
 
-  /** Forgets what the terminal shows: the next difference starts from an empty screen. */
+  /** Forgets the terminal's contents, so that the next diff clears the screen. */
   forget(): void {
     this.#known = false
   }
 
-  /** What to write so that the terminal shows this canvas; empty if it does. From then on it counts as shown. */
+  /** Returns the output that updates the terminal to this canvas, or "" if nothing changed. The caller must write it. */
   to(canvas: Canvas, pen: Pen): string {
     const { width, height, codes, styles } = canvas
     let text = ""
@@ -58,7 +57,7 @@ export class Difference {
     return text === "" ? "" : `\u001b[?2026h${text}${pen.change(style, 0)}\u001b[?2026l`
   }
 
-  /** The shortest way from one cell to another: to an absolute place, along the row, or over cells written once more. */
+  /** Returns the shortest cursor movement: absolute, relative, a newline, or rewriting the cells in between. */
   #move(from: number, to: number, style: number, pen: Pen): string {
     const width = this.#width
     const column = to % width
@@ -73,7 +72,7 @@ export class Difference {
     return ways.reduce((best, way) => (bytesOf(way) < bytesOf(best) ? way : best))
   }
 
-  /** The unchanged cells of a gap, where the pen need not change to write them again. */
+  /** Returns the text of a gap's unchanged cells, or nothing if writing them would need a style change. */
   #again(from: number, to: number, style: number, pen: Pen): readonly string[] {
     let text = ""
     for (let at = from; at < to; at++) {

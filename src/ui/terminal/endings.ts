@@ -1,23 +1,21 @@
-/**
- * What ends a screen from outside: signals, errors that nobody caught, and a terminal that is gone or has no more input.
- */
+/** Watches for external reasons to exit: signals, uncaught errors, and a closed terminal or input. */
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
-/** How a screen ended. A terminal that is gone, or that has no more input, has quit. */
+/** Why the UI exited. A closed terminal or input counts as "quit". */
 export type End =
   | { readonly by: "quit" }
   | { readonly by: "signal"; readonly signal: (typeof signals)[number] }
   | { readonly by: "error"; readonly error: unknown }
 
-/** What can end a screen. */
+/** The streams and process to watch. */
 export interface Outside {
   readonly stdin: NodeJS.ReadStream
   readonly stdout: NodeJS.WriteStream
   readonly process: NodeJS.Process
 }
 
-/** Calls `end` for each of them, until the returned function is called. */
+/** Calls `end` for each reason to exit. Returns a function that stops watching. */
 export const watchEndings = ({ stdin, stdout, process }: Outside, end: (how: End) => void): (() => void) => {
   const quit = () => end({ by: "quit" })
   const failed = (error: unknown) => end({ by: "error", error })
@@ -25,7 +23,7 @@ export const watchEndings = ({ stdin, stdout, process }: Outside, end: (how: End
   for (const [signal, act] of signalled) process.on(signal, act)
   for (const event of ["uncaughtException", "unhandledRejection"] as const) process.on(event, failed)
   for (const event of ["end", "error"] as const) stdin.on(event, quit)
-  // Never taken off: a terminal that is gone fails once more when it is given back.
+  // This listener is never removed, because restoring a closed terminal raises another error.
   stdout.on("error", quit)
   return () => {
     for (const [signal, act] of signalled) process.off(signal, act)

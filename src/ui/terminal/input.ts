@@ -1,10 +1,10 @@
 /**
- * Keys by name: what Ink makes of the bytes that a terminal sends, as one word for each key that was pressed. Keys typed faster
- * than they are read arrive glued together; a paste is the characters in it, so that no pasted line break or escape acts.
+ * Decodes terminal input into key names and mouse events. Keys that are typed quickly arrive in one chunk and are split here. Control
+ * characters are removed from pastes, so a pasted newline or escape triggers nothing.
  */
 import type { Key } from "ink"
 
-/** The keys that Ink tells apart by a flag, and their names. */
+/** The names of the keys that Ink reports as flags. */
 const named = [
   ["upArrow", "up"],
   ["downArrow", "down"],
@@ -21,7 +21,7 @@ const named = [
   ["delete", "delete"],
 ] as const satisfies readonly (readonly [keyof Key, string])[]
 
-/** What terminals send for keys that write nothing; ctrl with a letter sends the letter's place in the alphabet. */
+/** The control characters of non-printing keys. The others are ctrl plus a letter, sent as the letter's position in the alphabet. */
 const controls: Readonly<Record<string, string>> = {
   "\b": "backspace",
   "\t": "tab",
@@ -43,16 +43,16 @@ const nameOf = (character: string): readonly string[] => {
   return name === "" ? [] : [name]
 }
 
-/** The keys in one piece of input, in the order in which they were pressed: "a", "A", "space", "shift+left", "ctrl+c", … */
+/** Returns the keys in one chunk of input, in order: "a", "A", "space", "shift+left", "ctrl+c" and so on. */
 export const keysOf = (input: string, key: Key): readonly string[] => {
   const name = named.find(([flag]) => key[flag])?.[1]
   const names = name === undefined ? Array.from(input).flatMap(nameOf) : [(key.shift ? "shift+" : "") + name]
-  // Escape pressed twice looks like escape with alt held.
+  // Ink reports a double escape as alt+escape.
   const held = (key.ctrl ? "ctrl+" : "") + (key.meta && name !== "escape" ? "alt+" : "")
   return names.map((each) => held + each)
 }
 
-/** The characters of a paste that can be typed, by name. */
+/** Returns the key names of a paste's printable characters. */
 export const pastedKeys = (paste: string): readonly string[] =>
   Array.from(paste)
     .filter((character) => !isControl(character))

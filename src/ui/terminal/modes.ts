@@ -1,13 +1,13 @@
 /**
- * What Ink may say to the terminal: it switches modes (alternate screen, cursor, bracketed paste), and never draws. Everything
- * that can be seen goes through the surface.
+ * Keeps other output from drawing over the UI. Ink may only switch terminal modes (alternate screen, cursor, bracketed paste), and
+ * console output is buffered until the UI exits.
  */
 
 import { mouseMode } from "./mouse.ts"
 
 const escapeCharacter = "\u001b"
 
-/** Right after the escape character. */
+/** Matches an allowed mode switch, after its escape character. */
 const mode = /^\[\?(?:1049|25|2004)[hl]/
 
 const modesIn = (text: string): string =>
@@ -15,14 +15,14 @@ const modesIn = (text: string): string =>
     .split(escapeCharacter)
     .map((sequence) => mode.exec(sequence)?.[0])
     .filter((found) => found !== undefined)
-    // The mouse is ours as long as the screen is.
+    // Mouse reporting is on exactly while the alternate screen is.
     .map(
       (found) =>
         `${found === "[?1049l" ? mouseMode(false) : ""}${escapeCharacter}${found}${found === "[?1049h" ? mouseMode(true) : ""}`,
     )
     .join("")
 
-/** The terminal as Ink sees it: of all that is written, only mode switches arrive. */
+/** Wraps stdout for Ink, so that only mode switches are written. */
 export const modesOnly = (stdout: NodeJS.WriteStream): NodeJS.WriteStream => {
   const write = (text: string, ...rest: readonly unknown[]): boolean => {
     const done = rest.findLast((each) => typeof each === "function")

@@ -1,24 +1,24 @@
-/** The mouse, as terminals tell it (SGR, mode 1006): what it does is taken out of the input before anybody takes it for keys. */
+/** Mouse reports (SGR mode 1006) are removed from the input before Ink can parse them as keys. */
 
-/** A button, the wheel, or a move with a button held; where, as the column and row of a cell. */
+/** A mouse event, with the column and row of its cell (from 0). */
 export interface Pointing {
   readonly what: "press" | "drag" | "wheel up" | "wheel down"
   readonly x: number
   readonly y: number
 }
 
-/** Asks a terminal to tell of buttons, the wheel, and moves with a button held; or not to. */
+/** Returns the escape sequence that turns reporting of buttons, drags and the wheel on or off. */
 export const mouseMode = (isOn: boolean): string => {
   const end = isOn ? "h" : "l"
   return `\u001b[?1000${end}\u001b[?1002${end}\u001b[?1006${end}`
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: this is how terminals speak
+// biome-ignore lint/suspicious/noControlCharactersInRegex: mouse reports start with the escape character
 const report = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
 
 const kinds: Readonly<Record<number, Pointing["what"]>> = { 0: "press", 32: "drag", 64: "wheel up", 65: "wheel down" }
 
-/** The input without what the mouse did, which is told to somebody else. */
+/** Wraps stdin, so that mouse reports go to the callback instead of the reader. */
 export const withoutMouse = (stdin: NodeJS.ReadStream, tell: (pointing: Pointing) => void): NodeJS.ReadStream => {
   const read = (size?: number): unknown => {
     const chunk: unknown = stdin.read(size)

@@ -1,9 +1,9 @@
 /**
- * The pace: how many frames a second a terminal keeps up with. A frame that blocks, or that finds the one before it still on its
- * way, halves the pace, down to a quarter; two seconds without either double it again.
+ * The adaptive frame rate. A slow or skipped frame halves the rate, down to a quarter of the target. Two seconds of timely frames
+ * double it again.
  */
 
-/** A write that takes longer than this blocks the keys that a person presses meanwhile. */
+/** A write that blocks for more milliseconds than this delays key handling noticeably. */
 const longestMillis = 15
 
 const slowest = 4
@@ -17,18 +17,17 @@ export class Pace {
     this.#wanted = framesPerSecond
   }
 
-  /** In frames per second. */
   get fps(): number {
     return Math.ceil(this.#wanted / this.#divisor)
   }
 
-  /** A frame found the terminal busy. */
+  /** Records that the terminal was busy. */
   busy(): void {
     this.#divisor = Math.min(slowest, this.#divisor * 2)
     this.#inTime = 0
   }
 
-  /** A frame was written, in so many milliseconds. */
+  /** Records that writing a frame took `millis`. */
   wrote(millis: number): void {
     if (millis > longestMillis) {
       this.busy()

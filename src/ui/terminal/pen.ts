@@ -1,12 +1,12 @@
 /**
- * The pen: what a terminal must be told to write a cell. It knows the theme, how many colours there are and whether glyphs must
- * be ASCII, and from one style to the next it says the least that makes the change (ECMA-48, select graphic rendition).
+ * Encodes styles and glyphs for a terminal, given its theme, colour depth and ASCII mode. Each style change uses the shortest SGR
+ * (select graphic rendition, ECMA-48) sequence.
  */
 import { type ColourLevel, to16, to256 } from "./colour.ts"
 import { asciiOf } from "./glyphs.ts"
 import { colourOf, has, type StyleId, type ThemeName, type Token, themes, tokenOf } from "./theme.ts"
 
-/** What a person's terminal can show, and how they like it. */
+/** The terminal's capabilities and the user's theme. */
 export interface Look {
   readonly theme: ThemeName
   readonly level: ColourLevel
@@ -14,15 +14,15 @@ export interface Look {
 }
 
 export interface Pen {
-  /** The escape that changes one style into another; empty where they look the same. */
+  /** Returns the escape sequence that switches between two styles, or "" if they look the same. */
   readonly change: (from: StyleId, to: StyleId) => string
-  /** A cell's code point as it is written. */
+  /** Returns the text for a cell's code point. */
   readonly glyph: (code: number) => string
 }
 
-/** A style as a terminal knows it. */
+/** A style, resolved to terminal attributes. */
 export interface Ink {
-  /** The parameter that sets it. */
+  /** The SGR parameter of the foreground colour. */
   readonly colour: string
   readonly bold: boolean
   readonly faint: boolean
@@ -30,10 +30,10 @@ export interface Ink {
   readonly inverse: boolean
 }
 
-/** They are bold by themselves. */
+/** Tokens that are always bold. */
 const heavy: readonly Token[] = ["strong", "leader", "mark"]
 
-/** Where no colour sets them back or brings them forward, their weight does. */
+/** Tokens that become faint or bold on a monochrome terminal. */
 const backward: readonly Token[] = ["dim", "faint", "border"]
 const forward: readonly Token[] = ["focus", "bad"]
 
@@ -44,7 +44,7 @@ const parameterOf = (rgb: number | undefined, level: ColourLevel): string => {
   return `38;2;${rgb >> 16};${(rgb >> 8) & 0xff};${rgb & 0xff}`
 }
 
-/** How a style looks. */
+/** Resolves a style to terminal attributes. */
 export const inkOf = (style: StyleId, look: Look): Ink => {
   const token = tokenOf(style)
   const colourless = look.level === "none"
@@ -59,9 +59,9 @@ export const inkOf = (style: StyleId, look: Look): Ink => {
 
 const none: Ink = { colour: "39", bold: false, faint: false, underline: false, inverse: false }
 
-/** The parameters that lead from one ink to another without a reset in between. */
+/** Returns the SGR parameters that switch between two sets of attributes without a reset. */
 const parameters = (from: Ink, to: Ink): readonly string[] => {
-  // One parameter ends both weights, so what stays must be said again.
+  // Parameter 22 clears both bold and faint, so the one that remains must be set again.
   const lighter = (from.bold && !to.bold) || (from.faint && !to.faint)
   const was = lighter ? { ...from, bold: false, faint: false } : from
   return [

@@ -1,10 +1,10 @@
 /**
- * A print: the cells that a painting left at an empty place, kept with the value that it was a painting of. Most of a screen shows the
- * same from frame to frame, and to compare values costs far less than to paint them.
+ * The paint cache keeps the cells of an area with the value that they show. Most of the screen is unchanged between frames, and
+ * comparing values is much cheaper than painting them.
  */
 import { deepEqual } from "../deep-equal.ts"
 
-/** Cells, row by row. */
+/** A grid of cells in row-major order. */
 export interface Cells {
   readonly width: number
   readonly codes: Uint32Array
@@ -25,21 +25,21 @@ export class Print implements Cells {
     this.styles = new Uint16Array(width * height)
   }
 
-  /** Whether it shows that value. */
+  /** Whether the cached cells show an equal value. */
   shows(of: unknown): boolean {
     const isSame = deepEqual(this.#of, of)
-    // The very same value is recognised at once the next time.
+    // Keep the new object, so that the next comparison succeeds by identity.
     if (isSame) this.#of = of
     return isSame
   }
 
-  /** Keeps the cells from an index on, as a painting of that value. */
+  /** Stores a value and the area of `cells` that starts at the index `first`. */
   take(of: unknown, cells: Cells, first: number): void {
     this.#of = of
     this.#copy(cells, first, this, 0)
   }
 
-  /** Puts the cells down again, from an index on. */
+  /** Copies the cached cells into the area of `cells` that starts at the index `first`. */
   put(cells: Cells, first: number): void {
     this.#copy(this, 0, cells, first)
   }

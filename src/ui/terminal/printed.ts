@@ -1,17 +1,15 @@
-/**
- * What is printed to the console while a screen covers it: kept, the last lines of it, to be shown when the screen is gone.
- */
+/** Console capture keeps the last lines that were logged, to print them after the UI exits. */
 
 const mostLines = 200
 
 export interface Printed {
-  /** Each line, oldest first. */
+  /** The captured lines, oldest first. */
   readonly lines: readonly string[]
-  /** Gives the console back. */
+  /** Restores the global console. */
   readonly restore: () => void
 }
 
-/** Takes over the global console, until `restore`. */
+/** Captures the output of the global console until `restore` is called. */
 export const capturePrinted = (): Printed => {
   const lines: string[] = []
   const keep = {
@@ -22,7 +20,7 @@ export const capturePrinted = (): Printed => {
     },
   }
   const own = { ...console }
-  // A console asks no more of a stream than to be written to, when it need not ignore the stream's errors.
+  // With `ignoreErrors: false`, a `Console` needs only the stream's `write` method.
   const stream = keep as unknown as NodeJS.WritableStream
   Object.assign(console, new console.Console({ stdout: stream, stderr: stream, ignoreErrors: false, colorMode: false }))
   return { lines, restore: () => Object.assign(console, own) }

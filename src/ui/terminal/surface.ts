@@ -1,14 +1,13 @@
 /**
- * The surface: a terminal that shows canvases. A frame writes, in one string, only what differs from what the terminal shows, so
- * that a frame without changes writes nothing; the terminal is asked to show it at once (DEC private mode 2026). While the
- * terminal has not taken the frame before, frames are left out, and what they would have changed stays owed.
+ * Writes canvases to a terminal. Each frame is one write that contains only the changed cells, as a synchronized update (DEC private
+ * mode 2026). Frames are skipped under backpressure, and a repaint is requested when the stream drains.
  */
 import type { Canvas } from "./canvas.ts"
 import { Difference } from "./difference.ts"
 import { Pace } from "./pace.ts"
 import type { Pen } from "./pen.ts"
 
-/** What a surface writes to, as a stream does it: `write` says whether more may follow before the next `drain`. */
+/** The part of a writable stream that a surface uses. `write` returns false to signal backpressure. */
 export interface Sink {
   readonly write: (text: string) => boolean
   readonly once: (event: "drain", listener: () => void) => unknown
@@ -17,11 +16,11 @@ export interface Sink {
 export interface SurfaceOptions {
   readonly sink: Sink
   readonly pen: Pen
-  /** Frames per second, where the terminal keeps up. */
+  /** The target frame rate. */
   readonly fps: number
   /** The wall clock, in milliseconds. */
   readonly now: () => number
-  /** The terminal is ready again, and a frame was left out meanwhile. */
+  /** Called when the stream drains, if a frame was skipped in the meantime. */
   readonly owed: () => void
 }
 
@@ -39,18 +38,18 @@ export class Surface {
     this.#pace = new Pace(options.fps)
   }
 
-  /** Frames per second that the terminal keeps up with. */
+  /** The current frame rate. */
   get fps(): number {
     return this.#pace.fps
   }
 
-  /** Forgets what the terminal shows; the next frame writes everything. */
+  /** Forgets the terminal's contents, so that the next frame writes every cell. */
   reset(pen: Pen = this.#pen): void {
     this.#pen = pen
     this.#difference.forget()
   }
 
-  /** Shows a canvas. Returns how many bytes that took. */
+  /** Shows a canvas. Returns the number of bytes written. */
   frame(canvas: Canvas): number {
     if (this.#draining) {
       this.#owes = true

@@ -1,26 +1,25 @@
 /**
- * Every colour of the screen, once. Panels name what a cell means (a token), never how it looks; a theme says how that looks.
- * A style is a token with attributes, packed into sixteen bits so that a cell can hold it. `plain` and `strong`
- * have no colour: they are whatever the person's terminal writes with, on whatever background they like.
+ * The UI's colours. Panels name a cell's meaning (a token), and the theme maps it to a colour. A style packs a token and attributes
+ * into 16 bits. `plain` and `strong` use the terminal's default colour, so they work on any background.
  */
 
 const tokens = [
-  "plain", // the terminal's own
-  "strong", // what to read first: titles, names
-  "dim", // what to read last: units, headings, badges
-  "faint", // what is hardly there: tracks of bars, the future, gaps
+  "plain", // the terminal's default colour
+  "strong", // primary text: titles, names
+  "dim", // secondary text: units, headings, badges
+  "faint", // barely visible: bar tracks, the future, gaps
   "border",
-  "focus", // the border of the panel that has the keys
-  "accent", // what is interesting and well
-  "leader", // who leads: the primary, the owner
+  "focus", // the border of the focused panel
+  "accent", // neutral emphasis
+  "leader", // the primary or owner
   "ok",
   "warn",
   "bad",
-  "info", // what is only a view: read models, looking back
-  "mark", // what a hand can use: keys, panel numbers, the cursor
-  "coast", // of a map: behind everything, and seen all the same
-  "land", // what lies within its coast
-  "hue1", // eight colours without a meaning, to tell eight things apart
+  "info", // derived or past state: read models, rewinding
+  "mark", // interactive elements: keys, panel numbers, the cursor
+  "coast", // a map's coastlines
+  "land", // a map's interior
+  "hue1", // eight categorical colours
   "hue2",
   "hue3",
   "hue4",
@@ -28,19 +27,19 @@ const tokens = [
   "hue6",
   "hue7",
   "hue8",
-  "calm1", // an hour in which all went well, by how busy it was
+  "calm1", // the game's healthy hours, by increasing load
   "calm2",
   "calm3",
   "calm4",
 ] as const
 
-/** What a cell means. */
+/** The semantic colour of a cell. */
 export type Token = (typeof tokens)[number]
 
-/** A token with attributes, as a cell holds it: the token in the low byte, an attribute in each bit above. */
+/** A packed style: the token in the low byte, and one bit per attribute above it. */
 export type StyleId = number
 
-/** What every painting function takes. */
+/** A token or a packed style. All painting functions accept both. */
 export type Style = Token | StyleId
 
 export type Attribute = keyof typeof attributeBits
@@ -59,27 +58,26 @@ export const tokenOf = (id: StyleId): Token => tokens[id & 0xff] ?? "plain"
 
 export const has = (id: StyleId, attribute: Attribute): boolean => (id & attributeBits[attribute]) !== 0
 
-/** Whether a style can be seen on a cell without a glyph. */
+/** Whether a style is visible on a blank cell. */
 export const showsOnBlank = (id: StyleId): boolean => has(id, "inverse") || has(id, "underline")
 
-/** The eight colours without a meaning, one for each ordinal, again from the first after the eighth. */
+/** Returns one of the eight categorical colours, cyclically. */
 export const hue = (ordinal: number): Token => `hue${((ordinal % 8) + 1) as 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
 
-/** What is written in the terminal's own colour, which is right on any background. */
+/** The tokens that use the terminal's default colour. */
 type Own = "plain" | "strong"
 
-/** Colours as 0xRRGGBB. Only a picture needs to know on what, and in what, a terminal writes by itself. */
+/** Colours as 0xRRGGBB. Only exported images use `background` and `foreground`. */
 export interface Theme {
   readonly background: number
   readonly foreground: number
   readonly colours: Readonly<Record<Exclude<Token, Own>, number>>
 }
 
-/** The colour of a token; none where it is the terminal's own. */
+/** Returns a token's colour, or undefined for the terminal's default. */
 export const colourOf = (token: Token, theme: Theme): number | undefined =>
   token === "plain" || token === "strong" ? undefined : theme.colours[token]
 
-/** `dark` on a dark terminal, `light` on a light one. */
 export type ThemeName = keyof typeof themes
 
 export const themes = {

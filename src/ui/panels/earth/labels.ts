@@ -1,9 +1,9 @@
-/** Words beside places on a map, each where it covers nothing: to the right, to the left, above or below, or not at all. */
+/** Places labels on a map without overlap. A label that fits nowhere near its place is omitted. */
 import { type Canvas, columnsOf } from "../../terminal/canvas.ts"
 import type { Style } from "../../terminal/theme.ts"
 
 export interface Label {
-  /** The cell of the place. */
+  /** The cell of the labelled place. */
   readonly x: number
   readonly y: number
   readonly words: string
@@ -23,20 +23,20 @@ export class Labels {
   readonly #isBusy: (x: number, y: number) => boolean
   readonly #taken: Stretch[] = []
 
-  /** `isBusy` tells cells that had better not be covered. */
+  /** `isBusy` marks cells that labels should avoid if possible. */
   constructor(canvas: Canvas, isBusy: (x: number, y: number) => boolean) {
     this.#canvas = canvas
     this.#isBusy = isBusy
   }
 
-  /** Keeps a cell free, where something else stands. */
+  /** Reserves a cell, so that no label covers it. */
   keep(x: number, y: number): void {
     this.#taken.push({ x, y, width: 1 })
   }
 
   #isFree({ x, y, width }: Stretch): boolean {
     const fits = x >= 0 && x + width <= this.#canvas.width && y >= 0 && y < this.#canvas.height
-    // A blank on either side keeps words apart.
+    // Keep one blank column on each side of a label.
     return fits && !this.#taken.some((taken) => meets({ x: x - 1, y, width: width + 2 }, taken))
   }
 
@@ -46,7 +46,7 @@ export class Labels {
     return covered
   }
 
-  /** Paints the words where they are free and cover the least; says whether there was such a place. */
+  /** Paints a label in the free position that covers the fewest busy cells. Returns false if no position is free. */
   put({ x, y, words, look }: Label): boolean {
     const width = columnsOf(words)
     const [right, left] = [x + 2, x - 1 - width]

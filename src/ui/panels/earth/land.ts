@@ -1,27 +1,27 @@
-/** The land as dots, for a map of any size: its coast, and inside a few dots to tell it from the sea. */
+/** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
 import { across, Dots, down } from "../dots.ts"
 import { type Degrees, rings, westernmost } from "./rings.ts"
 
-/** What the map shows of the earth, in degrees: all around, but for where hardly anybody lives. */
+/** The latitude range of the map, in degrees. It omits the sparsely populated polar regions. */
 const north = 76
 const south = -54
 
-/** A map of so many cells. */
+/** The size of a map, in cells. */
 export interface Extent {
   readonly width: number
   readonly height: number
 }
 
-/** In the order in which they are painted. */
+/** The layers of the map, in painting order. */
 export type Land = readonly [inside: Dots, coast: Dots]
 
-/** Where a place lies on a map, as the column and row of a dot; both may be fractions. */
+/** Projects a place to dot coordinates, which may be fractional. */
 export const dotOf = ([east, latitude]: Degrees, { width, height }: Extent): Degrees => {
   const around = (((east - westernmost) % 360) + 360) % 360
   return [(around / 360) * width * across, ((north - latitude) / (north - south)) * height * down]
 }
 
-/** For a row of dots, where it enters land and leaves it again, in columns. */
+/** Returns the columns at which a row of dots crosses the coastlines, in ascending order. */
 const crossings = (row: number, outlines: readonly (readonly Degrees[])[]): readonly number[] => {
   const middle = row + 0.5
   const columns: number[] = []
@@ -34,13 +34,13 @@ const crossings = (row: number, outlines: readonly (readonly Degrees[])[]): read
   return columns.sort((a, b) => a - b)
 }
 
-/** Of the dots inside, one in so many is drawn, in every second row and shifted from one of these to the next. */
+/** Land is stippled: one dot in this many is drawn, on every second row, in a staggered pattern. */
 const sparse = 4
 
 const drawn = (extent: Extent): Land => {
   const columns = extent.width * across
   const rows = extent.height * down
-  // A ring that reaches around the earth's edge is not cut there.
+  // Do not wrap longitudes here, so that a polygon that crosses the map's edge stays in one piece.
   const outlines = rings.map((ring) =>
     ring.map(([east, latitude]): Degrees => {
       const [, y] = dotOf([0, latitude], extent)
@@ -61,7 +61,7 @@ const drawn = (extent: Extent): Land => {
   for (const [row, isLand] of land.entries()) {
     for (let column = 0; column < columns; column++) {
       if (isLand[column] !== 1) continue
-      // Where the map ends there is no coast.
+      // The edge of the map is not a coast.
       const isSea = (x: number, y: number) => x >= 0 && x < columns && y >= 0 && y < rows && land[y]?.[x] !== 1
       const isCoast =
         isSea(column - 1, row) || isSea(column + 1, row) || isSea(column, row - 1) || isSea(column, row + 1)
@@ -72,7 +72,7 @@ const drawn = (extent: Extent): Land => {
   return [inside, coast]
 }
 
-/** The latest maps: a screen is drawn many times at one size. */
+/** An LRU cache of maps by size, because many frames are drawn at the same size. */
 const known = new Map<string, Land>()
 const mostKnown = 4
 

@@ -1,19 +1,16 @@
-/**
- * The outlines of the land, as they are written down: each ring as steps from point to point on a grid of half degrees, two
- * letters for each step, the first from where the equator meets Greenwich.
- */
+/** Each coastline is a polygon, delta-encoded on a grid of half degrees with two letters per step. The first step starts at 0° N, 0° E. */
 import { coast } from "./coast.ts"
 
-/** Degrees east and north. */
+/** Longitude and latitude, in degrees. */
 export type Degrees = readonly [east: number, north: number]
 
-/** The map begins here, in the strait between Asia and America, and goes once around. */
+/** The longitude of the map's left edge, in the Bering Strait. */
 export const westernmost = -169
 
-/** A letter for each step, the one in the middle for none. */
+/** The alphabet of the encoding. The middle letter means a step of 0. */
 export const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-"
 
-/** A step that goes so far, either way, is not over: the next one belongs to it. */
+/** A step of this size or more, in either direction, continues in the next pair of letters. */
 export const farthest = letters.length / 2 - 1
 
 const stepOf = new Map([...letters].map((letter, nth) => [letter, nth - letters.length / 2]))
