@@ -8,7 +8,7 @@ import { paintGrowing } from "../../src/ui/growing/paint.ts"
 import { Player } from "../../src/ui/growing/player.ts"
 import type { Remedy } from "../../src/ui/growing/remedies.ts"
 import { strikes } from "../../src/ui/growing/strikes.ts"
-import { symptomWords } from "../../src/ui/growing/words.ts"
+import { symptomWords } from "../../src/ui/growing/text.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { isThorough } from "../thorough.ts"
 

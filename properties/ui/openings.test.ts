@@ -6,7 +6,7 @@
 import { expect, it } from "vitest"
 import { inPart } from "#run"
 import { scenarios } from "#scenarios"
-import { Controller } from "../../src/ui/controller.ts"
+import { Controller } from "../../src/ui/controls/controller.ts"
 import { frameOf } from "../../src/ui/headless/index.ts"
 import { Session } from "../../src/ui/session/session.ts"
 import { isLong, isThorough, sample } from "../thorough.ts"

@@ -1,6 +1,6 @@
 /** Tests of the detail pages that `e` opens. */
 import { describe, expect, it } from "vitest"
-import type { Controller } from "../../src/ui/controller.ts"
+import type { Controller } from "../../src/ui/controls/controller.ts"
 import { everyPanel } from "../../src/ui/scene.ts"
 import { press, scenes, sit, wait } from "./scenes.ts"
 

@@ -2,7 +2,7 @@
 import * as Result from "effect/Result"
 import { type Input, parseFaults, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { Controller } from "../../src/ui/controller.ts"
+import { Controller } from "../../src/ui/controls/controller.ts"
 import { paintScreen } from "../../src/ui/screen.ts"
 import { Session, type SessionOptions } from "../../src/ui/session/session.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"

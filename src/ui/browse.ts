@@ -1,7 +1,7 @@
 /** The state of the trace panel: its filter, its scroll position and its cached rows. */
 import type { Describable } from "#run"
 import { Filter } from "./filter.ts"
-import { Listing } from "./listing.ts"
+import { Listing } from "./controls/trace-list.ts"
 
 export class Browse extends Filter {
   /** Whether to show all entries instead of only the key events. */

@@ -1,20 +1,20 @@
 /** The entry point of the terminal UI. The UI displays traces; it never decides a verdict. */
 import { outsidePromises } from "#sim"
 import { type Ended, openScreen } from "./app.tsx"
-import { Controller } from "./controller.ts"
+import { Controller } from "./controls/controller.ts"
 import { isGrowing } from "./growing/game.ts"
 import { showGrowing } from "./growing/index.ts"
 import { type LessonsOptions, showLessons, showTalk } from "./lesson/index.ts"
 import { type Beat, rehearseTalk } from "./lesson/presenter.ts"
 import type { Recent } from "./picker.ts"
-import { point } from "./pointer.ts"
+import { point } from "./controls/mouse.ts"
 import { paintScreen } from "./screen.ts"
 import { type Ending, Session } from "./session/session.ts"
 import type { Shown, ShowOptions } from "./show.ts"
 import { Canvas } from "./terminal/canvas.ts"
 import { colourLevel } from "./terminal/colour.ts"
 import { mouseMode } from "./terminal/mouse.ts"
-import { penOf } from "./terminal/pen.ts"
+import { penOf } from "./terminal/ansi.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
 export type { Beat, Ended, Ending, LessonsOptions, Recent, Shown, ShowOptions }

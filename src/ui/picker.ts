@@ -1,7 +1,7 @@
 /** The scenario menu lists every system with its scenarios, followed by recent sessions. */
 import * as Result from "effect/Result"
 import { decodeToken, type Input, type Scenario } from "#run"
-import { type Choice, headingOf } from "./menus.ts"
+import { type Choice, headingOf } from "./controls/menus.ts"
 
 /** An earlier session: its replay token and a summary of its result. */
 export interface Recent {

@@ -1,7 +1,7 @@
 /** Paints a whole frame: the bars, the panels and the overlays. */
 import { type Layout, layoutOf, least } from "./layout.ts"
 import { footer } from "./panels/footer.ts"
-import { header } from "./panels/header.ts"
+import { header } from "./panels/bars.ts"
 import { headline } from "./panels/headline.ts"
 import { invariants } from "./panels/invariants.ts"
 import { menu } from "./panels/menu.ts"

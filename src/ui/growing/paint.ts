@@ -11,7 +11,7 @@ import {
   rateOf,
 } from "#systems"
 import { faultKeys } from "../fault-keys.ts"
-import { grouped, plural } from "../panels/figures.ts"
+import { grouped, plural } from "../panels/format.ts"
 import { paintHints } from "../panels/footer.ts"
 import { wrap } from "../panels/wrap.ts"
 import type { Hint } from "../scene.ts"
@@ -21,7 +21,7 @@ import { type Style, style } from "../terminal/theme.ts"
 import { type Attempt, fewest, type Game, type PlanChange } from "./game.ts"
 import { canBuild, designOf, remedies } from "./remedies.ts"
 import { type Moment, momentOf, strikes } from "./strikes.ts"
-import { percent, remedyWords, symptomWords, type Told } from "./words.ts"
+import { percent, remedyWords, symptomWords, type Told } from "./text.ts"
 
 /** The page of the game that is shown. */
 export type View = "site" | "faults" | "attempts" | "explained"

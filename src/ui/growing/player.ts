@@ -7,7 +7,7 @@ import type { Game } from "./game.ts"
 import type { Sight, View } from "./paint.ts"
 import { remedies } from "./remedies.ts"
 import { type Moment, strikes } from "./strikes.ts"
-import { remedyWords, symptomWords } from "./words.ts"
+import { remedyWords, symptomWords } from "./text.ts"
 
 /** The cursor movement of each arrow key, in days and hours. */
 const moves: Readonly<Record<string, readonly [down: number, right: number]>> = {

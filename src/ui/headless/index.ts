@@ -1,5 +1,5 @@
 /** The UI without a terminal: controllers, and functions that paint their frames. Recordings and benchmarks use it. */
-import type { Controller } from "../controller.ts"
+import type { Controller } from "../controls/controller.ts"
 import { paintGrowing } from "../growing/paint.ts"
 import type { Player } from "../growing/player.ts"
 import type { Guide } from "../lesson/guide.ts"
@@ -7,10 +7,10 @@ import { paintLesson } from "../lesson/paint.ts"
 import { paintScreen } from "../screen.ts"
 import { Canvas } from "../terminal/canvas.ts"
 
-export { Controller } from "../controller.ts"
+export { Controller } from "../controls/controller.ts"
 export { Game } from "../growing/game.ts"
 export { Player } from "../growing/player.ts"
-export { helpLines } from "../keys.ts"
+export { helpLines } from "../controls/keys.ts"
 export { Guide } from "../lesson/guide.ts"
 export { Presenter } from "../lesson/presenter.ts"
 /** The coastline encoding, for the tool that generates the coastline. */

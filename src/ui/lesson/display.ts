@@ -2,7 +2,7 @@
 import { type Display, hint, type Playable } from "#lessons"
 import type { Scenario } from "#run"
 import type { Family } from "#world"
-import { Controller } from "../controller.ts"
+import { Controller } from "../controls/controller.ts"
 import { Session } from "../session/session.ts"
 
 /** Returns the keys that inject faults of a family, with their description. */

@@ -4,7 +4,7 @@
  */
 import { type Hint, hint, type Lesson, type Line, type Step, Tutor, type TutorOptions } from "#lessons"
 import type { Scenario } from "#run"
-import { bindingOf } from "../keys.ts"
+import { bindingOf } from "../controls/keys.ts"
 import type { Scene } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { LessonStage } from "./display.ts"

@@ -2,7 +2,7 @@
 
 import { gap, type Line, nameOf } from "#lessons"
 import { sayFault } from "#run"
-import { inSeconds } from "../panels/figures.ts"
+import { inSeconds } from "../panels/format.ts"
 import { paintHints } from "../panels/footer.ts"
 import { menu } from "../panels/menu.ts"
 import { page } from "../panels/page.ts"

@@ -4,7 +4,7 @@
  */
 import { type Lesson, noNotes, type Playable, type Played, type Step } from "#lessons"
 import type { Scenario } from "#run"
-import { Controller } from "../controller.ts"
+import { Controller } from "../controls/controller.ts"
 import { paintScreen } from "../screen.ts"
 import { Session } from "../session/session.ts"
 import type { Canvas } from "../terminal/canvas.ts"

@@ -1,12 +1,12 @@
 /** The detail pages. `e` explains the selection and the focused panel, and `v` lists the metrics. */
 import type { Entry } from "#sim"
-import type { Commands } from "../commands.ts"
-import type { Detail } from "../overlays.ts"
+import type { Commands } from "../controls/commands.ts"
+import type { Detail } from "../controls/overlays.ts"
 import { aboutEvent } from "./event.ts"
 import { aboutInvariant } from "./invariant.ts"
 import { legendOf } from "./legend.ts"
 import { aboutLink } from "./link.ts"
-import { aboutNode } from "./node.ts"
+import { aboutNode } from "./node-and-link.ts"
 import { aboutBeside } from "./previous-run.ts"
 
 const nothing: ReadonlySet<number> = new Set()

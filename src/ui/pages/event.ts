@@ -2,11 +2,11 @@
 import { operationName } from "#consistency"
 import { type Describable, type OperationTrace, type TracedStep, traceOperation } from "#run"
 import type { Entry } from "#sim"
-import { whoOf } from "../listing.ts"
-import { inSeconds, millis } from "../panels/figures.ts"
+import { whoOf } from "../controls/trace-list.ts"
+import { inSeconds, millis } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import { heading } from "./line.ts"
+import { heading } from "./lines.ts"
 
 type Say = (entry: Entry) => string
 

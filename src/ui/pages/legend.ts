@@ -1,7 +1,7 @@
 /** The legend of each panel: what it shows and what to try. A system-specific panel uses its system's description. */
 import { type Describable, inPart } from "#run"
 import type { Own, PanelName, panelNames, StyledLine } from "../scene.ts"
-import { heading, prose } from "./line.ts"
+import { heading, prose } from "./lines.ts"
 
 interface Legend {
   readonly shows: string

@@ -1,8 +1,8 @@
 /** A link's page shows its latency, its faults, and its in-flight and lost messages. */
 import { sayFault, sayReason } from "#run"
 import { faultShape } from "#world"
-import { inSeconds, millis } from "../panels/figures.ts"
-import { troublesBetween, troublesEverywhere } from "../panels/troubles.ts"
+import { inSeconds, millis } from "../panels/format.ts"
+import { troublesBetween, troublesEverywhere } from "../panels/faults.ts"
 import type { StyledLine } from "../scene.ts"
 import type { Link, View } from "../session/view.ts"
 

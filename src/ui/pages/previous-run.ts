@@ -1,12 +1,12 @@
 /** The page that compares this run with the previous one: where they diverge, how their nodes differ, and their next events. */
 import { type Describable, entryDescriber, inPart, type Run, sayFaultAt } from "#run"
-import { whoOf } from "../listing.ts"
-import { inSeconds } from "../panels/figures.ts"
+import { whoOf } from "../controls/trace-list.ts"
+import { inSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import { type Beside, differs } from "../session/previous-run.ts"
 import type { Session } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
-import { heading } from "./line.ts"
+import { heading } from "./lines.ts"
 
 /** The number of events listed for each run after the divergence. */
 const mostTold = 8

@@ -3,7 +3,7 @@ import { sayFault } from "#run"
 import { columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { plural } from "./figures.ts"
+import { plural } from "./format.ts"
 import { fitting } from "./fitting.ts"
 import type { Panel } from "./panel.ts"
 

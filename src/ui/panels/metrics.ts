@@ -8,7 +8,7 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { Token } from "../terminal/theme.ts"
 import { paintCurve } from "./curve.ts"
-import { grouped, millis } from "./figures.ts"
+import { grouped, millis } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 interface Metric {

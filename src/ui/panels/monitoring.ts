@@ -3,7 +3,7 @@ import type { DashboardPicture, DashboardRow } from "#systems"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { Token } from "../terminal/theme.ts"
-import { grouped } from "./figures.ts"
+import { grouped } from "./format.ts"
 
 interface Column {
   readonly title: string

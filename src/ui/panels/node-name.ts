@@ -2,7 +2,7 @@
 
 import type { NodeInfo } from "#run"
 import { memoized } from "../deep-equal.ts"
-import { nameOf } from "../names.ts"
+import { nameOf } from "../node-names.ts"
 import type { NodeView } from "../session/view.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { hue, type Token } from "../terminal/theme.ts"

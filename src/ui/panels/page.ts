@@ -1,7 +1,7 @@
 /** A page is scrollable text. */
 import type { Overlay, StyledLine } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
-import { centred, over } from "./box.ts"
+import { centred, over } from "./overlays.ts"
 
 type Page = Extract<Overlay, { readonly _tag: "page" }>
 

@@ -1,7 +1,7 @@
 /** The progress bar of a rerun, with the reason for the rerun. */
 import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
-import { centred, over } from "./box.ts"
+import { centred, over } from "./overlays.ts"
 
 const least = 44
 

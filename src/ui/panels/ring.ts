@@ -6,7 +6,7 @@ import type { RingPicture, RingViewModel, ShardViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style } from "../terminal/theme.ts"
-import { across, Dots, down } from "./dots.ts"
+import { across, Dots, down } from "./braille.ts"
 import { clipped, fitting } from "./fitting.ts"
 
 /** The thickness of the circle, in dots. */

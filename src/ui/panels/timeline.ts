@@ -7,7 +7,7 @@ import type { Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { clock, inSeconds } from "./figures.ts"
+import { clock, inSeconds } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 type Activity = Scene["activity"]

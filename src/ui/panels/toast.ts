@@ -2,7 +2,7 @@
 import type { Scene } from "../scene.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import { over } from "./box.ts"
+import { over } from "./overlays.ts"
 import { wrap } from "./wrap.ts"
 
 const signs = { ok: glyphs.holds, warn: glyphs.now, bad: glyphs.fault } as const

@@ -5,9 +5,9 @@
 
 import type { Run } from "#run"
 import { chunkRows, type Entry, Kind, type Trace } from "#sim"
-import { nameOf } from "../names.ts"
+import { nameOf } from "../node-names.ts"
 import { pictureOf } from "./part-picture.ts"
-import { Recalled } from "./recalled.ts"
+import { Recalled } from "./history-rerun.ts"
 import { View } from "./view.ts"
 
 /** The number of snapshots per trace chunk, and the number of entries between two snapshots. */

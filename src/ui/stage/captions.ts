@@ -5,7 +5,7 @@ import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
 import { along, type Paths } from "./paths.ts"
-import { overlap, type Plan } from "./plan.ts"
+import { overlap, type Plan } from "./geometry.ts"
 import type { Caption } from "./playback.ts"
 
 const numbers = "①②③④⑤⑥⑦⑧⑨"

@@ -3,10 +3,10 @@
  * depends only on the dry run and the size.
  */
 import type { NodeInfo } from "#run"
-import { nameOf } from "../names.ts"
-import { planOnEarth } from "./on-earth.ts"
-import type { Box, Plan } from "./plan.ts"
-import { endsOf, type Need, type Rehearsal } from "./rehearsal.ts"
+import { nameOf } from "../node-names.ts"
+import { planOnEarth } from "./map-layout.ts"
+import type { Box, Plan } from "./geometry.ts"
+import { endsOf, type Need, type Rehearsal } from "./dry-run.ts"
 
 type Unplaced = Omit<Box, "rect">
 type Layer = readonly Unplaced[]

@@ -1,14 +1,14 @@
 /** Paints messages and links in the cluster view. A dropped message turns red, shatters, and briefly shows the reason. */
 import type { Reason } from "#sim"
-import { across, Dots, down } from "../panels/dots.ts"
+import { across, Dots, down } from "../panels/braille.ts"
 import type { Flight, LostMessage } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { has, type Style, style, styleId } from "../terminal/theme.ts"
 import { along, type Path, type Paths } from "./paths.ts"
-import type { Plan, Point } from "./plan.ts"
+import type { Plan, Point } from "./geometry.ts"
 import type { Leg } from "./playback.ts"
-import type { Token, Tokens } from "./tokens.ts"
+import type { Token, Tokens } from "./message-labels.ts"
 
 /** How long a dropped message stays visible, in wall seconds. */
 const wreck = 1.1

@@ -1,5 +1,5 @@
 /** Keyboard navigation */
-import type { Point } from "./plan.ts"
+import type { Point } from "./geometry.ts"
 
 export type Direction = "left" | "right" | "up" | "down"
 

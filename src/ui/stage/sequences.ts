@@ -2,11 +2,11 @@
 import { type Run, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape, linkEnds } from "#world"
-import { wayOf } from "../names.ts"
+import { wayOf } from "../node-names.ts"
 import type { Break } from "../session/invariant-status.ts"
 import type { View } from "../session/view.ts"
 import type { Caption, Leg, Sequence } from "./playback.ts"
-import type { Tokens } from "./tokens.ts"
+import type { Tokens } from "./message-labels.ts"
 
 /** The number of entries before the end that are searched for related messages. */
 const furthest = 60_000

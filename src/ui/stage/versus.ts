@@ -1,5 +1,5 @@
 /** Two designs side by side, with the same input and clock. A summary below each shows its kept writes and its latency. */
-import { grouped, millis } from "../panels/figures.ts"
+import { grouped, millis } from "../panels/format.ts"
 import { fitting } from "../panels/fitting.ts"
 import type { DesignRunLabel } from "../session/design-runs.ts"
 import type { View } from "../session/view.ts"

@@ -4,7 +4,7 @@
  * canvas's top left corner.
  */
 import { cellOf, glyphs, heights } from "./glyphs.ts"
-import type { Pen } from "./pen.ts"
+import type { Pen } from "./ansi.ts"
 import { type Cells, Print } from "./print.ts"
 import { type Style, type StyleId, showsOnBlank, styleId, tokenOf } from "./theme.ts"
 

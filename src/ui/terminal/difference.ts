@@ -3,7 +3,7 @@
  * position, so foreign output damages only the cells that it overwrote.
  */
 import type { Canvas } from "./canvas.ts"
-import type { Pen } from "./pen.ts"
+import type { Pen } from "./ansi.ts"
 import { showsOnBlank } from "./theme.ts"
 
 const space = 0x20

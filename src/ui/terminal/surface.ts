@@ -5,7 +5,7 @@
 import type { Canvas } from "./canvas.ts"
 import { Difference } from "./difference.ts"
 import { Pace } from "./pace.ts"
-import type { Pen } from "./pen.ts"
+import type { Pen } from "./ansi.ts"
 
 /** The part of a writable stream that a surface uses. `write` returns false to signal backpressure. */
 export interface Sink {

@@ -1,10 +1,10 @@
 /** Lays out the cluster view on a world map. Each box is placed near its node's location, with as little overlap as possible. */
 import type { Earth } from "#world"
-import { nameOf } from "../names.ts"
-import { across, down } from "../panels/dots.ts"
-import { dotOf, type Extent } from "../panels/earth/land.ts"
-import { type Box, overlap, type Plan } from "./plan.ts"
-import type { Rehearsal } from "./rehearsal.ts"
+import { nameOf } from "../node-names.ts"
+import { across, down } from "../panels/braille.ts"
+import { dotOf, type Extent } from "../panels/earth/map.ts"
+import { type Box, overlap, type Plan } from "./geometry.ts"
+import type { Rehearsal } from "./dry-run.ts"
 
 /** The candidate distances between a box and its location, in rows. One row equals two columns. */
 const distances = [1, 2, 3, 4, 5, 6, 8, 10, 13]

@@ -1,6 +1,6 @@
 /** The user's focus and selection: the focused panel, the zoom, and the selected node, link and invariant. */
-import { everyPanel, type Own, type PanelName } from "./scene.ts"
-import type { Link, NodeView, View } from "./session/view.ts"
+import { everyPanel, type Own, type PanelName } from "../scene.ts"
+import type { Link, NodeView, View } from "../session/view.ts"
 
 const mostEnlarged = 5
 

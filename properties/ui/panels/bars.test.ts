@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { footer } from "../../../src/ui/panels/footer.ts"
-import { header } from "../../../src/ui/panels/header.ts"
+import { header } from "../../../src/ui/panels/bars.ts"
 import { headline } from "../../../src/ui/panels/headline.ts"
 import { metrics } from "../../../src/ui/panels/metrics.ts"
 import { panelNames, type Scene } from "../../../src/ui/scene.ts"

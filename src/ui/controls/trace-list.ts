@@ -4,8 +4,8 @@
  */
 import { type Describable, entryDescriber, isNotable } from "#run"
 import { type Entry, Kind } from "#sim"
-import { wayOf } from "./names.ts"
-import type { TraceRow } from "./scene.ts"
+import { wayOf } from "../node-names.ts"
+import type { TraceRow } from "../scene.ts"
 
 /** The criteria that select rows. */
 export interface Wanted {

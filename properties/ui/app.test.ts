@@ -3,8 +3,8 @@ import { Console } from "node:console"
 import { EventEmitter } from "node:events"
 import { PassThrough } from "node:stream"
 import { afterEach, describe, expect, it, vi } from "vitest"
-import { type Ended, openScreen, type Screen, type ScreenOptions } from "../../../src/ui/app.tsx"
-import { FrameClock } from "../../../src/ui/terminal/clock.ts"
+import { type Ended, openScreen, type Screen, type ScreenOptions } from "../../src/ui/app.tsx"
+import { FrameClock } from "../../src/ui/terminal/frame-clock.ts"
 
 // Vitest's console lacks Node's `Console` constructor.
 Object.assign(console, { Console })

@@ -1,9 +1,9 @@
 /** Draws a network partition as a jagged line, equidistant from the boxes on its two sides. */
 import type { Fault } from "#world"
-import { across, Dots, down } from "../panels/dots.ts"
+import { across, Dots, down } from "../panels/braille.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
 import { style } from "../terminal/theme.ts"
-import type { Plan } from "./plan.ts"
+import type { Plan } from "./geometry.ts"
 
 const distance = ({ x, y, width, height }: Rect, px: number, py: number): number =>
   Math.hypot(Math.max(x - px, 0, px - (x + width - 1)) / 2, Math.max(y - py, 0, py - (y + height - 1)))

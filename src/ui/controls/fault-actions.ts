@@ -3,8 +3,8 @@ import { sayFault } from "#run"
 import { type Fault, type FaultKind, faultShape } from "#world"
 import type { Commands } from "./commands.ts"
 import { palette, type Stroke, type Target } from "./menus.ts"
-import type { FaultRequest } from "./session/session.ts"
-import type { NodeView } from "./session/view.ts"
+import type { FaultRequest } from "../session/session.ts"
+import type { NodeView } from "../session/view.ts"
 
 export class FaultActions {
   readonly #controller: Commands

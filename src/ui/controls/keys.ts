@@ -2,8 +2,8 @@
 
 import type { FaultKind } from "#world"
 import type { Commands } from "./commands.ts"
-import { faultKeys } from "./fault-keys.ts"
-import type { Direction } from "./stage/neighbours.ts"
+import { faultKeys } from "../fault-keys.ts"
+import type { Direction } from "../stage/neighbours.ts"
 
 export interface Binding {
   readonly group: "time" | "actions" | "look" | "session"

@@ -1,7 +1,7 @@
 /** Tests of formatting numbers, and of wrapping, fitting and scrolling text. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { clock, grouped, inSeconds, lasting, millis, pace, plural } from "../../../src/ui/panels/figures.ts"
+import { clock, grouped, inSeconds, lasting, millis, pace, plural } from "../../../src/ui/panels/format.ts"
 import { clipped, fitting } from "../../../src/ui/panels/fitting.ts"
 import { firstVisible } from "../../../src/ui/panels/scroll.ts"
 import { wrap } from "../../../src/ui/panels/wrap.ts"

@@ -1,6 +1,6 @@
 /** The game's text for each remedy and symptom. All numbers come from the simulated day. */
 import { type Cause, type DayTold, machinesOf, type Place, type SitePlan } from "#systems"
-import { grouped } from "../panels/figures.ts"
+import { grouped } from "../panels/format.ts"
 import type { Remedy } from "./remedies.ts"
 
 /** The results of a day, with the site's configuration. */

@@ -1,5 +1,5 @@
 /** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
-import { across, Dots, down } from "../dots.ts"
+import { across, Dots, down } from "../braille.ts"
 import { type Degrees, rings, westernmost } from "./rings.ts"
 
 /** The latitude range of the map, in degrees. It omits the sparsely populated polar regions. */

@@ -2,7 +2,7 @@
 /** Tests of the paint cache: a frame never shows stale cells, whatever happened since the previous frame. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Controller } from "../../src/ui/controller.ts"
+import type { Controller } from "../../src/ui/controls/controller.ts"
 import { deepEqual, memoized } from "../../src/ui/deep-equal.ts"
 import { paintScreen } from "../../src/ui/screen.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"

@@ -6,10 +6,10 @@
 import { type Design, isCorrect } from "#kit"
 import { inPart, nameOfFault, sayAim, sayTime, targetsOf } from "#run"
 import { type Aim, type FaultKind, faultKinds, faultShape, type Unit } from "#world"
-import { faultKeys } from "./fault-keys.ts"
-import type { MenuItem } from "./scene.ts"
-import { choicesApart, type DesignRun } from "./session/design-runs.ts"
-import type { FaultRequest, Session } from "./session/session.ts"
+import { faultKeys } from "../fault-keys.ts"
+import type { MenuItem } from "../scene.ts"
+import { choicesApart, type DesignRun } from "../session/design-runs.ts"
+import type { FaultRequest, Session } from "../session/session.ts"
 
 export type Menu = "palette" | "designs" | "picker" | "delivery" | "everything"
 

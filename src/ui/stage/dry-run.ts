@@ -6,7 +6,7 @@ import { type Describable, type Input, type NodeInfo, Run, type Scenario } from 
 import { Kind } from "#sim"
 import { type Earth, MessageKind } from "#world"
 import { Snapshots } from "../session/snapshots.ts"
-import { Tokens } from "./tokens.ts"
+import { Tokens } from "./message-labels.ts"
 
 /** The dry run stops after this many entries. A node that is inactive until then gets no box. */
 const longest = 20_000

@@ -7,7 +7,7 @@ import type { DesignRunLabel } from "../session/design-runs.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style, type Token } from "../terminal/theme.ts"
-import { inSeconds, pace, plural, tempo } from "./figures.ts"
+import { inSeconds, pace, plural, tempo } from "./format.ts"
 import type { Panel } from "./panel.ts"
 
 /** A span of text in one style. */

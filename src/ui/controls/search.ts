@@ -1,5 +1,5 @@
 /** Text search: the input field of a filter, and the fuzzy ranking of menu rows. */
-import type { MenuItem } from "./scene.ts"
+import type { MenuItem } from "../scene.ts"
 
 /** Whether `letters` is a subsequence of the text. */
 const hasLetters = (words: string, letters: string): boolean => {
