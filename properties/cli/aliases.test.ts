@@ -9,7 +9,7 @@ import { applyDesign, encodeToken, inPart, named, run, type Scenario, saveInput 
 import { scenarios } from "#scenarios"
 import { catalogue } from "../../src/cli/catalogue.ts"
 import { parseTalk } from "../../src/cli/lesson/talk.ts"
-import { playable } from "../../src/ui/picker.ts"
+import { playable } from "../../src/ui/controls/menus.ts"
 import { askJson } from "./ask.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-aliases-"))

@@ -20,7 +20,9 @@ const keys = {
   enter: "\r",
 }
 
-it("a user traces an order, cuts a link on its path, and switches to a design that holds", { timeout: 240_000 }, async () => {
+it("a user traces an order, cuts a link on its path, and switches to a design that holds", {
+  timeout: 240_000,
+}, async () => {
   const command = [process.execPath, bin, "run", "shop/end-to-end", "--tui", "--design", "page=other-session"]
   using screen = openPty(command, { columns: 120, rows: 40 })
   /** Presses a key until the screen matches, up to a limit. */

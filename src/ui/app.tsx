@@ -4,15 +4,16 @@
  * on a `Canvas` and written by a `Surface`.
  */
 import { render, type SuspendTerminal, useApp, useInput, usePaste } from "ink"
-import { Canvas } from "./terminal/canvas.ts"
-import { FrameClock } from "./terminal/frame-clock.ts"
-import { type ColourLevel, colourLevel } from "./terminal/colour.ts"
-import { type End, type Outside, watchEndings } from "./terminal/signals.ts"
-import { keysOf, pastedKeys } from "./terminal/input.ts"
-import { modesOnly } from "./terminal/capture-output.ts"
-import { type Pointing, withoutMouse } from "./terminal/mouse.ts"
+import type { Scenario } from "#run"
+import type { Recent } from "./controls/menus.ts"
+import type { Ending, SessionOptions } from "./session/session.ts"
 import { type Pen, penOf } from "./terminal/ansi.ts"
-import { capturePrinted } from "./terminal/printed.ts"
+import { Canvas } from "./terminal/canvas.ts"
+import { capturePrinted, modesOnly } from "./terminal/capture-output.ts"
+import { type ColourLevel, colourLevel } from "./terminal/colour.ts"
+import { FrameClock } from "./terminal/frame-clock.ts"
+import { keysOf, type Pointing, pastedKeys, withoutMouse } from "./terminal/input.ts"
+import { type End, type Outside, watchEndings } from "./terminal/signals.ts"
 import { Surface } from "./terminal/surface.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
@@ -198,4 +199,27 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
   unwatch()
   printed.restore()
   return { ...(ended ?? failure ?? { by: "quit" }), printed: printed.lines }
+}
+
+/** The options of `show`. */
+export interface ShowOptions {
+  readonly stdin: NodeJS.ReadStream
+  readonly stdout: NodeJS.WriteStream
+  readonly process: NodeJS.Process
+  readonly ascii: boolean
+  readonly scenario: Scenario
+  /** The scenarios that the menu offers. */
+  readonly scenarios: readonly Scenario[]
+  /** Earlier sessions, newest first. */
+  readonly recent: readonly Recent[]
+  readonly session: SessionOptions
+  /** The time to open at, in microseconds. */
+  readonly at?: number
+}
+
+/** Why the UI exited, the session's result, and the last frame if the user chose to keep it. */
+export interface Shown {
+  readonly ended: Ended
+  readonly ending: Ending
+  readonly frame: string | undefined
 }

@@ -1,9 +1,7 @@
 /** Tests of the header, headline, footer and panel borders, which shorten their contents to fit. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { footer } from "../../../src/ui/panels/footer.ts"
-import { header } from "../../../src/ui/panels/bars.ts"
-import { headline } from "../../../src/ui/panels/headline.ts"
+import { footer, header, headline } from "../../../src/ui/panels/bars.ts"
 import { metrics } from "../../../src/ui/panels/metrics.ts"
 import { panelNames, type Scene } from "../../../src/ui/scene.ts"
 import type { DesignRunLabel } from "../../../src/ui/session/design-runs.ts"

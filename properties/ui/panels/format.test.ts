@@ -1,9 +1,18 @@
 /** Tests of formatting numbers, and of wrapping, fitting and scrolling text. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { clock, grouped, inSeconds, lasting, millis, pace, plural } from "../../../src/ui/panels/format.ts"
-import { clipped, fitting } from "../../../src/ui/panels/fitting.ts"
-import { firstVisible } from "../../../src/ui/panels/scroll.ts"
+import {
+  clipped,
+  clock,
+  fitting,
+  grouped,
+  inSeconds,
+  lasting,
+  millis,
+  pace,
+  plural,
+} from "../../../src/ui/panels/format.ts"
+import { firstVisible } from "../../../src/ui/panels/panel.ts"
 import { wrap } from "../../../src/ui/panels/wrap.ts"
 
 describe("formatting", () => {

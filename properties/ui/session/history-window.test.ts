@@ -91,42 +91,39 @@ const seen = (session: Session, entry: number, instant: number) => {
 /** A rerun that was started before the user injected a fault lacks that fault, and must not be reused. */
 const struckLater = [seek(100), live, strike("crash", "n1"), playOn, playOn, playOn, seek(550)]
 
-it.each(["replication/lost-write", "replication/failover"])(
-  "%s looks the same with a minimal window",
-  async (name) => {
-    await fc.assert(
-      fc.property(
-        fc.nat({ max: 100 }),
-        fc.array(fc.record({ press, passes: fc.nat({ max: 2_000_000 }), entry: share, instant: share }), {
-          minLength: 4,
-          maxLength: 8,
-        }),
-        (seed, script) => {
-          const [bounded, whole] = [nothing, everything].map((window) => {
-            const options: SessionOptions = { seed, lasts, window }
-            const session = new Session(scenario(name), options)
-            for (let times = 0; times < 3; times++) playOn(session)
-            return session
-          }) as [Session, Session]
-          expect(bounded.snapshots.from.index).toBeGreaterThan(8000)
-          for (const { press, passes, entry, instant } of script) {
-            for (const session of [bounded, whole]) {
-              press(session)
-              settle(session)
-              session.pass(passes, Number.POSITIVE_INFINITY)
-              settle(session)
-            }
-            expect(seen(bounded, entry, instant)).toEqual(seen(whole, entry, instant))
+it.each(["replication/lost-write", "replication/failover"])("%s looks the same with a minimal window", async (name) => {
+  await fc.assert(
+    fc.property(
+      fc.nat({ max: 100 }),
+      fc.array(fc.record({ press, passes: fc.nat({ max: 2_000_000 }), entry: share, instant: share }), {
+        minLength: 4,
+        maxLength: 8,
+      }),
+      (seed, script) => {
+        const [bounded, whole] = [nothing, everything].map((window) => {
+          const options: SessionOptions = { seed, lasts, window }
+          const session = new Session(scenario(name), options)
+          for (let times = 0; times < 3; times++) playOn(session)
+          return session
+        }) as [Session, Session]
+        expect(bounded.snapshots.from.index).toBeGreaterThan(8000)
+        for (const { press, passes, entry, instant } of script) {
+          for (const session of [bounded, whole]) {
+            press(session)
+            settle(session)
+            session.pass(passes, Number.POSITIVE_INFINITY)
+            settle(session)
           }
-        },
-      ),
-      {
-        numRuns: runs(3),
-        examples: [[0, struckLater.map((press) => ({ press, passes: 0, entry: 900, instant: 900 }))]],
+          expect(seen(bounded, entry, instant)).toEqual(seen(whole, entry, instant))
+        }
       },
-    )
-  },
-)
+    ),
+    {
+      numRuns: runs(3),
+      examples: [[0, struckLater.map((press) => ({ press, passes: 0, entry: 900, instant: 900 }))]],
+    },
+  )
+})
 
 it("a session keeps at least its window, and little more", () => {
   const session = new Session(scenario("replication/failover"), { lasts, window: { micros: 15_000_000, entries: 0 } })

@@ -1,13 +1,12 @@
 /** The interface through which key bindings, the mouse and detail pages use the controller. */
 import type { FaultKind } from "#world"
-import type { Browse } from "../browse.ts"
-import type { Listing } from "./trace-list.ts"
-import type { Menu } from "./menus.ts"
 import type { Own } from "../scene.ts"
-import type { Selection } from "./selection.ts"
 import type { Session } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
-import type { Direction } from "../stage/neighbours.ts"
+import type { Direction } from "../stage/geometry.ts"
+import type { Menu } from "./menus.ts"
+import type { Selection } from "./selection.ts"
+import type { Browse, Listing } from "./trace-list.ts"
 
 export interface Commands {
   readonly session: Session

@@ -1,10 +1,10 @@
 /** Injects and heals faults on the selected node or link, and reports each action in a toast. */
 import { sayFault } from "#run"
 import { type Fault, type FaultKind, faultShape } from "#world"
-import type { Commands } from "./commands.ts"
-import { palette, type Stroke, type Target } from "./menus.ts"
 import type { FaultRequest } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
+import type { Commands } from "./commands.ts"
+import { palette, type Stroke, type Target } from "./menus.ts"
 
 export class FaultActions {
   readonly #controller: Commands

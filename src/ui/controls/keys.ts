@@ -1,9 +1,9 @@
 /** The table of key bindings. Key dispatch, the footer and the help are all generated from it, so they cannot disagree. */
 
 import type { FaultKind } from "#world"
+import type { Direction } from "../stage/geometry.ts"
 import type { Commands } from "./commands.ts"
-import { faultKeys } from "../fault-keys.ts"
-import type { Direction } from "../stage/neighbours.ts"
+import { faultKeys } from "./menus.ts"
 
 export interface Binding {
   readonly group: "time" | "actions" | "look" | "session"

@@ -2,11 +2,9 @@
  * The contents of the fault, delivery, design and scenario menus. They are generated from the same tables as the rest of the product,
  * so new faults, designs and scenarios appear automatically.
  */
-
 import { type Design, isCorrect } from "#kit"
-import { inPart, nameOfFault, sayAim, sayTime, targetsOf } from "#run"
+import { decodeToken, type Input, inPart, nameOfFault, type Scenario, sayAim, sayTime, targetsOf } from "#run"
 import { type Aim, type FaultKind, faultKinds, faultShape, type Unit } from "#world"
-import { faultKeys } from "../fault-keys.ts"
 import type { MenuItem } from "../scene.ts"
 import { choicesApart, type DesignRun } from "../session/design-runs.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
@@ -164,4 +162,104 @@ export const designs = (session: Session): readonly Choice<Design>[] => {
       })
     }),
   ])
+}
+
+/** The key of each fault kind, shared by the bindings, the menus and the game. `j`, `k` and `q` are reserved for menus. */
+export const faultKeys: Readonly<Record<FaultKind, string>> = {
+  latency: "l",
+  loss: "o",
+  duplicate: "d",
+  reorder: "r",
+  corrupt: "t",
+  cut: "u",
+  partition: "p",
+  isolate: "i",
+  clog: "L",
+  swizzle: "n",
+  // Single-message faults reuse the keys of the corresponding link faults.
+  drop: "o",
+  late: "l",
+  twice: "d",
+  crash: "x",
+  bounce: "b",
+  pause: "P",
+  stop: "S",
+  upgrade: "R",
+  "slow-cpu": "w",
+  wipe: "W",
+  lie: "y",
+  rot: "f",
+  misdirect: "M",
+  full: "F",
+  slow: "s",
+  stall: "T",
+  skew: "c",
+  drift: "K",
+  jump: "J",
+  power: "g",
+  sever: "C",
+  degrade: "D",
+}
+
+// The scenario menu lists every system with its scenarios, followed by recent sessions.
+
+import * as Result from "effect/Result"
+
+/** An earlier session: its replay token and a summary of its result. */
+export interface Recent {
+  readonly token: string
+  readonly words: string
+}
+
+/** What a session starts from: a scenario's script, or a complete input. */
+export interface Start {
+  readonly scenario: Scenario
+  readonly input?: Input
+}
+
+/** Returns the part of a scenario's name before the slash. */
+const familyOf = ({ name }: Scenario): string => name.split("/")[0] ?? name
+
+/** Describes a family of scenarios, using the system of the same name if there is one. */
+const descriptionOf = (family: string, scenarios: readonly Scenario[]): string =>
+  scenarios
+    .flatMap(({ parts }) => Object.values(parts))
+    .map(({ system }) => system)
+    .find(({ name }) => name === family)?.description ?? "Several systems run together."
+
+/** Decodes a token. Returns undefined if its format or scenario is unknown. */
+const startOf = (token: string, scenarios: readonly Scenario[]): Start | undefined => {
+  const decoded = decodeToken(token, scenarios)
+  if (Result.isFailure(decoded)) return undefined
+  const { input } = decoded.success
+  const scenario = scenarios.find(({ name }) => name === input.scenario)
+  return scenario === undefined ? undefined : { scenario, input }
+}
+
+/** Returns the earlier sessions that can still be replayed. */
+export const playable = (recent: readonly Recent[], scenarios: readonly Scenario[]): readonly Choice<Start>[] =>
+  recent.flatMap(({ token, words }) => {
+    const value = startOf(token, scenarios)
+    return value === undefined ? [] : [{ label: value.scenario.name, words, note: "again", value }]
+  })
+
+export const picker = (
+  scenarios: readonly Scenario[],
+  now: Scenario,
+  before: readonly Choice<Start>[],
+): readonly Choice<Start>[] => {
+  const listed = scenarios.filter(({ isListed = true }) => isListed)
+  const families = Map.groupBy(listed, familyOf)
+  return [
+    ...[...families].flatMap(([family, members]) => [
+      headingOf(family, descriptionOf(family, members)),
+      ...members.map((scenario) => ({
+        label: scenario.name,
+        words: scenario.summary,
+        note: scenario.name === now.name ? "now" : scenario.expects,
+        value: { scenario },
+      })),
+    ]),
+    ...(before.length === 0 ? [] : [headingOf("recent", "Replay an earlier session."), ...before]),
+  ]
 }

@@ -1,11 +1,12 @@
 /** Handles clicks, drags and the mouse wheel, according to the panel under the pointer. */
-import type { Commands } from "./commands.ts"
+
 import { layoutOf } from "../layout.ts"
 import type { Extent } from "../panels/earth/map.ts"
 import { instantAt } from "../panels/timeline.ts"
 import type { Scene } from "../scene.ts"
 import type { Stage } from "../stage/stage.ts"
-import type { Pointing } from "../terminal/mouse.ts"
+import type { Pointing } from "../terminal/input.ts"
+import type { Commands } from "./commands.ts"
 
 /** The rows to scroll per wheel notch. */
 const notch = 3

@@ -3,13 +3,21 @@
 import type { Design } from "#kit"
 import type { Scenario } from "#run"
 import type { FaultKind } from "#world"
-import { Filter } from "../filter.ts"
-import { type Binding, helpLines } from "./keys.ts"
-import { type Choice, deliveries, designs, type Menu, palette, type Stroke, type Target } from "./menus.ts"
-import { picker, type Start } from "../picker.ts"
 import type { Overlay, StyledLine } from "../scene.ts"
-import { search } from "./search.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
+import { type Binding, helpLines } from "./keys.ts"
+import {
+  type Choice,
+  deliveries,
+  designs,
+  type Menu,
+  palette,
+  picker,
+  type Start,
+  type Stroke,
+  type Target,
+} from "./menus.ts"
+import { Filter, search } from "./search.ts"
 
 type Page = "help" | "detail"
 

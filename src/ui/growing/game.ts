@@ -2,11 +2,9 @@
  * The rules of the growing-site game. The load doubles every day. When a day fails, the player chooses a remedy, and the same days run
  * again.
  */
-import type { Input, RunResult, Scenario } from "#run"
-import { type Cause, type DayTold, lastDay } from "#systems"
-import { Days } from "./days.ts"
-import { builtIn, canBuild, type Remedy } from "./remedies.ts"
-import { type Moment, strikeAt, type strikes } from "./strikes.ts"
+import { type Input, Run, type RunResult, type Scenario } from "#run"
+import { type Cause, type DayTold, Diary, lastDay } from "#systems"
+import { builtIn, canBuild, designOf, type Remedy } from "./remedies.ts"
 
 /** Whether a scenario opens as this game. */
 export const isGrowing = ({ name }: Scenario): boolean => name === "site/growing-up"
@@ -194,4 +192,86 @@ export class Game {
     this.hours = 0
     this.step = "play"
   }
+}
+
+const second = 1_000_000
+/** A day can be reported once the requests of its last hour have completed or timed out. */
+const endOf = (day: number): number => (24 * day + 2.5) * second
+/** The virtual time to simulate in one step, in microseconds. */
+const piece = second / 4
+
+/** The simulated days of one site design. They form a single run, which advances on demand. */
+export class Days {
+  readonly #run: Run
+  readonly #diary: Diary
+  #read = 0
+
+  constructor(scenario: Scenario, input: Input, built: readonly Remedy[]) {
+    this.#run = new Run(scenario, { ...input, design: { ...designOf(built) } })
+    this.#diary = new Diary((node) => this.#run.cast[node]?.id ?? "")
+  }
+
+  isPlayed(day: number): boolean {
+    return this.#run.now >= endOf(day) || this.#run.ended
+  }
+
+  /** Simulates one more step towards the end of a day. */
+  play(day: number): void {
+    this.#run.advance(Math.min(endOf(day), this.#run.now + piece))
+  }
+
+  /** Returns the results of a day, after simulating whatever is missing. */
+  tell(day: number): DayTold {
+    this.#run.advance(endOf(day))
+    const { trace } = this.#run
+    for (; this.#read < trace.length; this.#read++) this.#diary.see(trace.entry(this.#read))
+    return this.#diary.day(day)
+  }
+
+  /** Ends the run at the current time and returns its result. */
+  end(): RunResult {
+    const run = this.#run
+    if (!run.ended) run.settle(run.now + 1)
+    return run.play()
+  }
+}
+
+// The faults that the player can inject at any hour of any day.
+
+type Fault = Input["faults"][number]
+
+/** A day (from 1) and an hour of that day (from 0). */
+export interface Moment {
+  readonly day: number
+  readonly hour: number
+}
+
+interface Strike {
+  readonly name: string
+  readonly fault: Pick<Fault, "kind" | "target" | "value">
+  /** The duration of the fault. */
+  readonly hours: number
+}
+
+export const strikes: readonly Strike[] = [
+  { name: "power loss in the east", fault: { kind: "power", target: "east" }, hours: 6 },
+  { name: "the east is isolated", fault: { kind: "isolate", target: "east" }, hours: 6 },
+  { name: "the east is 5× slower", fault: { kind: "slow-cpu", target: "east", value: 5 }, hours: 3 },
+  { name: "email is down", fault: { kind: "crash", target: "mail" }, hours: 3 },
+]
+
+/** One simulated second represents one hour. */
+const hourMicros = 1_000_000
+
+export const strikeAt = ({ fault, hours }: Strike, { day, hour }: Moment, id: string): Fault => ({
+  ...fault,
+  id,
+  at: (24 * (day - 1) + hour) * hourMicros,
+  for: hours * hourMicros,
+})
+
+/** Returns the day and hour at which a fault starts. */
+export const momentOf = ({ at }: Fault): Moment => {
+  const hours = Math.floor(at / hourMicros)
+  return { day: 1 + Math.floor(hours / 24), hour: hours % 24 }
 }

@@ -1,8 +1,9 @@
 /** The growing-site game, "From one server to many regions". It has its own UI, in which the player scales a site. */
+
+import type { Shown, ShowOptions } from "../app.tsx"
 import { openScreen } from "../app.tsx"
 import { least } from "../layout.ts"
 import { paintTooSmall } from "../screen.ts"
-import type { Shown, ShowOptions } from "../show.ts"
 import { colourLevel } from "../terminal/colour.ts"
 import { Game } from "./game.ts"
 import { paintGrowing } from "./paint.ts"

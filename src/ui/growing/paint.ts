@@ -10,17 +10,16 @@ import {
   planOf,
   rateOf,
 } from "#systems"
-import { faultKeys } from "../fault-keys.ts"
+import { faultKeys } from "../controls/menus.ts"
+import { paintHints } from "../panels/bars.ts"
 import { grouped, plural } from "../panels/format.ts"
-import { paintHints } from "../panels/footer.ts"
 import { wrap } from "../panels/wrap.ts"
 import type { Hint } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs, heights } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { type Attempt, fewest, type Game, type PlanChange } from "./game.ts"
+import { type Attempt, fewest, type Game, type Moment, momentOf, type PlanChange, strikes } from "./game.ts"
 import { canBuild, designOf, remedies } from "./remedies.ts"
-import { type Moment, momentOf, strikes } from "./strikes.ts"
 import { percent, remedyWords, symptomWords, type Told } from "./text.ts"
 
 /** The page of the game that is shown. */

@@ -1,12 +1,12 @@
 /** The controller of the growing-site game: it handles keys and builds each frame's state. It never reads the wall clock. */
 import type { Scenario } from "#run"
-import { faultKeys } from "../fault-keys.ts"
+import { faultKeys } from "../controls/menus.ts"
 import type { Hint } from "../scene.ts"
 import type { ThemeName } from "../terminal/theme.ts"
 import type { Game } from "./game.ts"
+import { type Moment, strikes } from "./game.ts"
 import type { Sight, View } from "./paint.ts"
 import { remedies } from "./remedies.ts"
-import { type Moment, strikes } from "./strikes.ts"
 import { remedyWords, symptomWords } from "./text.ts"
 
 /** The cursor movement of each arrow key, in days and hours. */

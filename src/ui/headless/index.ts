@@ -8,13 +8,13 @@ import { paintScreen } from "../screen.ts"
 import { Canvas } from "../terminal/canvas.ts"
 
 export { Controller } from "../controls/controller.ts"
+export { helpLines } from "../controls/keys.ts"
 export { Game } from "../growing/game.ts"
 export { Player } from "../growing/player.ts"
-export { helpLines } from "../controls/keys.ts"
 export { Guide } from "../lesson/guide.ts"
 export { Presenter } from "../lesson/presenter.ts"
 /** The coastline encoding, for the tool that generates the coastline. */
-export { farthest, letters, westernmost } from "../panels/earth/rings.ts"
+export { farthest, letters, westernmost } from "../panels/earth/map.ts"
 export { Session } from "../session/session.ts"
 
 export const frameOf = (

@@ -1,11 +1,11 @@
 /** The detail pages of nodes and links. A node's page shows its health, log positions and faults, and a client's latest operation. */
-import { type Describable, sayFault, traceOperation } from "#run"
+import { type Describable, sayFault, sayReason, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { faultShape } from "#world"
-import { inSeconds } from "../panels/format.ts"
-import { troublesOf } from "../panels/faults.ts"
+import { troublesBetween, troublesEverywhere, troublesOf } from "../panels/faults.ts"
+import { inSeconds, millis } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
-import type { NodeView, View } from "../session/view.ts"
+import type { Link, NodeView, View } from "../session/view.ts"
 import { journeyLines } from "./event.ts"
 
 /** Returns the entry of a client's latest call, or -1. */
@@ -49,5 +49,38 @@ export const aboutNode = (
           (fault) => `  ${sayFault(fault)} since ${inSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
         )),
     ...(journey === undefined ? [] : ["", ...journeyLines(run, journey, say)]),
+  ]
+}
+
+// A link's page shows its latency, its faults, and its in-flight and lost messages.
+
+export const aboutLink = (
+  view: View,
+  { from, to }: Link,
+  say: (entry: number) => string,
+): readonly (string | StyledLine)[] => {
+  const [sender, receiver] = [view.nodes[from], view.nodes[to]]
+  if (sender === undefined || receiver === undefined) return []
+  const usual = view.usual(from, to)
+  const isHere = (way: { readonly from: number; readonly to: number }) => way.from === from && way.to === to
+  const flights = [...view.flights].filter(isHere)
+  const dead = view.lostMessages.filter(isHere).slice(-8)
+  const faults = [...troublesEverywhere(view), ...troublesBetween(sender.id, receiver.id, view)]
+  return [
+    { words: `from ${sender.id} in ${sender.region} to ${receiver.id} in ${receiver.region}`, look: "strong" },
+    usual === undefined ? "  no message has been delivered yet" : `  the latest message took ${millis(usual)} ms`,
+    ...faults.map((fault) => `  ${sayFault(fault)}: ${faultShape(fault.kind).description}`),
+    "",
+    ...(flights.length === 0 ? ["  no messages are in flight"] : []),
+    ...flights.map(
+      ({ sentAt, entry, held }) =>
+        `  ${inSeconds(sentAt)}  ${say(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
+    ),
+    ...dead.map(
+      ({ lostAt, entry, reason }): StyledLine => ({
+        words: `  ${inSeconds(lostAt)}  ${say(entry)}: ${sayReason(reason)}`,
+        look: "bad",
+      }),
+    ),
   ]
 }

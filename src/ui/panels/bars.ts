@@ -2,12 +2,14 @@
  * The single-row bars of the screen: header, headline and footer. The header shows the mode, the scenario and each design's verdict,
  * and drops the least important items when space is short.
  */
-import type { Scene } from "../scene.ts"
+
+import { sayFault } from "#run"
+import type { Hint, Scene } from "../scene.ts"
 import type { DesignRunLabel } from "../session/design-runs.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style, type Token } from "../terminal/theme.ts"
-import { inSeconds, pace, plural, tempo } from "./format.ts"
+import { fitting, inSeconds, pace, plural, tempo } from "./format.ts"
 import type { Panel } from "./panel.ts"
 
 /** A span of text in one style. */
@@ -139,4 +141,77 @@ export const header: Panel = (canvas, scene) => {
     designRuns,
     cast: view.cast,
   })
+}
+
+// The footer lists as many enabled keys as fit. It always includes help and quit.
+
+const always: readonly string[] = ["?", "q"]
+
+const gap = 2
+
+const hintWidth = ({ keys, label }: Hint): number => columnsOf(keys) + 1 + columnsOf(label)
+
+const paintHint = (canvas: Canvas, x: number, { keys, label }: Hint): number => {
+  const taken = canvas.text(x, 0, keys, "mark") + 1
+  return taken + canvas.text(x + taken, 0, label, "dim")
+}
+
+const splitHints = (hints: readonly Hint[]): readonly [left: readonly Hint[], right: readonly Hint[]] => [
+  hints.filter(({ keys }) => !always.includes(keys)),
+  hints.filter(({ keys }) => always.includes(keys)),
+]
+
+export const paintHints = (canvas: Canvas, hints: readonly Hint[]): void => {
+  const [left, right] = splitHints(hints)
+  let end = canvas.width - 1
+  for (const hint of right.toReversed()) {
+    paintHint(canvas, end - hintWidth(hint), hint)
+    end -= hintWidth(hint) + gap
+  }
+  let x = 1
+  for (const hint of left) {
+    if (x + hintWidth(hint) > end) break
+    x += paintHint(canvas, x, hint) + gap
+  }
+}
+
+export const footer: Panel = (canvas, { hints }) => canvas.print(paintHints, hints)
+
+// The headline, below the header, shows the system's status, the scenario's question and the active faults.
+
+/** The maximum width of the fault summary, in columns. */
+const most = 60
+
+export const headline: Panel = (canvas, scene) => {
+  const { view, broken, playing } = scene
+  if (scene.against !== undefined) {
+    canvas.text(1, 0, "Both designs run the same workload and the same faults.", "strong")
+    return
+  }
+  if (playing !== undefined) {
+    const { title, description } = playing.playback.sequence
+    const isBroken = broken !== undefined
+    const mark = isBroken ? glyphs.violated : glyphs.cursor
+    const taken = canvas.text(1, 0, `${mark} ${title}`, style(isBroken ? "bad" : "mark", "bold"))
+    canvas.text(3 + taken, 0, description, "dim", canvas.width - taken - 4)
+    return
+  }
+  let x = 1
+  // If only one fits, prefer the question.
+  const fits = columnsOf(scene.headline) + columnsOf(scene.question) + 3 <= canvas.width
+  if (scene.headline !== "" && (fits || scene.question === ""))
+    x += canvas.text(x, 0, scene.headline, "plain", canvas.width - x - 1) + 1
+  x += canvas.text(x, 0, scene.question, style("accent", "bold"), canvas.width - x - 1)
+  const room = canvas.width - x - 3
+  const faults = view.troubles.map(({ fault }) => sayFault(fault))
+  const ways = view.calm
+    ? [`${glyphs.idle} faults have stopped`]
+    : faults.length > 0
+      ? [
+          `${glyphs.fault} ${faults.join(` ${glyphs.between} `)}`,
+          `${glyphs.fault} ${plural(faults.length, "active fault")}`,
+          `${glyphs.fault} ${faults.length}`,
+        ]
+      : []
+  canvas.right(canvas.width - 1, 0, fitting([...ways, ""], Math.min(most, room)), view.calm ? "info" : "bad")
 }

@@ -1,4 +1,6 @@
 /** Compact formatting of numbers and times, and fitting text into a given width. */
+import { columnsOf } from "../terminal/canvas.ts"
+import { glyphs } from "../terminal/glyphs.ts"
 
 /** Formats microseconds as seconds: `2.866`. */
 export const inSeconds = (micros: number, digits = 3): string => (micros / 1_000_000).toFixed(digits)
@@ -36,3 +38,15 @@ export const tempo = (speed: number): string => {
 }
 
 export const plural = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? "" : "s"}`
+
+/** Returns the first alternative that fits in `width` columns, or the last one if none fits. */
+export const fitting = (ways: readonly string[], width: number): string =>
+  ways.find((words) => columnsOf(words) <= width) ?? ways.at(-1) ?? ""
+
+/** Truncates text to `width` columns with an ellipsis. It never splits a number, which would show a wrong value. */
+export const clipped = (words: string, width: number): string => {
+  if (columnsOf(words) <= width) return words
+  const kept = words.slice(0, Math.max(0, width - 1))
+  const isSplit = /\d$/.test(kept) && /^\d/.test(words.slice(kept.length))
+  return `${isSplit ? kept.replace(/\d+$/, "") : kept}${glyphs.ellipsis}`
+}

@@ -8,12 +8,10 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, type Token } from "../terminal/theme.ts"
 import { across, Dots, down } from "./braille.ts"
-import { lengthOf, onArc } from "./earth/arc.ts"
 import { Labels } from "./earth/labels.ts"
-import { dotOf, landOf } from "./earth/map.ts"
-import type { Degrees } from "./earth/rings.ts"
-import { lasting } from "./format.ts"
-import { clipped } from "./fitting.ts"
+import type { Degrees } from "./earth/map.ts"
+import { dotOf, landOf, lengthOf, onArc } from "./earth/map.ts"
+import { clipped, lasting } from "./format.ts"
 
 /** The source of the panel's data. Times are in microseconds. */
 export interface GeodnsSource {

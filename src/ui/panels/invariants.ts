@@ -8,8 +8,7 @@ import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
 import { grouped, inSeconds } from "./format.ts"
-import { framed, type Panel } from "./panel.ts"
-import { firstVisible } from "./scroll.ts"
+import { firstVisible, framed, type Panel } from "./panel.ts"
 import { wrap } from "./wrap.ts"
 
 const looks = {

@@ -2,7 +2,7 @@
 import { numberOf, type PanelName, type Scene } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import type { Style } from "../terminal/theme.ts"
-import { fitting } from "./fitting.ts"
+import { fitting } from "./format.ts"
 
 export type Panel = (canvas: Canvas, scene: Scene) => void
 
@@ -37,3 +37,7 @@ export const framed = (
   canvas.print(paintBorder, { name, own: scene.own, title, badges, badgeStyle, focused: scene.focus === name })
   return canvas.within({ x: 1, y: 1, width: canvas.width - 2, height: canvas.height - 2 })
 }
+
+/** Returns the first visible row of a scrolling list, so that the selected row is centred where possible. */
+export const firstVisible = (rows: number, chosen: number, height: number): number =>
+  Math.max(0, Math.min(rows - height, chosen - Math.floor(height / 2)))

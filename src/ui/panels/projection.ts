@@ -6,7 +6,7 @@ import type { ProjectionPicture, ProjectionViewModel } from "#systems"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { Style } from "../terminal/theme.ts"
-import { fitting } from "./fitting.ts"
+import { fitting } from "./format.ts"
 
 /** The width of the name column. */
 const named = 7

@@ -7,7 +7,7 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style } from "../terminal/theme.ts"
 import { across, Dots, down } from "./braille.ts"
-import { clipped, fitting } from "./fitting.ts"
+import { clipped, fitting } from "./format.ts"
 
 /** The thickness of the circle, in dots. */
 const thickness = 2

@@ -1,5 +1,12 @@
 /** The cluster view as a panel, for one run or for two designs side by side. It has no border, to save space. */
-import { paintVersus } from "../stage/versus.ts"
+
+import type { DesignRunLabel } from "../session/design-runs.ts"
+import type { View } from "../session/view.ts"
+import type { Glance, Stage } from "../stage/stage.ts"
+import type { Canvas } from "../terminal/canvas.ts"
+import { glyphs } from "../terminal/glyphs.ts"
+import { type Style, style } from "../terminal/theme.ts"
+import { fitting, grouped, millis } from "./format.ts"
 import type { Panel } from "./panel.ts"
 
 /** One second, in microseconds. */
@@ -23,4 +30,62 @@ export const stage: Panel = (
     ],
     { ...glance, before: undefined },
   )
+}
+
+// Two designs side by side, with the same input and clock. A summary below each shows its kept writes and its latency.
+
+/** One of the two runs. */
+export interface Side {
+  readonly stage: Stage
+  readonly view: View
+  readonly design: DesignRunLabel | undefined
+  readonly playing: Glance["playing"]
+}
+
+/** Counts the acknowledged writes that appear in some log, and how many of them are on a node that is up. */
+const keptOf = ({ answers }: Stage, view: View): { readonly acknowledged: number; readonly kept: number } => {
+  const held = new Map<string, boolean>()
+  for (const { health, picture } of view.nodes)
+    for (const { as, things } of picture?.holds ?? [])
+      for (const { words } of as === "cells" ? things : []) held.set(words, held.get(words) === true || health === "up")
+  let [acknowledged, kept] = [0, 0]
+  for (const id of answers.before(view.index)) {
+    const isUp = held.get(id)
+    if (isUp === undefined) continue
+    acknowledged++
+    if (isUp) kept++
+  }
+  return { acknowledged, kept }
+}
+
+/** Formats a design's results so far: its kept writes or successful calls, and its latency. */
+const priceOf = ({ stage, view }: Side, width: number): string => {
+  const { acknowledged, kept } = keptOf(stage, view)
+  const { samples } = view.clientMetrics
+  const answered = samples.reduce((sum, sample) => sum + sample.answered, 0)
+  const slowest = Math.max(0, ...samples.map(({ p50 = 0 }) => p50))
+  const counted = acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${grouped(answered)} succeeded`
+  return fitting([`${counted} ${glyphs.between} p50 up to ${millis(slowest)} ms`, counted], width)
+}
+
+const looks = { holds: "ok", violated: "bad", unknown: "dim" } as const
+const marks = { holds: glyphs.holds, violated: glyphs.violated, unknown: glyphs.unknown } as const
+
+export const paintVersus = (
+  canvas: Canvas,
+  sides: readonly [Side, Side],
+  glance: Omit<Glance, "view" | "playing">,
+): void => {
+  const { width, height } = canvas
+  const half = Math.floor((width - 1) / 2)
+  for (const [nth, side] of sides.entries()) {
+    const { stage, view, design, playing } = side
+    const part = canvas.within({ x: nth === 0 ? 0 : width - half, y: 0, width: half, height })
+    const verdict = design?.verdict ?? "unknown"
+    const look: Style = style(looks[verdict], "bold")
+    part.text(1, 0, `${marks[verdict]} ${design?.label ?? ""}`, look, half - 2)
+    stage.paint(part.within({ x: 0, y: 1, width: half, height: height - 2 }), { ...glance, view, playing })
+    part.text(1, height - 1, priceOf(side, half - 2), looks[verdict])
+  }
+  canvas.fill({ x: half, y: 0, width: 1, height }, "│", "border")
 }

@@ -1,11 +1,14 @@
 /** The trace panel: a log with the selected row at the bottom. It highlights the causal chain of a violation. */
+
+import type { NodeInfo } from "#run"
+import { memoized } from "../deep-equal.ts"
+import { nameOf } from "../node-names.ts"
 import type { Scene, TraceRow } from "../scene.ts"
+import type { NodeView } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
-import { type Style, style, type Token } from "../terminal/theme.ts"
-import { grouped, inSeconds } from "./format.ts"
-import { clipped } from "./fitting.ts"
-import { hues, paintWho, wayWidth } from "./node-name.ts"
+import { hue, type Style, style, type Token } from "../terminal/theme.ts"
+import { clipped, grouped, inSeconds } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 const tones: Readonly<Record<TraceRow["tone"], Style>> = {
@@ -81,3 +84,39 @@ export const trace: Panel = (canvas, scene) => {
     inside.text(Math.floor((inside.width - columnsOf(words)) / 2), Math.floor(inside.height / 2), words, "faint")
   }
 }
+
+// Each node's name has a fixed colour.
+
+const arrow = "→"
+
+export const hueOf = ({ index }: Pick<NodeView, "index">): Token => hue(index)
+
+/** Returns a lookup from node id to colour. Unknown ids are dim. */
+export const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token) => {
+  const known = new Map(cast.map(({ id }, index) => [id, hueOf({ index })]))
+  return (id) => known.get(id) ?? "dim"
+})
+
+/** Paints `n1` or `n1→n2` in at most `width` columns, with each name in its colour. The second name may omit its part. */
+export const paintWho = (
+  canvas: Canvas,
+  x: number,
+  y: number,
+  who: string,
+  hueOfId: (id: string) => Token,
+  width: number,
+): void => {
+  let taken = 0
+  const [from = "", to] = who.split(arrow)
+  const part = from.slice(0, from.indexOf(".") + 1)
+  taken += canvas.text(x, y, from, hueOfId(from), width)
+  if (to === undefined) return
+  taken += canvas.text(x + taken, y, arrow, "dim", width - taken)
+  canvas.text(x + taken, y, to, hueOfId(to.includes(".") ? to : part + to), width - taken)
+}
+
+/** Returns the width of the longest possible link name. */
+export const wayWidth = memoized((cast: readonly NodeInfo[]): number => {
+  const longest = (names: readonly string[]): number => names.reduce((most, name) => Math.max(most, name.length), 0)
+  return longest(cast.map(({ id }) => id)) + longest(cast.map(nameOf)) + arrow.length
+})

@@ -21,9 +21,8 @@ import {
   type Scenario,
 } from "#run"
 import type { Entry, Fault } from "#world"
-import { type FaultAction, type FaultRequest, inputOf, planned } from "./actions.ts"
+import { type FaultAction, type FaultRequest, Intercept, inputOf, type PendingMessage, planned } from "./actions.ts"
 import { choicesApart, type DesignRun, type DesignRunLabel, labelRuns, sameDesign } from "./design-runs.ts"
-import { Intercept, type PendingMessage } from "./intercept.ts"
 import { type Break, breaksOf, type InvariantStatus, statusesOf } from "./invariant-status.ts"
 import { breaksInTheEnd } from "./opening.ts"
 import { type Beside, PreviousRun } from "./previous-run.ts"

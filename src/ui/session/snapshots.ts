@@ -6,9 +6,8 @@
 import type { Run } from "#run"
 import { chunkRows, type Entry, Kind, type Trace } from "#sim"
 import { nameOf } from "../node-names.ts"
-import { pictureOf } from "./part-picture.ts"
 import { Recalled } from "./history-rerun.ts"
-import { View } from "./view.ts"
+import { pictureOf, View } from "./view.ts"
 
 /** The number of snapshots per trace chunk, and the number of entries between two snapshots. */
 const viewsPerChunk = 2

@@ -1,16 +1,15 @@
 /** Paints the boxes of the cluster view: nodes with their data, clients with their operations, and groups of nodes. */
 import type { ShownState, ShownThing } from "#kit"
 import { nameOf } from "../node-names.ts"
-import { lasting } from "../panels/format.ts"
-import { fitting } from "../panels/fitting.ts"
 import { troublesIn, troublesOf } from "../panels/faults.ts"
+import { fitting, lasting } from "../panels/format.ts"
 import { differs } from "../session/previous-run.ts"
 import type { NodeView, View } from "../session/view.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { counted, type Known, paintHolding } from "./node-state.ts"
 import type { Box } from "./geometry.ts"
+import { counted, type Known, paintHolding } from "./node-state.ts"
 
 /** The data from which the boxes are painted. */
 export interface Moment {

@@ -7,9 +7,9 @@ import { type Break, breaksOf } from "../session/invariant-status.ts"
 import { Snapshots } from "../session/snapshots.ts"
 import type { NodeView, View } from "../session/view.ts"
 import type { Canvas } from "../terminal/canvas.ts"
-import { Pace } from "./slow-motion.ts"
 import { Playback } from "./playback.ts"
 import { sequenceOfBreak } from "./sequences.ts"
+import { Pace } from "./slow-motion.ts"
 import { type Glance, Stage } from "./stage.ts"
 
 /** The duration of a frame, in milliseconds. */

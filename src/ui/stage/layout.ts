@@ -4,9 +4,9 @@
  */
 import type { NodeInfo } from "#run"
 import { nameOf } from "../node-names.ts"
-import { planOnEarth } from "./map-layout.ts"
-import type { Box, Plan } from "./geometry.ts"
 import { endsOf, type Need, type Rehearsal } from "./dry-run.ts"
+import type { Box, Plan } from "./geometry.ts"
+import { planOnEarth } from "./map-layout.ts"
 
 type Unplaced = Omit<Box, "rect">
 type Layer = readonly Unplaced[]

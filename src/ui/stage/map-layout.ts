@@ -3,8 +3,8 @@ import type { Earth } from "#world"
 import { nameOf } from "../node-names.ts"
 import { across, down } from "../panels/braille.ts"
 import { dotOf, type Extent } from "../panels/earth/map.ts"
-import { type Box, overlap, type Plan } from "./geometry.ts"
 import type { Rehearsal } from "./dry-run.ts"
+import { type Box, overlap, type Plan } from "./geometry.ts"
 
 /** The candidate distances between a box and its location, in rows. One row equals two columns. */
 const distances = [1, 2, 3, 4, 5, 6, 8, 10, 13]

@@ -5,10 +5,10 @@ import type { Flight, LostMessage } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { has, type Style, style, styleId } from "../terminal/theme.ts"
-import { along, type Path, type Paths } from "./paths.ts"
 import type { Plan, Point } from "./geometry.ts"
-import type { Leg } from "./playback.ts"
 import type { Token, Tokens } from "./message-labels.ts"
+import { along, type Path, type Paths } from "./paths.ts"
+import type { Leg } from "./playback.ts"
 
 /** How long a dropped message stays visible, in wall seconds. */
 const wreck = 1.1

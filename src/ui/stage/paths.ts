@@ -1,7 +1,7 @@
 /** The paths of messages: curves between the edges of boxes, with a separate lane for each direction. */
 import type { Rect } from "../terminal/canvas.ts"
-import type { Plan, Point } from "./geometry.ts"
 import { wayKey } from "./dry-run.ts"
+import type { Plan, Point } from "./geometry.ts"
 
 /** A quadratic Bézier curve. */
 export interface Path {

@@ -5,8 +5,8 @@ import { type Fault, faultShape, linkEnds } from "#world"
 import { wayOf } from "../node-names.ts"
 import type { Break } from "../session/invariant-status.ts"
 import type { View } from "../session/view.ts"
-import type { Caption, Leg, Sequence } from "./playback.ts"
 import type { Tokens } from "./message-labels.ts"
+import type { Caption, Leg, Sequence } from "./playback.ts"
 
 /** The number of entries before the end that are searched for related messages. */
 const furthest = 60_000

@@ -4,7 +4,7 @@
  */
 import { type Called, operationName, type Returned } from "#consistency"
 import { type Describable, entryDescriber, type Run } from "#run"
-import { type Entry, Kind } from "#sim"
+import { type Entry, Kind, type Trace } from "#sim"
 import { nameOf } from "../node-names.ts"
 import { landOf } from "../panels/earth/map.ts"
 import type { Session } from "../session/session.ts"
@@ -12,18 +12,16 @@ import type { Link, NodeView, View } from "../session/view.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { styleId, tokenOf } from "../terminal/theme.ts"
-import { Answers } from "./answers.ts"
 import { Holdings, type Moment, paintBox } from "./boxes.ts"
 import { paintCaptions, rowsBelow } from "./captions.ts"
-import { planOf } from "./layout.ts"
-import { paintLegs, paintMessages, paintWays, type Traffic } from "./messages.ts"
-import { type Direction, nearest } from "./neighbours.ts"
-import { distance, Paths } from "./paths.ts"
-import type { Plan, Point } from "./geometry.ts"
-import type { Playback } from "./playback.ts"
 import { endsOf, type Rehearsal, rehearse, wayKey } from "./dry-run.ts"
-import { Tears } from "./partition.ts"
+import { type Direction, nearest, type Plan, type Point } from "./geometry.ts"
+import { planOf } from "./layout.ts"
 import { Tokens } from "./message-labels.ts"
+import { paintLegs, paintMessages, paintWays, type Traffic } from "./messages.ts"
+import { Tears } from "./partition.ts"
+import { distance, Paths } from "./paths.ts"
+import type { Playback } from "./playback.ts"
 
 /** The data that is cached for one size. */
 interface Scenery {
@@ -247,5 +245,28 @@ export class Stage {
       if (x + words.length > canvas.width) return
       x += canvas.text(x, y, words, isDown ? "bad" : index === selected ? "mark" : "border") + 2
     }
+  }
+}
+
+/** An incremental index of successful operations, which frames query repeatedly. */
+export class Answers {
+  readonly #trace: Trace
+  readonly #known: { readonly entry: number; readonly id: string }[] = []
+  #read = 0
+
+  constructor(trace: Trace) {
+    this.#trace = trace
+  }
+
+  /** Returns the ids of the operations that succeeded in the first `index` entries, except those dropped before indexing. */
+  before(index: number): readonly string[] {
+    this.#read = Math.max(this.#read, this.#trace.keptBefore(index))
+    for (; this.#read < index; this.#read++) {
+      const { kind, value } = this.#trace.entry(this.#read)
+      if (kind !== Kind.return) continue
+      const { id, outcome } = value as Returned
+      if (outcome._tag === "ok") this.#known.push({ entry: this.#read, id })
+    }
+    return this.#known.flatMap(({ entry, id }) => (entry < index ? id : []))
   }
 }

@@ -1,6 +1,6 @@
 /** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
 import { across, Dots, down } from "../braille.ts"
-import { type Degrees, rings, westernmost } from "./rings.ts"
+import { coast } from "./coast.ts"
 
 /** The latitude range of the map, in degrees. It omits the sparsely populated polar regions. */
 const north = 76
@@ -84,3 +84,50 @@ export const landOf = (extent: Extent): Land => {
   if (known.size > mostKnown) known.delete(known.keys().next().value as string)
   return land
 }
+
+// Arcs between places. They bend north, as great circles do in this projection.
+
+/** The height of an arc, as a fraction of its length. */
+const bend = 0.22
+
+/** Returns the point at a fraction (0 to 1) of the arc between two dots. */
+export const onArc = ([fromX, fromY]: Degrees, [toX, toY]: Degrees, share: number): Degrees => {
+  const length = Math.hypot(toX - fromX, toY - fromY)
+  const lift = 4 * share * (1 - share) * bend * length
+  return [fromX + (toX - fromX) * share, Math.max(0, fromY + (toY - fromY) * share - lift)]
+}
+
+/** Returns the number of dots needed to draw an arc. */
+export const lengthOf = ([fromX, fromY]: Degrees, [toX, toY]: Degrees): number =>
+  Math.ceil(1.2 * Math.max(Math.abs(toX - fromX), Math.abs(toY - fromY), Math.hypot(toX - fromX, toY - fromY)))
+
+// Each coastline is a polygon, delta-encoded on a grid of half degrees with two letters per step. The first step starts at 0° N, 0° E.
+
+/** Longitude and latitude, in degrees. */
+export type Degrees = readonly [east: number, north: number]
+
+/** The longitude of the map's left edge, in the Bering Strait. */
+export const westernmost = -169
+
+/** The alphabet of the encoding. The middle letter means a step of 0. */
+export const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-"
+
+/** A step of this size or more, in either direction, continues in the next pair of letters. */
+export const farthest = letters.length / 2 - 1
+
+const stepOf = new Map([...letters].map((letter, nth) => [letter, nth - letters.length / 2]))
+
+const read = (ring: string): readonly Degrees[] => {
+  const points: Degrees[] = []
+  let [x, y] = [0, 0]
+  for (let at = 0; at < ring.length; at += 2) {
+    const east = stepOf.get(ring[at] ?? "") ?? 0
+    const north = stepOf.get(ring[at + 1] ?? "") ?? 0
+    x += east
+    y += north
+    if (Math.abs(east) < farthest && Math.abs(north) < farthest) points.push([x / 2, y / 2])
+  }
+  return points
+}
+
+export const rings: readonly (readonly Degrees[])[] = coast.map(read)
