@@ -3,18 +3,18 @@
 import { describe, expect, it } from "vitest"
 import { run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { Game, strikes } from "../../src/ui/growing/game.ts"
+import { Game, gameFaults } from "../../src/ui/growing/game.ts"
 import { paintGrowing } from "../../src/ui/growing/paint.ts"
 import { Player } from "../../src/ui/growing/player.ts"
 import type { Remedy } from "../../src/ui/growing/remedies.ts"
-import { symptomWords } from "../../src/ui/growing/text.ts"
+import { symptomText } from "../../src/ui/growing/text.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { isThorough } from "../thorough.ts"
 
 const scenario = scenarios.find(({ name }) => name === "site/growing-up") as Scenario
 
 /** Advances until a day fails or the game ends. */
-const goOn = (game: Game): void => {
+const playUntilChoice = (game: Game): void => {
   do game.goOn()
   while (game.step === "play")
 }
@@ -22,11 +22,11 @@ const goOn = (game: Game): void => {
 /** Builds remedies in a fixed order, regardless of the symptoms, until the site lasts. */
 const playedBy = (order: readonly Remedy[]): Game => {
   const game = new Game(scenario)
-  goOn(game)
+  playUntilChoice(game)
   for (const remedy of order) {
     if (game.step === "end") break
     game.build(remedy)
-    goOn(game)
+    playUntilChoice(game)
   }
   return game
 }
@@ -35,7 +35,7 @@ describe("the growing site", () => {
   it("lasts 12 days if each symptom gets its remedy", () => {
     const game = playedBy(["index", "servers", "rolling", "cdn", "queue", "cache", "pooler", "shards", "regions"])
     expect(game.step).toBe("end")
-    expect(game.inVain).toBe(0)
+    expect(game.wastedRemedies).toBe(0)
     expect(
       [...game.failedDays].map(
         ([
@@ -74,27 +74,27 @@ describe("the growing site", () => {
   ])("also lasts if the player starts with %s, and %i remedies gain no day", (_, inVain, order) => {
     const game = playedBy(order)
     expect(game.step).toBe("end")
-    expect(game.inVain).toBe(inVain)
+    expect(game.wastedRemedies).toBe(inVain)
   })
 
   it("accepts a fault at any hour, heals it, and produces a replayable result", () => {
     const game = playedBy(["index"])
     const before = game.attempts.at(-1)?.end
-    game.strike(strikes[0] as (typeof strikes)[number], { day: 2, hour: 9 })
-    goOn(game)
+    game.inject(gameFaults[0] as (typeof gameFaults)[number], { day: 2, hour: 9 })
+    playUntilChoice(game)
     expect(game.today).toMatchObject({ day: 2, isFailed: true, worst: { cause: "power", hour: 9 } })
     const { input, digest } = game.end()
     expect(run(scenario, input).digest).toBe(digest)
     game.heal()
-    goOn(game)
+    playUntilChoice(game)
     expect(game.today).toEqual(before)
   })
 
   it("undoes the last remedy and reruns the same days", () => {
     const game = playedBy(["index"])
     const before = game.attempts.map(({ end }) => end)
-    game.takeBack()
-    goOn(game)
+    game.undo()
+    playUntilChoice(game)
     expect(game.built).toEqual([])
     expect(game.attempts.at(-1)?.end).toEqual(before[0])
   })
@@ -104,13 +104,13 @@ describe("the game's UI", () => {
   const player = new Player(new Game(scenario), scenarios)
   const seen = (columns: number, rows: number): string => {
     const canvas = new Canvas(columns, rows)
-    paintGrowing(canvas, player.sight(true))
+    paintGrowing(canvas, player.scene(true))
     return canvas.toString()
   }
 
   it("describes the symptom without naming the remedy", () => {
     expect(seen(80, 24)).toContain("How many days will the site last?")
-    goOn(player.game)
+    playUntilChoice(player.game)
     for (const [columns, rows] of [
       [80, 24],
       [120, 40],
@@ -122,17 +122,17 @@ describe("the game's UI", () => {
 
   it("describes the effect of a remedy that did not help", () => {
     player.press("j")
-    goOn(player.game)
+    playUntilChoice(player.game)
     expect(seen(80, 24)).toMatch(/% of the pages were cache hits\. A search still takes \d+ ms\./)
   })
 
   it("opens the scenario that simulates the symptom in detail", () => {
     player.press("e")
-    expect(player.left).toMatchObject({ name: "web/slow-query" })
+    expect(player.exit).toMatchObject({ name: "web/slow-query" })
   })
 
   it("links only to scenarios that exist", () => {
-    const named = Object.values(symptomWords).flatMap((words) => words.scenarios)
+    const named = Object.values(symptomText).flatMap((words) => words.scenarios)
     expect(named.filter((name) => !scenarios.some((each) => each.name === name))).toEqual([])
   })
 })

@@ -9,7 +9,7 @@ import { Canvas } from "../../src/ui/terminal/canvas.ts"
 const played = new Played(scenarios)
 
 /** Creates a scripted learner at a terminal of the given size. Time advances only while the learner waits. */
-const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: Notes = noNotes) => {
+const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: Notes = noNotes) => {
   let notes = before
   const keep = (now: Notes) => {
     notes = now
@@ -19,7 +19,7 @@ const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], bef
   const guide = new Guide({ lesson, number, played, scenarios, notes, keep, share })
   const screen = () => {
     const canvas = new Canvas(columns, rows)
-    paintLesson(canvas, guide.sight())
+    paintLesson(canvas, guide.scene())
     return canvas.toString()
   }
   return {
@@ -32,7 +32,7 @@ const pupilOf = (lesson: Lesson, [columns, rows]: readonly [number, number], bef
     /** Advances until the lesson's text contains a match. */
     until: (words: string | RegExp) => {
       const isThere = () =>
-        guide.sight().lines.some(({ lead = "", words: said }) => `${lead} ${said}`.search(words) >= 0)
+        guide.scene().lines.some(({ lead = "", words: said }) => `${lead} ${said}`.search(words) >= 0)
       for (let tenths = 0; !isThere(); tenths++) {
         expect(tenths, `${words} is not on\n${screen()}`).toBeLessThan(900)
         guide.frame(100)
@@ -47,8 +47,8 @@ describe("the challenge", () => {
   const lesson = lessons.find(({ title }) => title === "Split brain") as Lesson
 
   it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
-    const pupil = pupilOf(lesson, [80, 24], { ...noNotes, next: "break it" })
-    while (pupil.guide.sight().scene.view.at < 100_000) pupil.guide.frame(100)
+    const pupil = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
+    while (pupil.guide.scene().scene.view.at < 100_000) pupil.guide.frame(100)
     pupil.press("i")
     pupil.until(/^You 1 fault, \d+ ms$/)
     expect(pupil.until("✔ reached")).toContain("Best")
@@ -60,7 +60,7 @@ describe("the challenge", () => {
   })
 
   it("can be reset, and saves no solution for a failed attempt", () => {
-    const pupil = pupilOf(lesson, [80, 24], { ...noNotes, next: "break it" })
+    const pupil = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
     pupil.guide.frame(500)
     pupil.press("x", "x")
     pupil.until("✗ not reached")
@@ -72,6 +72,6 @@ describe("the challenge", () => {
 
 it("a lesson resumes at the saved step, and restarts if it was finished", () => {
   const lesson = lessons[7] as Lesson
-  expect(pupilOf(lesson, [80, 24], { ...noNotes, next: "verify" }).screen()).toContain("4 REPAIR IT")
-  expect(pupilOf(lesson, [80, 24], { ...noNotes, isOver: true }).screen()).toContain("1 PREDICT")
+  expect(learnerOf(lesson, [80, 24], { ...noNotes, next: "verify" }).screen()).toContain("4 REPAIR IT")
+  expect(learnerOf(lesson, [80, 24], { ...noNotes, isOver: true }).screen()).toContain("1 PREDICT")
 })

@@ -12,7 +12,7 @@ import { Session } from "../../src/ui/session/session.ts"
 import { isLong, isThorough, sample } from "../thorough.ts"
 
 /** The time limit for the violation, in wall milliseconds. */
-const patience = 60_000
+const timeoutMillis = 60_000
 const frame = 33
 
 const shown = sample(
@@ -21,14 +21,14 @@ const shown = sample(
 )
 
 /** The scenarios that are also run up to their violation. */
-const told = sample(shown, 8)
+const runToViolation = sample(shown, 8)
 
 it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name, scenario) => {
   const { opening, expects, about } = scenario
   const session = new Session(scenario)
   const controller = new Controller({ session, scenarios })
-  const { mode, question, breaks } = controller.scene()
-  expect([mode, breaks]).toEqual(["paused", []])
+  const { mode, question, violations } = controller.scene()
+  expect([mode, violations]).toEqual(["paused", []])
   expect(question).toMatch(/^.{10,75}\?$/)
   for (const [columns, rows] of [
     [80, 24],
@@ -42,11 +42,11 @@ it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name
     expect(selected.join("->")).toBe(opening.selects)
     for (const id of selected) expect(question).toContain(id)
   }
-  if (expects === "holds" || !told.includes(scenario)) return
+  if (expects === "holds" || !runToViolation.includes(scenario)) return
 
   controller.press(/Press (.)\./.exec(question)?.[1] ?? "space")
-  const hasBroken = () => session.breaks.some((each) => about.includes(each.name))
-  for (let waited = 0; waited < patience && !hasBroken(); waited += frame) controller.frame(frame)
+  const hasBroken = () => session.violations.some((each) => about.includes(each.name))
+  for (let waited = 0; waited < timeoutMillis && !hasBroken(); waited += frame) controller.frame(frame)
   const { broken, playing } = controller.scene()
   expect(about).toContain(broken?.name)
   const { violation } = session.run.invariants.find((each) => inPart(each.part, each.name) === broken?.name) ?? {}

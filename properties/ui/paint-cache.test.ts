@@ -7,7 +7,7 @@ import { deepEqual, memoized } from "../../src/ui/deep-equal.ts"
 import { paintScreen } from "../../src/ui/screen.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { runs } from "../thorough.ts"
-import { press, scenes, settle, sit, wait } from "./scenes.ts"
+import { press, scenes, finishRerun, startScenario, wait } from "./scenes.ts"
 
 const sizes = [
   [80, 24],
@@ -23,13 +23,13 @@ const keys = [
 ]
 
 /** Presses a key, or waits for a number of wall milliseconds. */
-const live = (controller: Controller, deed: string | number): Controller =>
-  typeof deed === "number" ? wait(controller, deed) : settle(press(controller, deed))
+const perform = (controller: Controller, deed: string | number): Controller =>
+  typeof deed === "number" ? wait(controller, deed) : finishRerun(press(controller, deed))
 
 const another = scenes["a shop of three systems"]().scene()
 
 /** Paints a frame on a new canvas, after painting another scene to evict memoized values. */
-const afresh = (controller: Controller, { width, height }: Canvas): Canvas => {
+const paintCold = (controller: Controller, { width, height }: Canvas): Canvas => {
   paintScreen(new Canvas(width, height), another)
   const canvas = new Canvas(width, height)
   paintScreen(canvas, controller.scene())
@@ -56,16 +56,16 @@ describe("a frame painted with a warm cache", () => {
     const deeds = fc.array(deed, { minLength: 5, maxLength: 15 })
     await fc.assert(
       fc.property(deeds, fc.constantFrom(...sizes), (deeds, [width, height]) => {
-        const [watched, glanced] = [sit(name), sit(name)]
+        const [watched, glanced] = [startScenario(name), startScenario(name)]
         const canvas = new Canvas(width, height)
         for (const each of deeds) {
           canvas.clear()
-          paintScreen(canvas, live(watched, each).scene())
-          expectSame(canvas, afresh(watched, canvas))
+          paintScreen(canvas, perform(watched, each).scene())
+          expectSame(canvas, paintCold(watched, canvas))
           // Paint here too, because arrow keys use the most recently painted layout.
-          afresh(live(glanced, each), canvas)
+          paintCold(perform(glanced, each), canvas)
         }
-        expectSame(canvas, afresh(glanced, canvas))
+        expectSame(canvas, paintCold(glanced, canvas))
       }),
       { numRuns: runs(2) },
     )

@@ -15,15 +15,15 @@ const scenario = (name: string): Scenario => known.find((each) => each.name === 
 export const lasts = 180_000_000
 
 /** Opens a scenario at constant speed and starts it. */
-export const sit = (name: string, options: SessionOptions = {}): Controller =>
+export const startScenario = (name: string, options: SessionOptions = {}): Controller =>
   press(
-    new Controller({ session: new Session(scenario(name), { lasts, ...options }), scenarios, isSteady: true }),
+    new Controller({ session: new Session(scenario(name), { lasts, ...options }), scenarios, isConstantSpeed: true }),
     "space",
   )
 
 /** Opens a scenario with a fixed input: its script with some fields replaced. */
-const play = (name: string, instead: Partial<Input>): Controller =>
-  sit(name, { input: { ...scenario(name).story(1), ...instead } })
+const startWithInput = (name: string, instead: Partial<Input>): Controller =>
+  startScenario(name, { input: { ...scenario(name).story(1), ...instead } })
 
 export const frameOf = (controller: Controller, columns: number, rows: number): Canvas => {
   const canvas = new Canvas(columns, rows)
@@ -43,49 +43,49 @@ export const press = (controller: Controller, ...keys: readonly string[]): Contr
 }
 
 /** Advances until the current playback has finished. */
-export const watch = (controller: Controller): Controller => {
+export const finishPlayback = (controller: Controller): Controller => {
   for (let frames = 0; frames < 80; frames++) controller.frame(100)
   return controller
 }
 
 /** Advances until the current rerun has finished. */
-export const settle = (controller: Controller): Controller => {
+export const finishRerun = (controller: Controller): Controller => {
   while (controller.session.mode === "working") controller.frame(10)
   return controller
 }
 
 const faults = (...spelled: readonly string[]) => Result.getOrThrow(parseFaults(spelled.join(",")))
 
-const lost = (): Controller => wait(press(sit("replication/lost-write"), "x"), 10_000)
+const lost = (): Controller => wait(press(startScenario("replication/lost-write"), "x"), 10_000)
 
 /** Runs a scenario until its violation. */
-const told = (name: string): Controller => wait(sit(name), 100_000)
+const runToViolation = (name: string): Controller => wait(startScenario(name), 100_000)
 
-const shopping = (): Controller => press(wait(sit(shop.name), 500), "space")
+const shopping = (): Controller => press(wait(startScenario(shop.name), 500), "space")
 
 /** The states that every panel must be able to show. */
 export const scenes = {
-  "the opening": () => press(sit("replication/lost-write"), "space"),
-  "just broken": () => watch(lost()),
+  "the opening": () => press(startScenario("replication/lost-write"), "space"),
+  "just broken": () => finishPlayback(lost()),
   "looking back": () => press(lost(), "space", "space", "[", ",", ","),
   "played back step by step": () => press(lost(), "right", "right"),
-  "another design survived": () => press(wait(settle(press(lost(), "d", "enter")), 3000), "space"),
+  "another design survived": () => press(wait(finishRerun(press(lost(), "d", "enter")), 3000), "space"),
   "played again": () => {
     const controller = press(lost(), "d", "enter")
     controller.session.pass(0, 150)
     return controller
   },
-  "the palette": () => press(sit("replication/lost-write"), "f", "down", "down"),
-  "the designs": () => press(sit("replication/lost-write"), "d"),
-  "the scenarios": () => press(sit("replication/lost-write"), "p", "/", ..."replication/"),
-  "the help": () => press(sit("replication/lost-write"), "?", "down", "down"),
-  "a node in detail": () => press(sit("replication/lost-write"), "e"),
-  "a filter being typed": () => press(sit("replication/lost-write"), "/", ..."append"),
-  "a toast": () => press(sit("replication/lost-write"), "i"),
-  "a panel alone": () => press(wait(sit("replication/lost-write"), 500), "2", "z"),
+  "the palette": () => press(startScenario("replication/lost-write"), "f", "down", "down"),
+  "the designs": () => press(startScenario("replication/lost-write"), "d"),
+  "the scenarios": () => press(startScenario("replication/lost-write"), "p", "/", ..."replication/"),
+  "the help": () => press(startScenario("replication/lost-write"), "?", "down", "down"),
+  "a node in detail": () => press(startScenario("replication/lost-write"), "e"),
+  "a filter being typed": () => press(startScenario("replication/lost-write"), "/", ..."append"),
+  "a toast": () => press(startScenario("replication/lost-write"), "i"),
+  "a panel alone": () => press(wait(startScenario("replication/lost-write"), 500), "2", "z"),
   "five nodes in a storm": () =>
     wait(
-      play("replication/storm", {
+      startWithInput("replication/storm", {
         size: { nodes: 5, clients: 4 },
         faults: faults(
           "isolate:n2@1s",
@@ -102,24 +102,24 @@ export const scenes = {
       2000,
     ),
   "a partition tears the picture": () => {
-    const controller = sit("replication/split-brain")
+    const controller = startScenario("replication/split-brain")
     while (controller.session.view.troubles.length === 0) controller.frame(10)
     return press(controller, "space")
   },
-  "keys move to a new shard": () => press(wait(sit("ring/join-under-load"), 30), "space"),
-  "a deadlock": () => press(wait(sit("projection/deadlock"), 900), "space"),
-  "money that is missing": () => watch(told("ring/transfer")),
-  "two active regions": () => watch(told("geodns/split-brain")),
+  "keys move to a new shard": () => press(wait(startScenario("ring/join-under-load"), 30), "space"),
+  "a deadlock": () => press(wait(startScenario("projection/deadlock"), 900), "space"),
+  "money that is missing": () => finishPlayback(runToViolation("ring/transfer")),
+  "two active regions": () => finishPlayback(runToViolation("geodns/split-brain")),
   "the way of an order": () =>
-    watch(press(wait(sit("shop/end-to-end"), 4000), "space", "2", "/", ..."placed in", "enter", "up", "r")),
-  "two designs side by side": () => watch(settle(press(lost(), "d", "enter"))),
+    finishPlayback(press(wait(startScenario("shop/end-to-end"), 4000), "space", "2", "/", ..."placed in", "enter", "up", "r")),
+  "two designs side by side": () => finishPlayback(finishRerun(press(lost(), "d", "enter"))),
   "a shop of three systems": shopping,
   "the second system of a shop": () => press(shopping(), "6", "x", "3", "down"),
-  "the run before": () => wait(press(settle(press(lost(), "space", "home", "]", "right", "x")), "space"), 1600),
-  "a run that is over": () => wait(play("replication/failover", {}), 30_000),
+  "the run before": () => wait(press(finishRerun(press(lost(), "space", "home", "]", "right", "x")), "space"), 1600),
+  "a run that is over": () => wait(startWithInput("replication/failover", {}), 30_000),
   "a run in which nothing can happen any more": () =>
     wait(
-      play("replication/lost-write", {
+      startWithInput("replication/lost-write", {
         operations: [],
         core: [],
         faults: faults("crash:n1@1s", "crash:n2@1s", "crash:n3@1s"),

@@ -7,18 +7,18 @@ import { render, type SuspendTerminal, useApp, useInput, usePaste } from "ink"
 import type { Scenario } from "#run"
 import type { Recent } from "./controls/menus.ts"
 import type { Ending, SessionOptions } from "./session/session.ts"
-import { type Pen, penOf } from "./terminal/ansi.ts"
+import { type AnsiEncoder, ansiEncoder } from "./terminal/ansi.ts"
 import { Canvas } from "./terminal/canvas.ts"
-import { capturePrinted, modesOnly } from "./terminal/capture-output.ts"
+import { captureConsole, modesOnly } from "./terminal/capture-output.ts"
 import { type ColourLevel, colourLevel } from "./terminal/colour.ts"
 import { FrameClock } from "./terminal/frame-clock.ts"
-import { keysOf, type Pointing, pastedKeys, withoutMouse } from "./terminal/input.ts"
-import { type End, type Outside, watchEndings } from "./terminal/signals.ts"
+import { keysOf, type MouseInput, pastedKeys, withoutMouse } from "./terminal/input.ts"
+import { type ExitReason, type ProcessIo, watchExits } from "./terminal/signals.ts"
 import { Surface } from "./terminal/surface.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
 /** Why the UI exited, and the last lines that were logged to the console while it was open. */
-export type Ended = End & { readonly printed: readonly string[] }
+export type Ended = ExitReason & { readonly printed: readonly string[] }
 
 /** A handle to the running UI. */
 export interface Screen {
@@ -32,7 +32,7 @@ export interface Screen {
 }
 
 /** Both streams must be TTYs. Ctrl+Z suspends the process group of `process`. */
-export interface ScreenOptions extends Outside {
+export interface ScreenOptions extends ProcessIo {
   readonly theme: ThemeName
   readonly ascii: boolean
   /** The target frame rate during animation. */
@@ -42,7 +42,7 @@ export interface ScreenOptions extends Outside {
   /** Handles a key such as "a", "A", "space", "shift+left" or "ctrl+c". A repaint follows immediately. */
   readonly key: (name: string, screen: Screen) => void
   /** Handles a mouse event. */
-  readonly mouse?: (pointing: Pointing, canvas: Canvas) => void
+  readonly mouse?: (pointing: MouseInput, canvas: Canvas) => void
   /** Called when the terminal is resized, before the repaint. */
   readonly resized?: (columns: number, rows: number) => void
   /** Advances by the elapsed wall time. Returning false stops the frame clock until the next key. */
@@ -73,13 +73,13 @@ const Host = ({ keys, suspender }: HostProps) => {
 export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
   const { stdin, stdout, process } = options
   const level = colourLevel(process.env, stdout.isTTY, () => stdout.getColorDepth())
-  const pen = (theme: ThemeName): Pen => penOf({ theme, level, ascii: options.ascii })
-  let ended: End | undefined
+  const pen = (theme: ThemeName): AnsiEncoder => ansiEncoder({ theme, level, ascii: options.ascii })
+  let ended: ExitReason | undefined
   let suspended = false
   let awaitsPaint = false
   let suspendTerminal: SuspendTerminal | undefined
 
-  const end = (how: End): void => {
+  const end = (how: ExitReason): void => {
     ended ??= how
     ink.unmount()
   }
@@ -123,7 +123,7 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
   const suspend = async (): Promise<void> => {
     if (suspended || process.platform === "win32") return
     suspended = true
-    clock.rest()
+    clock.stop()
     await suspendTerminal?.(async () => {
       // Stop the whole process group, as a terminal does. Otherwise the shell waits for npm, which waits for its stopped child.
       process.kill(0, "SIGTSTP")
@@ -146,7 +146,7 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
     pen: pen(options.theme),
     fps: options.fps,
     now: () => performance.now(),
-    owed: repaint,
+    requestRepaint: repaint,
   })
   const clock = new FrameClock({
     frame: (wallMillis) =>
@@ -167,8 +167,8 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
     fps: () => surface.fps,
   }
   let canvas = canvasOf(stdout, level)
-  const printed = capturePrinted()
-  const unwatch = watchEndings(options, end)
+  const printed = captureConsole()
+  const unwatch = watchExits(options, end)
   const ink = render(
     <Host
       keys={keys}
@@ -192,10 +192,10 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
   resized()
   const failure = await ink.waitUntilExit().then(
     () => undefined,
-    (error: unknown): End => ({ by: "error", error }),
+    (error: unknown): ExitReason => ({ by: "error", error }),
   )
   stdout.off("resize", resized)
-  clock.rest()
+  clock.stop()
   unwatch()
   printed.restore()
   return { ...(ended ?? failure ?? { by: "quit" }), printed: printed.lines }
@@ -218,7 +218,7 @@ export interface ShowOptions {
 }
 
 /** Why the UI exited, the session's result, and the last frame if the user chose to keep it. */
-export interface Shown {
+export interface ShowResult {
   readonly ended: Ended
   readonly ending: Ending
   readonly frame: string | undefined

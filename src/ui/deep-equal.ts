@@ -2,7 +2,7 @@
 
 type Fields = Readonly<Record<string, unknown>>
 
-const isPlain = (value: unknown): value is Fields =>
+const isPlainObject = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
 const sameItems = (one: readonly unknown[], other: readonly unknown[]): boolean => {
@@ -27,7 +27,7 @@ export const deepEqual = (one: unknown, other: unknown): boolean => {
   if (one === other) return true
   if (typeof one !== "object") return Object.is(one, other)
   if (Array.isArray(one)) return Array.isArray(other) && sameItems(one, other)
-  return isPlain(one) && isPlain(other) && sameFields(one, other)
+  return isPlainObject(one) && isPlainObject(other) && sameFields(one, other)
 }
 
 /** Caches the last result of `make`, which must be pure. Its argument must not be mutated afterwards. */

@@ -1,23 +1,23 @@
 /** The entry point of the terminal UI. The UI displays traces; it never decides a verdict. */
 import { outsidePromises } from "#sim"
-import type { Shown, ShowOptions } from "./app.tsx"
+import type { ShowResult, ShowOptions } from "./app.tsx"
 import { type Ended, openScreen } from "./app.tsx"
 import { Controller } from "./controls/controller.ts"
 import type { Recent } from "./controls/menus.ts"
-import { point } from "./controls/mouse.ts"
+import { handleMouse } from "./controls/mouse.ts"
 import { isGrowing } from "./growing/game.ts"
 import { showGrowing } from "./growing/index.ts"
 import { type LessonsOptions, showLessons, showTalk } from "./lesson/index.ts"
 import { type Beat, rehearseTalk } from "./lesson/presenter.ts"
 import { paintScreen } from "./screen.ts"
 import { type Ending, Session } from "./session/session.ts"
-import { penOf } from "./terminal/ansi.ts"
+import { ansiEncoder } from "./terminal/ansi.ts"
 import { Canvas } from "./terminal/canvas.ts"
 import { colourLevel } from "./terminal/colour.ts"
 import { mouseMode } from "./terminal/input.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
-export type { Beat, Ended, Ending, LessonsOptions, Recent, Shown, ShowOptions }
+export type { Beat, Ended, Ending, LessonsOptions, Recent, ShowResult, ShowOptions }
 export { rehearseTalk, showLessons, showTalk }
 
 /** The target frame rate during animation. */
@@ -27,10 +27,10 @@ const fps = 30
 const clipboard = (text: string): string => `\u001b]52;c;${btoa(text)}\u0007`
 
 /** Shows a scenario until the user quits. Both streams must be TTYs. */
-export const show = (options: ShowOptions): Promise<Shown> =>
+export const show = (options: ShowOptions): Promise<ShowResult> =>
   isGrowing(options.scenario) && options.session.input === undefined ? showGrowing(options, show) : showSession(options)
 
-const showSession = async (options: ShowOptions): Promise<Shown> => {
+const showSession = async (options: ShowOptions): Promise<ShowResult> => {
   const { stdin, stdout, process, ascii, scenario, scenarios, recent, at } = options
   let theme: ThemeName = "dark"
   let changeTheme: ((theme: ThemeName) => void) | undefined
@@ -58,23 +58,23 @@ const showSession = async (options: ShowOptions): Promise<Shown> => {
     theme,
     fps,
     paint: (canvas, screen) => {
-      controller.draws(screen.fps() < fps ? screen.fps() : undefined)
+      controller.setReducedFps(screen.fps() < fps ? screen.fps() : undefined)
       paintScreen(canvas, controller.scene())
     },
     key: (name, screen) => {
       changeTheme = screen.theme
       controller.press(name)
-      if (controller.left !== "no") screen.quit()
+      if (controller.exit !== "no") screen.quit()
     },
-    mouse: (pointing, canvas) => point(controller, controller.scene(), canvas, pointing),
+    mouse: (pointing, canvas) => handleMouse(controller, controller.scene(), canvas, pointing),
     frame: (wallMillis) => controller.frame(wallMillis) || controller.moving,
   })
-  if (controller.elsewhere !== undefined) return show({ ...options, scenario: controller.elsewhere, session: {} })
+  if (controller.nextScenario !== undefined) return show({ ...options, scenario: controller.nextScenario, session: {} })
   let frame: string | undefined
-  if (controller.left === "keep") {
+  if (controller.exit === "keep") {
     const canvas = new Canvas(stdout.columns, stdout.rows)
     paintScreen(canvas, controller.scene())
-    frame = canvas.toAnsi(penOf({ theme, ascii, level: colourLevel(process.env, true, () => stdout.getColorDepth()) }))
+    frame = canvas.toAnsi(ansiEncoder({ theme, ascii, level: colourLevel(process.env, true, () => stdout.getColorDepth()) }))
   }
   return { ended, ending: await outsidePromises(() => controller.session.end()), frame }
 }

@@ -3,15 +3,15 @@
  * size. Where panels share a rectangle, the most recently focused one is shown.
  */
 import { memoized } from "./deep-equal.ts"
-import { everyPanel, type Own, type PanelName, type Scene } from "./scene.ts"
+import { allPanels, type SystemPanel, type PanelName, type Scene } from "./scene.ts"
 import type { Rect } from "./terminal/canvas.ts"
 
 /** The smallest supported terminal. */
-export const least = { columns: 80, rows: 24 } as const
+export const minSize = { columns: 80, rows: 24 } as const
 
 /** The minimum sizes of the medium and large arrangements. */
-const mediumFrom = { columns: 110, rows: 34 } as const
-const largeFrom = { columns: 180, rows: 54 } as const
+const minMediumSize = { columns: 110, rows: 34 } as const
+const minLargeSize = { columns: 180, rows: 54 } as const
 
 export interface Layout {
   readonly header: Rect
@@ -24,15 +24,15 @@ export interface Layout {
 }
 
 /** The part of a scene that determines the layout. */
-export type Wanted = Pick<Scene, "focus" | "recent" | "zoomed"> & {
-  readonly own: readonly Pick<Own, "panel" | "isMap">[]
+export type LayoutState = Pick<Scene, "focus" | "recent" | "zoomed"> & {
+  readonly own: readonly Pick<SystemPanel, "panel" | "isMap">[]
 }
 
 /** A rectangle and the panels that share it. The first is the default. */
 type SharedRect = readonly [rect: Rect, ...panels: readonly PanelName[]]
 
 /** Splits a rectangle into rows of the given heights, plus a last row for the remainder. */
-const rowsOf = ({ x, y, width, height }: Rect, heights: readonly number[]): readonly Rect[] => {
+const splitRows = ({ x, y, width, height }: Rect, heights: readonly number[]): readonly Rect[] => {
   const rows: Rect[] = []
   let from = y
   for (const each of [...heights, y + height]) {
@@ -44,8 +44,8 @@ const rowsOf = ({ x, y, width, height }: Rect, heights: readonly number[]): read
 }
 
 /** Splits a rectangle into columns of the given widths, plus a last column for the remainder. */
-const columnsOf = ({ x, y, width, height }: Rect, widths: readonly number[]): readonly Rect[] =>
-  rowsOf({ x: y, y: x, width: height, height: width }, widths).map((row) => ({
+const splitColumns = ({ x, y, width, height }: Rect, widths: readonly number[]): readonly Rect[] =>
+  splitRows({ x: y, y: x, width: height, height: width }, widths).map((row) => ({
     x: row.y,
     y: row.x,
     width: row.height,
@@ -58,21 +58,21 @@ const share = (whole: number, of: number): number => Math.round(whole * of)
 type Arrange = (body: Rect, own: readonly PanelName[], isMap: boolean) => readonly SharedRect[]
 
 /** A world map replaces the cluster view as the default panel. */
-const stageOf = (own: readonly PanelName[], isMap: boolean): readonly [PanelName, ...PanelName[]] =>
+const mainPanels = (own: readonly PanelName[], isMap: boolean): readonly [PanelName, ...PanelName[]] =>
   isMap ? [own[0] ?? "stage", "stage"] : ["stage"]
 
 /** Only the cluster view is shown. Another panel replaces it when focused. */
 const small: Arrange = (body, own, isMap) => [
-  [body, ...stageOf(own, isMap), ...own.filter((each) => !isMap || each !== own[0]), "trace", "invariants", "metrics"],
+  [body, ...mainPanels(own, isMap), ...own.filter((each) => !isMap || each !== own[0]), "trace", "invariants", "metrics"],
 ]
 
 /** The cluster view is on top. Below it are the trace, the invariants, and the metrics or a system-specific panel. */
 const medium: Arrange = (body, own, isMap) => {
-  const [stage, below] = rowsOf(body, [share(body.height, 0.68)]) as [Rect, Rect]
+  const [stage, below] = splitRows(body, [share(body.height, 0.68)]) as [Rect, Rect]
   const widths = [share(body.width, 0.42), share(body.width, 0.29)]
-  const [trace, invariants, rest] = columnsOf(below, widths) as [Rect, Rect, Rect]
+  const [trace, invariants, rest] = splitColumns(below, widths) as [Rect, Rect, Rect]
   return [
-    [stage, ...stageOf(own, isMap)],
+    [stage, ...mainPanels(own, isMap)],
     [trace, "trace"],
     [invariants, "invariants"],
     [rest, ...(isMap ? [] : own), "metrics"],
@@ -81,15 +81,15 @@ const medium: Arrange = (body, own, isMap) => {
 
 /** The cluster view and the trace are on the left, and all other panels on the right. */
 const large: Arrange = (body, own, isMap) => {
-  const [left, right] = columnsOf(body, [share(body.width, 0.68)]) as [Rect, Rect]
-  const [stage, trace] = rowsOf(left, [share(left.height, 0.74)]) as [Rect, Rect]
+  const [left, right] = splitColumns(body, [share(body.width, 0.68)]) as [Rect, Rect]
+  const [stage, trace] = splitRows(left, [share(left.height, 0.74)]) as [Rect, Rect]
   const pictures = isMap ? [] : own
   const heights =
     pictures.length === 0 ? [share(right.height, 0.5)] : [share(right.height, 0.3), share(right.height, 0.4)]
-  const [invariants, middle, last] = rowsOf(right, heights) as [Rect, Rect, Rect | undefined]
+  const [invariants, middle, last] = splitRows(right, heights) as [Rect, Rect, Rect | undefined]
   const [picture, ...others] = pictures
   return [
-    [stage, ...stageOf(own, isMap)],
+    [stage, ...mainPanels(own, isMap)],
     [trace, "trace"],
     [invariants, "invariants"],
     ...(picture === undefined || last === undefined
@@ -101,31 +101,31 @@ const large: Arrange = (body, own, isMap) => {
   ]
 }
 
-const holds = (columns: number, rows: number, size: { readonly columns: number; readonly rows: number }): boolean =>
+const isAtLeast = (columns: number, rows: number, size: { readonly columns: number; readonly rows: number }): boolean =>
   columns >= size.columns && rows >= size.rows
 
 /** Returns the most recently focused panel of a shared rectangle, or else its default. */
-const seenAt = ([, ...panels]: SharedRect, { focus, recent }: Wanted): PanelName =>
+const visiblePanel = ([, ...panels]: SharedRect, { focus, recent }: LayoutState): PanelName =>
   [focus, ...recent].find((each) => panels.includes(each)) ?? (panels[0] as PanelName)
 
 /** Returns the layout, or undefined if the terminal is too small. */
-export const layoutOf = (columns: number, rows: number, { focus, recent, zoomed, own }: Wanted): Layout | undefined =>
-  holds(columns, rows, least) ? laidOut({ columns, rows, wanted: { focus, recent, zoomed, own } }) : undefined
+export const layoutOf = (columns: number, rows: number, { focus, recent, zoomed, own }: LayoutState): Layout | undefined =>
+  isAtLeast(columns, rows, minSize) ? computeLayout({ columns, rows, wanted: { focus, recent, zoomed, own } }) : undefined
 
-interface Matter {
+interface LayoutInput {
   readonly columns: number
   readonly rows: number
-  readonly wanted: Wanted
+  readonly wanted: LayoutState
 }
 
-const laidOut = memoized(({ columns, rows, wanted }: Matter): Layout => {
+const computeLayout = memoized(({ columns, rows, wanted }: LayoutInput): Layout => {
   const all = { x: 0, y: 0, width: columns, height: rows }
-  const [header, headline, rest] = rowsOf(all, [1, 1]) as [Rect, Rect, Rect]
-  const [body, footer] = rowsOf(rest, [rest.height - 1]) as [Rect, Rect]
+  const [header, headline, rest] = splitRows(all, [1, 1]) as [Rect, Rect, Rect]
+  const [body, footer] = splitRows(rest, [rest.height - 1]) as [Rect, Rect]
   if (wanted.zoomed) return { header, headline, panels: [[wanted.focus, body]], footer, body }
-  const isLarge = holds(columns, rows, largeFrom)
-  const isMedium = holds(columns, rows, mediumFrom)
-  const [upper, timeline] = rowsOf(body, [body.height - (isLarge ? 4 : isMedium ? 3 : 1)]) as [Rect, Rect]
+  const isLarge = isAtLeast(columns, rows, minLargeSize)
+  const isMedium = isAtLeast(columns, rows, minMediumSize)
+  const [upper, timeline] = splitRows(body, [body.height - (isLarge ? 4 : isMedium ? 3 : 1)]) as [Rect, Rect]
   const arrange = isLarge ? large : isMedium ? medium : small
   const isMap = wanted.own.length === 1 && wanted.own[0]?.isMap === true
   const places = arrange(
@@ -133,9 +133,9 @@ const laidOut = memoized(({ columns, rows, wanted }: Matter): Layout => {
     wanted.own.map(({ panel }) => panel),
     isMap,
   )
-  const seen = new Map<PanelName, Rect>(places.map((place) => [seenAt(place, wanted), place[0]]))
+  const seen = new Map<PanelName, Rect>(places.map((place) => [visiblePanel(place, wanted), place[0]]))
   seen.set("timeline", timeline)
-  const panels = everyPanel(wanted.own).flatMap((name) => {
+  const panels = allPanels(wanted.own).flatMap((name) => {
     const rect = seen.get(name)
     return rect === undefined ? [] : [[name, rect] as const]
   })

@@ -3,23 +3,23 @@
 import type { Picture } from "#kit"
 import type { Entry } from "#sim"
 import type { DesignRunLabel } from "./session/design-runs.ts"
-import type { Beside } from "./session/previous-run.ts"
-import type { Break, InvariantStatus } from "./session/session.ts"
+import type { PreviousRunView } from "./session/previous-run.ts"
+import type { ViolationInfo, InvariantStatus } from "./session/session.ts"
 import type { Mark } from "./session/snapshots.ts"
 import type { Link, View } from "./session/view.ts"
-import type { Glance, Stage } from "./stage/stage.ts"
+import type { StageFrame, Stage } from "./stage/stage.ts"
 import type { Token } from "./terminal/theme.ts"
 
 /** The panels that every scenario has. */
 export const panelNames = ["stage", "trace", "invariants", "metrics", "timeline"] as const
 
 /** The name of a part's system-specific panel. */
-type OwnPanel = `own ${string}`
-export type PanelName = (typeof panelNames)[number] | OwnPanel
+type SystemPanelName = `own ${string}`
+export type PanelName = (typeof panelNames)[number] | SystemPanelName
 
 /** A part's system-specific panel. */
-export interface Own {
-  readonly panel: OwnPanel
+export interface SystemPanel {
+  readonly panel: SystemPanelName
   /** The part's name, which is empty if the scenario has one part. */
   readonly part: string
   readonly system: string
@@ -29,15 +29,15 @@ export interface Own {
 }
 
 /** Returns all panels in reading order, with the timeline last. */
-export const everyPanel = (own: readonly Pick<Own, "panel">[]): readonly PanelName[] => [
+export const allPanels = (own: readonly Pick<SystemPanel, "panel">[]): readonly PanelName[] => [
   ...panelNames.slice(0, -1),
   ...own.map(({ panel }) => panel),
   "timeline",
 ]
 
 /** Returns the digit that focuses a panel: its position in reading order, "0" for the tenth, and "" for later ones. */
-export const numberOf = (panel: PanelName, own: readonly Pick<Own, "panel">[]): string => {
-  const nth = everyPanel(own).indexOf(panel) + 1
+export const focusKeyOf = (panel: PanelName, own: readonly Pick<SystemPanel, "panel">[]): string => {
+  const nth = allPanels(own).indexOf(panel) + 1
   return nth > 10 ? "" : String(nth % 10)
 }
 
@@ -46,10 +46,10 @@ export interface TraceRow {
   readonly entry: Entry
   /** The node, or the sender and receiver joined by an arrow. */
   readonly who: string
-  readonly words: string
+  readonly text: string
   readonly tone: "plain" | "dim" | "ok" | "warn" | "bad" | "info"
   /** Whether the entry is in the causal chain of a violation. */
-  readonly lit: boolean
+  readonly isHighlighted: boolean
 }
 
 export interface MenuItem {
@@ -57,7 +57,7 @@ export interface MenuItem {
   readonly key?: string
   readonly label: string
   /** The item's description. */
-  readonly words: string
+  readonly description: string
   /** A note on the right, such as a strength, a verdict or "current". */
   readonly note?: string
   /** Whether the item is a section heading, which cannot be selected. */
@@ -66,7 +66,7 @@ export interface MenuItem {
 
 /** A line of a page that has its own style. */
 export interface StyledLine {
-  readonly words: string
+  readonly text: string
   readonly look: Token
 }
 
@@ -103,14 +103,14 @@ export interface Scene {
   readonly seed: number
   /** The current speed in virtual seconds per wall second, and whether it is constant. */
   readonly speed: number
-  readonly isSteady: boolean
+  readonly isConstantSpeed: boolean
   /** The speed multiplier that the user selected. */
-  readonly factor: number
+  readonly speedFactor: number
   /** The frame rate, if it is below the target. */
-  readonly slow: number | undefined
+  readonly reducedFps: number | undefined
   readonly designRuns: readonly DesignRunLabel[]
   /** The status of each invariant, violated ones first. */
-  readonly standings: readonly InvariantStatus[]
+  readonly statuses: readonly InvariantStatus[]
   /** The index of the selected invariant. */
   readonly invariant: number
   /** The system's status line, and the question for the user. */
@@ -120,21 +120,21 @@ export interface Scene {
   /** The display name of each part. An unnamed part uses its system's name. */
   readonly parts: ReadonlyMap<string, string>
   /** The system-specific panels. */
-  readonly own: readonly Own[]
+  readonly systemPanels: readonly SystemPanel[]
   /** The previous run, if there is one to compare with. */
-  readonly beside: Beside | undefined
+  readonly previous: PreviousRunView | undefined
   /** The latest simulated time, in microseconds. */
   readonly head: number
   /** The zoom level of the timeline. Each level halves the visible range. */
-  readonly enlarged: number
+  readonly timelineZoom: number
   readonly activity: { readonly busy: readonly number[]; readonly stretch: number }
   readonly marks: readonly Mark[]
-  readonly breaks: readonly Break[]
+  readonly violations: readonly ViolationInfo[]
   /** The violation that is being shown. */
-  readonly broken: Break | undefined
-  readonly playing: Glance["playing"]
+  readonly broken: ViolationInfo | undefined
+  readonly playing: StageFrame["playing"]
   /** The cluster view of the previous run, during a side-by-side playback. */
-  readonly against: Stage | undefined
+  readonly previousStage: Stage | undefined
   /** Returns a limited number of trace rows up to the displayed time, newest first. */
   readonly rows: (most: number) => readonly TraceRow[]
   /** The number of rows that the trace is scrolled back. */
@@ -145,7 +145,7 @@ export interface Scene {
   readonly matches: number | undefined
   readonly typing: boolean
   /** Whether the trace shows all entries instead of only the key events. */
-  readonly every: boolean
+  readonly showsAll: boolean
   readonly focus: PanelName
   /** Previously focused panels, newest first. They decide which of the panels that share a rectangle is shown. */
   readonly recent: readonly PanelName[]

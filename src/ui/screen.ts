@@ -1,9 +1,9 @@
 /** Paints a whole frame: the bars, the panels and the overlays. */
-import { type Layout, layoutOf, least } from "./layout.ts"
+import { type Layout, layoutOf, minSize } from "./layout.ts"
 import { footer, header, headline } from "./panels/bars.ts"
 import { invariants } from "./panels/invariants.ts"
 import { metrics } from "./panels/metrics.ts"
-import { menu, page, progress, toast } from "./panels/overlays.ts"
+import { paintMenu, paintPage, paintProgress, paintToast } from "./panels/overlays.ts"
 import type { Panel } from "./panels/panel.ts"
 import { stage } from "./panels/stage.ts"
 import { ownPicture } from "./panels/system-pictures.ts"
@@ -21,7 +21,7 @@ const panels: Readonly<Record<(typeof panelNames)[number], Panel>> = {
 }
 
 export const paintTooSmall = (canvas: Canvas): void => {
-  const words = `terminal too small: ${canvas.width}x${canvas.height}, need ${least.columns}x${least.rows}`
+  const words = `terminal too small: ${canvas.width}x${canvas.height}, need ${minSize.columns}x${minSize.rows}`
   canvas.text(Math.max(0, Math.floor((canvas.width - columnsOf(words)) / 2)), Math.floor(canvas.height / 2), words)
 }
 
@@ -41,14 +41,14 @@ export const paintScreen = (canvas: Canvas, scene: Scene): void => {
   header(canvas.within(layout.header), scene)
   headline(canvas.within(layout.headline), scene)
   for (const [name, rect] of layout.panels) {
-    const own = scene.own.find(({ panel }) => panel === name)
+    const own = scene.systemPanels.find(({ panel }) => panel === name)
     if (own === undefined) panels[name as keyof typeof panels](canvas.within(rect), scene)
     else ownPicture(canvas.within(rect), scene, own)
   }
   footer(canvas.within(layout.footer), scene)
-  if (scene.progress !== undefined) progress(canvas, scene.progress, layout.body)
-  if (scene.overlay?._tag === "menu") menu(canvas, scene.overlay, layout.body)
-  if (scene.overlay?._tag === "page") page(canvas, scene.overlay, layout.body)
+  if (scene.progress !== undefined) paintProgress(canvas, scene.progress, layout.body)
+  if (scene.overlay?._tag === "menu") paintMenu(canvas, scene.overlay, layout.body)
+  if (scene.overlay?._tag === "page") paintPage(canvas, scene.overlay, layout.body)
   // A violation hides the toast.
-  if (scene.toast !== undefined && scene.broken === undefined) toast(canvas, scene.toast, aboveTimeline(layout))
+  if (scene.toast !== undefined && scene.broken === undefined) paintToast(canvas, scene.toast, aboveTimeline(layout))
 }

@@ -10,12 +10,12 @@ import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
 import { Controller } from "../../../src/ui/controls/controller.ts"
 import { bindings, helpLines } from "../../../src/ui/controls/keys.ts"
 import { faultKeys } from "../../../src/ui/controls/menus.ts"
-import { point } from "../../../src/ui/controls/mouse.ts"
+import { handleMouse } from "../../../src/ui/controls/mouse.ts"
 import type { Overlay, Scene } from "../../../src/ui/scene.ts"
 import { paintScreen } from "../../../src/ui/screen.ts"
 import { Session } from "../../../src/ui/session/session.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
-import { lasts, sit } from "../scenes.ts"
+import { lasts, startScenario } from "../scenes.ts"
 import { shop } from "../shop.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
@@ -27,7 +27,7 @@ const controllerOf = (
   const controller = new Controller({
     session: new Session(scenario(name), { lasts }),
     scenarios,
-    isSteady: true,
+    isConstantSpeed: true,
     ...more,
   })
   if (more.at === undefined) controller.press("space")
@@ -101,7 +101,7 @@ describe("time", () => {
   it("slows down for new kinds of events and speeds up otherwise, until w makes the speed constant", {
     tags: "slow",
   }, () => {
-    const controller = controllerOf("replication/lost-write", { isSteady: false })
+    const controller = controllerOf("replication/lost-write", { isConstantSpeed: false })
     const speedAfter = () => {
       controller.frame(30)
       return controller.scene().speed
@@ -118,7 +118,7 @@ describe("time", () => {
 
   it("fast-forwards only while more scripted events are coming", { tags: "slow" }, () => {
     const speedAfter = (name: string, millis: number) => {
-      const controller = controllerOf(name, { isSteady: false })
+      const controller = controllerOf(name, { isConstantSpeed: false })
       wait(controller, millis)
       return controller.scene().speed
     }
@@ -133,10 +133,10 @@ describe("time", () => {
     const open = (at: number) =>
       new Controller({ session: new Session(scenario("replication/split-brain"), { input }), scenarios, at })
     const early = open(700_000).scene()
-    expect([early.mode, early.head, early.breaks]).toEqual(["paused", 700_000, []])
+    expect([early.mode, early.head, early.violations]).toEqual(["paused", 700_000, []])
     const late = open(3_000_000).scene()
     expect([late.mode, late.head]).toEqual(["paused", 3_000_000])
-    expect(late.breaks.map(({ name }) => name)).toContain("one-primary-per-epoch")
+    expect(late.violations.map(({ name }) => name)).toContain("one-primary-per-epoch")
     expect(late.broken).toBeUndefined()
     expect(open(60_000_000).scene().mode).toBe("over")
   })
@@ -246,7 +246,7 @@ describe("time", () => {
     const controller = controllerOf("replication/lost-write")
     press(controller, "x")
     const struck = controller.session.at
-    while (controller.session.breaks.length === 0) controller.frame(100)
+    while (controller.session.violations.length === 0) controller.frame(100)
     press(controller, "{")
     expect(controller.session.at - struck).toBeLessThan(100_000)
     expect(controller.session.head - controller.session.at).toBeGreaterThan(500_000)
@@ -311,7 +311,7 @@ describe("fault keys", () => {
     expect(new Set(labels.flat())).toEqual(new Set(all.map(nameOfFault)))
     expect(ofLink.title).toBe("faults for n1→n3")
     for (const { items } of [ofNode, ofLink]) {
-      for (const { label, key, words } of items) {
+      for (const { label, key, description: words } of items) {
         const kind = all.find((each) => nameOfFault(each) === label) as FaultKind
         expect([key, words]).toEqual([faultKeys[kind], faultKinds[kind].description])
       }
@@ -406,15 +406,15 @@ describe("several systems", () => {
     controller.session.run.input.faults.map(({ kind, target }) => `${kind} ${target}`)
 
   it("have their own panels, and keys act on the focused one", { tags: "slow" }, () => {
-    const controller = sit(shop.name)
-    expect(controller.scene().own.map(({ part, system }) => [part, system])).toEqual([["orders", "ring"]])
+    const controller = startScenario(shop.name)
+    expect(controller.scene().systemPanels.map(({ part, system }) => [part, system])).toEqual([["orders", "ring"]])
     press(controller, "5", "x")
     expect(crashed(controller)).toEqual(["crash orders.m1"])
     expect(controller.scene().headline).toMatch(/^orders: /)
   })
 
   it("are focused with tab in reading order, with the timeline last", { tags: "slow" }, () => {
-    const controller = sit(shop.name)
+    const controller = startScenario(shop.name)
     press(controller, "1")
     const seen = Array.from({ length: 7 }, () => {
       press(controller, "tab")
@@ -436,7 +436,7 @@ describe("changing the past", () => {
     const controller = lost()
     const { at } = controller.session
     press(controller, "right", "x", "space")
-    expect(controller.scene().beside).toMatchObject({
+    expect(controller.scene().previous).toMatchObject({
       since: at + 1,
       broken: new Map([["acknowledged-writes-survive", expect.any(Number)]]),
     })
@@ -462,7 +462,7 @@ describe("changing the past", () => {
     press(controller, "{", "{", "left", "x")
     wait(controller, 300)
     expect(controller.session.run.input.faults).toHaveLength(1)
-    expect(controller.scene().beside?.since).toBeUndefined()
+    expect(controller.scene().previous?.divergedAt).toBeUndefined()
     expect(frameOf(controller)).not.toContain("≠")
   })
 })
@@ -500,8 +500,8 @@ describe("a violation", () => {
     expect(scene.broken).toMatchObject({ name: "acknowledged-writes-survive", at: controller.session.head })
     expect(scene.broken?.because).toMatch(/^c1 got an acknowledgement for w\d+ as entry \d+; only n1 had it/)
     const rows = scene.rows(50)
-    expect(rows.every(({ lit }) => lit)).toBe(true)
-    expect(rows.map(({ words }) => words).join("\n")).toMatch(/crash n1 begins\n/)
+    expect(rows.every(({ isHighlighted }) => isHighlighted)).toBe(true)
+    expect(rows.map(({ text: words }) => words).join("\n")).toMatch(/crash n1 begins\n/)
     expect(frameOf(controller)).toContain("✗ acknowledged-writes-survive")
     wait(controller, 500)
     expect(controller.session.head).toBe(scene.head)
@@ -543,8 +543,8 @@ describe("a violation", () => {
       { label: "ack=quorum", verdict: "holds", brokeAt: undefined, current: true },
     ])
     // The violation is played back next to the design that holds.
-    const { against, playing, view } = controller.scene()
-    expect([against?.shows(controller.session.run), playing?.playback.sequence.end, view.at < at]).toEqual([
+    const { previousStage, playing, view } = controller.scene()
+    expect([previousStage?.shows(controller.session.run), playing?.playback.sequence.end, view.at < at]).toEqual([
       false,
       at,
       true,
@@ -553,9 +553,9 @@ describe("a violation", () => {
     expect(frameOf(controller)).toMatch(/✗ ack=local +│ +✔ ack=quorum/)
     expect(frameOf(controller)).toMatch(/(\d+) acknowledged, (?!\1 )\d+ kept .* (\d+) acknowledged, \2 kept /)
     press(controller, "space")
-    expect([controller.scene().mode, controller.scene().against]).toEqual(["live", undefined])
+    expect([controller.scene().mode, controller.scene().previousStage]).toEqual(["live", undefined])
     wait(controller, 3000)
-    expect(controller.scene().breaks).toEqual([])
+    expect(controller.scene().violations).toEqual([])
     press(controller, "d", "enter")
     expect(controller.scene().toast?.words).toBe("that is already the current design")
   })
@@ -569,16 +569,16 @@ describe("navigation", () => {
     expect(filter).toBe("APPEND")
     expect(rows(1000).length).toBe(matches)
     expect(matches).toBeGreaterThan(10)
-    for (const { words } of rows(1000)) expect(words).toContain("append")
+    for (const { text: words } of rows(1000)) expect(words).toContain("append")
     press(controller, "escape", "/", ..."!append", "backspace", "enter")
-    for (const { words } of controller.scene().rows(1000)) expect(words).not.toContain("appen")
+    for (const { text: words } of controller.scene().rows(1000)) expect(words).not.toContain("appen")
     expect((controller.scene().matches ?? 0) + (matches ?? 0)).toBe(controller.session.run.trace.length)
   })
 
   it("jumps between matches", () => {
     const controller = controllerOf()
     press(controller, "space", "/", ..."w3: saved", "enter", "n")
-    expect(controller.scene().rows(1)[0]?.words).toMatch(/^w3: saved/)
+    expect(controller.scene().rows(1)[0]?.text).toMatch(/^w3: saved/)
     expect(controller.session.run.trace.entry(controller.session.index - 1).at).toBe(controller.session.at)
     press(controller, "n")
     expect(controller.scene().toast?.words).toBe("there are no more matches in that direction")
@@ -586,7 +586,7 @@ describe("navigation", () => {
 
   it("lists every binding in the help, and only enabled ones in the footer", () => {
     const help = helpLines().join("\n")
-    for (const { shown, words } of bindings) expect(help).toContain(`${shown.padEnd(14)}${words}`)
+    for (const { shown, description: words } of bindings) expect(help).toContain(`${shown.padEnd(14)}${words}`)
     expect(new Set(bindings.flatMap(({ keys }) => keys)).size).toBe(bindings.flatMap(({ keys }) => keys).length)
     const controller = controllerOf()
     const keys = () => controller.scene().hints.map(({ keys }) => keys)
@@ -666,7 +666,7 @@ describe("the mouse", () => {
     return { x: rows[y]?.indexOf(words) ?? -1, y }
   }
   const click = (controller: Controller, { x, y }: { readonly x: number; readonly y: number }) =>
-    point(controller, controller.scene(), size, { what: "press", x, y })
+    handleMouse(controller, controller.scene(), size, { what: "press", x, y })
 
   it("selects the clicked node or link", () => {
     const controller = controllerOf()
@@ -681,10 +681,10 @@ describe("the mouse", () => {
   it("seeks on the timeline, and scrolls the trace with the wheel", () => {
     const controller = controllerOf()
     const { y } = at(controller, "timeline ─")
-    point(controller, controller.scene(), size, { what: "drag", x: 22, y: y + 1 })
+    handleMouse(controller, controller.scene(), size, { what: "drag", x: 22, y: y + 1 })
     expect(controller.session.at).toBe(1_000_000)
     controller.live()
-    point(controller, controller.scene(), size, { what: "wheel up", x: 10, y: at(controller, "trace ─").y + 3 })
+    handleMouse(controller, controller.scene(), size, { what: "wheel up", x: 10, y: at(controller, "trace ─").y + 3 })
     expect([controller.scene().focus, controller.scene().scroll]).toEqual(["trace", 3])
   })
 })

@@ -7,7 +7,7 @@ import { panelNames, type Scene } from "../../../src/ui/scene.ts"
 import type { DesignRunLabel } from "../../../src/ui/session/design-runs.ts"
 import { asciiOf } from "../../../src/ui/terminal/glyphs.ts"
 import { scenes } from "../scenes.ts"
-import { paint, rowsOf, seeing, tokenAt, tokenOfWords } from "./paint.ts"
+import { paint, rowsOf, withView, tokenAt, tokenOfText } from "./paint.ts"
 
 const opening = scenes["the opening"]().scene()
 const lineOf = (panel: typeof header, scene: Scene, width: number): string =>
@@ -86,14 +86,14 @@ describe("the header", () => {
     expect(line({ mode: "working", progress: { share: 0.639, why: "" } })).toContain("… WORKING 63 % ")
     expect(line({ mode: "working", progress: { share: 0.05, why: "" } })).toContain("… WORKING  5 % ")
     expect(line({ speed: 64 })).toContain(" · 64×")
-    expect(line({ slow: 14.6 })).toContain(" · 15 fps")
+    expect(line({ reducedFps: 14.6 })).toContain(" · 15 fps")
     expect(line({})).not.toContain("fps")
   })
 
   it("colours each verdict", () => {
     const canvas = paint(header, { ...opening, designRuns }, 140, 1)
-    expect(["✗ at", "… │", "✔"].map((words) => tokenOfWords(canvas, words))).toEqual(["bad", "dim", "ok"])
-    expect(["ack=local", "ack=quorum"].map((words) => tokenOfWords(canvas, words))).toEqual(["dim", "strong"])
+    expect(["✗ at", "… │", "✔"].map((words) => tokenOfText(canvas, words))).toEqual(["bad", "dim", "ok"])
+    expect(["ack=local", "ack=quorum"].map((words) => tokenOfText(canvas, words))).toEqual(["dim", "strong"])
   })
 })
 
@@ -103,23 +103,23 @@ describe("the headline", () => {
   it("shows the status and the question", () => {
     const canvas = paint(headline, opening, 120, 1)
     expect(rowsOf(canvas)[0]).toBe(" n1 has acknowledged 15 writes. Press x. Are they all still there?")
-    expect(tokenOfWords(canvas, "Press x")).toBe("accent")
-    expect(tokenOfWords(canvas, "n1 has")).toBe("plain")
+    expect(tokenOfText(canvas, "Press x")).toBe("accent")
+    expect(tokenOfText(canvas, "n1 has")).toBe("plain")
   })
 
   it("shows the active faults by name or by count, depending on the width", () => {
     const line = (count: number, width: number) =>
-      lineOf(headline, seeing({ ...opening, question: "" }, { troubles: troubles.slice(0, count) }), width)
+      lineOf(headline, withView({ ...opening, question: "" }, { troubles: troubles.slice(0, count) }), width)
     expect(line(2, 120)).toMatch(/ {2}▲ isolate n2 · slow disk n1 ×20$/)
     expect(line(4, 120)).toMatch(/writes\. +▲ isolate n2 · .* · latency n1→n3 \+80 ms$|▲ 4 active faults$/)
     expect(line(9, 200)).toMatch(/ {2}▲ 9 active faults$/)
     expect(line(1, 80)).toMatch(/ {2}▲ isolate n2$/)
     expect(line(0, 80)).toMatch(/writes\.$/)
-    expect(lineOf(headline, seeing(opening, { troubles }), 80)).toMatch(/there\? +▲ 9$/)
+    expect(lineOf(headline, withView(opening, { troubles }), 80)).toMatch(/there\? +▲ 9$/)
   })
 
   it("shows that faults have stopped", () => {
-    expect(lineOf(headline, seeing(opening, { troubles, calm: true }), 120)).toMatch(/ {2}○ faults have stopped$/)
+    expect(lineOf(headline, withView(opening, { troubles, faultsStopped: true }), 120)).toMatch(/ {2}○ faults have stopped$/)
   })
 })
 
@@ -139,8 +139,8 @@ describe("the footer", () => {
 
   it("highlights keys and dims their labels", () => {
     const canvas = paint(footer, opening, 100, 1)
-    expect(tokenOfWords(canvas, "space")).toBe("mark")
-    expect(tokenOfWords(canvas, "play")).toBe("dim")
+    expect(tokenOfText(canvas, "space")).toBe("mark")
+    expect(tokenOfText(canvas, "play")).toBe("dim")
   })
 
   it("shows only the scene's hints", () => {

@@ -2,14 +2,14 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
-  clipped,
-  clock,
-  fitting,
-  grouped,
-  inSeconds,
-  lasting,
-  millis,
-  pace,
+  truncate,
+  formatClock,
+  firstThatFits,
+  formatInteger,
+  formatSeconds,
+  formatElapsed,
+  formatMillis,
+  formatSpeed,
   plural,
 } from "../../../src/ui/panels/format.ts"
 import { firstVisible } from "../../../src/ui/panels/panel.ts"
@@ -17,29 +17,29 @@ import { wrap } from "../../../src/ui/panels/wrap.ts"
 
 describe("formatting", () => {
   it.each([
-    [inSeconds(2_865_760), "2.866"],
-    [inSeconds(2_865_760, 1), "2.9"],
+    [formatSeconds(2_865_760), "2.866"],
+    [formatSeconds(2_865_760, 1), "2.9"],
     // The clock rounds like the other time formats.
-    [clock(2_865_760), "00:02.866"],
-    [clock(3_599_999_000), "59:59.999"],
-    [clock(3_599_999_999), "60:00.000"],
-    [lasting(0), "0 ms"],
-    [lasting(350_999), "350 ms"],
-    [lasting(1_000_000), "1.0 s"],
-    [lasting(2_199_999), "2.1 s"],
-    [lasting(9_999_999), "9.9 s"],
-    [lasting(10_000_000), "10 s"],
-    [grouped(999), "999"],
-    [grouped(1284), "1 284"],
-    [grouped(1_284_567), "1 284 567"],
-    [millis(0), "0"],
-    [millis(3583), "3.6"],
-    [millis(9949), "9.9"],
-    [millis(9950), "10"],
-    [millis(1_284_000), "1 284"],
-    [pace(1 / 8), "1/8×"],
-    [pace(1), "1×"],
-    [pace(64), "64×"],
+    [formatClock(2_865_760), "00:02.866"],
+    [formatClock(3_599_999_000), "59:59.999"],
+    [formatClock(3_599_999_999), "60:00.000"],
+    [formatElapsed(0), "0 ms"],
+    [formatElapsed(350_999), "350 ms"],
+    [formatElapsed(1_000_000), "1.0 s"],
+    [formatElapsed(2_199_999), "2.1 s"],
+    [formatElapsed(9_999_999), "9.9 s"],
+    [formatElapsed(10_000_000), "10 s"],
+    [formatInteger(999), "999"],
+    [formatInteger(1284), "1 284"],
+    [formatInteger(1_284_567), "1 284 567"],
+    [formatMillis(0), "0"],
+    [formatMillis(3583), "3.6"],
+    [formatMillis(9949), "9.9"],
+    [formatMillis(9950), "10"],
+    [formatMillis(1_284_000), "1 284"],
+    [formatSpeed(1 / 8), "1/8×"],
+    [formatSpeed(1), "1×"],
+    [formatSpeed(64), "64×"],
     [plural(1, "node"), "1 node"],
     [plural(2, "node"), "2 nodes"],
   ])("%s is %s", (written, expected) => {
@@ -72,21 +72,21 @@ describe("wrapping", () => {
 describe("fitting", () => {
   it("chooses the first alternative that fits", () => {
     const ways = ["slow ×20, isolate", "slow, isolate", "slow +1"]
-    expect(fitting(ways, 17)).toBe("slow ×20, isolate")
-    expect(fitting(ways, 16)).toBe("slow, isolate")
-    expect(fitting(ways, 7)).toBe("slow +1")
-    expect(fitting(ways, 2)).toBe("slow +1")
-    expect(fitting([], 5)).toBe("")
+    expect(firstThatFits(ways, 17)).toBe("slow ×20, isolate")
+    expect(firstThatFits(ways, 16)).toBe("slow, isolate")
+    expect(firstThatFits(ways, 7)).toBe("slow +1")
+    expect(firstThatFits(ways, 2)).toBe("slow +1")
+    expect(firstThatFits([], 5)).toBe("")
   })
 })
 
 describe("clipping", () => {
   it("keeps as much as fits without splitting a number", () => {
-    expect(clipped("sends entries 6-16", 18)).toBe("sends entries 6-16")
-    expect(clipped("sends entries 6-16", 17)).toBe("sends entries 6-…")
-    expect(clipped("commit 1284 of n2", 11)).toBe("commit …")
-    expect(clipped("commit 1284 of n2", 12)).toBe("commit 1284…")
-    expect(clipped("words", 1)).toBe("…")
+    expect(truncate("sends entries 6-16", 18)).toBe("sends entries 6-16")
+    expect(truncate("sends entries 6-16", 17)).toBe("sends entries 6-…")
+    expect(truncate("commit 1284 of n2", 11)).toBe("commit …")
+    expect(truncate("commit 1284 of n2", 12)).toBe("commit 1284…")
+    expect(truncate("words", 1)).toBe("…")
   })
 
   it("never exceeds the width", async () => {
@@ -95,7 +95,7 @@ describe("clipping", () => {
         fc.string({ unit: fc.constantFrom("a", " ", "7", "→") }),
         fc.integer({ min: 1, max: 20 }),
         (words, width) => {
-          const kept = clipped(words, width)
+          const kept = truncate(words, width)
           expect(kept.length).toBeLessThanOrEqual(width)
           if (kept !== words) expect(kept).toMatch(/…$/)
           const numbers = words.match(/7+/g) ?? []

@@ -4,9 +4,9 @@ import { invariants } from "../../../src/ui/panels/invariants.ts"
 import type { Scene } from "../../../src/ui/scene.ts"
 import type { InvariantStatus } from "../../../src/ui/session/session.ts"
 import { scenes } from "../scenes.ts"
-import { paint, rowsOf, tokenOfWords } from "./paint.ts"
+import { paint, rowsOf, tokenOfText } from "./paint.ts"
 
-const standing = (
+const statusOf = (
   name: string,
   state: InvariantStatus["state"],
   more: Partial<InvariantStatus> = {},
@@ -16,9 +16,9 @@ const standing = (
   kind: "always",
   description: `What ${name} invariants.`,
   state,
-  words: undefined,
+  reason: undefined,
   untolerated: undefined,
-  brokeAt: state === "broken" ? 2_865_760 : undefined,
+  violatedAt: state === "broken" ? 2_865_760 : undefined,
   testedAt: state === "untested" ? undefined : 1_000_000,
   exercised: state === "holds" ? 1284 : 0,
   isAbout: false,
@@ -27,12 +27,12 @@ const standing = (
 
 const scene: Scene = {
   ...scenes["the opening"]().scene(),
-  standings: [
-    standing("mango", "broken", { words: "n1 lost it" }),
-    standing("lemon", "broken"),
-    standing("zebra", "holds"),
-    standing("apple", "untested", { words: "w16 has not returned" }),
-    standing("berry", "holds"),
+  statuses: [
+    statusOf("mango", "broken", { reason: "n1 lost it" }),
+    statusOf("lemon", "broken"),
+    statusOf("zebra", "holds"),
+    statusOf("apple", "untested", { reason: "w16 has not returned" }),
+    statusOf("berry", "holds"),
   ],
 }
 
@@ -55,10 +55,10 @@ describe("the invariants", () => {
   it("are counted in the badge once checked, in red if one is violated", () => {
     const canvas = paint(invariants, scene, 40, 12)
     expect(rowsOf(canvas)[0]).toContain("2/4")
-    expect(tokenOfWords(canvas, "2/4")).toBe("bad")
-    const whole = paint(invariants, { ...scene, standings: [standing("zebra", "holds")] }, 40, 12)
+    expect(tokenOfText(canvas, "2/4")).toBe("bad")
+    const whole = paint(invariants, { ...scene, statuses: [statusOf("zebra", "holds")] }, 40, 12)
     expect(rowsOf(whole)[0]).toContain("1/1")
-    expect(tokenOfWords(whole, "1/1")).toBe("dim")
+    expect(tokenOfText(whole, "1/1")).toBe("dim")
   })
 
   it("show their description, violation or pending condition if all of these fit", () => {
@@ -78,14 +78,14 @@ describe("the invariants", () => {
   })
 
   it("collapse into one row while unchecked, unless the panel is focused", () => {
-    const standings = [
-      standing("plum", "untested", { isAbout: true }),
-      standing("zebra", "holds"),
-      standing("apple", "untested"),
-      standing("berry", "untested"),
+    const statuses = [
+      statusOf("plum", "untested", { isAbout: true }),
+      statusOf("zebra", "holds"),
+      statusOf("apple", "untested"),
+      statusOf("berry", "untested"),
     ]
     const told = (focus: Scene["focus"]) =>
-      rowsOf(paint(invariants, { ...scene, focus, standings }, 40, 6))
+      rowsOf(paint(invariants, { ...scene, focus, statuses }, 40, 6))
         .slice(1, -1)
         .map((row) => /[…✔] (\d )?\w+/.exec(row)?.[0])
     expect(told("trace")).toEqual(["… plum", "✔ zebra", "… 2 others", undefined])
@@ -93,9 +93,9 @@ describe("the invariants", () => {
   })
 
   it("drop their note before truncating their name", () => {
-    const long = { ...scene, standings: [standing("acknowledged-writes-survive", "broken")] }
+    const long = { ...scene, standings: [statusOf("acknowledged-writes-survive", "broken")] }
     const row = rowsOf(paint(invariants, long, 33, 9))[1] ?? ""
     expect(row).toBe("│ ✗ acknowledged-writes-survive │")
-    expect(tokenOfWords(paint(invariants, long, 33, 9), "acknowledged")).toBe("bad")
+    expect(tokenOfText(paint(invariants, long, 33, 9), "acknowledged")).toBe("bad")
   })
 })

@@ -25,7 +25,7 @@ export const find = (canvas: Canvas, words: string): { readonly x: number; reado
 }
 
 /** Returns the colour token of the first cell of some text. */
-export const tokenOfWords = (canvas: Canvas, words: string): Token => {
+export const tokenOfText = (canvas: Canvas, words: string): Token => {
   const { x, y } = find(canvas, words)
   return tokenAt(canvas, x, y)
 }
@@ -37,8 +37,8 @@ type Seen = Pick<
 >
 
 /** Returns a copy of a scene with some fields of its view replaced. */
-export const seeing = (scene: Scene, instead: Partial<Seen>): Scene => {
-  const { at, cast, nodes, flights, flying, lostMessages, troubles, clientMetrics, calm, lag } = scene.view
-  const seen: Seen = { at, cast, nodes, flights, flying, lostMessages, troubles, clientMetrics, calm, lag, ...instead }
+export const withView = (scene: Scene, instead: Partial<Seen>): Scene => {
+  const { at, cast, nodes, flights, inFlight, lostMessages, troubles, clientMetrics, faultsStopped, lag } = scene.view
+  const seen: Seen = { at, cast, nodes, flights, inFlight, lostMessages, troubles, clientMetrics, faultsStopped, lag, ...instead }
   return { ...scene, view: seen as View }
 }

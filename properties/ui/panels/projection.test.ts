@@ -5,7 +5,7 @@ import { scenarios } from "#scenarios"
 import { type ProjectionPicture, type ProjectionViewModel, projection } from "#systems"
 import { projectionPanel } from "../../../src/ui/panels/projection.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
-import { find, rowsOf, tokenAt, tokenOfWords } from "./paint.ts"
+import { find, rowsOf, tokenAt, tokenOfText } from "./paint.ts"
 
 const sizes = [
   [45, 14],
@@ -82,12 +82,12 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
     expect(row("p1")).toMatch(/^p1 +──────↑ +caught up$/)
     expect(row("p2")).toMatch(/^p2 +──↑━━━ +-4 41 ms$/)
     expect(row("p1").indexOf("↑")).toBe(row("log").indexOf("▸"))
-    expect(tokenOfWords(canvas, "-4 41")).toBe("warn")
+    expect(tokenOfText(canvas, "-4 41")).toBe("warn")
   })
 
   it("differences between the two stores are marked and counted", () => {
     expect(row("stores")).toMatch(/^stores ●✗● +1 differ$/)
-    expect(tokenOfWords(canvas, "1 differ")).toBe("bad")
+    expect(tokenOfText(canvas, "1 differ")).toBe("bad")
   })
 
   it("the table's old and new columns both show the backfill cursor", () => {
@@ -100,12 +100,12 @@ describe.each(sizes)("on %i by %i cells", (width, height) => {
   it("a row lock lists its waiters, and a deadlock is marked", () => {
     expect(row("day/0")).toMatch(/^day\/0 ← a1 ← a2 ← a3 +2 waiting$/)
     expect(row("user/0")).toMatch(/deadlocked$/)
-    expect(tokenOfWords(canvas, "user/0 ←")).toBe("bad")
+    expect(tokenOfText(canvas, "user/0 ←")).toBe("bad")
   })
 
   it("a denormalized payment is marked if its payer's name is stale", () => {
     expect(row("payment/1")).toMatch(/^payment\/1 +ann ✗ +3 +12\.50 ✔$/)
-    expect(tokenOfWords(canvas, "ann")).toBe("bad")
+    expect(tokenOfText(canvas, "ann")).toBe("bad")
   })
 
   it("contents that do not fit are truncated, with an indicator", () => {

@@ -6,7 +6,7 @@ import { type RingPicture, ring } from "#systems"
 import { ringPanel } from "../../../src/ui/panels/ring.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { hue } from "../../../src/ui/terminal/theme.ts"
-import { rowsOf, tokenAt, tokenOfWords } from "./paint.ts"
+import { rowsOf, tokenAt, tokenOfText } from "./paint.ts"
 
 const sizes = [
   [46, 10],
@@ -96,14 +96,14 @@ describe.each(sizes)("the ring at %i×%i", (width, height) => {
     expect(painted(before, width, height).toString()).toContain("epoch 1")
     const meanwhile = painted(moving, width, height)
     expect(meanwhile.toString()).toContain("4 → 5")
-    expect(tokenOfWords(meanwhile, "copying")).toBe("warn")
+    expect(tokenOfText(meanwhile, "copying")).toBe("warn")
     expect(painted(after, width, height).toString()).toMatch(/epoch 3[\s\S]*5 shards/)
   })
 
   it("counts each shard's keys, and marks down and standby shards", () => {
     expect(painted(before, width, height).toString()).toMatch(/s1 +\d+% [━─]+ \d+ keys/)
     expect(painted(before, width, height).toString()).toMatch(/s5 .*(standby|idle)/)
-    expect(tokenOfWords(painted(down, width, height), "s2 ")).toBe("bad")
+    expect(tokenOfText(painted(down, width, height), "s2 ")).toBe("bad")
     expect(painted(down, width, height).toString()).toMatch(/s2 .*down/)
   })
 

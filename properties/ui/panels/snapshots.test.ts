@@ -7,14 +7,14 @@ import { stage } from "../../../src/ui/panels/stage.ts"
 import { ownPicture } from "../../../src/ui/panels/system-pictures.ts"
 import { timeline } from "../../../src/ui/panels/timeline.ts"
 import { trace } from "../../../src/ui/panels/trace.ts"
-import { scenes, sit } from "../scenes.ts"
+import { scenes, startScenario } from "../scenes.ts"
 import { paint } from "./paint.ts"
 
 const shop = scenes["a shop of three systems"]().scene()
 const storm = scenes["five nodes in a storm"]().scene()
 
 /** A region is down, and some of its users have failed over. */
-const lost = sit("geodns/region-lost")
+const lost = startScenario("geodns/region-lost")
 lost.session.pass(52_000_000)
 const world = lost.scene()
 
@@ -25,7 +25,7 @@ const sizes = [
 ] as const
 
 const own: readonly (readonly [string, typeof shop, Panel])[] = [shop, world].flatMap((scene) =>
-  scene.own.map((each) => [each.system, scene, (canvas, shown) => ownPicture(canvas, shown, each)] as const),
+  scene.systemPanels.map((each) => [each.system, scene, (canvas, shown) => ownPicture(canvas, shown, each)] as const),
 )
 
 it.each([

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { trace } from "../../../src/ui/panels/trace.ts"
 import type { Scene, TraceRow } from "../../../src/ui/scene.ts"
 import { type SceneName, scenes } from "../scenes.ts"
-import { find, paint, rowsOf, tokenAt, tokenOfWords } from "./paint.ts"
+import { find, paint, rowsOf, tokenAt, tokenOfText } from "./paint.ts"
 
 const sceneOf = (name: SceneName): Scene => scenes[name]().scene()
 const opening = sceneOf("the opening")
@@ -38,8 +38,8 @@ describe("the trace", () => {
     const lit = rowsOf(canvas).filter((line) => line.startsWith("│◆"))
     expect(lit.length).toBeGreaterThan(4)
     expect(lit.join("\n")).toContain("w13: saved as entry 14")
-    expect(tokenOfWords(canvas, "w13: saved")).toBe("strong")
-    expect(tokenOfWords(canvas, "crash n1")).toBe("bad")
+    expect(tokenOfText(canvas, "w13: saved")).toBe("strong")
+    expect(tokenOfText(canvas, "crash n1")).toBe("bad")
     expect(rowsOf(canvas)[0]).toContain("◆ causal chain")
   })
 
@@ -47,20 +47,20 @@ describe("the trace", () => {
     const row: TraceRow = {
       entry: { ...opening.rows(1)[0]?.entry, at: 7 } as TraceRow["entry"],
       who: "n2→n3",
-      words: "x",
+      text: "x",
       tone: "warn",
-      lit: false,
+      isHighlighted: false,
     }
     const canvas = paint(trace, { ...opening, rows: () => [row] }, 80, 8)
     const { x, y } = find(canvas, "n2→n3")
     expect([0, 2, 3].map((by) => tokenAt(canvas, x + by, y))).toEqual(["hue2", "dim", "hue3"])
-    expect(tokenOfWords(canvas, "x")).toBe("warn")
+    expect(tokenOfText(canvas, "x")).toBe("warn")
   })
 
   it("shows the filter, the number of matches and the text cursor", () => {
     const border = (scene: Scene) => rowsOf(paint(trace, scene, 80, 8))[0]
     expect(border(opening)).toContain("/ filter: key events ╮")
-    expect(border({ ...opening, every: true })).toContain("/ filter: all ╮")
+    expect(border({ ...opening, showsAll: true })).toContain("/ filter: all ╮")
     expect(border({ ...opening, filter: "append", matches: 1284 })).toContain("/ filter: append  1 284 found ╮")
     expect(border({ ...opening, filter: "append", matches: 3, typing: true })).toContain("/ filter: append█  3 found ╮")
   })

@@ -8,7 +8,7 @@ import { expect, it } from "vitest"
 import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { chunkRows } from "#sim"
-import { Listing } from "../../../src/ui/controls/trace-list.ts"
+import { TraceList } from "../../../src/ui/controls/trace-list.ts"
 import { Session, type SessionOptions } from "../../../src/ui/session/session.ts"
 import { runs } from "../../thorough.ts"
 import { lasts } from "../scenes.ts"
@@ -44,7 +44,7 @@ const seek =
   (session) =>
     session.seek(Math.floor((session.head * share) / 1000))
 
-const strike =
+const inject =
   (kind: "crash" | "isolate", target: string): Press =>
   (session) =>
     session.strike({ kind, target })
@@ -54,26 +54,26 @@ const live: Press = (session) => session.live()
 const press: fc.Arbitrary<Press> = fc.oneof(
   fc.constant(playOn),
   share.map(seek),
-  share.map((share) => (session: Session) => session.again(session.at - share * 1000, session.at)),
+  share.map((share) => (session: Session) => session.replayRange(session.at - share * 1000, session.at)),
   fc.integer({ min: -2000, max: 2000 }).map((entries) => (session: Session) => session.step(entries)),
   fc.constantFrom<1 | -1>(1, -1).map((direction) => (session: Session) => void session.jump(direction)),
   fc.constant((session: Session) => session.reverse()),
   fc.constant(live),
-  fc.tuple(fc.constantFrom("crash", "isolate"), fc.constantFrom("n1", "n2", "n3")).map((blow) => strike(...blow)),
+  fc.tuple(fc.constantFrom("crash", "isolate"), fc.constantFrom("n1", "n2", "n3")).map((blow) => inject(...blow)),
   fc.constant((session: Session) => session.heal(session.view.troubles.map(({ fault }) => fault.id))),
   fc.constantFrom("quorum", "local").map((ack) => (session: Session) => session.redesign({ ack })),
 )
 
 /** Returns the rows of the trace panel. */
-const rowsOf = ({ sayable, index }: Session) =>
-  new Listing(sayable, { filter: "", every: false, only: undefined }, index).rows(index, 30, 0, new Set())
+const rowsOf = ({ describable, index }: Session) =>
+  new TraceList(describable, { filter: "", showsAll: false, only: undefined }, index).rows(index, 30, 0, new Set())
 
 /** Collects everything that the UI shows at the current position, plus one lookup by index and one by time. */
 const seen = (session: Session, entry: number, instant: number) => {
-  const { at, index, mode, view, run, beside, breaks, invariantStatuses } = session
+  const { at, index, mode, view, run, previous, violations, invariantStatuses } = session
   const { trace } = run
-  const shown = ({ nodes, flights, lostMessages, troubles, lag, clientMetrics, ways }: typeof view) => {
-    return { nodes, flights: [...flights], lostMessages, troubles, lag, samples: clientMetrics.samples, ways }
+  const shown = ({ nodes, flights, lostMessages, troubles, lag, clientMetrics, links }: typeof view) => {
+    return { nodes, flights: [...flights], lostMessages, troubles, lag, samples: clientMetrics.samples, ways: links }
   }
   return {
     moment: { at, index, mode, length: trace.length },
@@ -82,14 +82,14 @@ const seen = (session: Session, entry: number, instant: number) => {
     rows: rowsOf(session),
     entry: trace.entry(Math.floor(((trace.length - 1) * entry) / 1000)),
     since: trace.since(Math.floor((run.now * instant) / 1000)),
-    beside: beside && { since: beside.since, head: beside.head, view: beside.view && shown(beside.view) },
-    breaks,
+    beside: previous && { since: previous.divergedAt, head: previous.head, view: previous.view && shown(previous.view) },
+    breaks: violations,
     invariantStatuses,
   }
 }
 
 /** A rerun that was started before the user injected a fault lacks that fault, and must not be reused. */
-const struckLater = [seek(100), live, strike("crash", "n1"), playOn, playOn, playOn, seek(550)]
+const injectedLater = [seek(100), live, inject("crash", "n1"), playOn, playOn, playOn, seek(550)]
 
 it.each(["replication/lost-write", "replication/failover"])("%s looks the same with a minimal window", async (name) => {
   await fc.assert(
@@ -120,7 +120,7 @@ it.each(["replication/lost-write", "replication/failover"])("%s looks the same w
     ),
     {
       numRuns: runs(3),
-      examples: [[0, struckLater.map((press) => ({ press, passes: 0, entry: 900, instant: 900 }))]],
+      examples: [[0, injectedLater.map((press) => ({ press, passes: 0, entry: 900, instant: 900 }))]],
     },
   )
 })

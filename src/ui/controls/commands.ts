@@ -1,17 +1,17 @@
 /** The interface through which key bindings, the mouse and detail pages use the controller. */
 import type { FaultKind } from "#world"
-import type { Own } from "../scene.ts"
+import type { SystemPanel } from "../scene.ts"
 import type { Session } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
 import type { Direction } from "../stage/geometry.ts"
 import type { Menu } from "./menus.ts"
 import type { Selection } from "./selection.ts"
-import type { Browse, Listing } from "./trace-list.ts"
+import type { TracePanelState, TraceList } from "./trace-list.ts"
 
 export interface Commands {
   readonly session: Session
   readonly selection: Selection
-  readonly browse: Browse
+  readonly tracePanel: TracePanelState
   readonly faultActions: {
     readonly node: NodeView | undefined
     strikeNode(kind: FaultKind): void
@@ -26,27 +26,27 @@ export interface Commands {
   toggle(): void
   live(): void
   reverse(): void
-  again(): void
+  replay(): void
   step(entries: number): void
   /** Moves by a duration in microseconds, the unit of all times here. */
   shift(micros: number): void
   seek(at: number): void
   scrub(direction: 1 | -1): void
   jump(direction: 1 | -1): void
-  faster(direction: 1 | -1): void
-  steady(): void
-  forget(): void
+  changeSpeed(direction: 1 | -1): void
+  toggleConstantSpeed(): void
+  forgetPreviousRun(): void
 
   // Navigation
-  own(): readonly Own[]
-  list(): Listing
-  turn(to: string | 1 | -1): void
+  systemPanels(): readonly SystemPanel[]
+  list(): TraceList
+  focusPanel(to: string | 1 | -1): void
   zoom(): void
   move(rows: number): void
   /** Selects the next node in a direction in the cluster view, or the link to that node. */
-  go(direction: Direction, what: "node" | "link"): void
-  type(): void
-  showEvery(): void
+  selectNeighbour(direction: Direction, what: "node" | "link"): void
+  editFilter(): void
+  toggleAllEntries(): void
   nextMatch(direction: 1 | -1): void
   changeTheme(): void
   changeMouse(): void
@@ -54,12 +54,12 @@ export interface Commands {
   // Session
   open(what: Menu | "help"): void
   explain(): void
-  measure(): void
+  showMetrics(): void
   escape(): void
-  copyLine(): void
+  copyReplayCommand(): void
   quit(keep?: boolean): void
   /** Shows a toast. */
-  say(words: string, tone?: "ok" | "warn" | "bad"): void
+  showToast(words: string, tone?: "ok" | "warn" | "bad"): void
   /** Shows a newly violated invariant, if there is one. */
-  notice(): void
+  showNewViolation(): void
 }

@@ -4,12 +4,12 @@ import { type Fault, type FaultKind, faultShape } from "#world"
 import type { FaultRequest } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
 import type { Commands } from "./commands.ts"
-import { palette, type Stroke, type Target } from "./menus.ts"
+import { faultMenu, type FaultChoice, type Target } from "./menus.ts"
 
 export class FaultActions {
   readonly #controller: Commands
   /** Whether the user has injected any fault yet. */
-  struck = false
+  hasInjected = false
 
   constructor(controller: Commands) {
     this.#controller = controller
@@ -33,112 +33,112 @@ export class FaultActions {
     return node === undefined ? undefined : { _tag: "node", id: node.id, client: node.client, region: node.region }
   }
 
-  #inForce(): readonly Fault[] {
+  #activeFaults(): readonly Fault[] {
     return this.#controller.session.view.troubles.map(({ fault }) => fault)
   }
 
   /** Toggles a fault of default strength on the selected node. */
-  strikeNode(kind: FaultKind): void {
+  toggleOnNode(kind: FaultKind): void {
     const target = this.#nodeTarget
-    if (target !== undefined) this.#strikeKind(kind, target)
+    if (target !== undefined) this.#toggle(kind, target)
   }
 
   /** Toggles a fault of default strength on the selected link, or on the selected node's outgoing links. */
-  strikeLinks(kind: FaultKind): void {
+  toggleOnLinks(kind: FaultKind): void {
     const target = this.target
-    if (target !== undefined) this.#strikeKind(kind, target)
+    if (target !== undefined) this.#toggle(kind, target)
   }
 
-  #strikeKind(kind: FaultKind, target: Target): void {
+  #toggle(kind: FaultKind, target: Target): void {
     if (kind === "crash" && target._tag === "node" && this.#restart(target.id)) return
-    const row = palette(target, this.#controller.session, new Map()).find(({ value }) => value.kind === kind)
-    if (row !== undefined) this.strike(row.value)
+    const row = faultMenu(target, this.#controller.session, new Map()).find(({ value }) => value.kind === kind)
+    if (row !== undefined) this.apply(row.value)
     else if (target._tag === "node" && target.client)
-      this.#controller.say(`${target.id} is a client: only network faults apply to it`, "warn")
+      this.#controller.showToast(`${target.id} is a client: only network faults apply to it`, "warn")
   }
 
   /** Heals the faults that keep a node down. Returns false if the node is not down. */
   #restart(id: string): boolean {
     const node = this.#controller.session.view.nodes.find((each) => each.id === id)
     if (node?.health !== "down" && node?.health !== "stopping") return false
-    const down = this.#inForce().filter(
+    const down = this.#activeFaults().filter(
       ({ kind, target }) => (kind === "crash" || kind === "stop" || kind === "wipe") && target === id,
     )
     if (down.length === 0) {
-      this.#controller.say(`${id} is down because of another fault: H heals all faults`, "warn")
+      this.#controller.showToast(`${id} is down because of another fault: H heals all faults`, "warn")
       return true
     }
     this.#controller.session.heal(down.map((fault) => fault.id))
-    this.#controller.say(`${id} restarts`)
+    this.#controller.showToast(`${id} restarts`)
     return true
   }
 
-  strike({ healed, ...request }: Stroke): void {
+  apply({ healed, ...request }: FaultChoice): void {
     if (this.#controller.isOpening) this.#controller.session.playing = true
-    this.struck = true
+    this.hasInjected = true
     if (healed !== undefined) {
       this.#controller.session.heal([healed])
-      this.#controller.say(`${sayFault(request)} ends`)
+      this.#controller.showToast(`${sayFault(request)} ends`)
     } else {
       this.#controller.session.strike(request)
       const { description, instant } = faultShape(request.kind)
-      this.#controller.say(
+      this.#controller.showToast(
         `${sayFault(request)}: ${description}${instant ? "" : request.kind === "crash" ? " (x restarts it)" : " (H heals all faults)"}`,
         "bad",
       )
     }
-    this.#controller.notice()
+    this.#controller.showNewViolation()
   }
 
   /** Toggles interception of the selected link, or reopens the delivery menu if a message is pending. */
   intercept(): void {
     const { session } = this.#controller
     if (session.pendingMessage !== undefined) this.#controller.open("delivery")
-    else if (session.isIntercepting) this.#letGo()
+    else if (session.isIntercepting) this.#stopIntercepting()
     else {
       const target = this.target
       if (target?._tag !== "link") {
-        this.#controller.say("select a link first: press shift and an arrow key", "warn")
+        this.#controller.showToast("select a link first: press shift and an arrow key", "warn")
         return
       }
-      this.struck = true
+      this.hasInjected = true
       session.intercept(target.from, target.to)
       session.playing = true
-      this.#controller.say(`intercepting each message from ${target.from} to ${target.to}`, "bad")
+      this.#controller.showToast(`intercepting each message from ${target.from} to ${target.to}`, "bad")
     }
   }
 
-  #letGo(): void {
-    this.#controller.session.letGo()
+  #stopIntercepting(): void {
+    this.#controller.session.stopIntercepting()
     this.#controller.session.playing = true
-    this.#controller.say("stopped intercepting messages")
+    this.#controller.showToast("stopped intercepting messages")
   }
 
   decide(delivery: FaultRequest | "let go"): void {
     const { session } = this.#controller
     if (delivery === "let go") {
-      this.#letGo()
+      this.#stopIntercepting()
       return
     }
-    const words = this.asked
+    const words = this.pendingDescription
     session.strike(delivery)
     const then = delivery.kind === "late" && delivery.value === 0 ? "arrives" : faultShape(delivery.kind).description
-    this.#controller.say(`“${words}”: ${then}`, delivery.kind === "late" && delivery.value === 0 ? "ok" : "bad")
-    this.#controller.notice()
+    this.#controller.showToast(`“${words}”: ${then}`, delivery.kind === "late" && delivery.value === 0 ? "ok" : "bad")
+    this.#controller.showNewViolation()
     if (session.pendingMessage !== undefined) this.#controller.open("delivery")
     else session.playing = true
   }
 
   /** The description of the pending intercepted message. */
-  get asked(): string | undefined {
+  get pendingDescription(): string | undefined {
     const { pendingMessage, run } = this.#controller.session
-    return pendingMessage === undefined ? undefined : this.#controller.list().say(run.trace.entry(pendingMessage.entry))
+    return pendingMessage === undefined ? undefined : this.#controller.list().describe(run.trace.entry(pendingMessage.entry))
   }
 
   healAll(): void {
-    const ids = this.#inForce().map(({ id }) => id)
+    const ids = this.#activeFaults().map(({ id }) => id)
     this.#controller.session.heal(ids)
-    this.#controller.say(`${ids.length} ${ids.length === 1 ? "fault healed" : "faults healed"}`)
-    this.#controller.notice()
+    this.#controller.showToast(`${ids.length} ${ids.length === 1 ? "fault healed" : "faults healed"}`)
+    this.#controller.showNewViolation()
   }
 }

@@ -13,25 +13,25 @@ export interface Binding {
   /** The label in the footer. Bindings without one appear only in the help. */
   readonly hint?: string
   /** The description in the help. */
-  readonly words: string
+  readonly description: string
   /** Returns why the binding is currently disabled, or undefined if it is enabled. */
-  readonly idle?: (controller: Commands) => string | undefined
+  readonly disabledReason?: (controller: Commands) => string | undefined
   readonly act: (controller: Commands, key: string) => void
 }
 
-const storm = (controller: Commands): string | undefined =>
-  controller.session.view.calm ? "faults have stopped: rewind, or press p for another scenario" : undefined
+const afterFaultsStop = (controller: Commands): string | undefined =>
+  controller.session.view.faultsStopped ? "faults have stopped: rewind, or press p for another scenario" : undefined
 
-const past = (controller: Commands): string | undefined =>
+const atStart = (controller: Commands): string | undefined =>
   controller.session.index <= 1 ? "this is the start of the run" : undefined
 
 /** Creates a binding that toggles a fault on the selection. */
-const striking = (kind: FaultKind, words: string, how: "strikeNode" | "strikeLinks" = "strikeNode"): Binding => ({
+const faultBinding = (kind: FaultKind, description: string, how: "strikeNode" | "strikeLinks" = "strikeNode"): Binding => ({
   group: "actions",
   keys: [faultKeys[kind]],
   shown: faultKeys[kind],
-  words,
-  idle: storm,
+  description,
+  disabledReason: afterFaultsStop,
   act: (controller) => controller.faultActions[how](kind),
 })
 
@@ -42,16 +42,16 @@ export const bindings: readonly Binding[] = [
     keys: ["space"],
     shown: "space",
     hint: "pause",
-    words: "play or pause",
+    description: "play or pause",
     act: (controller) => controller.toggle(),
   },
-  { ...striking("crash", "crash or restart the selected node"), hint: "crash" },
+  { ...faultBinding("crash", "crash or restart the selected node"), hint: "crash" },
   {
     group: "actions",
     keys: ["d"],
     shown: "d",
     hint: "designs",
-    words: "replay the same input with another design",
+    description: "replay the same input with another design",
     act: (controller) => controller.open("designs"),
   },
   {
@@ -59,8 +59,8 @@ export const bindings: readonly Binding[] = [
     keys: ["f"],
     shown: "f",
     hint: "faults",
-    words: "open the fault menu for the selected node or link",
-    idle: storm,
+    description: "open the fault menu for the selected node or link",
+    disabledReason: afterFaultsStop,
     act: (controller) => controller.open("palette"),
   },
   {
@@ -68,34 +68,34 @@ export const bindings: readonly Binding[] = [
     keys: ["H"],
     shown: "H",
     hint: "heal",
-    words: "heal all faults",
-    idle: (controller) =>
-      storm(controller) ?? (controller.session.view.troubles.length === 0 ? "no fault is active" : undefined),
+    description: "heal all faults",
+    disabledReason: (controller) =>
+      afterFaultsStop(controller) ?? (controller.session.view.troubles.length === 0 ? "no fault is active" : undefined),
     act: (controller) => controller.faultActions.healAll(),
   },
   {
     group: "actions",
     keys: ["J"],
     shown: "J",
-    words: "stop all faults, run to the end, and check liveness",
-    idle: storm,
-    act: (controller) => controller.session.judge(),
+    description: "stop all faults, run to the end, and check liveness",
+    disabledReason: afterFaultsStop,
+    act: (controller) => controller.session.runToEnd(),
   },
   {
     group: "time",
     keys: [",", "."],
     shown: ", .",
     hint: "step",
-    words: "step 1 event back or forward",
-    idle: past,
+    description: "step 1 event back or forward",
+    disabledReason: atStart,
     act: (controller, key) => controller.step(key === "," ? -1 : 1),
   },
   {
     group: "time",
     keys: ["<", ">"],
     shown: "< >",
-    words: "step 10 events back or forward",
-    idle: past,
+    description: "step 10 events back or forward",
+    disabledReason: atStart,
     act: (controller, key) => controller.step(key === "<" ? -10 : 10),
   },
   {
@@ -103,7 +103,7 @@ export const bindings: readonly Binding[] = [
     keys: ["[", "]"],
     shown: "[ ]",
     hint: "±1 s",
-    words: "jump 1 s back or forward",
+    description: "jump 1 s back or forward",
     act: (controller, key) => controller.shift(key === "[" ? -1_000_000 : 1_000_000),
   },
   {
@@ -111,7 +111,7 @@ export const bindings: readonly Binding[] = [
     keys: ["{", "}"],
     shown: "{ }",
     hint: "fault",
-    words: "jump to the previous or next fault, heal or violation",
+    description: "jump to the previous or next fault, heal or violation",
     act: (controller, key) => controller.jump(key === "{" ? -1 : 1),
   },
   {
@@ -119,14 +119,14 @@ export const bindings: readonly Binding[] = [
     keys: ["home", "end"],
     shown: "home end",
     hint: "live",
-    words: "jump to the start or to the latest event",
+    description: "jump to the start or to the latest event",
     act: (controller, key) => (key === "home" ? controller.seek(0) : controller.live()),
   },
   {
     group: "time",
     keys: ["(", ")"],
     shown: "( )",
-    words: "jump 5 % of the run back or forward",
+    description: "jump 5 % of the run back or forward",
     act: (controller, key) => controller.scrub(key === "(" ? -1 : 1),
   },
   {
@@ -134,67 +134,67 @@ export const bindings: readonly Binding[] = [
     keys: ["-", "+", "="],
     shown: "- +",
     hint: "speed",
-    words: "halve or double the speed",
-    act: (controller, key) => controller.faster(key === "-" ? -1 : 1),
+    description: "halve or double the speed",
+    act: (controller, key) => controller.changeSpeed(key === "-" ? -1 : 1),
   },
   {
     group: "time",
     keys: ["w"],
     shown: "w",
-    words: "switch between constant speed and automatic slow motion",
-    act: (controller) => controller.steady(),
+    description: "switch between constant speed and automatic slow motion",
+    act: (controller) => controller.toggleConstantSpeed(),
   },
   {
     group: "time",
     keys: ["r"],
     shown: "r",
-    words: "replay the violation, selected operation or last second",
-    act: (controller) => controller.again(),
+    description: "replay the violation, selected operation or last second",
+    act: (controller) => controller.replay(),
   },
   {
     group: "time",
     keys: ["b"],
     shown: "b",
-    words: "play backwards (space stops)",
+    description: "play backwards (space stops)",
     act: (controller) => controller.reverse(),
   },
   {
     group: "time",
     keys: ["G"],
     shown: "G",
-    words: "stop comparing with the previous run (≠ marks differences)",
-    act: (controller) => controller.forget(),
+    description: "stop comparing with the previous run (≠ marks differences)",
+    act: (controller) => controller.forgetPreviousRun(),
   },
-  striking("isolate", "isolate or reconnect the selected node"),
-  striking("latency", "toggle latency on the selected node or link", "strikeLinks"),
-  striking("loss", "toggle message loss on the selected node or link", "strikeLinks"),
+  faultBinding("isolate", "isolate or reconnect the selected node"),
+  faultBinding("latency", "toggle latency on the selected node or link", "strikeLinks"),
+  faultBinding("loss", "toggle message loss on the selected node or link", "strikeLinks"),
   {
     group: "actions",
     keys: ["m"],
     shown: "m",
-    words: "intercept the link: deliver, delay, duplicate or drop",
-    idle: storm,
+    description: "intercept the link: deliver, delay, duplicate or drop",
+    disabledReason: afterFaultsStop,
     act: (controller) => controller.faultActions.intercept(),
   },
-  striking("skew", "toggle clock skew on the selected node"),
-  striking("slow", "toggle a slow disk on the selected node"),
-  striking("power", "toggle a power loss in the selected node's region"),
-  striking("sever", "toggle a partition of the selected node's region"),
-  striking("degrade", "toggle latency to and from the selected node's region"),
+  faultBinding("skew", "toggle clock skew on the selected node"),
+  faultBinding("slow", "toggle a slow disk on the selected node"),
+  faultBinding("power", "toggle a power loss in the selected node's region"),
+  faultBinding("sever", "toggle a partition of the selected node's region"),
+  faultBinding("degrade", "toggle latency to and from the selected node's region"),
   {
     group: "look",
     keys: ["tab", "shift+tab", ..."1234567890"],
     shown: "tab 1-9",
     hint: "panel",
-    words: "focus the next panel, or a panel by number (0 is 10)",
-    act: (controller, key) => controller.turn(key === "tab" ? 1 : key === "shift+tab" ? -1 : key),
+    description: "focus the next panel, or a panel by number (0 is 10)",
+    act: (controller, key) => controller.focusPanel(key === "tab" ? 1 : key === "shift+tab" ? -1 : key),
   },
   {
     group: "look",
     keys: ["z", "enter"],
     shown: "z",
     hint: "zoom",
-    words: "maximize or restore the focused panel (also enter)",
+    description: "maximize or restore the focused panel (also enter)",
     act: (controller) => controller.zoom(),
   },
   {
@@ -202,28 +202,28 @@ export const bindings: readonly Binding[] = [
     keys: ["up", "k", "down", "j"],
     shown: "↑↓",
     hint: "select",
-    words: "select another node or row (also k and j)",
+    description: "select another node or row (also k and j)",
     act: (controller, key) => controller.move(key === "up" || key === "k" ? -1 : 1),
   },
   {
     group: "look",
     keys: ["left", "right"],
     shown: "←→",
-    words: "select the node to the left or right",
-    act: (controller, key) => controller.go(key === "left" ? "left" : "right", "node"),
+    description: "select the node to the left or right",
+    act: (controller, key) => controller.selectNeighbour(key === "left" ? "left" : "right", "node"),
   },
   {
     group: "look",
     keys: ["shift+left", "shift+right", "shift+up", "shift+down"],
     shown: "shift ←→↑↓",
-    words: "select the link to the node in that direction",
-    act: (controller, key) => controller.go(key.slice("shift+".length) as Direction, "link"),
+    description: "select the link to the node in that direction",
+    act: (controller, key) => controller.selectNeighbour(key.slice("shift+".length) as Direction, "link"),
   },
   {
     group: "look",
     keys: ["pageup", "pagedown"],
     shown: "page up/down",
-    words: "move 10 rows, or to the previous or next system",
+    description: "move 10 rows, or to the previous or next system",
     act: (controller, key) => controller.move(key === "pageup" ? -10 : 10),
   },
   {
@@ -231,50 +231,50 @@ export const bindings: readonly Binding[] = [
     keys: ["/"],
     shown: "/",
     hint: "filter",
-    words: "filter the trace by text (a leading ! excludes matches)",
-    act: (controller) => controller.type(),
+    description: "filter the trace by text (a leading ! excludes matches)",
+    act: (controller) => controller.editFilter(),
   },
   {
     group: "look",
     keys: ["n", "N"],
     shown: "n N",
-    words: "jump to the previous or next match of the filter",
+    description: "jump to the previous or next match of the filter",
     act: (controller, key) => controller.nextMatch(key === "n" ? -1 : 1),
   },
   {
     group: "look",
     keys: ["a"],
     shown: "a",
-    words: "show all events in the trace, or only the key events",
-    act: (controller) => controller.showEvery(),
+    description: "show all events in the trace, or only the key events",
+    act: (controller) => controller.toggleAllEntries(),
   },
   {
     group: "look",
     keys: ["e"],
     shown: "e",
     hint: "explain",
-    words: "explain the selected node, link, event, invariant or panel",
+    description: "explain the selected node, link, event, invariant or panel",
     act: (controller) => controller.explain(),
   },
   {
     group: "look",
     keys: ["v"],
     shown: "v",
-    words: "show all measurements so far",
-    act: (controller) => controller.measure(),
+    description: "show all measurements so far",
+    act: (controller) => controller.showMetrics(),
   },
   {
     group: "look",
     keys: ["M"],
     shown: "M",
-    words: "toggle mouse support (turn it off to select text)",
+    description: "toggle mouse support (turn it off to select text)",
     act: (controller) => controller.changeMouse(),
   },
   {
     group: "look",
     keys: ["t"],
     shown: "t",
-    words: "switch between the dark and light themes",
+    description: "switch between the dark and light themes",
     act: (controller) => controller.changeTheme(),
   },
   {
@@ -282,7 +282,7 @@ export const bindings: readonly Binding[] = [
     keys: [":"],
     shown: ":",
     hint: "find",
-    words: "search scenarios, designs, faults and keys",
+    description: "search scenarios, designs, faults and keys",
     act: (controller) => controller.open("everything"),
   },
   {
@@ -290,21 +290,21 @@ export const bindings: readonly Binding[] = [
     keys: ["p"],
     shown: "p",
     hint: "scenarios",
-    words: "open another scenario",
+    description: "open another scenario",
     act: (controller) => controller.open("picker"),
   },
   {
     group: "session",
     keys: ["y"],
     shown: "y",
-    words: "copy the command that replays this session",
-    act: (controller) => controller.copyLine(),
+    description: "copy the command that replays this session",
+    act: (controller) => controller.copyReplayCommand(),
   },
   {
     group: "session",
     keys: ["escape"],
     shown: "esc",
-    words: "go back or close",
+    description: "go back or close",
     act: (controller) => controller.escape(),
   },
   {
@@ -312,7 +312,7 @@ export const bindings: readonly Binding[] = [
     keys: ["?"],
     shown: "?",
     hint: "help",
-    words: "show this help",
+    description: "show this help",
     act: (controller) => controller.open("help"),
   },
   {
@@ -320,14 +320,14 @@ export const bindings: readonly Binding[] = [
     keys: ["q", "ctrl+c"],
     shown: "q",
     hint: "quit",
-    words: "quit, and print the verdict and the replay command",
+    description: "quit, and print the verdict and the replay command",
     act: (controller) => controller.quit(),
   },
   {
     group: "session",
     keys: ["Q"],
     shown: "Q",
-    words: "quit like q, and leave the last frame in the terminal",
+    description: "quit like q, and leave the last frame in the terminal",
     act: (controller) => controller.quit(true),
   },
 ]
@@ -343,5 +343,5 @@ export const helpLines = (): readonly string[] =>
   (Object.keys(groups) as (keyof typeof groups)[]).flatMap((group, nth) => [
     ...(nth === 0 ? [] : [""]),
     groups[group],
-    ...bindings.filter((binding) => binding.group === group).map(({ shown, words }) => `  ${shown.padEnd(14)}${words}`),
+    ...bindings.filter((binding) => binding.group === group).map(({ shown, description }) => `  ${shown.padEnd(14)}${description}`),
   ])

@@ -6,7 +6,7 @@ import { type Design, isCorrect } from "#kit"
 import { decodeToken, type Input, inPart, nameOfFault, type Scenario, sayAim, sayTime, targetsOf } from "#run"
 import { type Aim, type FaultKind, faultKinds, faultShape, type Unit } from "#world"
 import type { MenuItem } from "../scene.ts"
-import { choicesApart, type DesignRun } from "../session/design-runs.ts"
+import { differingChoices, type DesignRun } from "../session/design-runs.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
 
 export type Menu = "palette" | "designs" | "picker" | "delivery" | "everything"
@@ -19,7 +19,7 @@ export interface Choice<A> extends MenuItem {
 /** Creates a section heading, which cannot be selected. */
 export const headingOf = (label: string, words: string): Choice<never> => ({
   label,
-  words,
+  description: words,
   isHeading: true,
   value: undefined as never,
 })
@@ -30,7 +30,7 @@ export type Target =
   | { readonly _tag: "link"; readonly from: string; readonly to: string }
 
 /** The selectable strengths of a fault for each unit. The first is the default. */
-const doses: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
+const strengthsByUnit: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
   none: [undefined],
   micros: [200_000, 20_000, 1_000_000],
   "signed micros": [500_000, -500_000, 60_000_000],
@@ -40,11 +40,11 @@ const doses: Readonly<Record<Unit, readonly (number | undefined)[]>> = {
 }
 
 /** The selectable durations of a fault that moves from node to node, in microseconds. */
-const plans = [5_000_000, 15_000_000]
+const durations = [5_000_000, 15_000_000]
 
 const strengths = (kind: FaultKind): readonly (number | undefined)[] => {
   const { unit, optional } = faultShape(kind)
-  return optional ? plans : doses[unit]
+  return optional ? durations : strengthsByUnit[unit]
 }
 
 /** Returns all combinations of strength and mode for a fault kind, default first. */
@@ -62,7 +62,7 @@ const variants = (kind: FaultKind): readonly Pick<FaultRequest, "value" | "mode"
  * Returns the target string of a fault kind for the selection, or undefined if the kind does not apply to it. A multi-node fault
  * targets all nodes of the selection's part.
  */
-const aimAt = (kind: FaultKind, target: Target, nodes: readonly string[], isWhole: boolean): string | undefined => {
+const faultTargetOf = (kind: FaultKind, target: Target, nodes: readonly string[], isWhole: boolean): string | undefined => {
   const { aim, family } = faultShape(kind)
   const place: Readonly<Record<Aim, () => string | undefined>> = {
     node: () => (target._tag === "node" && (!target.client || family === "network") ? target.id : undefined),
@@ -81,14 +81,14 @@ const aimAt = (kind: FaultKind, target: Target, nodes: readonly string[], isWhol
 }
 
 /** A choice in the fault menu: it injects a fault, or heals the fault with the id `healed`. */
-export type Stroke = FaultRequest & { readonly healed: string | undefined }
+export type FaultChoice = FaultRequest & { readonly healed: string | undefined }
 
 /** Returns every fault that applies to a target. `nth` holds the index of the selected strength for each kind. */
-export const palette = (
+export const faultMenu = (
   target: Target,
   session: Session,
   nth: ReadonlyMap<FaultKind, number>,
-): readonly Choice<Stroke>[] => {
+): readonly Choice<FaultChoice>[] => {
   const { view } = session
   const { workers } = targetsOf(session.scenario, session.run.input)
   const who = target._tag === "link" ? target.from : target.id
@@ -96,7 +96,7 @@ export const palette = (
   const servers = view.nodes.filter(({ client }) => !client)
   const nodes = servers.filter((node) => node.part === part).map(({ id }) => id)
   return (Object.keys(faultKinds) as FaultKind[]).flatMap((kind) => {
-    const aimed = aimAt(kind, target, nodes, nodes.length === servers.length)
+    const aimed = faultTargetOf(kind, target, nodes, nodes.length === servers.length)
     if (aimed === undefined || (kind === "slow-cpu" && !workers.includes(aimed))) return []
     const all = variants(kind)
     const turns = (nth.get(kind) ?? 0) % all.length
@@ -116,34 +116,34 @@ export const palette = (
 }
 
 /** Returns the options for an intercepted message. `nth` is the index of the selected delay. */
-export const deliveries = (target: string, nth: number): readonly Choice<FaultRequest | "let go">[] => {
-  const delays = doses.micros
+export const deliveryMenu = (target: string, nth: number): readonly Choice<FaultRequest | "let go">[] => {
+  const delays = strengthsByUnit.micros
   const delay = delays[((nth % delays.length) + delays.length) % delays.length] ?? 0
   return [
-    { label: "deliver", key: "a", words: "the message arrives normally", value: { kind: "late", target, value: 0 } },
+    { label: "deliver", key: "a", description: "the message arrives normally", value: { kind: "late", target, value: 0 } },
     {
       label: "delay",
       key: faultKeys.late,
-      words: "the message arrives late",
+      description: "the message arrives late",
       note: sayTime(delay),
       value: { kind: "late", target, value: delay },
     },
-    { label: "duplicate", key: faultKeys.twice, words: "the message arrives twice", value: { kind: "twice", target } },
-    { label: "drop", key: faultKeys.drop, words: "the message is lost", value: { kind: "drop", target } },
-    { label: "stop", key: "e", words: "deliver all and stop intercepting", value: "let go" },
+    { label: "duplicate", key: faultKeys.twice, description: "the message arrives twice", value: { kind: "twice", target } },
+    { label: "drop", key: faultKeys.drop, description: "the message is lost", value: { kind: "drop", target } },
+    { label: "stop", key: "e", description: "deliver all and stop intercepting", value: "let go" },
   ]
 }
 
 /** Returns the verdict mark of a design value, if it was compared with other values in this session. */
 const verdictOf = (designRuns: readonly DesignRun[], choice: string, value: string): string | undefined => {
-  if (!choicesApart(designRuns.map(({ design }) => design)).includes(choice)) return undefined
+  if (!differingChoices(designRuns.map(({ design }) => design)).includes(choice)) return undefined
   const tried = designRuns.findLast(({ design }) => design[choice] === value)
   if (tried === undefined) return undefined
   return tried.verdict === "violated" ? "✗" : tried.verdict === "holds" ? "✔" : "…"
 }
 
 /** Returns every value of every design choice. */
-export const designs = (session: Session): readonly Choice<Design>[] => {
+export const designMenu = (session: Session): readonly Choice<Design>[] => {
   const { scenario, design: now, designRuns } = session
   const parts = Object.entries(scenario.parts)
   return parts.flatMap(([as, { system }]) => [
@@ -212,7 +212,7 @@ export interface Recent {
 }
 
 /** What a session starts from: a scenario's script, or a complete input. */
-export interface Start {
+export interface SessionStart {
   readonly scenario: Scenario
   readonly input?: Input
 }
@@ -228,7 +228,7 @@ const descriptionOf = (family: string, scenarios: readonly Scenario[]): string =
     .find(({ name }) => name === family)?.description ?? "Several systems run together."
 
 /** Decodes a token. Returns undefined if its format or scenario is unknown. */
-const startOf = (token: string, scenarios: readonly Scenario[]): Start | undefined => {
+const startOf = (token: string, scenarios: readonly Scenario[]): SessionStart | undefined => {
   const decoded = decodeToken(token, scenarios)
   if (Result.isFailure(decoded)) return undefined
   const { input } = decoded.success
@@ -237,17 +237,17 @@ const startOf = (token: string, scenarios: readonly Scenario[]): Start | undefin
 }
 
 /** Returns the earlier sessions that can still be replayed. */
-export const playable = (recent: readonly Recent[], scenarios: readonly Scenario[]): readonly Choice<Start>[] =>
+export const playable = (recent: readonly Recent[], scenarios: readonly Scenario[]): readonly Choice<SessionStart>[] =>
   recent.flatMap(({ token, words }) => {
     const value = startOf(token, scenarios)
     return value === undefined ? [] : [{ label: value.scenario.name, words, note: "again", value }]
   })
 
-export const picker = (
+export const scenarioMenu = (
   scenarios: readonly Scenario[],
   now: Scenario,
-  before: readonly Choice<Start>[],
-): readonly Choice<Start>[] => {
+  before: readonly Choice<SessionStart>[],
+): readonly Choice<SessionStart>[] => {
   const listed = scenarios.filter(({ isListed = true }) => isListed)
   const families = Map.groupBy(listed, familyOf)
   return [

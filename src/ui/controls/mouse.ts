@@ -5,17 +5,17 @@ import type { Extent } from "../panels/earth/map.ts"
 import { instantAt } from "../panels/timeline.ts"
 import type { Scene } from "../scene.ts"
 import type { Stage } from "../stage/stage.ts"
-import type { Pointing } from "../terminal/input.ts"
+import type { MouseInput } from "../terminal/input.ts"
 import type { Commands } from "./commands.ts"
 
 /** The rows to scroll per wheel notch. */
-const notch = 3
+const rowsPerNotch = 3
 
-export const point = (
+export const handleMouse = (
   controller: Commands & { readonly stage: Stage },
   scene: Scene,
   { width, height }: Extent,
-  { what, x, y }: Pointing,
+  { what, x, y }: MouseInput,
 ): void => {
   const found = layoutOf(width, height, scene)?.panels.find(
     ([, rect]) => x >= rect.x && x < rect.x + rect.width && y >= rect.y && y < rect.y + rect.height,
@@ -25,13 +25,13 @@ export const point = (
   const { selection } = controller
   if (panel === "timeline") {
     if (what === "press" || what === "drag") controller.seek(instantAt(scene, rect, x - rect.x))
-    else selection.enlarge(what === "wheel up" ? 1 : -1)
+    else selection.zoomTimeline(what === "wheel up" ? 1 : -1)
     return
   }
   if (what === "drag") return
-  selection.turnTo(panel)
+  selection.focusOn(panel)
   if (what !== "press") {
-    controller.move(what === "wheel up" ? -notch : notch)
+    controller.move(what === "wheel up" ? -rowsPerNotch : rowsPerNotch)
     return
   }
   if (panel !== "stage") return

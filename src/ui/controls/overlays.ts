@@ -8,13 +8,13 @@ import type { FaultRequest, Session } from "../session/session.ts"
 import { type Binding, helpLines } from "./keys.ts"
 import {
   type Choice,
-  deliveries,
-  designs,
+  deliveryMenu,
+  designMenu,
   type Menu,
-  palette,
-  picker,
-  type Start,
-  type Stroke,
+  faultMenu,
+  scenarioMenu,
+  type SessionStart,
+  type FaultChoice,
   type Target,
 } from "./menus.ts"
 import { Filter, search } from "./search.ts"
@@ -23,27 +23,27 @@ type Page = "help" | "detail"
 
 /** The selected value, tagged with its menu. */
 export type Picked =
-  | { readonly menu: "palette"; readonly value: Stroke }
+  | { readonly menu: "palette"; readonly value: FaultChoice }
   | { readonly menu: "designs"; readonly value: Design }
-  | { readonly menu: "picker"; readonly value: Start }
+  | { readonly menu: "picker"; readonly value: SessionStart }
   | { readonly menu: "delivery"; readonly value: FaultRequest | "let go" }
   | { readonly menu: "key"; readonly value: string }
 
 /** The data from which menus and pages are built. */
-export interface Matter {
+export interface OverlayContext {
   readonly session: Session
   readonly scenarios: readonly Scenario[]
   /** Earlier sessions, newest first. */
-  readonly recent: () => readonly Choice<Start>[]
+  readonly recent: () => readonly Choice<SessionStart>[]
   readonly target: Target | undefined
   /** The description of the pending intercepted message. */
-  readonly waiting: string | undefined
+  readonly pendingDescription: string | undefined
   /** The bindings that are currently enabled. */
   readonly keys: readonly Pick<Binding, "keys" | "shown" | "words">[]
 }
 
 /** The contents of a detail page, fixed when the page opens. */
-export interface Detail {
+export interface DetailPage {
   readonly title: string
   readonly lines: readonly (string | StyledLine)[]
 }
@@ -64,10 +64,10 @@ const isRow = (row: Choice<unknown> | undefined): boolean => row !== undefined &
 
 export class Overlays {
   #what: Menu | Page | undefined
-  #detail: Detail = { title: "", lines: [] }
+  #detail: DetailPage = { title: "", lines: [] }
   #chosen = 0
   /** The index of the selected strength for each fault kind. */
-  readonly #doses = new Map<FaultKind, number>()
+  readonly #strengths = new Map<FaultKind, number>()
   #filter = new Filter()
 
   get isOpen(): boolean {
@@ -82,7 +82,7 @@ export class Overlays {
   }
 
   /** Opens a detail page. */
-  tell(detail: Detail): void {
+  openPage(detail: DetailPage): void {
     this.#what = "detail"
     this.#detail = detail
     this.#chosen = 0
@@ -93,7 +93,7 @@ export class Overlays {
   }
 
   /** Handles a key. Returns the selection if the key made one. */
-  press(key: string, matter: Matter): Picked | undefined {
+  press(key: string, matter: OverlayContext): Picked | undefined {
     const what = this.#what
     if (what === undefined) return undefined
     // While the user is typing, `j` and `k` are text and do not move the cursor.
@@ -112,7 +112,7 @@ export class Overlays {
     this.#chosen = Math.max(0, Math.min(length - 1, this.#chosen + by))
   }
 
-  #pressInMenu(menu: Menu, key: string, matter: Matter): Picked | undefined {
+  #pressInMenu(menu: Menu, key: string, matter: OverlayContext): Picked | undefined {
     const rows = this.#rows(menu, matter)
     const choices = rows.filter(isRow)
     if (key === "/") this.#filter.typing = true
@@ -120,8 +120,8 @@ export class Overlays {
     if (key === "/" || steps[key] !== undefined) return undefined
     const chosen = choices[this.#chosen]
     if ((menu === "palette" || menu === "delivery") && (key === "left" || key === "right") && chosen !== undefined) {
-      const kind = menu === "delivery" ? "late" : (chosen.value as Stroke).kind
-      this.#doses.set(kind, (this.#doses.get(kind) ?? 0) + (key === "right" ? 1 : -1))
+      const kind = menu === "delivery" ? "late" : (chosen.value as FaultChoice).kind
+      this.#strengths.set(kind, (this.#strengths.get(kind) ?? 0) + (key === "right" ? 1 : -1))
       return undefined
     }
     const isChosen = key === "enter" || key === "space"
@@ -132,14 +132,14 @@ export class Overlays {
   }
 
   /** Returns the rows that match the filter. */
-  #rows(menu: Menu, matter: Matter): readonly Choice<unknown>[] {
+  #rows(menu: Menu, matter: OverlayContext): readonly Choice<unknown>[] {
     return search(this.#choices(menu, matter), this.#filter.filter)
   }
 
   /** Returns the rows of the global search: scenarios, designs, faults and keys. */
-  #everything(matter: Matter): readonly Choice<Picked>[] {
-    const keys = matter.keys.map(({ keys: [key = ""], shown, words }) => {
-      return { label: words, words: "", note: shown, value: { menu: "key", value: key } } as const
+  #everything(matter: OverlayContext): readonly Choice<Picked>[] {
+    const keys = matter.keys.map(({ keys: [key = ""], shown, description }) => {
+      return { label: description, words: "", note: shown, value: { menu: "key", value: key } } as const
     })
     const of = <Name extends "palette" | "designs" | "picker">(menu: Name, kind: string) =>
       this.#choices(menu, matter)
@@ -148,21 +148,21 @@ export class Overlays {
     return [...of("picker", "scenario"), ...of("designs", "design"), ...of("palette", "fault"), ...keys]
   }
 
-  #choices(menu: Menu, matter: Matter): readonly Choice<unknown>[] {
+  #choices(menu: Menu, matter: OverlayContext): readonly Choice<unknown>[] {
     const { session, scenarios, recent, target } = matter
     if (menu === "everything") return this.#everything(matter)
-    if (menu === "designs") return designs(session)
-    if (menu === "picker") return picker(scenarios, session.scenario, recent())
-    if (menu === "delivery") return deliveries(session.pendingMessage?.target ?? "", this.#doses.get("late") ?? 0)
+    if (menu === "designs") return designMenu(session)
+    if (menu === "picker") return scenarioMenu(scenarios, session.scenario, recent())
+    if (menu === "delivery") return deliveryMenu(session.pendingMessage?.target ?? "", this.#strengths.get("late") ?? 0)
     if (target === undefined) return []
-    return palette(target, session, this.#doses)
+    return faultMenu(target, session, this.#strengths)
   }
 
-  #page(page: Page): Detail {
+  #page(page: Page): DetailPage {
     return page === "help" ? { title: "keys", lines: helpLines() } : this.#detail
   }
 
-  overlay(matter: Matter): Overlay | undefined {
+  overlay(matter: OverlayContext): Overlay | undefined {
     const what = this.#what
     if (what === undefined) return undefined
     if (!isMenu(what)) {
@@ -175,7 +175,7 @@ export class Overlays {
       palette: `faults for ${whom}`,
       designs: "designs",
       picker: "scenarios",
-      delivery: matter.waiting ?? "",
+      delivery: matter.pendingDescription ?? "",
       everything: "find",
     }
     const items = this.#rows(what, matter)

@@ -2,7 +2,7 @@
 import type { MenuItem } from "../scene.ts"
 
 /** Whether `letters` is a subsequence of the text. */
-const hasLetters = (words: string, letters: string): boolean => {
+const isSubsequence = (words: string, letters: string): boolean => {
   let at = 0
   for (const letter of letters) {
     at = words.indexOf(letter, at) + 1
@@ -12,12 +12,12 @@ const hasLetters = (words: string, letters: string): boolean => {
 }
 
 /** Ranks a row, best first: label prefix, label substring, description substring, label subsequence. Infinity means no match. */
-const rankOf = ({ label, words }: MenuItem, sought: string): number => {
+const rankOf = ({ label, description }: MenuItem, sought: string): number => {
   const name = label.toLowerCase()
   if (name.startsWith(sought)) return 0
   if (name.includes(sought)) return 1
-  if (words.toLowerCase().includes(sought)) return 2
-  return hasLetters(name, sought.replaceAll(" ", "")) ? 3 : Number.POSITIVE_INFINITY
+  if (description.toLowerCase().includes(sought)) return 2
+  return isSubsequence(name, sought.replaceAll(" ", "")) ? 3 : Number.POSITIVE_INFINITY
 }
 
 /** Returns the matching rows, best first. An empty query returns all rows, including headings. */
@@ -32,7 +32,7 @@ export const search = <Item extends MenuItem>(rows: readonly Item[], typed: stri
     .map(({ row }) => row)
 }
 
-const longest = 60
+const maxFilterLength = 60
 
 /** The input field of a filter. */
 export class Filter {
@@ -48,6 +48,6 @@ export class Filter {
       this.filter = ""
     } else if (key === "backspace") this.filter = [...this.filter].slice(0, -1).join("")
     else if (key === "space") this.filter += " "
-    else if ([...key].length === 1 && this.filter.length < longest) this.filter += key
+    else if ([...key].length === 1 && this.filter.length < maxFilterLength) this.filter += key
   }
 }

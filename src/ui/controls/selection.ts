@@ -1,8 +1,8 @@
 /** The user's focus and selection: the focused panel, the zoom, and the selected node, link and invariant. */
-import { everyPanel, type Own, type PanelName } from "../scene.ts"
+import { allPanels, type SystemPanel, type PanelName } from "../scene.ts"
 import type { Link, NodeView, View } from "../session/view.ts"
 
-const mostEnlarged = 5
+const maxTimelineZoom = 5
 
 export class Selection {
   focus: PanelName = "stage"
@@ -10,27 +10,27 @@ export class Selection {
   recent: readonly PanelName[] = []
   zoomed = false
   /** The zoom level of the timeline. Each level halves the visible range. */
-  enlarged = 0
+  timelineZoom = 0
   /** The index of the selected node, and the selected link from it, if any. */
   node = 0
   link: Link | undefined
   /** The index of the selected invariant in display order. */
   invariant = 0
 
-  turnTo(panel: PanelName): void {
+  focusOn(panel: PanelName): void {
     if (panel === this.focus) return
     this.recent = [this.focus, ...this.recent.filter((each) => each !== panel)]
     this.focus = panel
   }
 
-  enlarge(by: 1 | -1): void {
-    this.enlarged = Math.max(0, Math.min(mostEnlarged, this.enlarged + by))
+  zoomTimeline(by: 1 | -1): void {
+    this.timelineZoom = Math.max(0, Math.min(maxTimelineZoom, this.timelineZoom + by))
   }
 
   /** Focuses the next or previous panel in reading order. */
-  turnBy(places: 1 | -1, own: readonly Own[]): void {
-    const names = everyPanel(own)
-    this.turnTo(names[(names.indexOf(this.focus) + places + names.length) % names.length] as PanelName)
+  moveFocus(places: 1 | -1, own: readonly SystemPanel[]): void {
+    const names = allPanels(own)
+    this.focusOn(names[(names.indexOf(this.focus) + places + names.length) % names.length] as PanelName)
   }
 
   /** Selects a node by its id, or a link written as `a->b`. */
@@ -44,7 +44,7 @@ export class Selection {
   }
 
   /** Selects the leader, which users most often want to crash, or else the first node. `part` limits the search to one part. */
-  selectChief(nodes: readonly NodeView[], part?: string): void {
+  selectLeader(nodes: readonly NodeView[], part?: string): void {
     const among = nodes.filter((node) => part === undefined || node.part === part)
     this.link = undefined
     this.node = (among.find(({ picture }) => picture?.isLeader === true) ?? among[0])?.index ?? 0

@@ -4,57 +4,57 @@
  */
 import { type Describable, entryDescriber, isNotable } from "#run"
 import { type Entry, Kind } from "#sim"
-import { wayOf } from "../node-names.ts"
+import { formatLink } from "../node-names.ts"
 import type { TraceRow } from "../scene.ts"
 import { Filter } from "./search.ts"
 
 /** The criteria that select rows. */
-export interface Wanted {
+export interface RowCriteria {
   /** A case-insensitive substring of the row. A leading `!` negates it. If empty, only key events match. */
   readonly filter: string
   /** Whether an empty filter matches all entries instead of only the key events. */
-  readonly every: boolean
+  readonly showsAll: boolean
   /** Restricts the rows to these entries, such as the causal chain of a violation. */
   readonly only: ReadonlySet<number> | undefined
 }
 
 /** The maximum number of entries to scan per frame. */
-const patience = 20_000
+const maxScanPerFrame = 20_000
 
-const told = new Set<number>([Kind.call, Kind.return, Kind.drop, Kind.refuse, Kind.defect])
-const quiet = new Set<number>([Kind.write, Kind.sync, Kind.send, Kind.hold, Kind.duplicate, Kind.log])
-const grave = new Set<number>([Kind.crash, Kind.fault, Kind.damage, Kind.stopped, Kind.defect])
-const relief = new Set<number>([Kind.heal, Kind.boot, Kind.resume, Kind.calm])
+const keyKinds = new Set<number>([Kind.call, Kind.return, Kind.drop, Kind.refuse, Kind.defect])
+const minorKinds = new Set<number>([Kind.write, Kind.sync, Kind.send, Kind.hold, Kind.duplicate, Kind.log])
+const failureKinds = new Set<number>([Kind.crash, Kind.fault, Kind.damage, Kind.stopped, Kind.defect])
+const recoveryKinds = new Set<number>([Kind.heal, Kind.boot, Kind.resume, Kind.calm])
 
 const toneOf = (entry: Entry, notable: boolean): TraceRow["tone"] => {
   const { kind, value } = entry
-  if (grave.has(kind)) return "bad"
-  if (relief.has(kind)) return "ok"
+  if (failureKinds.has(kind)) return "bad"
+  if (recoveryKinds.has(kind)) return "ok"
   if (kind === Kind.drop || kind === Kind.refuse || kind === Kind.hold) return "warn"
   if (kind === Kind.return) {
     return (value as { readonly outcome: { readonly _tag: string } }).outcome._tag === "ok" ? "plain" : "warn"
   }
   if (kind === Kind.fact) return notable ? "info" : "plain"
-  return quiet.has(kind) ? "dim" : "plain"
+  return minorKinds.has(kind) ? "dim" : "plain"
 }
 
 /** Formats the node of an entry, or the sender and receiver of a message. */
-export const whoOf = (run: Describable, { kind, node, peer, cause }: Entry): string => {
+export const formatActor = (run: Describable, { kind, node, peer, cause }: Entry): string => {
   const who = (index: number) => run.world.nodes[index] ?? { id: "world", part: "" }
-  if (kind === Kind.send) return wayOf(who(node), who(peer))
-  if (kind === Kind.deliver) return wayOf(who(peer), who(node))
+  if (kind === Kind.send) return formatLink(who(node), who(peer))
+  if (kind === Kind.deliver) return formatLink(who(peer), who(node))
   if (kind === Kind.drop || kind === Kind.hold || kind === Kind.duplicate) {
     const sent = run.trace.entry(cause)
-    return wayOf(who(sent.node), who(sent.peer))
+    return formatLink(who(sent.node), who(sent.peer))
   }
   return who(node).id
 }
 
-export class Listing {
+export class TraceList {
   readonly #run: Describable
-  readonly #wanted: Wanted
+  readonly #criteria: RowCriteria
   readonly #notable: (entry: Entry) => boolean
-  readonly #say: (entry: Entry) => string
+  readonly #describe: (entry: Entry) => string
   /** The scanned range of entries is `low` to `high`. `matches` holds its matching entries in order. */
   #low: number
   #high: number
@@ -67,31 +67,31 @@ export class Listing {
     rows: [],
   }
 
-  constructor(run: Describable, wanted: Wanted, index: number) {
+  constructor(run: Describable, wanted: RowCriteria, index: number) {
     this.#run = run
-    this.#wanted = wanted
+    this.#criteria = wanted
     this.#notable = isNotable(run)
-    this.#say = entryDescriber(run)
+    this.#describe = entryDescriber(run)
     this.#low = index
     this.#high = index
   }
 
   /** Whether this list was created for the same run and criteria. */
-  suits(run: Describable, { filter, every, only }: Wanted): boolean {
-    const { filter: had, every: all, only: chosen } = this.#wanted
-    return this.#run === run && filter === had && every === all && only === chosen
+  isFor(run: Describable, { filter, showsAll, only }: RowCriteria): boolean {
+    const { filter: had, showsAll: all, only: chosen } = this.#criteria
+    return this.#run === run && filter === had && showsAll === all && only === chosen
   }
 
   /** Returns matching rows among the first `index` entries, newest first, after skipping `skip`. Entries in `lit` are highlighted. */
   rows(index: number, most: number, skip: number, lit: ReadonlySet<number>): readonly TraceRow[] {
-    this.#cover(index, most + skip)
+    this.#scan(index, most + skip)
     const end = this.#end(index)
     const chosen = this.#matches.slice(Math.max(0, end - skip - most), Math.max(0, end - skip))
     const { input } = this.#run
     const known = this.#shown.input === input ? this.#shown.rows : []
     const rows = chosen.map(
       (index) =>
-        known.find(({ entry, lit: wasLit }) => entry.index === index && wasLit === lit.has(index)) ??
+        known.find(({ entry, isHighlighted: wasLit }) => entry.index === index && wasLit === lit.has(index)) ??
         this.#row(this.#run.trace.entry(index), lit.has(index)),
     )
     this.#shown = { input, rows }
@@ -100,12 +100,12 @@ export class Listing {
 
   /** Returns the number of matches found so far among the first `index` entries. */
   count(index: number): number {
-    this.#cover(index, 0)
+    this.#scan(index, 0)
     return this.#end(index)
   }
 
   /** Whether the scan has reached the oldest entry. */
-  get whole(): boolean {
+  get isFullyScanned(): boolean {
     return this.#low === this.#first
   }
 
@@ -124,24 +124,24 @@ export class Listing {
   /** Returns the first matching entry from `index` up to, but not including, `end`. */
   after(index: number, end: number): number | undefined {
     // Limit the scan if the entries were dropped, because they have to be recomputed.
-    const last = this.#run.trace.keeps(index) ? end : Math.min(end, index + patience)
+    const last = this.#run.trace.keeps(index) ? end : Math.min(end, index + maxScanPerFrame)
     for (let entry = index; entry < last; entry++) if (this.#matchesEntry(entry)) return entry
     return undefined
   }
 
   /** Describes an entry. */
-  say(entry: Entry): string {
-    return this.#say(entry)
+  describe(entry: Entry): string {
+    return this.#describe(entry)
   }
 
-  #cover(index: number, most: number): void {
-    let left = patience
-    if (index < this.#low || index - this.#high > patience) {
+  #scan(index: number, most: number): void {
+    let left = maxScanPerFrame
+    if (index < this.#low || index - this.#high > maxScanPerFrame) {
       this.#low = index
       this.#high = index
       this.#matches = []
     }
-    this.#first = this.#wanted.only === undefined ? this.#run.trace.keptBefore(index) : 0
+    this.#first = this.#criteria.only === undefined ? this.#run.trace.keptBefore(index) : 0
     if (this.#low < this.#first) {
       this.#matches = this.#matches.slice(this.#end(this.#first))
       this.#low = this.#first
@@ -150,7 +150,7 @@ export class Listing {
     for (; this.#high < index; this.#high++) if (this.#matchesEntry(this.#high)) this.#matches.push(this.#high)
     const earlier: number[] = []
     // With a filter, scan the whole trace eventually, so that the match count is complete.
-    const enough = this.#wanted.filter === "" ? most - this.#end(index) : Number.POSITIVE_INFINITY
+    const enough = this.#criteria.filter === "" ? most - this.#end(index) : Number.POSITIVE_INFINITY
     while (this.#low > this.#first && earlier.length < enough && left-- > 0) {
       this.#low--
       if (this.#matchesEntry(this.#low)) earlier.push(this.#low)
@@ -159,44 +159,44 @@ export class Listing {
   }
 
   #matchesEntry(index: number): boolean {
-    const { filter, every, only } = this.#wanted
+    const { filter, showsAll, only } = this.#criteria
     if (only !== undefined) return only.has(index)
     const entry = this.#run.trace.entry(index)
-    if (filter === "") return every || told.has(entry.kind) || this.#notable(entry)
+    if (filter === "") return showsAll || keyKinds.has(entry.kind) || this.#notable(entry)
     const inverse = filter.startsWith("!")
     const sought = (inverse ? filter.slice(1) : filter).toLowerCase()
-    return `${whoOf(this.#run, entry)} ${this.#say(entry)}`.toLowerCase().includes(sought) !== inverse
+    return `${formatActor(this.#run, entry)} ${this.#describe(entry)}`.toLowerCase().includes(sought) !== inverse
   }
 
-  #row(entry: Entry, lit: boolean): TraceRow {
+  #row(entry: Entry, isHighlighted: boolean): TraceRow {
     return {
       entry,
-      who: whoOf(this.#run, entry),
-      words: this.#say(entry),
+      who: formatActor(this.#run, entry),
+      text: this.#describe(entry),
       tone: toneOf(entry, this.#notable(entry)),
-      lit,
+      isHighlighted,
     }
   }
 }
 
 /** The state of the trace panel: its filter, its scroll position and its cached rows. */
-export class Browse extends Filter {
+export class TracePanelState extends Filter {
   /** Whether to show all entries instead of only the key events. */
-  every = false
+  showsAll = false
   /** The number of rows scrolled back. */
   scroll = 0
-  #listing: Listing | undefined
+  #listing: TraceList | undefined
 
   /** Returns the row list for the current filter. `only` restricts it to the given entries. */
-  list(run: Describable, index: number, only: ReadonlySet<number> | undefined): Listing {
-    const wanted = { filter: this.filter, every: this.every, only }
-    if (this.#listing?.suits(run, wanted) !== true) this.#listing = new Listing(run, wanted, index)
+  list(run: Describable, index: number, only: ReadonlySet<number> | undefined): TraceList {
+    const wanted = { filter: this.filter, every: this.showsAll, only }
+    if (this.#listing?.isFor(run, wanted) !== true) this.#listing = new TraceList(run, wanted, index)
     return this.#listing
   }
 
   /** Whether the filter is still scanning a long trace. */
   get searching(): boolean {
-    return this.filter !== "" && this.#listing?.whole === false
+    return this.filter !== "" && this.#listing?.isFullyScanned === false
   }
 
   override type(key: string): void {

@@ -4,13 +4,13 @@
  */
 import { type Input, Run, type RunResult, type Scenario } from "#run"
 import { type Cause, type DayTold, Diary, lastDay } from "#systems"
-import { builtIn, canBuild, designOf, type Remedy } from "./remedies.ts"
+import { remediesOf, canBuild, designOf, type Remedy } from "./remedies.ts"
 
 /** Whether a scenario opens as this game. */
 export const isGrowing = ({ name }: Scenario): boolean => name === "site/growing-up"
 
 /** The fewest remedies that last 12 days. An exhaustive search showed that 8 are never enough. */
-export const fewest = 9
+export const minRemedies = 9
 
 /** A change to the site, and the last day that the site reached with it. */
 export interface Attempt {
@@ -19,7 +19,7 @@ export interface Attempt {
 }
 export type PlanChange =
   | { readonly is: "built" | "taken back"; readonly remedy: Remedy }
-  | { readonly is: "struck"; readonly by: string; readonly moment: Moment }
+  | { readonly is: "struck"; readonly by: string; readonly moment: GameTime }
   | { readonly is: "healed" }
 
 /** A day as it was when it first failed, and the remedy that fixed it. */
@@ -29,13 +29,13 @@ export interface FailedDay {
 }
 
 /** The wall milliseconds per simulated hour: for a new day, for the last day of the previous attempt, and for earlier days. */
-const pace = { anew: 150, again: 30, before: 3 }
+const millisPerHour = { anew: 150, again: 30, before: 3 }
 
 export class Game {
   readonly #scenario: Scenario
   #input: Input
   /** The number of scripted faults. The player's faults follow them in the input. */
-  readonly #fated: number
+  readonly #scriptedFaults: number
   #site: Days
   built: readonly Remedy[]
   /** In `choose`, the last day has failed and the player can build a remedy. */
@@ -48,15 +48,15 @@ export class Game {
   readonly failedDays = new Map<number, FailedDay>()
   change: PlanChange | undefined
   /** The effect of the last remedy on the day that had failed. */
-  relief: { readonly remedy: Remedy; readonly before: DayTold; readonly after: DayTold } | undefined
+  improvement: { readonly remedy: Remedy; readonly before: DayTold; readonly after: DayTold } | undefined
   hints = 0
 
   /** Starts with the remedies that the input's design already has. */
   constructor(scenario: Scenario, input = scenario.story(1)) {
     this.#scenario = scenario
     this.#input = input
-    this.#fated = input.faults.length
-    this.built = builtIn(input.design)
+    this.#scriptedFaults = input.faults.length
+    this.built = remediesOf(input.design)
     this.#site = new Days(scenario, input, this.built)
   }
 
@@ -75,7 +75,7 @@ export class Game {
   }
 
   /** The number of remedies that did not gain a day. */
-  get inVain(): number {
+  get wastedRemedies(): number {
     return this.attempts.filter(
       ({ change, end }, nth) =>
         change?.is === "built" && end.isFailed && end.day <= (this.attempts[nth - 1]?.end.day ?? 0),
@@ -95,38 +95,38 @@ export class Game {
     if (this.canBuild(remedy)) this.#replay([...this.built, remedy], { remedy, is: "built" })
   }
 
-  takeBack(): void {
+  undo(): void {
     const remedy = this.built.at(-1)
     if (remedy !== undefined && this.step !== "play")
       this.#replay(this.built.slice(0, -1), { remedy, is: "taken back" })
   }
 
   /** The faults that the player injected. */
-  get struck(): Input["faults"] {
-    return this.#input.faults.slice(this.#fated)
+  get injectedFaults(): Input["faults"] {
+    return this.#input.faults.slice(this.#scriptedFaults)
   }
 
   /** Injects a fault and reruns the same days. */
-  strike(strike: (typeof strikes)[number], moment: Moment): void {
+  inject(strike: (typeof gameFaults)[number], moment: GameTime): void {
     if (this.step !== "choose" && this.step !== "end") return
     const { faults } = this.#input
-    this.#input = { ...this.#input, faults: [...faults, strikeAt(strike, moment, `x${faults.length}`)] }
+    this.#input = { ...this.#input, faults: [...faults, faultAt(strike, moment, `x${faults.length}`)] }
     this.#replay(this.built, { is: "struck", by: strike.name, moment })
   }
 
   /** Removes all faults that the player injected. */
   heal(): void {
-    if (this.struck.length === 0 || this.step === "play") return
-    this.#input = { ...this.#input, faults: this.#input.faults.slice(0, this.#fated) }
+    if (this.injectedFaults.length === 0 || this.step === "play") return
+    this.#input = { ...this.#input, faults: this.#input.faults.slice(0, this.#scriptedFaults) }
     this.#replay(this.built, { is: "healed" })
   }
 
   /** Whether the simulation is ahead of the animation. If it is not, call `work`. */
   get isAhead(): boolean {
-    return this.step !== "play" || this.days.length === lastDay || this.#site.isPlayed(this.days.length + 1)
+    return this.step !== "play" || this.days.length === lastDay || this.#site.isSimulated(this.days.length + 1)
   }
   work(): void {
-    this.#site.play(this.days.length + 1)
+    this.#site.simulate(this.days.length + 1)
   }
 
   /** Advances the animation. It waits at the end of a day until the next day has been simulated. */
@@ -134,7 +134,7 @@ export class Game {
     if (this.step !== "play") return
     const { today } = this
     if (today !== undefined && this.hours < 24) {
-      const { anew, again, before } = pace
+      const { anew, again, before } = millisPerHour
       const reached = this.#reached
       this.hours += millis / (today.day < reached ? before : today.day === reached ? again : anew)
     }
@@ -156,7 +156,7 @@ export class Game {
 
   #nextDay(): void {
     this.hours = 0
-    this.days = [...this.days, this.#site.tell(this.days.length + 1)]
+    this.days = [...this.days, this.#site.report(this.days.length + 1)]
   }
 
   #fail(today: DayTold): void {
@@ -168,7 +168,7 @@ export class Game {
     const before = this.attempts.at(-1)?.end
     if (before?.isFailed === true && before.day === today.day && this.change?.is === "built") {
       const { remedy } = this.change
-      this.relief = { remedy, before, after: today }
+      this.improvement = { remedy, before, after: today }
       const failed = this.failedDays.get(today.day)
       if (failed !== undefined) this.failedDays.set(today.day, { ...failed, ended: remedy })
     }
@@ -186,7 +186,7 @@ export class Game {
   #replay(built: readonly Remedy[], change: PlanChange): void {
     this.built = built
     this.change = change
-    this.relief = undefined
+    this.improvement = undefined
     this.#site = new Days(this.#scenario, this.#input, built)
     this.days = []
     this.hours = 0
@@ -198,7 +198,7 @@ const second = 1_000_000
 /** A day can be reported once the requests of its last hour have completed or timed out. */
 const endOf = (day: number): number => (24 * day + 2.5) * second
 /** The virtual time to simulate in one step, in microseconds. */
-const piece = second / 4
+const stepMicros = second / 4
 
 /** The simulated days of one site design. They form a single run, which advances on demand. */
 export class Days {
@@ -211,17 +211,17 @@ export class Days {
     this.#diary = new Diary((node) => this.#run.cast[node]?.id ?? "")
   }
 
-  isPlayed(day: number): boolean {
+  isSimulated(day: number): boolean {
     return this.#run.now >= endOf(day) || this.#run.ended
   }
 
   /** Simulates one more step towards the end of a day. */
-  play(day: number): void {
-    this.#run.advance(Math.min(endOf(day), this.#run.now + piece))
+  simulate(day: number): void {
+    this.#run.advance(Math.min(endOf(day), this.#run.now + stepMicros))
   }
 
   /** Returns the results of a day, after simulating whatever is missing. */
-  tell(day: number): DayTold {
+  report(day: number): DayTold {
     this.#run.advance(endOf(day))
     const { trace } = this.#run
     for (; this.#read < trace.length; this.#read++) this.#diary.see(trace.entry(this.#read))
@@ -241,19 +241,19 @@ export class Days {
 type Fault = Input["faults"][number]
 
 /** A day (from 1) and an hour of that day (from 0). */
-export interface Moment {
+export interface GameTime {
   readonly day: number
   readonly hour: number
 }
 
-interface Strike {
+interface GameFault {
   readonly name: string
   readonly fault: Pick<Fault, "kind" | "target" | "value">
   /** The duration of the fault. */
   readonly hours: number
 }
 
-export const strikes: readonly Strike[] = [
+export const gameFaults: readonly GameFault[] = [
   { name: "power loss in the east", fault: { kind: "power", target: "east" }, hours: 6 },
   { name: "the east is isolated", fault: { kind: "isolate", target: "east" }, hours: 6 },
   { name: "the east is 5× slower", fault: { kind: "slow-cpu", target: "east", value: 5 }, hours: 3 },
@@ -263,7 +263,7 @@ export const strikes: readonly Strike[] = [
 /** One simulated second represents one hour. */
 const hourMicros = 1_000_000
 
-export const strikeAt = ({ fault, hours }: Strike, { day, hour }: Moment, id: string): Fault => ({
+export const faultAt = ({ fault, hours }: GameFault, { day, hour }: GameTime, id: string): Fault => ({
   ...fault,
   id,
   at: (24 * (day - 1) + hour) * hourMicros,
@@ -271,7 +271,7 @@ export const strikeAt = ({ fault, hours }: Strike, { day, hour }: Moment, id: st
 })
 
 /** Returns the day and hour at which a fault starts. */
-export const momentOf = ({ at }: Fault): Moment => {
+export const startOf = ({ at }: Fault): GameTime => {
   const hours = Math.floor(at / hourMicros)
   return { day: 1 + Math.floor(hours / 24), hour: hours % 24 }
 }

@@ -1,8 +1,8 @@
 /** The growing-site game, "From one server to many regions". It has its own UI, in which the player scales a site. */
 
-import type { Shown, ShowOptions } from "../app.tsx"
+import type { ShowResult, ShowOptions } from "../app.tsx"
 import { openScreen } from "../app.tsx"
-import { least } from "../layout.ts"
+import { minSize } from "../layout.ts"
 import { paintTooSmall } from "../screen.ts"
 import { colourLevel } from "../terminal/colour.ts"
 import { Game } from "./game.ts"
@@ -16,8 +16,8 @@ const workMillis = 20
 /** Runs the game until the player quits. `show` opens a related scenario, after which the game resumes. */
 export const showGrowing = async (
   options: ShowOptions,
-  show: (options: ShowOptions) => Promise<Shown>,
-): Promise<Shown> => {
+  show: (options: ShowOptions) => Promise<ShowResult>,
+): Promise<ShowResult> => {
   const { stdin, stdout, process, ascii, scenario, scenarios, session } = options
   const story = scenario.story(session.seed ?? 1)
   const design = { ...story.design, ...session.design }
@@ -33,14 +33,14 @@ export const showGrowing = async (
       theme: player.theme,
       fps,
       paint: (canvas) => {
-        if (canvas.width < least.columns || canvas.height < least.rows) paintTooSmall(canvas)
-        else paintGrowing(canvas, player.sight(isPlain))
+        if (canvas.width < minSize.columns || canvas.height < minSize.rows) paintTooSmall(canvas)
+        else paintGrowing(canvas, player.scene(isPlain))
       },
       key: (name, screen) => {
         const { theme } = player
         player.press(name)
         if (player.theme !== theme) screen.theme(player.theme)
-        if (player.left !== "no") screen.quit()
+        if (player.exit !== "no") screen.quit()
       },
       frame: (millis) => {
         const until = performance.now() + workMillis
@@ -50,9 +50,9 @@ export const showGrowing = async (
         return game.step === "play"
       },
     })
-    if (ended.by === "quit" && typeof player.left === "object") {
+    if (ended.by === "quit" && typeof player.exit === "object") {
       const { at: _, ...others } = options
-      const shown = await show({ ...others, scenario: player.left, session: {} })
+      const shown = await show({ ...others, scenario: player.exit, session: {} })
       if (shown.ended.by === "quit") continue
       return shown
     }

@@ -12,49 +12,49 @@ import {
 } from "#systems"
 import { faultKeys } from "../controls/menus.ts"
 import { paintHints } from "../panels/bars.ts"
-import { grouped, plural } from "../panels/format.ts"
+import { formatInteger, plural } from "../panels/format.ts"
 import { wrap } from "../panels/wrap.ts"
 import type { Hint } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs, heights } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { type Attempt, fewest, type Game, type Moment, momentOf, type PlanChange, strikes } from "./game.ts"
+import { type Attempt, minRemedies, type Game, type GameTime, startOf, type PlanChange, gameFaults } from "./game.ts"
 import { canBuild, designOf, remedies } from "./remedies.ts"
-import { percent, remedyWords, symptomWords, type Told } from "./text.ts"
+import { percent, remedyText, symptomText, type DayReport } from "./text.ts"
 
 /** The page of the game that is shown. */
-export type View = "site" | "faults" | "attempts" | "explained"
+export type GamePage = "site" | "faults" | "attempts" | "explained"
 
-export interface Sight {
+export interface GameScene {
   readonly game: Game
-  readonly view: View
+  readonly view: GamePage
   /** The cursor for injecting the next fault. */
-  readonly moment: Moment
+  readonly moment: GameTime
   readonly hints: readonly Hint[]
   /** Whether the terminal lacks colour or Unicode. */
   readonly isPlain: boolean
 }
 
-const capital = (words: string): string => words.charAt(0).toUpperCase() + words.slice(1)
+const capitalize = (words: string): string => words.charAt(0).toUpperCase() + words.slice(1)
 const lostIn = ({ lost }: HourTold): number => Object.values(lost).reduce((sum, each) => sum + each, 0)
 
 /** Computes the layout. There are two: for 80×24 and for 120×40. */
-const planOfScreen = ({ width, height }: Canvas) => {
+const layoutOf = ({ width, height }: Canvas) => {
   const isWide = width >= 118 && height >= 38
   const [hour, line, top] = isWide ? [3, 2, 4] : [2, 1, 2]
   const site = top + lastDay * line + (isWide ? 1 : 0)
   return { isWide, hour, line, top, left: 11, list: 13 + 24 * hour, site, words: site + (isWide ? 5 : 4) }
 }
-type Screen = ReturnType<typeof planOfScreen>
+type GameLayout = ReturnType<typeof layoutOf>
 
-const calm = ["calm1", "calm2", "calm3", "calm4"] as const
-const most = Math.max(...busyness)
+const healthyColours = ["calm1", "calm2", "calm3", "calm4"] as const
+const peakLoad = Math.max(...busyness)
 
 /** Paints one hour as a bar whose height grows with the share of slow or failed requests. */
-const paintHour = (canvas: Canvas, screen: Screen, y: number, told: Told, nth: number, isPlain: boolean): void => {
+const paintHour = (canvas: Canvas, screen: GameLayout, y: number, told: DayReport, nth: number, isPlain: boolean): void => {
   const hour = told.hours[nth] as HourTold
   const share = lostIn(hour) / Math.max(1, hour.requests)
-  const well = calm[Math.min(3, Math.floor((4 * (busyness[nth] as number)) / most))] ?? "calm4"
+  const well = healthyColours[Math.min(3, Math.floor((4 * (busyness[nth] as number)) / peakLoad))] ?? "calm4"
   const isWorst = told.isFailed && (hour.lost[told.worst.cause] ?? 0) > 0
   const height = share < 0.0005 ? 0 : Math.min(1, Math.max(0.25, 1.4 * Math.sqrt(share))) * 8 * screen.line
   for (let line = 0; line < screen.line; line++) {
@@ -67,7 +67,7 @@ const paintHour = (canvas: Canvas, screen: Screen, y: number, told: Told, nth: n
 }
 
 /** Paints a future day as a bar whose length is proportional to its load. */
-const paintFuture = (canvas: Canvas, screen: Screen, y: number, day: number, isFirst: boolean): void => {
+const paintFuture = (canvas: Canvas, screen: GameLayout, y: number, day: number, isFirst: boolean): void => {
   const long = (rateOf(day) / rateOf(lastDay)) * 24 * screen.hour
   const whole = "█".repeat(long) + ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"][Math.ceil((long % 1) * 7)]
   const look = !isFirst ? "faint" : day > 10 ? "bad" : day > 8 ? "warn" : "accent"
@@ -75,20 +75,20 @@ const paintFuture = (canvas: Canvas, screen: Screen, y: number, day: number, isF
     canvas.text(screen.left, y + line, isFirst ? whole : "░".repeat(Math.max(1, long)), look)
 }
 
-const told = (game: Game, day: DayTold | undefined): Told | undefined =>
+const withPlan = (game: Game, day: DayTold | undefined): DayReport | undefined =>
   day && { ...day, plan: planOf(designOf(game.built)) }
 
-const paintDays = (canvas: Canvas, screen: Screen, { game, isPlain }: Sight): void => {
+const paintDays = (canvas: Canvas, screen: GameLayout, { game, isPlain }: GameScene): void => {
   for (const hour of [0, 6, 12, 18]) canvas.text(screen.left + hour * screen.hour, screen.top - 1, `${hour}:00`, "dim")
   canvas.right(screen.left - 1, screen.top - 1, "req/s", "dim")
   const isEnd = game.step === "end"
   for (let nth = 1; nth <= lastDay; nth++) {
     const y = screen.top + (nth - 1) * screen.line
     const failed = isEnd ? game.failedDays.get(nth) : undefined
-    const day = told(game, failed?.day ?? game.days[nth - 1])
+    const day = withPlan(game, failed?.day ?? game.days[nth - 1])
     const isNow = nth === game.days.length && !isEnd
     canvas.right(2, y, String(nth), isNow ? "strong" : "dim")
-    canvas.right(screen.left - 1, y, grouped(rateOf(nth)), isNow ? "strong" : day ? "plain" : "faint")
+    canvas.right(screen.left - 1, y, formatInteger(rateOf(nth)), isNow ? "strong" : day ? "plain" : "faint")
     if (day === undefined) {
       paintFuture(canvas, screen, y, nth, game.step === "begin")
       continue
@@ -100,14 +100,14 @@ const paintDays = (canvas: Canvas, screen: Screen, { game, isPlain }: Sight): vo
 }
 
 /** Paints the player's faults and the fault cursor. */
-const paintStrikes = (canvas: Canvas, screen: Screen, { game, moment, view }: Sight): void => {
-  const mark = ({ day, hour }: Moment, glyph: string, look: Style) =>
+const paintFaults = (canvas: Canvas, screen: GameLayout, { game, moment, view }: GameScene): void => {
+  const mark = ({ day, hour }: GameTime, glyph: string, look: Style) =>
     canvas.text(screen.left + hour * screen.hour, screen.top + day * screen.line - 1, glyph, look)
-  for (const fault of game.struck) mark(momentOf(fault), glyphs.fault, "mark")
+  for (const fault of game.injectedFaults) mark(startOf(fault), glyphs.fault, "mark")
   if (view !== "faults") return
   mark(moment, glyphs.fault.repeat(screen.hour), style("mark", "inverse"))
   canvas.text(screen.list, screen.top - 1, `day ${moment.day}, ${moment.hour}:00`, style("accent", "bold"))
-  for (const [nth, { name, fault }] of strikes.entries()) {
+  for (const [nth, { name, fault }] of gameFaults.entries()) {
     const y = screen.top + 3 * nth
     canvas.text(screen.list, y, faultKeys[fault.kind], "mark")
     for (const [line, words] of wrap(name, canvas.width - screen.list - 3).entries())
@@ -115,17 +115,17 @@ const paintStrikes = (canvas: Canvas, screen: Screen, { game, moment, view }: Si
   }
 }
 
-const nameOf = (cause: Cause): string => (cause === "faults" ? "faults" : symptomWords[cause].name)
+const nameOf = (cause: Cause): string => (cause === "faults" ? "faults" : symptomText[cause].name)
 
 /** Paints the list of remedies. At the end, paints the remedy that fixed each failed day, and its growth stage. */
-const paintRemedies = (canvas: Canvas, screen: Screen, { game, view }: Sight): void => {
+const paintRemedies = (canvas: Canvas, screen: GameLayout, { game, view }: GameScene): void => {
   if (view === "faults") return
   if (game.step === "end") {
     for (const [day, { ended }] of game.failedDays) {
       const y = screen.top + (day - 1) * screen.line
       if (ended === undefined) continue
-      canvas.text(screen.list, y, remedyWords[ended].name, "strong")
-      canvas.right(canvas.width - 1, y, remedyWords[ended].stage, "accent")
+      canvas.text(screen.list, y, remedyText[ended].name, "strong")
+      canvas.right(canvas.width - 1, y, remedyText[ended].stage, "accent")
     }
     return
   }
@@ -135,12 +135,12 @@ const paintRemedies = (canvas: Canvas, screen: Screen, { game, view }: Sight): v
   else if (shown.length > 0) canvas.text(screen.list, screen.top - 1, "built", "dim")
   for (const [nth, remedy] of shown.entries()) {
     const y = screen.top + nth * screen.line
-    const { key, name, is } = remedyWords[remedy]
+    const { key, name, description } = remedyText[remedy]
     const times = game.built.filter((each) => each === remedy).length
     const isOpen = game.canBuild(remedy)
     canvas.text(screen.list, y, isOpen ? key : glyphs.holds, isOpen ? "mark" : "ok")
     canvas.text(screen.list + 2, y, times > 1 ? `${name} ×${times}` : name, isOpen ? "strong" : "dim")
-    if (screen.isWide && isChoosing) canvas.text(screen.list + 2, y + 1, is, "dim")
+    if (screen.isWide && isChoosing) canvas.text(screen.list + 2, y + 1, description, "dim")
   }
 }
 
@@ -151,15 +151,15 @@ interface Part {
 }
 
 /** Paints the components on a request's path with their utilization. Three of them share a box on a single machine. */
-const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
-  const day = told(game, game.today)
+const paintSite = (canvas: Canvas, screen: GameLayout, { game }: GameScene): void => {
+  const day = withPlan(game, game.today)
   const at = game.step === "choose" ? (day?.worst.hour ?? 0) : Math.max(0, Math.ceil(game.hours) - 1)
   const hour = day?.hours[Math.min(23, at)]
   const isWorst = day?.isFailed === true && (hour?.lost[day.worst.cause] ?? 0) > 0
   const cause = isWorst && day.worst.cause !== "faults" ? day.worst.cause : undefined
   const plan = planOf(designOf(game.built))
   const { databases } = machinesOf(plan, day?.day ?? 1)
-  const named = (count: number, one: string): string => (count === 1 ? one : `${grouped(count)} ${one}s`)
+  const named = (count: number, one: string): string => (count === 1 ? one : `${formatInteger(count)} ${one}s`)
   const servers = plan.serversAt(day?.day ?? 1, at)
   const parts: readonly Part[] = [
     { place: "line", name: named(plan.regions.length, "uplink"), is: "1 Gbit/s" },
@@ -175,7 +175,7 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
         ? `${screen.isWide ? "connections " : ""}${plan.connectionsOf(servers)}/${plan.maxConnections}`
         : "",
     },
-    { place: "disk", name: named(databases, "disk"), is: `orders ${grouped(hour?.orders ?? 0)}` },
+    { place: "disk", name: named(databases, "disk"), is: `orders ${formatInteger(hour?.orders ?? 0)}` },
     { place: "mail", name: "email", is: "third party" },
   ]
   const width = screen.isWide ? 22 : 14
@@ -183,7 +183,7 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
   for (const [nth, { place, name, is }] of parts.entries()) {
     const x = 1 + nth * (width + 2)
     const [joinsLast, joinsNext] = plan.isApart ? [false, false] : [nth === 2 || nth === 3, nth === 1 || nth === 2]
-    const isBad = cause === "power" ? place !== "mail" : cause !== undefined && symptomWords[cause].place === place
+    const isBad = cause === "power" ? place !== "mail" : cause !== undefined && symptomText[cause].place === place
     const border: Style = isBad && !joinsLast && !joinsNext ? "bad" : "border"
     const inner = joinsNext ? width + 1 : width - 2
     const sides = joinsNext ? "" : "│"
@@ -205,34 +205,34 @@ const paintSite = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
 }
 
 /** Describes the failure with its metrics. If the last remedy did not fix it, also describes that remedy's effect. */
-const failureIn = (game: Game, day: Told): readonly [headline: string, why: string] => {
+const describeFailure = (game: Game, day: DayReport): readonly [headline: string, why: string] => {
   const { cause, lost, hour } = day.worst
   if (cause === "faults") return ["", ""]
-  const symptom = symptomWords[cause]
+  const symptom = symptomText[cause]
   const before = game.attempts.at(-2)?.end
-  const built = game.change?.is === "built" ? remedyWords[game.change.remedy] : undefined
+  const built = game.change?.is === "built" ? remedyText[game.change.remedy] : undefined
   const when = `✗ Day ${day.day}, ${hour}:00:`
-  const is = symptom.is(day, game.days.at(-2))
+  const is = symptom.describe(day, game.days.at(-2))
   if (built === undefined || before?.worst.cause !== cause)
     return [`${when} ${plural(lost, "request")} slow or failed.`, is]
   const lasted = day.day - before.day
   if (lasted > 0)
     return [
       `${when} ${plural(lost, "request")} slow or failed, again.`,
-      `${capital(built.name)} lasted ${lasted === 1 ? "a day" : plural(lasted, "day")}. ${is}`,
+      `${capitalize(built.name)} lasted ${lasted === 1 ? "a day" : plural(lasted, "day")}. ${is}`,
     ]
   return [
-    `${when} still ${plural(lost, "request")} slow or failed (was ${grouped(before.worst.lost)}).`,
-    `${built.did(day)} ${symptom.still(day)}`,
+    `${when} still ${plural(lost, "request")} slow or failed (was ${formatInteger(before.worst.lost)}).`,
+    `${built.effect(day)} ${symptom.describePersisting(day)}`,
   ]
 }
 
 const stages =
   "The letters are the growth stages of article 000: A one server, B replicas and a pooler, C workers, D services, E shards, queues and caches, F regions."
 
-const paintWords = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
+const paintStatus = (canvas: Canvas, screen: GameLayout, { game }: GameScene): void => {
   const y = screen.words
-  const day = told(game, game.today)
+  const day = withPlan(game, game.today)
   const say = (headline: string, look: Style, words = "", then: Style = "plain"): void => {
     canvas.text(1, y, headline, look)
     for (const [nth, line] of wrap(words, canvas.width - 2).entries()) canvas.text(1, y + 1 + nth, line, then)
@@ -244,46 +244,46 @@ const paintWords = (canvas: Canvas, screen: Screen, { game }: Sight): void => {
       "How many days will the site last?",
     )
   else if (game.step === "end") {
-    const { built, inVain } = game
-    const par = built.length > fewest ? ` (minimum ${fewest})` : ""
-    const score = inVain === 0 ? "all helped" : `${inVain} did not help`
-    const all = `You serve ${grouped(rateOf(lastDay))} requests/s with ${built.length} upgrades${par}, ${score}.`
+    const { built, wastedRemedies } = game
+    const par = built.length > minRemedies ? ` (minimum ${minRemedies})` : ""
+    const score = wastedRemedies === 0 ? "all helped" : `${wastedRemedies} did not help`
+    const all = `You serve ${formatInteger(rateOf(lastDay))} requests/s with ${built.length} upgrades${par}, ${score}.`
     say(`✔ ${all}`, style("ok", "bold"), stages, "dim")
   } else if (game.step === "choose" && day !== undefined) {
-    const [headline, why] = failureIn(game, day)
+    const [headline, why] = describeFailure(game, day)
     say(headline, style("bad", "bold"), why)
-    const hint = game.symptom === undefined || game.symptom === "faults" ? [] : symptomWords[game.symptom].hints
+    const hint = game.symptom === undefined || game.symptom === "faults" ? [] : symptomText[game.symptom].hints
     if (game.hints > 0) canvas.text(1, y + 3, hint[game.hints - 1] ?? "", "warn")
   } else {
-    const { relief } = game
-    const after = told(game, relief?.after)
-    if (relief !== undefined && after !== undefined) {
-      const { name, did } = remedyWords[relief.remedy]
-      const [now, before] = [after.worst.lost, relief.before.worst.lost].map(grouped)
-      say(`✔ ${capital(name)}: ${now} slow or failed (was ${before}).`, style("ok", "bold"), did(after))
+    const { improvement } = game
+    const after = withPlan(game, improvement?.after)
+    if (improvement !== undefined && after !== undefined) {
+      const { name, effect } = remedyText[improvement.remedy]
+      const [now, before] = [after.worst.lost, improvement.before.worst.lost].map(formatInteger)
+      say(`✔ ${capitalize(name)}: ${now} slow or failed (was ${before}).`, style("ok", "bold"), effect(after))
     }
     if (day === undefined) return
     const hours = day.hours.slice(0, Math.floor(game.hours))
     const requests = hours.reduce((sum, hour) => sum + hour.requests, 0)
     const lost = hours.reduce((sum, hour) => sum + lostIn(hour), 0)
-    const words = `Day ${day.day}: ${plural(requests, "request")}, ${grouped(lost)} slow or failed`
+    const words = `Day ${day.day}: ${plural(requests, "request")}, ${formatInteger(lost)} slow or failed`
     canvas.text(1, y + 3, words, "dim")
   }
 }
 
-const sayChange = (change: PlanChange | undefined): string => {
+const formatChange = (change: PlanChange | undefined): string => {
   if (change === undefined) return "one server"
   if (change.is === "healed") return "all faults healed"
   if (change.is === "struck") return `${glyphs.fault} day ${change.moment.day}: ${change.by}`
-  return `${change.is === "built" ? "+" : "−"} ${remedyWords[change.remedy].name}`
+  return `${change.is === "built" ? "+" : "−"} ${remedyText[change.remedy].name}`
 }
 
-const paintAttempts = (canvas: Canvas, { top }: Screen, attempts: readonly Attempt[]): void => {
+const paintAttempts = (canvas: Canvas, { top }: GameLayout, attempts: readonly Attempt[]): void => {
   canvas.text(1, top - 1, "days survived per attempt", style("accent", "bold"))
   for (let day = 1; day <= lastDay; day++) canvas.right(28 + 3 * day, top - 1, String(day), "dim")
   for (const [line, { change, end }] of attempts.slice(top + 2 - canvas.height).entries()) {
     const y = top + line
-    canvas.text(1, y, sayChange(change), "plain", 26)
+    canvas.text(1, y, formatChange(change), "plain", 26)
     const x = 28 + canvas.text(28, y, "━".repeat(end.day * 3 - 1), end.isFailed ? "dim" : "ok")
     if (!end.isFailed) canvas.text(x, y, "✔", "ok")
     else canvas.text(x + canvas.text(x, y, "✗ ", "bad"), y, nameOf(end.worst.cause), "dim")
@@ -293,27 +293,27 @@ const paintAttempts = (canvas: Canvas, { top }: Screen, attempts: readonly Attem
 const simplified =
   "This is a cost model. It simulates 1 s of each hour at the true request rate, so hours pass in seconds and a restart takes 0.3 s. Replicas never lag. Other scenarios cover what the model omits."
 
-const paintExplained = (canvas: Canvas, { top }: Screen, { built }: Game): void => {
+const paintExplained = (canvas: Canvas, { top }: GameLayout, { built }: Game): void => {
   canvas.text(1, top - 1, "available upgrades", style("accent", "bold"))
   for (const [line, remedy] of remedies.entries()) {
-    const { key, name, is } = remedyWords[remedy]
+    const { key, name, description } = remedyText[remedy]
     const isOpen = canBuild(built, remedy)
     canvas.text(1, top + line, isOpen ? key : glyphs.holds, isOpen ? "mark" : "ok")
     canvas.text(3, top + line, name, isOpen ? "strong" : "dim")
-    canvas.text(22, top + line, is)
+    canvas.text(22, top + line, description)
   }
   for (const [line, words] of wrap(simplified, canvas.width - 2).entries())
     canvas.text(1, top + remedies.length + 1 + line, words, "dim")
 }
 
-export const paintGrowing = (canvas: Canvas, sight: Sight): void => {
+export const paintGrowing = (canvas: Canvas, sight: GameScene): void => {
   const { game, view, hints } = sight
-  const screen = planOfScreen(canvas)
+  const screen = layoutOf(canvas)
   const { machines } = machinesOf(planOf(designOf(game.built)), game.days.length || 1)
   canvas.text(1, screen.top - 2, "From one server to many regions", "strong")
   canvas.right(canvas.width - 1, screen.top - 2, plural(machines, "machine"))
   if (view === "attempts") paintAttempts(canvas, screen, game.attempts)
   else if (view === "explained") paintExplained(canvas, screen, game)
-  else for (const part of [paintDays, paintStrikes, paintRemedies, paintSite, paintWords]) part(canvas, screen, sight)
+  else for (const part of [paintDays, paintFaults, paintRemedies, paintSite, paintStatus]) part(canvas, screen, sight)
   paintHints(canvas.within({ x: 0, y: canvas.height - 1, width: canvas.width, height: 1 }), hints)
 }

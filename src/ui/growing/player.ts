@@ -4,10 +4,10 @@ import { faultKeys } from "../controls/menus.ts"
 import type { Hint } from "../scene.ts"
 import type { ThemeName } from "../terminal/theme.ts"
 import type { Game } from "./game.ts"
-import { type Moment, strikes } from "./game.ts"
-import type { Sight, View } from "./paint.ts"
+import { type GameTime, gameFaults } from "./game.ts"
+import type { GameScene, GamePage } from "./paint.ts"
 import { remedies } from "./remedies.ts"
-import { remedyWords, symptomWords } from "./text.ts"
+import { remedyText, symptomText } from "./text.ts"
 
 /** The cursor movement of each arrow key, in days and hours. */
 const moves: Readonly<Record<string, readonly [down: number, right: number]>> = {
@@ -20,12 +20,12 @@ const moves: Readonly<Record<string, readonly [down: number, right: number]>> = 
 export class Player {
   readonly game: Game
   readonly #scenarios: readonly Scenario[]
-  #view: View = "site"
+  #view: GamePage = "site"
   /** "quit" if the player has quit, or the scenario that the player wants to open. */
-  left: "no" | "quit" | Scenario = "no"
+  exit: "no" | "quit" | Scenario = "no"
   theme: ThemeName = "dark"
   /** The cursor for injecting the next fault. */
-  #moment: Moment = { day: 1, hour: 12 }
+  #moment: GameTime = { day: 1, hour: 12 }
 
   constructor(game: Game, scenarios: readonly Scenario[]) {
     this.game = game
@@ -33,16 +33,16 @@ export class Player {
   }
 
   /** The scenario that simulates the current symptom in detail. */
-  get #real(): Scenario | undefined {
+  get #relatedScenario(): Scenario | undefined {
     const { symptom } = this.game
     if (symptom === undefined || symptom === "faults") return undefined
-    return symptomWords[symptom].scenarios.flatMap((name) => this.#scenarios.filter((each) => each.name === name))[0]
+    return symptomText[symptom].scenarios.flatMap((name) => this.#scenarios.filter((each) => each.name === name))[0]
   }
 
   press(key: string): void {
     const { game } = this
     if (key === "q" || key === "Q" || key === "ctrl+c") {
-      this.left = "quit"
+      this.exit = "quit"
       return
     }
     const { day, hour } = this.#moment
@@ -53,23 +53,23 @@ export class Player {
       this.#moment = { day: Math.min(most, Math.max(1, day + down)), hour: (24 + hour + right) % 24 }
       return
     }
-    const strike = this.#view === "faults" ? strikes.find(({ fault }) => faultKeys[fault.kind] === key) : undefined
+    const strike = this.#view === "faults" ? gameFaults.find(({ fault }) => faultKeys[fault.kind] === key) : undefined
     if (strike !== undefined) {
-      game.strike(strike, this.#moment)
+      game.inject(strike, this.#moment)
       this.#view = "site"
       return
     }
     if (key === "H") game.heal()
     if (key === "f" && this.#view !== "faults" && game.today !== undefined)
       this.#moment = { day: game.today.day, hour: Math.max(0, game.today.worst.hour) }
-    const asked: View = key === "f" ? "faults" : key === "v" ? "attempts" : key === "?" ? "explained" : "site"
+    const asked: GamePage = key === "f" ? "faults" : key === "v" ? "attempts" : key === "?" ? "explained" : "site"
     this.#view = this.#view === asked ? "site" : asked
     if (key === "space" || key === "enter") game.goOn()
-    else if (key === "u") game.takeBack()
+    else if (key === "u") game.undo()
     else if (key === "h") game.hints = Math.min(2, game.hints + 1)
     else if (key === "t") this.theme = this.theme === "dark" ? "light" : "dark"
-    else if (key === "e") this.left = this.#real ?? "no"
-    for (const remedy of remedies) if (remedyWords[remedy].key === key) game.build(remedy)
+    else if (key === "e") this.exit = this.#relatedScenario ?? "no"
+    for (const remedy of remedies) if (remedyText[remedy].key === key) game.build(remedy)
   }
 
   #hints(): readonly Hint[] {
@@ -79,8 +79,8 @@ export class Player {
     if (this.#view === "faults")
       return [
         hint("←→↑↓", "time"),
-        hint(strikes.map(({ fault }) => faultKeys[fault.kind]).join(" "), "inject"),
-        ...(this.game.struck.length > 0 ? [hint("H", "heal all")] : []),
+        hint(gameFaults.map(({ fault }) => faultKeys[fault.kind]).join(" "), "inject"),
+        ...(this.game.injectedFaults.length > 0 ? [hint("H", "heal all")] : []),
         hint("f", "back"),
         leave,
       ]
@@ -89,7 +89,7 @@ export class Player {
     if (step === "play") return [hint("space", "skip"), leave]
     return [
       ...(step === "choose" ? [hint("a…n", "build"), hint("h", "hint")] : []),
-      ...(this.#real === undefined ? [] : [hint("e", "open scenario")]),
+      ...(this.#relatedScenario === undefined ? [] : [hint("e", "open scenario")]),
       ...(built.length > 0 ? [hint("u", "undo")] : []),
       hint("f", "faults"),
       hint("v", "attempts"),
@@ -98,7 +98,7 @@ export class Player {
     ]
   }
 
-  sight(isPlain: boolean): Sight {
+  scene(isPlain: boolean): GameScene {
     return { game: this.game, view: this.#view, moment: this.#moment, hints: this.#hints(), isPlain }
   }
 }

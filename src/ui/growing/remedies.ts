@@ -17,13 +17,13 @@ export const remedies = [
 export type Remedy = (typeof remedies)[number]
 
 /** A larger machine can be built 3 times, and doubles the cores each time. Other remedies can be built once. */
-const most = (remedy: Remedy): number => (remedy === "cores" ? 3 : 1)
+const maxBuilds = (remedy: Remedy): number => (remedy === "cores" ? 3 : 1)
 
 export const canBuild = (built: readonly Remedy[], remedy: Remedy): boolean =>
-  built.filter((each) => each === remedy).length < most(remedy)
+  built.filter((each) => each === remedy).length < maxBuilds(remedy)
 
 /** Returns the remedies that a design includes. */
-export const builtIn = (design: Partial<SiteDesign>): readonly Remedy[] =>
+export const remediesOf = (design: Partial<SiteDesign>): readonly Remedy[] =>
   remedies.flatMap((each): readonly Remedy[] => {
     if (each !== "cores") return design[each] === "yes" ? [each] : []
     return Array.from({ length: Math.log2(Number(design.cores ?? 4) / 4) }, () => each)

@@ -30,13 +30,13 @@ export const frameOf = (
 /** Paints a frame of the growing-site game. */
 export const growingFrameOf = (player: Player, columns: number, rows: number): Canvas => {
   const canvas = new Canvas(columns, rows)
-  paintGrowing(canvas, player.sight(false))
+  paintGrowing(canvas, player.scene(false))
   return canvas
 }
 
 /** Paints a frame of a lesson. */
 export const lessonFrameOf = (guide: Guide, columns: number, rows: number): Canvas => {
   const canvas = new Canvas(columns, rows)
-  paintLesson(canvas, guide.sight())
+  paintLesson(canvas, guide.scene())
   return canvas
 }

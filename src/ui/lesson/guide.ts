@@ -27,7 +27,7 @@ interface GuideOptions extends Omit<TutorOptions, "display"> {
 }
 
 /** Everything that one frame of a lesson shows. */
-export interface Sight {
+export interface LessonScene {
   readonly step: Step
   readonly title: string
   readonly lines: readonly Line[]
@@ -36,21 +36,21 @@ export interface Sight {
 }
 
 /** Whether a key only navigates, without changing the run. */
-const looksAround = (key: string): boolean => ["time", "look"].includes(bindingOf(key)?.group ?? "")
+const isNavigationKey = (key: string): boolean => ["time", "look"].includes(bindingOf(key)?.group ?? "")
 
 export class Guide {
   readonly #lesson: Lesson
   readonly #number: number
-  readonly #isTold: boolean
+  readonly #isInTalk: boolean
   readonly #stage: LessonStage
   readonly #tutor: Tutor
   /** Whether the learner has quit, or asked for the next lesson. */
-  left: "no" | "quit" | "next" = "no"
+  exit: "no" | "quit" | "next" = "no"
 
   constructor({ number, scenarios, ...options }: GuideOptions) {
     this.#lesson = options.lesson
     this.#number = number
-    this.#isTold = options.share === undefined
+    this.#isInTalk = options.share === undefined
     this.#stage = new LessonStage(scenarios)
     this.#tutor = new Tutor({ ...options, display: this.#stage })
   }
@@ -71,27 +71,27 @@ export class Guide {
     const { controller } = this.#stage
     const { overlay, typing } = controller.scene()
     if (overlay !== undefined || typing) controller.press(key)
-    else if (key === "q" || key === "Q" || key === "ctrl+c") this.left = "quit"
+    else if (key === "q" || key === "Q" || key === "ctrl+c") this.exit = "quit"
     else if (this.#tutor.press(key)) return
     else if (this.#tutor.step === "take away") {
-      if (key === "space" || key === "enter") this.left = "next"
-    } else if (this.#tutor.isOpen || looksAround(key) || key === "?") controller.press(key)
+      if (key === "space" || key === "enter") this.exit = "next"
+    } else if (this.#tutor.isOpen || isNavigationKey(key) || key === "?") controller.press(key)
   }
 
-  sight(): Sight {
+  scene(): LessonScene {
     const { step, lines, hints } = this.#tutor
     return {
       step,
       title: `Lesson ${this.#number} ${glyphs.between} ${this.#lesson.title}`,
       lines,
-      hints: [...(this.#isTold ? [hint("space", "continue")] : []), ...hints, hint("q", "quit")],
+      hints: [...(this.#isInTalk ? [hint("space", "continue")] : []), ...hints, hint("q", "quit")],
       scene: this.#stage.controller.scene(),
     }
   }
 }
 
 /** Returns the keys that inject faults of a family, with their description. */
-const strikes = (family: Family | undefined): { readonly keys: string; readonly says: string } => {
+const faultKeysOf = (family: Family | undefined): { readonly keys: string; readonly says: string } => {
   if (family === "network") return { keys: "i f", says: "i isolates the selected node" }
   if (family === "node") return { keys: "x f", says: "x crashes the selected node" }
   return { keys: "x i f", says: "x crashes the selected node, i isolates it" }
@@ -141,7 +141,7 @@ export class LessonStage implements Display {
   }
 
   get breaks(): number {
-    return this.controller.session.breaks.length
+    return this.controller.session.violations.length
   }
 
   get faults() {
@@ -149,7 +149,7 @@ export class LessonStage implements Display {
   }
 
   strikes(family: Family | undefined) {
-    const { keys, says } = strikes(family)
+    const { keys, says } = faultKeysOf(family)
     return {
       says: `${says}; the same key undoes it. f lists all faults.`,
       hints: [hint("←→↑↓", "select"), hint(keys, "inject"), hint("H", "heal"), hint("space", "pause")],

@@ -1,8 +1,8 @@
 /** Lessons and talks in the terminal UI: the entry points and the lesson menu. */
 import { type Lesson, type Notes, type Played, sayNotes, saySpent } from "#lessons"
 import { type Ended, openScreen, type ShowOptions } from "../app.tsx"
-import { least } from "../layout.ts"
-import { menu } from "../panels/overlays.ts"
+import { minSize } from "../layout.ts"
+import { paintMenu } from "../panels/overlays.ts"
 import type { MenuItem, Overlay } from "../scene.ts"
 import { paintTooSmall } from "../screen.ts"
 import { Guide } from "./guide.ts"
@@ -28,7 +28,7 @@ const fps = 30
 const workMillis = 12
 
 /** Precomputes runs, then advances by one frame. Returns whether more frames are needed. */
-const passing = (shown: Guide | Presenter, millis: number): boolean => {
+const advanceFrame = (shown: Guide | Presenter, millis: number): boolean => {
   const until = performance.now() + workMillis
   let isAhead = false
   while (!isAhead && performance.now() < until) isAhead = !shown.work()
@@ -42,14 +42,14 @@ export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOpti
     ...{ stdin, stdout, process, ascii, fps },
     theme: "dark",
     paint: (canvas) => {
-      if (canvas.width < least.columns || canvas.height < least.rows) paintTooSmall(canvas)
+      if (canvas.width < minSize.columns || canvas.height < minSize.rows) paintTooSmall(canvas)
       else presenter.paint(canvas)
     },
     key: (name, { quit }) => {
       presenter.press(name)
-      if (presenter.hasLeft) quit()
+      if (presenter.hasQuit) quit()
     },
-    frame: (millis) => passing(presenter, millis),
+    frame: (millis) => advanceFrame(presenter, millis),
   })
 }
 
@@ -80,15 +80,15 @@ export const showLessons = (options: LessonsOptions): Promise<Ended> => {
     theme: "dark",
     fps,
     paint: (canvas) => {
-      if (canvas.width < least.columns || canvas.height < least.rows) paintTooSmall(canvas)
-      else if (guide !== undefined) paintLesson(canvas, guide.sight())
-      else menu(canvas, list.overlay, { x: 0, y: 0, width: canvas.width, height: canvas.height })
+      if (canvas.width < minSize.columns || canvas.height < minSize.rows) paintTooSmall(canvas)
+      else if (guide !== undefined) paintLesson(canvas, guide.scene())
+      else paintMenu(canvas, list.overlay, { x: 0, y: 0, width: canvas.width, height: canvas.height })
     },
     key: (name, { quit }) => {
       if (guide !== undefined) {
         guide.press(name)
-        if (guide.left === "next") goOn()
-        else if (guide.left === "quit") quit()
+        if (guide.exit === "next") goOn()
+        else if (guide.exit === "quit") quit()
       } else if (name === "q" || name === "ctrl+c" || name === "escape") quit()
       else {
         lesson = list.press(name)
@@ -97,7 +97,7 @@ export const showLessons = (options: LessonsOptions): Promise<Ended> => {
     },
     frame: (millis) => {
       if (guide === undefined) return false
-      return passing(guide, millis)
+      return advanceFrame(guide, millis)
     },
   })
 }
@@ -141,7 +141,7 @@ export class LessonList {
       return {
         key: String(nth + 1),
         label: lesson.title,
-        words: sayNotes(played, lesson, notes),
+        description: sayNotes(played, lesson, notes),
         note: saySpent(notes),
       }
     })

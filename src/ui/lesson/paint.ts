@@ -3,40 +3,40 @@
 import { gap, type Line, nameOf } from "#lessons"
 import { sayFault } from "#run"
 import { paintHints } from "../panels/bars.ts"
-import { inSeconds } from "../panels/format.ts"
-import { menu, page, progress, toast } from "../panels/overlays.ts"
+import { formatSeconds } from "../panels/format.ts"
+import { paintMenu, paintPage, paintProgress, paintToast } from "../panels/overlays.ts"
 import { stage } from "../panels/stage.ts"
 import { wrap } from "../panels/wrap.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
 
-import type { Sight } from "./guide.ts"
+import type { LessonScene } from "./guide.ts"
 
 /** The minimum width for placing the text next to the cluster view, in columns. */
-const wideFrom = 110
+const minWideColumns = 110
 /** The width of the text next to the cluster view, and its height below it. */
-const side = 42
-const below = 9
+const textWidth = 42
+const textHeight = 9
 
-interface Places {
+interface LessonLayout {
   readonly isWide: boolean
   readonly stage: Rect
   readonly words: Rect
 }
 
-const placesOn = ({ width, height }: Canvas): Places => {
+const layoutOf = ({ width, height }: Canvas): LessonLayout => {
   const [top, bottom] = [2, height - 2]
-  if (width >= wideFrom)
+  if (width >= minWideColumns)
     return {
       isWide: true,
-      stage: { x: 0, y: top, width: width - side - 2, height: bottom - top },
-      words: { x: width - side, y: top, width: side - 1, height: bottom - top },
+      stage: { x: 0, y: top, width: width - textWidth - 2, height: bottom - top },
+      words: { x: width - textWidth, y: top, width: textWidth - 1, height: bottom - top },
     }
   return {
     isWide: false,
-    stage: { x: 0, y: 1, width, height: bottom - below },
-    words: { x: 1, y: bottom - below + 2, width: width - 2, height: below - 1 },
+    stage: { x: 0, y: 1, width, height: bottom - textHeight },
+    words: { x: 1, y: bottom - textHeight + 2, width: width - 2, height: textHeight - 1 },
   }
 }
 
@@ -56,7 +56,7 @@ const paintOptions = (canvas: Canvas, top: number, options: readonly Line[]): nu
 }
 
 /** Returns the width of the widest line prefix before the next gap. */
-const leftOf = (lines: readonly Line[]): number => {
+const prefixWidth = (lines: readonly Line[]): number => {
   const end = lines.indexOf(gap)
   return Math.max(0, ...lines.slice(0, end < 0 ? lines.length : end).map(({ lead = "" }) => columnsOf(lead) + 2))
 }
@@ -68,7 +68,7 @@ const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): vo
   let left = 0
   for (const [nth, { lead, words, look = "plain" }] of others.entries()) {
     // Align the text of all prefixed lines between two gaps.
-    if (nth === 0 || others[nth - 1] === gap) left = leftOf(others.slice(nth))
+    if (nth === 0 || others[nth - 1] === gap) left = prefixWidth(others.slice(nth))
     if (words === "") {
       if (isWide) y++
       continue
@@ -80,12 +80,12 @@ const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): vo
   paintOptions(canvas, y, options)
 }
 
-export const paintLesson = (canvas: Canvas, { step, title, lines, hints, scene }: Sight): void => {
-  const places = placesOn(canvas)
+export const paintLesson = (canvas: Canvas, { step, title, lines, hints, scene }: LessonScene): void => {
+  const places = layoutOf(canvas)
   const chip = canvas.text(0, 0, ` ${nameOf(step)} `, style("accent", "inverse", "bold"))
   const taken = chip + 1 + canvas.text(chip + 1, 0, title, "strong")
   const faults = scene.view.troubles.map(({ fault }) => `${glyphs.fault} ${sayFault(fault)}`).join("  ")
-  const time = `${inSeconds(scene.view.at, 2)} s`
+  const time = `${formatSeconds(scene.view.at, 2)} s`
   canvas.right(canvas.width - 1, 0, time, "dim")
   canvas.right(canvas.width - time.length - 3, 0, faults, "bad", canvas.width - taken - time.length - 6)
   stage(canvas.within(places.stage), scene)
@@ -93,10 +93,10 @@ export const paintLesson = (canvas: Canvas, { step, title, lines, hints, scene }
   if (places.isWide) canvas.fill({ x: x - 2, y, width: 1, height }, "│", "border")
   else canvas.fill({ x: 0, y: y - 1, width: canvas.width, height: 1 }, "─", "border")
   paintLines(canvas.within(places.words), lines, places.isWide)
-  canvas.within({ x: 0, y: canvas.height - 1, width: canvas.width, height: 1 }).print(paintHints, hints)
+  canvas.within({ x: 0, y: canvas.height - 1, width: canvas.width, height: 1 }).paintCached(paintHints, hints)
   const body = { x: 0, y: 1, width: canvas.width, height: canvas.height - 2 }
-  if (scene.progress !== undefined) progress(canvas, scene.progress, places.stage)
-  if (scene.overlay?._tag === "menu") menu(canvas, scene.overlay, body)
-  if (scene.overlay?._tag === "page") page(canvas, scene.overlay, body)
-  if (scene.toast !== undefined && scene.broken === undefined) toast(canvas, scene.toast, places.stage)
+  if (scene.progress !== undefined) paintProgress(canvas, scene.progress, places.stage)
+  if (scene.overlay?._tag === "menu") paintMenu(canvas, scene.overlay, body)
+  if (scene.overlay?._tag === "page") paintPage(canvas, scene.overlay, body)
+  if (scene.toast !== undefined && scene.broken === undefined) paintToast(canvas, scene.toast, places.stage)
 }

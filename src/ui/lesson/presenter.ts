@@ -29,14 +29,14 @@ export interface PresenterOptions {
   readonly begins: (nth: number) => void
 }
 
-const ahead = new Set(["space", "pagedown"])
+const nextKeys = new Set(["space", "pagedown"])
 
 export class Presenter {
   readonly #options: PresenterOptions
   #nth = 0
   #shown: Guide | Controller
   #isBlack = false
-  hasLeft = false
+  hasQuit = false
 
   constructor(options: PresenterOptions) {
     this.#options = options
@@ -65,7 +65,7 @@ export class Presenter {
     const [beat, next] = [beats[this.#nth], beats[this.#nth + 1]]
     const isShown =
       this.#shown instanceof Guide &&
-      this.#shown.sight().step === "watch" &&
+      this.#shown.scene().step === "watch" &&
       beat?._tag === "step" &&
       beat.step === "predict" &&
       next?._tag === "step" &&
@@ -75,12 +75,12 @@ export class Presenter {
   }
 
   press(key: string): void {
-    const to = ahead.has(key) ? this.#next : this.#nth - (key === "pageup" ? 1 : 0)
+    const to = nextKeys.has(key) ? this.#next : this.#nth - (key === "pageup" ? 1 : 0)
     if (to !== this.#nth) {
       if (this.#options.beats[to] !== undefined) this.#shown = this.#begin(to)
     } else if (key === ".") this.#isBlack = !this.#isBlack
-    else if (key === "q" || key === "ctrl+c") this.hasLeft = true
-    else if (!ahead.has(key)) this.#shown.press(key)
+    else if (key === "q" || key === "ctrl+c") this.hasQuit = true
+    else if (!nextKeys.has(key)) this.#shown.press(key)
   }
 
   /** Advances by `millis` of wall time. Returns whether more frames are needed. */
@@ -97,26 +97,26 @@ export class Presenter {
 
   paint(canvas: Canvas): void {
     if (this.#isBlack) return
-    if (this.#shown instanceof Guide) paintLesson(canvas, this.#shown.sight())
+    if (this.#shown instanceof Guide) paintLesson(canvas, this.#shown.scene())
     else paintScreen(canvas, this.#shown.scene())
   }
 
   /** The names of the invariants violated so far in this beat. */
   get broken(): readonly string[] {
-    const { breaks } = this.#shown instanceof Guide ? this.#shown.sight().scene : this.#shown.session
-    return breaks.map(({ name }) => name)
+    const { violations } = this.#shown instanceof Guide ? this.#shown.scene().scene : this.#shown.session
+    return violations.map(({ name }) => name)
   }
 }
 
 /** The time limit for a beat whose animation never stops, in milliseconds. */
-const longest = 60_000
+const maxBeatMillis = 60_000
 
 /** Runs a talk without a terminal. Yields each beat with its animation time in milliseconds and its violated invariants. */
 export function* rehearseTalk(options: PresenterOptions) {
   const presenter = new Presenter(options)
   for (const beat of options.beats) {
     let millis = 0
-    while ((presenter.frame(100) || presenter.work()) && millis < longest) millis += 100
+    while ((presenter.frame(100) || presenter.work()) && millis < maxBeatMillis) millis += 100
     yield { beat, millis, broken: presenter.broken }
     presenter.press("space")
   }

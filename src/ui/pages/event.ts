@@ -2,20 +2,20 @@
 import { operationName } from "#consistency"
 import { type Describable, type OperationTrace, type TracedStep, traceOperation } from "#run"
 import type { Entry } from "#sim"
-import { whoOf } from "../controls/trace-list.ts"
-import { inSeconds, millis } from "../panels/format.ts"
+import { formatActor } from "../controls/trace-list.ts"
+import { formatSeconds, formatMillis } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { heading } from "./lines.ts"
 
-type Say = (entry: Entry) => string
+type Describe = (entry: Entry) => string
 
 /** Returns the width of the node column. */
-const whoWidth = (run: Describable, entries: readonly Entry[]): number =>
-  entries.reduce((most, entry) => Math.max(most, whoOf(run, entry).length), 0)
+const actorWidth = (run: Describable, entries: readonly Entry[]): number =>
+  entries.reduce((most, entry) => Math.max(most, formatActor(run, entry).length), 0)
 
-const told = (run: Describable, entry: Entry, say: Say, width: number): string =>
-  `${inSeconds(entry.at).padStart(8)}  ${whoOf(run, entry).padEnd(width)}  ${say(entry)}`.trimEnd()
+const formatEvent = (run: Describable, entry: Entry, say: Describe, width: number): string =>
+  `${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry).padEnd(width)}  ${say(entry)}`.trimEnd()
 
 /** Returns an event and its chain of causes, newest first. */
 const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
@@ -28,24 +28,24 @@ const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
  * Formats an operation's trace, one event per line: time, time since the call, node and description. The critical path of the response
  * comes first, followed by the other events that the call caused.
  */
-export const journeyLines = (
+export const operationLines = (
   run: Describable,
   journey: OperationTrace,
-  say: Say,
+  say: Describe,
   selected?: number,
 ): readonly (string | StyledLine)[] => {
   const { id, call, answer, steps } = journey
-  const client = whoOf(run, call)
-  const width = whoWidth(
+  const client = formatActor(run, call)
+  const width = actorWidth(
     run,
     steps.map(({ entry }) => entry),
   )
   const line = ({ entry }: TracedStep, look: StyledLine["look"]): StyledLine => {
     const isSelected = entry.index === selected
     const after = `+${((entry.at - call.at) / 1000).toFixed(1)}`
-    const [at, ...rest] = told(run, entry, say, width).trimStart().split("  ")
+    const [at, ...rest] = formatEvent(run, entry, say, width).trimStart().split("  ")
     return {
-      words: `${isSelected ? glyphs.cursor : " "} ${at?.padStart(7)} ${after.padStart(8)}  ${rest.join("  ")}`,
+      text: `${isSelected ? glyphs.cursor : " "} ${at?.padStart(7)} ${after.padStart(8)}  ${rest.join("  ")}`,
       look: isSelected ? "focus" : look,
     }
   }
@@ -54,7 +54,7 @@ export const journeyLines = (
   const until =
     answer === undefined
       ? `${client} is still waiting for the response`
-      : `${client} received the response after ${millis(answer.at - call.at)} ms`
+      : `${client} received the response after ${formatMillis(answer.at - call.at)} ms`
   return [
     heading(`events caused by ${operationName(id)}: ${until}`),
     ...(answer === undefined ? others : chain).map((step) => line(step, "plain")),
@@ -64,27 +64,27 @@ export const journeyLines = (
   ]
 }
 
-export const aboutEvent = (
+export const eventPage = (
   run: Describable,
-  say: Say,
+  say: Describe,
   index: number,
   end: number,
 ): readonly (string | StyledLine)[] => {
   const { trace } = run
   if (index < 0) return ["Nothing has happened yet."]
   const [event, ...causes] = causesOf(run, index) as [Entry, ...Entry[]]
-  const width = whoWidth(run, [event, ...causes])
+  const width = actorWidth(run, [event, ...causes])
   const journey = traceOperation(trace, index, end)
   const value = JSON.stringify(event.value)
   return [
     `Event ${event.index + 1} of ${trace.length}`,
-    { words: told(run, event, say, width), look: "strong" },
+    { text: formatEvent(run, event, say, width), look: "strong" },
     "",
     ...(causes.length === 0
       ? ["No earlier event caused this one."]
-      : [heading("caused by"), ...causes.map((cause) => told(run, cause, say, width))]),
+      : [heading("caused by"), ...causes.map((cause) => formatEvent(run, cause, say, width))]),
     "",
-    ...(journey === undefined ? [] : [...journeyLines(run, journey, say, index), ""]),
+    ...(journey === undefined ? [] : [...operationLines(run, journey, say, index), ""]),
     ...(value === undefined
       ? []
       : [heading("recorded data"), ...JSON.stringify(event.value, undefined, 2).split("\n")]),

@@ -3,7 +3,7 @@
 import type { InvariantKind } from "#consistency"
 import { formatReport, reportOf } from "#report"
 import { inPart } from "#run"
-import { grouped, inSeconds } from "../panels/format.ts"
+import { formatInteger, formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import { type DesignRun, labelRuns } from "../session/design-runs.ts"
 import type { InvariantStatus, Session } from "../session/session.ts"
@@ -19,25 +19,25 @@ const kinds: Readonly<Record<InvariantKind, string>> = {
 /** Formats the verdict history. */
 const historyOf = ({
   state,
-  brokeAt,
-  words,
+  violatedAt,
+  reason,
   exercised,
   testedAt,
   untolerated,
 }: InvariantStatus): readonly (string | StyledLine)[] => {
-  const row = (at: number, glyph: string, what: string) => `  ${inSeconds(at).padStart(8)}  ${glyph} ${what}`
+  const row = (at: number, glyph: string, what: string) => `  ${formatSeconds(at).padStart(8)}  ${glyph} ${what}`
   return [
     row(0, glyphs.unknown, "not checked yet"),
-    ...(testedAt === undefined ? [] : [row(testedAt, glyphs.holds, `first checked (${grouped(exercised)}× so far)`)]),
-    ...(state === "broken" ? [{ words: row(brokeAt ?? 0, glyphs.violated, "violated"), look: "bad" as const }] : []),
-    ...[words, untolerated].flatMap((text) => (text === undefined ? [] : prose(text, 12))),
+    ...(testedAt === undefined ? [] : [row(testedAt, glyphs.holds, `first checked (${formatInteger(exercised)}× so far)`)]),
+    ...(state === "broken" ? [{ words: row(violatedAt ?? 0, glyphs.violated, "violated"), look: "bad" as const }] : []),
+    ...[reason, untolerated].flatMap((text) => (text === undefined ? [] : prose(text, 12))),
   ]
 }
 
 /** Formats an invariant's verdict under one design. */
-const conditionOf = ({ results }: DesignRun, invariant: string): string => {
+const formatVerdict = ({ results }: DesignRun, invariant: string): string => {
   const result = results.find(({ part, name }) => inPart(part, name) === invariant)
-  if (result?.violation !== undefined) return `${glyphs.violated} violated at ${inSeconds(result.violation.at)} s`
+  if (result?.violation !== undefined) return `${glyphs.violated} violated at ${formatSeconds(result.violation.at)} s`
   if (result?.tested !== undefined) return `${glyphs.holds} holds`
   return `${glyphs.unknown} ${result === undefined || result.exercised === 0 ? "never checked" : "no verdict"}`
 }
@@ -50,14 +50,14 @@ const reportLines = (session: Session, name: string): readonly string[] =>
     line.replace(/[▶◀]/g, (head) => heads[head] ?? head),
   )
 
-export const aboutInvariant = (session: Session, standing: InvariantStatus): readonly (string | StyledLine)[] => {
+export const invariantPage = (session: Session, standing: InvariantStatus): readonly (string | StyledLine)[] => {
   const { name, description, kind, state } = standing
   const designRuns = labelRuns(session.designRuns, session.scenario)
   const conditions = session.designRuns.map(
-    (designRun, nth) => `  ${designRuns[nth]?.label}  ${conditionOf(designRun, name)}`,
+    (designRun, nth) => `  ${designRuns[nth]?.label}  ${formatVerdict(designRun, name)}`,
   )
   return [
-    ...prose(description).map((words): StyledLine => ({ words, look: "strong" })),
+    ...prose(description).map((words): StyledLine => ({ text: words, look: "strong" })),
     ...prose(kinds[kind]),
     "",
     heading("verdict history"),

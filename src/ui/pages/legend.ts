@@ -1,6 +1,6 @@
 /** The legend of each panel: what it shows and what to try. A system-specific panel uses its system's description. */
 import { type Describable, inPart } from "#run"
-import type { Own, PanelName, panelNames, StyledLine } from "../scene.ts"
+import type { SystemPanel, PanelName, panelNames, StyledLine } from "../scene.ts"
 import { heading, prose } from "./lines.ts"
 
 interface Legend {
@@ -55,7 +55,7 @@ const legends: Readonly<Record<(typeof panelNames)[number], Legend>> = {
 }
 
 /** Extra explanations of system-specific panels, by system name. */
-const readings: Readonly<Record<string, string>> = {
+const explanations: Readonly<Record<string, string>> = {
   geodns:
     "Lines connect each city to the regions that its users send requests to, with a dot per user if there are few. A region that is down is red, as are the lines to it. The table shows each region's load, the region that DNS returns for each city, and the remaining TTL of that cached record.",
   replication:
@@ -66,11 +66,11 @@ const readings: Readonly<Record<string, string>> = {
 }
 
 /** Builds the legend of a system-specific panel from the system's description and design choices. */
-const ownLegend = ({ scenario }: Describable, { part, system: name }: Own): Legend => {
+const systemLegend = ({ scenario }: Describable, { part, system: name }: SystemPanel): Legend => {
   const system = scenario.parts[part]?.system
   const choices = Object.entries(system?.designs ?? {})
   return {
-    shows: [system?.description ?? "", readings[name] ?? ""].join(" ").trim(),
+    shows: [system?.description ?? "", explanations[name] ?? ""].join(" ").trim(),
     tries: choices.map(([choice, { description }]) => `d, ${inPart(part, choice)}: ${description}`),
   }
 }
@@ -78,9 +78,9 @@ const ownLegend = ({ scenario }: Describable, { part, system: name }: Own): Lege
 export const legendOf = (
   run: Describable,
   panel: PanelName,
-  own: Own | undefined,
+  own: SystemPanel | undefined,
 ): readonly (string | StyledLine)[] => {
-  const { shows, tries } = own === undefined ? legends[panel as keyof typeof legends] : ownLegend(run, own)
+  const { shows, tries } = own === undefined ? legends[panel as keyof typeof legends] : systemLegend(run, own)
   return [
     heading("what this panel shows"),
     ...prose(shows),

@@ -5,7 +5,7 @@ import type { StyledLine } from "../scene.ts"
 /** The width of a page in an 80-column terminal. */
 export const pageWidth = 76
 
-export const heading = (words: string): StyledLine => ({ words, look: "mark" })
+export const heading = (text: string): StyledLine => ({ text, look: "mark" })
 
 /** Wraps text to the page width, with an indent. */
 export const prose = (words: string, indent = 0): readonly string[] =>

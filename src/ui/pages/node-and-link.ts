@@ -2,15 +2,15 @@
 import { type Describable, sayFault, sayReason, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { faultShape } from "#world"
-import { troublesBetween, troublesEverywhere, troublesOf } from "../panels/faults.ts"
-import { inSeconds, millis } from "../panels/format.ts"
+import { faultsOnLink, faultsOnAllLinks, faultsOnNode } from "../panels/faults.ts"
+import { formatSeconds, formatMillis } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import type { Link, NodeView, View } from "../session/view.ts"
-import { journeyLines } from "./event.ts"
+import { operationLines } from "./event.ts"
 
 /** Returns the entry of a client's latest call, or -1. */
-const latestCall = ({ trace }: Describable, { index, asks }: NodeView, end: number): number => {
-  if (asks !== undefined) return asks
+const latestCall = ({ trace }: Describable, { index, pendingCall }: NodeView, end: number): number => {
+  if (pendingCall !== undefined) return pendingCall
   for (let at = end - 1; at >= 0; at--) {
     const { kind, node } = trace.entry(at)
     if (kind === Kind.call && node === index) return at
@@ -18,7 +18,7 @@ const latestCall = ({ trace }: Describable, { index, asks }: NodeView, end: numb
   return -1
 }
 
-export const aboutNode = (
+export const nodePage = (
   run: Describable,
   say: (entry: Entry) => string,
   node: NodeView,
@@ -26,12 +26,12 @@ export const aboutNode = (
 ): readonly (string | StyledLine)[] => {
   const { id, region, role, health, since, picture, client } = node
   const log = picture?.log
-  const hurt = troublesOf(node, view)
+  const hurt = faultsOnNode(node, view)
   const call = client ? latestCall(run, node, view.index) : -1
   const journey = call < 0 ? undefined : traceOperation(run.trace, call, view.index)
   return [
-    { words: `${id}: ${role} in ${region}`, look: "strong" },
-    `  ${health} since ${inSeconds(since)} s`,
+    { text: `${id}: ${role} in ${region}`, look: "strong" },
+    `  ${health} since ${formatSeconds(since)} s`,
     ...(picture === undefined ? [] : [`  ${picture.role}, ${picture.term}`]),
     ...(log === undefined
       ? []
@@ -46,39 +46,39 @@ export const aboutNode = (
     ...(hurt.length === 0
       ? ["  no active faults"]
       : hurt.map(
-          (fault) => `  ${sayFault(fault)} since ${inSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
+          (fault) => `  ${sayFault(fault)} since ${formatSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
         )),
-    ...(journey === undefined ? [] : ["", ...journeyLines(run, journey, say)]),
+    ...(journey === undefined ? [] : ["", ...operationLines(run, journey, say)]),
   ]
 }
 
 // A link's page shows its latency, its faults, and its in-flight and lost messages.
 
-export const aboutLink = (
+export const linkPage = (
   view: View,
   { from, to }: Link,
   say: (entry: number) => string,
 ): readonly (string | StyledLine)[] => {
   const [sender, receiver] = [view.nodes[from], view.nodes[to]]
   if (sender === undefined || receiver === undefined) return []
-  const usual = view.usual(from, to)
+  const usual = view.lastLatency(from, to)
   const isHere = (way: { readonly from: number; readonly to: number }) => way.from === from && way.to === to
   const flights = [...view.flights].filter(isHere)
   const dead = view.lostMessages.filter(isHere).slice(-8)
-  const faults = [...troublesEverywhere(view), ...troublesBetween(sender.id, receiver.id, view)]
+  const faults = [...faultsOnAllLinks(view), ...faultsOnLink(sender.id, receiver.id, view)]
   return [
-    { words: `from ${sender.id} in ${sender.region} to ${receiver.id} in ${receiver.region}`, look: "strong" },
-    usual === undefined ? "  no message has been delivered yet" : `  the latest message took ${millis(usual)} ms`,
+    { text: `from ${sender.id} in ${sender.region} to ${receiver.id} in ${receiver.region}`, look: "strong" },
+    usual === undefined ? "  no message has been delivered yet" : `  the latest message took ${formatMillis(usual)} ms`,
     ...faults.map((fault) => `  ${sayFault(fault)}: ${faultShape(fault.kind).description}`),
     "",
     ...(flights.length === 0 ? ["  no messages are in flight"] : []),
     ...flights.map(
       ({ sentAt, entry, held }) =>
-        `  ${inSeconds(sentAt)}  ${say(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
+        `  ${formatSeconds(sentAt)}  ${say(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
     ),
     ...dead.map(
       ({ lostAt, entry, reason }): StyledLine => ({
-        words: `  ${inSeconds(lostAt)}  ${say(entry)}: ${sayReason(reason)}`,
+        text: `  ${formatSeconds(lostAt)}  ${say(entry)}: ${sayReason(reason)}`,
         look: "bad",
       }),
     ),

@@ -1,15 +1,15 @@
 /** The page that compares this run with the previous one: where they diverge, how their nodes differ, and their next events. */
 import { type Describable, entryDescriber, inPart, type Run, sayFaultAt } from "#run"
-import { whoOf } from "../controls/trace-list.ts"
-import { inSeconds } from "../panels/format.ts"
+import { formatActor } from "../controls/trace-list.ts"
+import { formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
-import { type Beside, differs } from "../session/previous-run.ts"
+import { type PreviousRunView, differs } from "../session/previous-run.ts"
 import type { Session } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
 import { heading } from "./lines.ts"
 
 /** The number of events listed for each run after the divergence. */
-const mostTold = 8
+const maxEvents = 8
 
 /** Returns a node's role, or its health if it is not up. */
 const roleOf = ({ health, picture, role }: NodeView): string => (health === "up" ? picture?.role || role : health)
@@ -17,22 +17,22 @@ const roleOf = ({ health, picture, role }: NodeView): string => (health === "up"
 const faultsOf = ({ input }: Run): string => input.faults.map(sayFaultAt).join(", ") || "none"
 
 /** Formats the first events of a run from the time `since` on. */
-const next = (run: Describable, since: number): readonly string[] => {
+const nextEvents = (run: Describable, since: number): readonly string[] => {
   const say = entryDescriber(run)
   const { trace } = run
   const lines: string[] = []
-  for (let index = trace.since(since); index < trace.length && lines.length < mostTold; index++) {
+  for (let index = trace.since(since); index < trace.length && lines.length < maxEvents; index++) {
     const entry = trace.entry(index)
-    lines.push(`  ${inSeconds(entry.at).padStart(8)}  ${whoOf(run, entry)}  ${say(entry)}`)
+    lines.push(`  ${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry)}  ${say(entry)}`)
   }
   return lines
 }
 
-export const aboutBeside = (
+export const previousRunPage = (
   session: Session,
-  { since, run, view, broken }: Beside,
+  { divergedAt, run, view, violatedAt }: PreviousRunView,
 ): readonly (string | StyledLine)[] => {
-  if (since === undefined) return ["So far this run is identical to the previous run.", ""]
+  if (divergedAt === undefined) return ["So far this run is identical to the previous run.", ""]
   const here = session.view
   const there = { scenario: session.scenario, input: run.input, world: { nodes: run.cast }, trace: run.trace }
   const nodes = here.nodes.flatMap((node) => {
@@ -41,16 +41,16 @@ export const aboutBeside = (
   })
   const lines = run.parts.flatMap(({ as, system }) =>
     system.invariants.flatMap(({ name }) => {
-      const at = broken.get(inPart(as, name))
-      return at === undefined ? [] : [`  ${inPart(as, name)} was violated at ${inSeconds(at)} s`]
+      const at = violatedAt.get(inPart(as, name))
+      return at === undefined ? [] : [`  ${inPart(as, name)} was violated at ${formatSeconds(at)} s`]
     }),
   )
   return [
-    { words: `This run diverges from the previous run at ${inSeconds(since)} s.`, look: "strong" },
+    { text: `This run diverges from the previous run at ${formatSeconds(divergedAt)} s.`, look: "strong" },
     `  faults in this run: ${faultsOf(session.run)}`,
     `  faults in the previous run: ${faultsOf(run)}`,
     "",
-    heading(`nodes that differ at ${inSeconds(here.at)} s`),
+    heading(`nodes that differ at ${formatSeconds(here.at)} s`),
     ...(view === undefined
       ? ["  unknown: the previous run did not get this far"]
       : nodes.length === 0
@@ -59,10 +59,10 @@ export const aboutBeside = (
     ...(lines.length === 0 ? [] : ["", heading("violations in the previous run"), ...lines]),
     "",
     heading("next events in this run"),
-    ...next(session.sayable, since),
+    ...nextEvents(session.describable, divergedAt),
     "",
     heading("next events in the previous run"),
-    ...next(there, since),
+    ...nextEvents(there, divergedAt),
     "",
   ]
 }

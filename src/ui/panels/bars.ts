@@ -9,18 +9,18 @@ import type { DesignRunLabel } from "../session/design-runs.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style, type Token } from "../terminal/theme.ts"
-import { fitting, inSeconds, pace, plural, tempo } from "./format.ts"
+import { firstThatFits, formatSeconds, formatSpeed, plural, formatRoundedSpeed } from "./format.ts"
 import type { Panel } from "./panel.ts"
 
 /** A span of text in one style. */
-interface Piece {
-  readonly words: string
+interface Span {
+  readonly text: string
   readonly style: Style
 }
 
 /** The data that the header shows. */
-interface Told extends Pick<Scene, "scenario" | "seed" | "slow" | "designRuns"> {
-  readonly mode: Piece
+interface HeaderData extends Pick<Scene, "scenario" | "seed" | "slow" | "designRuns"> {
+  readonly mode: Span
   /** The formatted speed. */
   readonly rate: string
   readonly cast: Scene["view"]["cast"]
@@ -31,12 +31,12 @@ const modes: Readonly<Record<Scene["mode"], { readonly words: (scene: Scene) => 
   live: { words: () => `${glyphs.alive} LIVE`, style: "ok" },
   paused: { words: () => `${glyphs.paused} PAUSED`, style: "warn" },
   past: {
-    words: ({ head, view }) => `${glyphs.paused} PAST −${inSeconds(Math.max(0, head - view.at), 1)}s`,
+    words: ({ head, view }) => `${glyphs.paused} PAST −${formatSeconds(Math.max(0, head - view.at), 1)}s`,
     style: "info",
   },
   replay: { words: () => `${glyphs.cursor} REPLAY`, style: "info" },
   reverse: {
-    words: ({ head, view }) => `${glyphs.rewind} REVERSE −${inSeconds(Math.max(0, head - view.at), 1)}s`,
+    words: ({ head, view }) => `${glyphs.rewind} REVERSE −${formatSeconds(Math.max(0, head - view.at), 1)}s`,
     style: "info",
   },
   working: {
@@ -54,23 +54,23 @@ const verdicts = {
   unknown: { glyph: glyphs.unknown, style: "dim" },
 } as const satisfies Readonly<Record<DesignRunLabel["verdict"], { readonly glyph: string; readonly style: Token }>>
 
-const separator: Piece = { words: " │ ", style: "border" }
+const separator: Span = { text: " │ ", style: "border" }
 
 /** Formats a design's verdict. `atLength` adds the time of the violation. */
-const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, atLength: boolean): readonly Piece[] => {
+const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, atLength: boolean): readonly Span[] => {
   const { glyph, style: look } = verdicts[verdict]
-  const when = atLength && brokeAt !== undefined ? ` at ${inSeconds(brokeAt, 1)} s` : ""
+  const when = atLength && brokeAt !== undefined ? ` at ${formatSeconds(brokeAt, 1)} s` : ""
   return [
-    { words: `${label} `, style: current ? "strong" : "dim" },
-    { words: `${glyph}${when}`, style: current ? style(look, "bold") : look },
+    { text: `${label} `, style: current ? "strong" : "dim" },
+    { text: `${glyph}${when}`, style: current ? style(look, "bold") : look },
   ]
 }
 
-const joined = (designRuns: readonly DesignRunLabel[], atLength: boolean): readonly Piece[] =>
+const joined = (designRuns: readonly DesignRunLabel[], atLength: boolean): readonly Span[] =>
   designRuns.flatMap((designRun, nth) => [...(nth === 0 ? [] : [separator]), ...formatDesignRun(designRun, atLength)])
 
 /** Returns alternatives for the verdicts, longest first. All of them include the current design. */
-const verdictsOf = ({ designRuns }: Told): readonly (readonly Piece[])[] => [
+const verdictsOf = ({ designRuns }: HeaderData): readonly (readonly Span[])[] => [
   joined(designRuns, true),
   joined(designRuns, false),
   ...Array.from({ length: Math.max(0, designRuns.length - 2) }, (_, nth) => joined(designRuns.slice(nth + 1), false)),
@@ -82,38 +82,38 @@ const verdictsOf = ({ designRuns }: Told): readonly (readonly Piece[])[] => [
 ]
 
 /** Returns alternatives for the description of the run, longest first. */
-const playedOf = ({ scenario, seed, rate: pace, slow, cast }: Told): readonly (readonly Piece[])[] => {
+const runDescriptions = ({ scenario, seed, rate: pace, reducedFps, cast }: HeaderData): readonly (readonly Span[])[] => {
   const clients = cast.filter(({ client }) => client).length
-  const name: Piece = { words: scenario, style: "plain" }
-  const rate: Piece = { words: pace === "" ? "" : ` · ${pace}`, style: "dim" }
-  const fps: Piece = { words: slow === undefined ? "" : ` · ${Math.round(slow)} fps`, style: "warn" }
-  const sown: Piece = { words: ` · seed ${seed}`, style: "dim" }
-  const size: Piece = {
-    words: ` · ${plural(cast.length - clients, "node")} ${plural(clients, "client")}`,
+  const name: Span = { text: scenario, style: "plain" }
+  const rate: Span = { text: pace === "" ? "" : ` · ${pace}`, style: "dim" }
+  const fps: Span = { text: reducedFps === undefined ? "" : ` · ${Math.round(reducedFps)} fps`, style: "warn" }
+  const sown: Span = { text: ` · seed ${seed}`, style: "dim" }
+  const size: Span = {
+    text: ` · ${plural(cast.length - clients, "node")} ${plural(clients, "client")}`,
     style: "dim",
   }
   return [[name, sown, size, rate, fps], [name, sown, rate, fps], [name, rate, fps], [name, rate], [name]]
 }
 
-const width = (pieces: readonly Piece[]): number => pieces.reduce((sum, { words }) => sum + columnsOf(words), 0)
+const width = (pieces: readonly Span[]): number => pieces.reduce((sum, { text }) => sum + columnsOf(text), 0)
 
-const paint = (canvas: Canvas, x: number, pieces: readonly Piece[]): void => {
+const paint = (canvas: Canvas, x: number, pieces: readonly Span[]): void => {
   let taken = x
-  for (const { words, style: look } of pieces) taken += canvas.text(taken, 0, words, look)
+  for (const { text, style: look } of pieces) taken += canvas.text(taken, 0, text, look)
 }
 
 /** Chooses the longest left and right parts that fit. The verdicts on the right have priority. */
-const fitted = (told: Told, room: number): readonly [left: readonly Piece[], right: readonly Piece[]] => {
-  const lefts = playedOf(told)
+const fitted = (told: HeaderData, room: number): readonly [left: readonly Span[], right: readonly Span[]] => {
+  const lefts = runDescriptions(told)
   for (const right of verdictsOf(told)) {
     for (const left of lefts) if (width(left) + 2 + width(right) <= room) return [left, right]
   }
   return [[], verdictsOf(told).at(-1) ?? []]
 }
 
-const paintRow = (canvas: Canvas, told: Told): void => {
+const paintRow = (canvas: Canvas, told: HeaderData): void => {
   const name = canvas.text(0, 0, " SNOWGLOBE ", style("accent", "bold", "inverse"))
-  const chip = canvas.text(name, 0, told.mode.words, told.mode.style)
+  const chip = canvas.text(name, 0, told.mode.text, told.mode.style)
   const x = name + chip + 2
   const [left, right] = fitted(told, canvas.width - x - 1)
   paint(canvas, x, left)
@@ -121,23 +121,23 @@ const paintRow = (canvas: Canvas, told: Told): void => {
 }
 
 /** Formats the speed. While time is stopped, it is shown only if the user has changed it. */
-const rateOf = ({ mode, playing, isSteady, speed, factor }: Scene): string => {
+const rateOf = ({ mode, playing, isConstantSpeed, speed, speedFactor }: Scene): string => {
   if (playing !== undefined) return "replay"
-  if (isSteady) return pace(speed)
+  if (isConstantSpeed) return formatSpeed(speed)
   const stands = mode === "paused" || mode === "past" || mode === "over"
-  return stands ? (factor === 1 ? "" : pace(factor)) : tempo(speed)
+  return stands ? (speedFactor === 1 ? "" : formatSpeed(speedFactor)) : formatRoundedSpeed(speed)
 }
 
 export const header: Panel = (canvas, scene) => {
-  const { scenario, seed, slow, designRuns, view } = scene
+  const { scenario, seed, reducedFps, designRuns, view } = scene
   const { words, style: look } = modes[scene.mode]
   const mode = { words: ` ${words(scene)} `, style: style(look, "bold", "inverse") }
-  canvas.print(paintRow, {
+  canvas.paintCached(paintRow, {
     mode,
     scenario,
     seed,
     rate: rateOf(scene),
-    slow,
+    slow: reducedFps,
     designRuns,
     cast: view.cast,
   })
@@ -145,7 +145,7 @@ export const header: Panel = (canvas, scene) => {
 
 // The footer lists as many enabled keys as fit. It always includes help and quit.
 
-const always: readonly string[] = ["?", "q"]
+const pinnedKeys: readonly string[] = ["?", "q"]
 
 const gap = 2
 
@@ -157,8 +157,8 @@ const paintHint = (canvas: Canvas, x: number, { keys, label }: Hint): number => 
 }
 
 const splitHints = (hints: readonly Hint[]): readonly [left: readonly Hint[], right: readonly Hint[]] => [
-  hints.filter(({ keys }) => !always.includes(keys)),
-  hints.filter(({ keys }) => always.includes(keys)),
+  hints.filter(({ keys }) => !pinnedKeys.includes(keys)),
+  hints.filter(({ keys }) => pinnedKeys.includes(keys)),
 ]
 
 export const paintHints = (canvas: Canvas, hints: readonly Hint[]): void => {
@@ -175,16 +175,16 @@ export const paintHints = (canvas: Canvas, hints: readonly Hint[]): void => {
   }
 }
 
-export const footer: Panel = (canvas, { hints }) => canvas.print(paintHints, hints)
+export const footer: Panel = (canvas, { hints }) => canvas.paintCached(paintHints, hints)
 
 // The headline, below the header, shows the system's status, the scenario's question and the active faults.
 
 /** The maximum width of the fault summary, in columns. */
-const most = 60
+const maxFaultSummaryWidth = 60
 
 export const headline: Panel = (canvas, scene) => {
   const { view, broken, playing } = scene
-  if (scene.against !== undefined) {
+  if (scene.previousStage !== undefined) {
     canvas.text(1, 0, "Both designs run the same workload and the same faults.", "strong")
     return
   }
@@ -204,7 +204,7 @@ export const headline: Panel = (canvas, scene) => {
   x += canvas.text(x, 0, scene.question, style("accent", "bold"), canvas.width - x - 1)
   const room = canvas.width - x - 3
   const faults = view.troubles.map(({ fault }) => sayFault(fault))
-  const ways = view.calm
+  const ways = view.faultsStopped
     ? [`${glyphs.idle} faults have stopped`]
     : faults.length > 0
       ? [
@@ -213,5 +213,5 @@ export const headline: Panel = (canvas, scene) => {
           `${glyphs.fault} ${faults.length}`,
         ]
       : []
-  canvas.right(canvas.width - 1, 0, fitting([...ways, ""], Math.min(most, room)), view.calm ? "info" : "bad")
+  canvas.right(canvas.width - 1, 0, firstThatFits([...ways, ""], Math.min(maxFaultSummaryWidth, room)), view.faultsStopped ? "info" : "bad")
 }

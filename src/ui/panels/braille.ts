@@ -3,8 +3,8 @@ import type { Canvas } from "../terminal/canvas.ts"
 import type { Style } from "../terminal/theme.ts"
 
 /** The number of dots in a cell, horizontally and vertically. */
-export const across = 2
-export const down = 4
+export const dotsPerColumn = 2
+export const dotsPerRow = 4
 
 /** The bit of each dot of a braille cell, by row and column. */
 const bits = [
@@ -17,7 +17,7 @@ const bits = [
 const braille = 0x2800
 
 /** An upper bound on the canvas width, used to pack a cell's coordinates into one key. */
-const farthest = 0x10000
+const maxColumns = 0x10000
 
 interface Cell {
   readonly x: number
@@ -31,10 +31,10 @@ export class Dots {
 
   /** Sets a dot. The coordinates are in dots, not cells. */
   put(column: number, row: number, look: Style): void {
-    const x = Math.floor(column / across)
-    const y = Math.floor(row / down)
-    const bit = bits[row - y * down]?.[column - x * across] ?? 0
-    const key = y * farthest + x
+    const x = Math.floor(column / dotsPerColumn)
+    const y = Math.floor(row / dotsPerRow)
+    const bit = bits[row - y * dotsPerRow]?.[column - x * dotsPerColumn] ?? 0
+    const key = y * maxColumns + x
     const cell = this.#cells.get(key)
     if (cell === undefined) this.#cells.set(key, { x, y, dots: bit, look })
     else {
@@ -45,7 +45,7 @@ export class Dots {
 
   /** Whether a cell contains any dot. */
   has(x: number, y: number): boolean {
-    return this.#cells.has(y * farthest + x)
+    return this.#cells.has(y * maxColumns + x)
   }
 
   paint(canvas: Canvas): void {

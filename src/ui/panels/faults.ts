@@ -5,22 +5,22 @@ import type { NodeView, View } from "../session/view.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 
 /** Formats a fault briefly: `slow disk ×20`. */
-export const shortly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${sayStrength(fault)}`.trimEnd()
+export const formatFaultBriefly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${sayStrength(fault)}`.trimEnd()
 
 /** Returns alternative labels for a list of faults, longest first, or none if the list is empty. */
-export const troublesIn = (faults: readonly Fault[]): readonly string[] => {
+export const faultLabels = (faults: readonly Fault[]): readonly string[] => {
   const [first, ...rest] = faults.map(({ kind }) => nameOfFault(kind))
   if (first === undefined) return []
   const more = rest.length === 0 ? "" : ` +${rest.length}`
-  return [faults.map(shortly).join(", "), [first, ...rest].join(", "), `${first}${more}`]
+  return [faults.map(formatFaultBriefly).join(", "), [first, ...rest].join(", "), `${first}${more}`]
     .map((words) => `${glyphs.fault} ${words}`)
     .concat(glyphs.fault)
 }
 
-const meets = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
+const matches = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
 
 /** Whether a fault targets a node, alone or in a group. */
-const strikes = ({ kind, target }: Fault, { id, region, client }: NodeView): boolean => {
+const targetsNode = ({ kind, target }: Fault, { id, region, client }: NodeView): boolean => {
   switch (faultShape(kind).aim) {
     case "node":
       return target === id
@@ -40,21 +40,21 @@ const strikes = ({ kind, target }: Fault, { id, region, client }: NodeView): boo
 }
 
 /** Returns the active faults on a node. */
-export const troublesOf = (node: NodeView, view: Pick<View, "troubles">): readonly Fault[] =>
-  view.troubles.map(({ fault }) => fault).filter((fault) => strikes(fault, node))
+export const faultsOnNode = (node: NodeView, view: Pick<View, "troubles">): readonly Fault[] =>
+  view.troubles.map(({ fault }) => fault).filter((fault) => targetsNode(fault, node))
 
 const isEverywhere = ({ kind, target }: Fault): boolean => faultShape(kind).aim === "link" && target === "*->*"
 
 /** Returns the active faults that affect all links. */
-export const troublesEverywhere = (view: View): readonly Fault[] =>
+export const faultsOnAllLinks = (view: View): readonly Fault[] =>
   view.troubles.map(({ fault }) => fault).filter(isEverywhere)
 
 /** Returns the active faults on one link, except those that affect all links. */
-export const troublesBetween = (from: string, to: string, view: View): readonly Fault[] =>
+export const faultsOnLink = (from: string, to: string, view: View): readonly Fault[] =>
   view.troubles
     .map(({ fault }) => fault)
     .filter((fault) => {
       if (faultShape(fault.kind).aim !== "link" || isEverywhere(fault)) return false
       const ends = linkEnds(fault.target)
-      return ends !== undefined && meets(ends[0], from) && meets(ends[1], to)
+      return ends !== undefined && matches(ends[0], from) && matches(ends[1], to)
     })

@@ -7,11 +7,11 @@ import type { CityViewModel, GeodnsViewModel, RegionViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, type Token } from "../terminal/theme.ts"
-import { across, Dots, down } from "./braille.ts"
+import { dotsPerColumn, Dots, dotsPerRow } from "./braille.ts"
 import { Labels } from "./earth/labels.ts"
 import type { Degrees } from "./earth/map.ts"
-import { dotOf, landOf, lengthOf, onArc } from "./earth/map.ts"
-import { clipped, lasting } from "./format.ts"
+import { project, landOf, arcLength, onArc } from "./earth/map.ts"
+import { truncate, formatElapsed } from "./format.ts"
 
 /** The source of the panel's data. Times are in microseconds. */
 export interface GeodnsSource {
@@ -21,16 +21,16 @@ export interface GeodnsSource {
 }
 
 /** The travel time of a dot from a city to a region, in microseconds. It is slow enough for the eye to follow. */
-const journey = 1_600_000
+const travelMicros = 1_600_000
 /** The maximum number of moving dots on one arc. */
-const mostDots = 6
+const maxDots = 6
 /** The dash length of an arc whose users are not served, in dots. */
 const dash = 3
 
-const isWell = ({ up, trusted }: Pick<RegionViewModel, "up" | "trusted">): boolean => up && trusted
+const isHealthy = ({ up, trusted }: Pick<RegionViewModel, "up" | "trusted">): boolean => up && trusted
 
 const lookOf = (region: Pick<RegionViewModel, "up" | "trusted" | "index">): Token =>
-  isWell(region) ? hue(region.index) : "bad"
+  isHealthy(region) ? hue(region.index) : "bad"
 
 /** The data that the map shows. It excludes loads and TTLs, which change in every frame and would defeat the paint cache. */
 interface World {
@@ -77,16 +77,16 @@ class WorldMap {
   }
 
   #dotOf({ latitude, longitude }: { readonly latitude: number; readonly longitude: number }): Degrees {
-    return dotOf([longitude, latitude], this.#canvas)
+    return project([longitude, latitude], this.#canvas)
   }
 
   #cellOf(place: { readonly latitude: number; readonly longitude: number }): readonly [x: number, y: number] {
     const [x, y] = this.#dotOf(place)
-    return [Math.floor(x / across), Math.floor(y / down)]
+    return [Math.floor(x / dotsPerColumn), Math.floor(y / dotsPerRow)]
   }
 
-  #way(dots: Dots, from: Degrees, to: Degrees, look: Style, isDashed: boolean): void {
-    const steps = lengthOf(from, to)
+  #arc(dots: Dots, from: Degrees, to: Degrees, look: Style, isDashed: boolean): void {
+    const steps = arcLength(from, to)
     for (let step = 0; step <= steps; step++) {
       if (isDashed && Math.floor(step / dash) % 2 === 1) continue
       const [x, y] = onArc(from, to, step / Math.max(1, steps))
@@ -95,14 +95,14 @@ class WorldMap {
   }
 
   /** Paints all arcs, and returns the dots of the users' arcs. */
-  #ways(): Dots {
+  #paintArcs(): Dots {
     const { regions, talks, at } = this.#world
     const placeOf = (name: string) => regions.find((region) => region.name === name)
     const quiet = new Dots()
     for (const [from, to] of talks) {
       const [here, there] = [placeOf(from), placeOf(to)]
       if (here !== undefined && there !== undefined && from < to) {
-        this.#way(quiet, this.#dotOf(here), this.#dotOf(there), "border", false)
+        this.#arc(quiet, this.#dotOf(here), this.#dotOf(there), "border", false)
       }
     }
     quiet.paint(this.#canvas)
@@ -111,10 +111,10 @@ class WorldMap {
     const travellers = new Dots()
     for (const { from, to, users, isServed } of flows) {
       const ends = [this.#dotOf(from), this.#dotOf(to)] as const
-      this.#way(ways, ...ends, isServed ? lookOf(to) : "bad", !isServed)
-      const many = isServed ? Math.min(users, mostDots) : 0
+      this.#arc(ways, ...ends, isServed ? lookOf(to) : "bad", !isServed)
+      const many = isServed ? Math.min(users, maxDots) : 0
       for (let nth = 0; nth < many; nth++) {
-        const [x, y] = onArc(...ends, (at / journey + nth / many) % 1)
+        const [x, y] = onArc(...ends, (at / travelMicros + nth / many) % 1)
         travellers.put(Math.round(x), Math.round(y), style("strong", "bold"))
       }
     }
@@ -123,24 +123,24 @@ class WorldMap {
     return ways
   }
 
-  #names(ways: Dots): void {
+  #paintLabels(ways: Dots): void {
     const { regions, cities, selected } = this.#world
     const labels = new Labels(this.#canvas, (x, y) => ways.has(x, y))
     const marks = regions.map((region) => {
       const [x, y] = this.#cellOf(region)
       this.#canvas.put(x, y, region.up ? glyphs.alive : glyphs.down, style(lookOf(region), "bold"))
-      labels.keep(x, y)
+      labels.reserve(x, y)
       return { region, x, y }
     })
     for (const city of cities) {
       const [x, y] = this.#cellOf(city)
       if (marks.some((mark) => mark.x === x && mark.y === y)) continue
       this.#canvas.put(x, y, glyphs.idle, city.misleads ? "bad" : "plain")
-      labels.keep(x, y)
+      labels.reserve(x, y)
     }
     for (const { region, x, y } of marks) {
       const state = !region.up ? " DOWN" : !region.trusted ? " unhealthy" : region.full ? " full" : ""
-      const token = region.full && isWell(region) ? "warn" : lookOf(region)
+      const token = region.full && isHealthy(region) ? "warn" : lookOf(region)
       const look = region.name === selected ? style(token, "bold", "underline") : style(token, "bold")
       const label = { x, y, look }
       if (!labels.put({ ...label, words: `${region.name}${state}` })) labels.put({ ...label, words: region.name })
@@ -154,7 +154,7 @@ class WorldMap {
 
   paint(): void {
     for (const dots of landOf(this.#canvas)) dots.paint(this.#canvas)
-    this.#names(this.#ways())
+    this.#paintLabels(this.#paintArcs())
   }
 }
 
@@ -165,12 +165,12 @@ const paintWorld = (canvas: Canvas, world: World): void => new WorldMap(canvas, 
 
 /** The widths of the table's name and value columns. */
 const nameWidth = 13
-const figureWidth = 7
+const valueWidth = 7
 
 /** Paints a region's load as a share of its capacity. */
 const paintLoad = (canvas: Canvas, y: number, region: RegionViewModel): void => {
-  canvas.text(0, y, clipped(region.name, nameWidth - 1), style(lookOf(region), "bold"))
-  const width = canvas.width - nameWidth - figureWidth
+  canvas.text(0, y, truncate(region.name, nameWidth - 1), style(lookOf(region), "bold"))
+  const width = canvas.width - nameWidth - valueWidth
   const isOver = region.load > 1
   const look: Style = isOver ? "warn" : lookOf(region)
   if (region.up) canvas.bar(nameWidth, y, width, [{ share: Math.min(1, region.load), style: look }])
@@ -180,8 +180,8 @@ const paintLoad = (canvas: Canvas, y: number, region: RegionViewModel): void => 
 
 /** Paints a city's users in the colours of their regions, and the remaining TTL of the city's cached record. */
 const paintCity = (canvas: Canvas, y: number, city: CityViewModel, { regions }: GeodnsViewModel): void => {
-  canvas.text(0, y, clipped(city.name, nameWidth - 1), city.misleads ? "bad" : "dim")
-  const room = canvas.width - nameWidth - figureWidth
+  canvas.text(0, y, truncate(city.name, nameWidth - 1), city.misleads ? "bad" : "dim")
+  const room = canvas.width - nameWidth - valueWidth
   const looks = regions.map((region) => {
     const here = city.users.filter((user) => user.region === region.name)
     return {
@@ -205,11 +205,11 @@ const paintCity = (canvas: Canvas, y: number, city: CityViewModel, { regions }: 
   }
   if (city.left === undefined) return
   const isOver = city.left < 0
-  const words = isOver ? `+${lasting(-city.left)}` : lasting(city.left)
+  const words = isOver ? `+${formatElapsed(-city.left)}` : formatElapsed(city.left)
   canvas.right(canvas.width, y, words, city.misleads ? style("bad", "bold") : "dim")
 }
 
-const paintFigures = (canvas: Canvas, viewModel: GeodnsViewModel): void => {
+const paintTable = (canvas: Canvas, viewModel: GeodnsViewModel): void => {
   const { regions, cities } = viewModel
   const rows = regions.length + cities.length
   const heads = canvas.height >= rows + 3 ? 1 : 0
@@ -232,19 +232,19 @@ const paintFigures = (canvas: Canvas, viewModel: GeodnsViewModel): void => {
 }
 
 /** Returns the width of the table next to the map, or 0 on a narrow canvas. */
-const figuresWidth = (width: number): number => (width >= 110 ? 38 : width >= 66 ? 27 : 0)
+const tableWidth = (width: number): number => (width >= 110 ? 38 : width >= 66 ? 27 : 0)
 
 /** Paints the panel for the time `at`, in microseconds. */
 export const geodnsPanel = (canvas: Canvas, picture: GeodnsSource, at: number, selected = -1): void => {
   const viewModel = picture.viewModel(at)
-  const beside = figuresWidth(canvas.width)
+  const beside = tableWidth(canvas.width)
   const map = canvas.within({
     x: 0,
     y: 0,
     width: canvas.width - beside - (beside > 0 ? 1 : 0),
     height: canvas.height,
   })
-  map.print(paintWorld, worldOf(viewModel, picture.placeOf(selected)))
+  map.paintCached(paintWorld, worldOf(viewModel, picture.placeOf(selected)))
   if (beside === 0) return
-  paintFigures(canvas.within({ x: canvas.width - beside, y: 0, width: beside, height: canvas.height }), viewModel)
+  paintTable(canvas.within({ x: canvas.width - beside, y: 0, width: beside, height: canvas.height }), viewModel)
 }

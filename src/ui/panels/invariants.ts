@@ -7,7 +7,7 @@ import type { InvariantStatus } from "../session/session.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { grouped, inSeconds } from "./format.ts"
+import { formatInteger, formatSeconds } from "./format.ts"
 import { firstVisible, framed, type Panel } from "./panel.ts"
 import { wrap } from "./wrap.ts"
 
@@ -20,16 +20,16 @@ const looks = {
 >
 
 /** The note on the right: the time of the violation, or the number of checks. */
-const noteOf = ({ state, brokeAt, exercised }: InvariantStatus): string =>
+const noteOf = ({ state, violatedAt, exercised }: InvariantStatus): string =>
   state === "broken"
-    ? `at ${inSeconds(brokeAt ?? 0)} s`
+    ? `at ${formatSeconds(violatedAt ?? 0)} s`
     : state === "holds"
-      ? `${grouped(exercised)}×`
+      ? `${formatInteger(exercised)}×`
       : "not checked yet"
 
 /** The detail text: the reason for the violation, what the invariant is waiting for, or its description. */
-const wordsOf = ({ words, description, untolerated }: InvariantStatus): string =>
-  untolerated === undefined ? (words ?? description) : `${untolerated}; ${words}`
+const detailOf = ({ reason, description, untolerated }: InvariantStatus): string =>
+  untolerated === undefined ? (reason ?? description) : `${untolerated}; ${reason}`
 
 interface InvariantRow {
   readonly glyph: string
@@ -39,25 +39,25 @@ interface InvariantRow {
   readonly note: string
   readonly noteStyle: Style
   /** The detail text, wrapped below the row. */
-  readonly words: string
+  readonly detail: string
   readonly selected: boolean
   /** Whether the status differed in the previous run at the same time. */
-  readonly apart: boolean
+  readonly differs: boolean
   readonly indent: number
 }
 
 /** Whether exactly one of this run and the previous run had violated the invariant by the displayed time. */
-const isApart = ({ name, state }: InvariantStatus, { beside, view }: Scene): boolean =>
-  beside !== undefined && (beside.broken.get(name) ?? Number.POSITIVE_INFINITY) <= view.at !== (state === "broken")
+const differsFromPrevious = ({ name, state }: InvariantStatus, { previous, view }: Scene): boolean =>
+  previous !== undefined && (previous.violatedAt.get(name) ?? Number.POSITIVE_INFINITY) <= view.at !== (state === "broken")
 
 const rowOf = (standing: InvariantStatus, scene: Scene, name = standing.name, indent = 0): InvariantRow => ({
   ...looks[standing.state],
   name,
   note: noteOf(standing),
-  apart: isApart(standing, scene),
+  differs: differsFromPrevious(standing, scene),
   noteStyle: standing.state === "broken" ? "bad" : "dim",
-  words: wordsOf(standing),
-  selected: scene.focus === "invariants" && scene.standings[scene.invariant] === standing,
+  detail: detailOf(standing),
+  selected: scene.focus === "invariants" && scene.statuses[scene.invariant] === standing,
   indent,
 })
 
@@ -72,21 +72,21 @@ const partRow = (part: string, standings: readonly InvariantStatus[]): Invariant
     nameStyle: "strong",
     note,
     noteStyle: "dim",
-    words: "",
+    detail: "",
     selected: false,
-    apart: false,
+    differs: false,
     indent: 0,
   }
 }
 
 /** Builds the rows for a single system. Unchecked invariants collapse into one row unless the panel is focused. */
 const rowsOfOne = (scene: Scene, height: number): readonly InvariantRow[] => {
-  const { standings, focus } = scene
-  const later = standings.filter(({ state, isAbout }) => state === "untested" && !isAbout)
-  if (focus === "invariants" || later.length < 2) return standings.map((each) => rowOf(each, scene))
+  const { statuses, focus } = scene
+  const later = statuses.filter(({ state, isAbout }) => state === "untested" && !isAbout)
+  if (focus === "invariants" || later.length < 2) return statuses.map((each) => rowOf(each, scene))
   return [
     // The last row stays visible, because the count on the border leaves out the unchecked invariants.
-    ...standings
+    ...statuses
       .filter((each) => !later.includes(each))
       .slice(0, Math.max(1, height - 1))
       .map((each) => rowOf(each, scene)),
@@ -95,9 +95,9 @@ const rowsOfOne = (scene: Scene, height: number): readonly InvariantRow[] => {
       name: `${later.length} others`,
       note: "not checked yet",
       noteStyle: "dim",
-      words: later.map(({ name }) => name).join(", "),
+      detail: later.map(({ name }) => name).join(", "),
       selected: false,
-      apart: false,
+      differs: false,
       indent: 0,
     },
   ]
@@ -105,12 +105,12 @@ const rowsOfOne = (scene: Scene, height: number): readonly InvariantRow[] => {
 
 /** Builds at most `height` rows, so that every part stays visible. A focused panel lists the selected part in full. */
 const rowsOf = (scene: Scene, height: number): readonly InvariantRow[] => {
-  const { standings, invariant, focus, view, selected } = scene
-  const parts = Map.groupBy(standings, ({ part }) => part)
+  const { statuses, invariant, focus, view, selected } = scene
+  const parts = Map.groupBy(statuses, ({ part }) => part)
   if (parts.size < 2) return rowsOfOne(scene, height)
-  const broken = standings.filter(({ state }) => state === "broken")
-  const room = focus === "invariants" ? standings.length : Math.max(0, height - broken.length - parts.size)
-  const open = focus === "invariants" ? standings[invariant]?.part : view.cast[selected]?.part
+  const broken = statuses.filter(({ state }) => state === "broken")
+  const room = focus === "invariants" ? statuses.length : Math.max(0, height - broken.length - parts.size)
+  const open = focus === "invariants" ? statuses[invariant]?.part : view.cast[selected]?.part
   return [
     ...broken.map((each) => rowOf(each, scene)),
     ...[...parts].flatMap(([part, all]) => {
@@ -125,11 +125,11 @@ const rowsOf = (scene: Scene, height: number): readonly InvariantRow[] => {
 }
 
 const paintRow = (canvas: Canvas, y: number, row: InvariantRow): void => {
-  const { glyph, glyphStyle, name, nameStyle, note, noteStyle, selected, apart, indent } = row
+  const { glyph, glyphStyle, name, nameStyle, note, noteStyle, selected, differs, indent } = row
   const end = canvas.width - 1
   if (selected) canvas.put(indent, y, glyphs.cursor, "focus")
   canvas.put(1 + indent, y, glyph, glyphStyle)
-  if (apart) canvas.put(2 + indent, y, glyphs.differs, "info")
+  if (differs) canvas.put(2 + indent, y, glyphs.differs, "info")
   const x = 3 + indent
   const noted = columnsOf(name) + 2 + columnsOf(note) <= end - x
   canvas.text(x, y, name, nameStyle, noted ? end - x - columnsOf(note) - 1 : end - x)
@@ -137,7 +137,7 @@ const paintRow = (canvas: Canvas, y: number, row: InvariantRow): void => {
 }
 
 const paintRows = (inside: Canvas, rows: readonly InvariantRow[]): void => {
-  const told = rows.map(({ words, indent }) => (words === "" ? [] : wrap(words, inside.width - 4 - indent)))
+  const told = rows.map(({ detail, indent }) => (detail === "" ? [] : wrap(detail, inside.width - 4 - indent)))
   const isRoomy = told.reduce((sum, lines) => sum + 1 + lines.length, 0) <= inside.height
   const chosen = rows.findIndex(({ selected }) => selected)
   const first = isRoomy ? 0 : firstVisible(rows.length, Math.max(0, chosen), inside.height)
@@ -151,11 +151,11 @@ const paintRows = (inside: Canvas, rows: readonly InvariantRow[]): void => {
 }
 
 export const invariants: Panel = (canvas, scene) => {
-  const { standings } = scene
-  const broken = standings.filter(({ state }) => state === "broken").length
-  const holding = standings.filter(({ state }) => state === "holds").length
+  const { statuses } = scene
+  const broken = statuses.filter(({ state }) => state === "broken").length
+  const holding = statuses.filter(({ state }) => state === "holds").length
   // Unchecked invariants are not counted.
   const badge = `${holding}/${holding + broken}`
   const inside = framed(canvas, scene, "invariants", [badge], broken > 0 ? style("bad", "bold") : "dim")
-  inside.print(paintRows, rowsOf(scene, inside.height))
+  inside.paintCached(paintRows, rowsOf(scene, inside.height))
 }

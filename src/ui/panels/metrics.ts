@@ -8,7 +8,7 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { Token } from "../terminal/theme.ts"
 import { paintCurve } from "./curve.ts"
-import { grouped, millis } from "./format.ts"
+import { formatInteger, formatMillis } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 interface Metric {
@@ -28,7 +28,7 @@ const counted = (title: string, style: Token, of: (beat: Sample) => number): Met
   unit: "/s",
   style,
   of,
-  write: (value) => grouped(value * beatsPerSecond),
+  write: (value) => formatInteger(value * beatsPerSecond),
   join: (values) => values.reduce((sum, value) => sum + value, 0) / values.length,
 })
 
@@ -37,7 +37,7 @@ const measured = (title: string, style: Token, of: (beat: Sample) => number | un
   unit: "ms",
   style,
   of,
-  write: millis,
+  write: formatMillis,
   join: (values) => Math.max(...values),
 })
 
@@ -116,11 +116,11 @@ const paintBeats = (inside: Canvas, told: Beats): void => {
 }
 
 export const metrics: Panel = (canvas, scene) => {
-  const { view, beside } = scene
+  const { view, previous } = scene
   const { samples } = view.clientMetrics
   const inside = framed(canvas, scene, "metrics", ["60 s"])
   const first = Math.floor(view.at / sampleMicros) - samples.length
-  inside.print(paintBeats, { samples, first, before: beside?.view?.clientMetrics.samples.at(-1) })
+  inside.paintCached(paintBeats, { samples, first, before: previous?.view?.clientMetrics.samples.at(-1) })
   const [rows, height] = rowsIn(inside)
-  paintFigure(inside, table.length * rows + height - 1, "in flight", grouped(view.flying), "")
+  paintFigure(inside, table.length * rows + height - 1, "in flight", formatInteger(view.inFlight), "")
 }

@@ -3,7 +3,7 @@ import type { DashboardPicture, DashboardRow } from "#systems"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { Token } from "../terminal/theme.ts"
-import { grouped } from "./format.ts"
+import { formatInteger } from "./format.ts"
 
 interface Column {
   readonly title: string
@@ -13,16 +13,16 @@ interface Column {
 
 /** Formats a latency, or a dot if the server had no requests. */
 const took = (millis: number, { requests }: DashboardRow): string =>
-  requests === 0 ? glyphs.between : `${grouped(millis)} ms`
+  requests === 0 ? glyphs.between : `${formatInteger(millis)} ms`
 
 /** The columns, most important first. Those that do not fit are omitted. */
 const columns: readonly Column[] = [
   { title: "p99", width: 9, of: (row) => took(row.p99, row) },
   { title: "CPU", width: 9, of: ({ is, processor }) => (is === "silent" ? is : `${processor} %`) },
   { title: "self time", width: 11, of: (row) => took(row.own, row) },
-  { title: "requests", width: 10, of: ({ requests }) => grouped(requests) },
-  { title: "failed", width: 8, of: ({ failed }) => grouped(failed) },
-  { title: "uptime", width: 8, of: ({ up }) => `${grouped(up)} s` },
+  { title: "requests", width: 10, of: ({ requests }) => formatInteger(requests) },
+  { title: "failed", width: 8, of: ({ failed }) => formatInteger(failed) },
+  { title: "uptime", width: 8, of: ({ up }) => `${formatInteger(up)} s` },
 ]
 
 const lookOf = (share: number): Token => (share > 0.9 ? "bad" : share > 0.7 ? "warn" : "ok")

@@ -4,16 +4,16 @@ import type { MenuItem, Overlay, Scene, StyledLine } from "../scene.ts"
 import { type Canvas, columnsOf, type Frame, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
-import { clipped } from "./format.ts"
+import { truncate } from "./format.ts"
 import { firstVisible } from "./panel.ts"
 import { wrap } from "./wrap.ts"
 
 /** A box expands over margins of at most this many columns, because nothing readable fits in them. */
-const scrap = 3
+const minMargin = 3
 
 /** Centres a rectangle of the given size in `within`, and limits it to that area. */
 export const centred = (within: Rect, size: { readonly width: number; readonly height: number }): Rect => {
-  const width = size.width + 2 * scrap >= within.width ? within.width : size.width
+  const width = size.width + 2 * minMargin >= within.width ? within.width : size.width
   const height = Math.min(within.height, size.height)
   return {
     x: within.x + Math.floor((within.width - width) / 2),
@@ -24,7 +24,7 @@ export const centred = (within: Rect, size: { readonly width: number; readonly h
 }
 
 /** Clears a rectangle and draws a box. Returns the inner canvas, with one column of padding on each side. */
-export const over = (canvas: Canvas, rect: Rect, frame: Frame): Canvas => {
+export const overlayBox = (canvas: Canvas, rect: Rect, frame: Frame): Canvas => {
   canvas.clear({ ...rect, x: rect.x - 1, width: rect.width + 2 })
   const inside = canvas.box(rect, frame)
   return inside.within({ x: 1, y: 0, width: inside.width - 2, height: inside.height })
@@ -34,7 +34,7 @@ export const over = (canvas: Canvas, rect: Rect, frame: Frame): Canvas => {
 
 type Menu = Extract<Overlay, { readonly _tag: "menu" }>
 
-const widest = 104
+const maxWidth = 104
 
 interface Columns {
   readonly key: number
@@ -46,7 +46,7 @@ interface Columns {
 const afterKey = (key: number): number => (key === 0 ? 2 : 3 + key)
 
 /** Returns the column and width of the descriptions. */
-const wordsIn = (width: number, { key, label, note }: Columns): { readonly x: number; readonly room: number } => {
+const descriptionColumn = (width: number, { key, label, note }: Columns): { readonly x: number; readonly room: number } => {
   const x = afterKey(key) + label + 2
   return { x, room: width - x - (note === 0 ? 0 : note + 2) }
 }
@@ -55,44 +55,44 @@ const paintItem = (canvas: Canvas, y: number, item: MenuItem, chosen: boolean, c
   const { width } = canvas
   if (item.isHeading === true) {
     const taken = canvas.text(0, y, item.label, "mark") + 2
-    canvas.text(taken, y, clipped(item.words, width - taken), "dim")
+    canvas.text(taken, y, truncate(item.description, width - taken), "dim")
     return
   }
   if (chosen) canvas.put(0, y, glyphs.cursor, "focus")
   if (item.key !== undefined) canvas.text(2, y, item.key, "mark")
   const label = afterKey(columns.key)
   canvas.text(label, y, item.label, chosen ? style("focus", "bold") : "strong", columns.label)
-  const { x, room } = wordsIn(width, columns)
-  canvas.text(x, y, clipped(item.words, room), chosen ? "plain" : "dim")
+  const { x, room } = descriptionColumn(width, columns)
+  canvas.text(x, y, truncate(item.description, room), chosen ? "plain" : "dim")
   if (item.note !== undefined) canvas.right(width, y, item.note, "dim", columns.note)
 }
 
-const longest = (words: readonly (string | undefined)[]): number =>
+const maxWidthOf = (words: readonly (string | undefined)[]): number =>
   words.reduce((most, each) => Math.max(most, columnsOf(each ?? "")), 0)
 
-export const menu = (canvas: Canvas, { title, badge, items, chosen, hint }: Menu, room: Rect): void => {
+export const paintMenu = (canvas: Canvas, { title, badge, items, chosen, hint }: Menu, room: Rect): void => {
   const choices = items.filter(({ isHeading }) => isHeading !== true)
   const columns: Columns = {
-    key: longest(choices.map(({ key }) => key)),
-    label: longest(choices.map(({ label }) => label)),
-    note: longest(choices.map(({ note }) => note)),
+    key: maxWidthOf(choices.map(({ key }) => key)),
+    label: maxWidthOf(choices.map(({ label }) => label)),
+    note: maxWidthOf(choices.map(({ note }) => note)),
   }
-  const words = longest(choices.map((item) => item.words))
+  const words = maxWidthOf(choices.map((item) => item.description))
   const wanted =
     Math.max(4, afterKey(columns.key)) + columns.label + 2 + words + (columns.note === 0 ? 0 : columns.note + 2)
-  const width = Math.min(widest, room.width, 4 + Math.max(wanted, columnsOf(hint)))
+  const width = Math.min(maxWidth, room.width, 4 + Math.max(wanted, columnsOf(hint)))
   const rect = centred(room, { width, height: Math.min(items.length + 5, room.height) })
   const height = Math.max(0, rect.height - 5)
   const first = firstVisible(items.length, chosen, height)
   const more = items.length > height ? `${Math.min(items.length, chosen + 1)}/${items.length}` : undefined
-  const inside = over(canvas, rect, { title, badge: badge ?? more, style: "focus" })
+  const inside = overlayBox(canvas, rect, { title, badge: badge ?? more, style: "focus" })
   for (const [nth, item] of items.slice(first, first + height).entries()) {
     paintItem(inside, nth, item, first + nth === chosen, columns)
   }
   // If the selected item's description is truncated, repeat it below the list.
   const selected = items[chosen]
-  if (selected !== undefined && columnsOf(selected.words) > wordsIn(inside.width, columns).room) {
-    for (const [nth, line] of wrap(selected.words, inside.width).slice(0, 2).entries())
+  if (selected !== undefined && columnsOf(selected.description) > descriptionColumn(inside.width, columns).room) {
+    for (const [nth, line] of wrap(selected.description, inside.width).slice(0, 2).entries())
       inside.text(0, inside.height - 3 + nth, line, "plain")
   }
   inside.text(0, inside.height - 1, hint, "dim")
@@ -102,31 +102,31 @@ export const menu = (canvas: Canvas, { title, badge, items, chosen, hint }: Menu
 
 type Page = Extract<Overlay, { readonly _tag: "page" }>
 
-const wordsOf = (line: string | StyledLine): string => (typeof line === "string" ? line : line.words)
+const textOf = (line: string | StyledLine): string => (typeof line === "string" ? line : line.text)
 
-export const page = (canvas: Canvas, { title, lines, scroll, hint }: Page, room: Rect): void => {
-  const longest = lines.reduce((most, line) => Math.max(most, columnsOf(wordsOf(line))), columnsOf(hint))
-  const width = Math.min(widest, room.width, 4 + longest)
+export const paintPage = (canvas: Canvas, { title, lines, scroll, hint }: Page, room: Rect): void => {
+  const longest = lines.reduce((most, line) => Math.max(most, columnsOf(textOf(line))), columnsOf(hint))
+  const width = Math.min(maxWidth, room.width, 4 + longest)
   const rect = centred(room, { width, height: Math.min(lines.length + 4, room.height) })
   const height = Math.max(0, rect.height - 4)
   const first = Math.max(0, Math.min(scroll, lines.length - height))
   const shown = lines.slice(first, first + height)
   const badge = lines.length > height ? `${first + shown.length}/${lines.length}` : undefined
-  const inside = over(canvas, rect, { title, badge, style: "focus" })
+  const inside = overlayBox(canvas, rect, { title, badge, style: "focus" })
   for (const [nth, line] of shown.entries()) {
-    inside.text(0, nth, wordsOf(line), typeof line === "string" ? "plain" : line.look)
+    inside.text(0, nth, textOf(line), typeof line === "string" ? "plain" : line.look)
   }
   inside.text(0, inside.height - 1, hint, "dim")
 }
 
 // The progress bar of a rerun, with the reason for the rerun.
 
-const least = 44
+const minProgressWidth = 44
 
-export const progress = (canvas: Canvas, { share, why }: NonNullable<Scene["progress"]>, room: Rect): void => {
-  const width = Math.max(least, columnsOf(why) + 4)
+export const paintProgress = (canvas: Canvas, { share, why }: NonNullable<Scene["progress"]>, room: Rect): void => {
+  const width = Math.max(minProgressWidth, columnsOf(why) + 4)
   const rect = centred(room, { width, height: 4 })
-  const inside = over(canvas, rect, { title: "replaying", style: "focus" })
+  const inside = overlayBox(canvas, rect, { title: "replaying", style: "focus" })
   const percent = `${Math.floor(Math.min(1, share) * 100)} %`
   inside.text(0, 0, why, "dim")
   inside.bar(0, 1, inside.width - 6, [{ share, style: "accent" }])
@@ -139,12 +139,12 @@ const signs = { ok: glyphs.holds, warn: glyphs.now, bad: glyphs.fault } as const
 
 const maxToastWidth = 100
 
-export const toast = (canvas: Canvas, { words, tone }: NonNullable<Scene["toast"]>, room: Rect): void => {
+export const paintToast = (canvas: Canvas, { words, tone }: NonNullable<Scene["toast"]>, room: Rect): void => {
   const lines = wrap(words, Math.min(maxToastWidth, room.width) - 8)
   const width = lines.reduce((most, line) => Math.max(most, columnsOf(line)), 0) + 6
   const height = lines.length + 2
   const rect = { x: room.x + room.width - width - 1, y: room.y + room.height - height, width, height }
-  const inside = over(canvas, rect, { style: tone })
+  const inside = overlayBox(canvas, rect, { style: tone })
   inside.put(0, 0, signs[tone], tone)
   for (const [nth, line] of lines.entries()) inside.text(2, nth, line)
 }

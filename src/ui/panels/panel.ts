@@ -1,15 +1,15 @@
 /** The `Panel` type, a pure function that paints a scene on a canvas, and helpers for borders and scrolling. */
-import { numberOf, type PanelName, type Scene } from "../scene.ts"
+import { focusKeyOf, type PanelName, type Scene } from "../scene.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import type { Style } from "../terminal/theme.ts"
-import { fitting } from "./format.ts"
+import { firstThatFits } from "./format.ts"
 
 export type Panel = (canvas: Canvas, scene: Scene) => void
 
 /** The data that a border shows. */
 interface Border {
   readonly name: PanelName
-  readonly own: Scene["own"]
+  readonly own: Scene["systemPanels"]
   readonly title: string
   readonly badges: readonly string[]
   readonly badgeStyle: Style
@@ -18,12 +18,12 @@ interface Border {
 
 const paintBorder = (canvas: Canvas, { name, own, title, badges, badgeStyle, focused }: Border): void => {
   const { width, height } = canvas
-  const badge = fitting(badges, width - columnsOf(title) - trimmings)
-  canvas.box({ x: 0, y: 0, width, height }, { key: numberOf(name, own), title, badge, badgeStyle, focused })
+  const badge = firstThatFits(badges, width - columnsOf(title) - borderColumns)
+  canvas.box({ x: 0, y: 0, width, height }, { key: focusKeyOf(name, own), title, badge, badgeStyle, focused })
 }
 
 /** The columns that a border needs for its corners, spaces and focus key. */
-const trimmings = 8
+const borderColumns = 8
 
 /** Paints a panel's border with its focus key, its title and the first badge that fits. Returns the inner canvas. */
 export const framed = (
@@ -34,7 +34,7 @@ export const framed = (
   badgeStyle: Style = "dim",
   title: string = name,
 ): Canvas => {
-  canvas.print(paintBorder, { name, own: scene.own, title, badges, badgeStyle, focused: scene.focus === name })
+  canvas.paintCached(paintBorder, { name, own: scene.systemPanels, title, badges, badgeStyle, focused: scene.focus === name })
   return canvas.within({ x: 1, y: 1, width: canvas.width - 2, height: canvas.height - 2 })
 }
 

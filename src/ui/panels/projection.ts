@@ -6,7 +6,7 @@ import type { ProjectionPicture, ProjectionViewModel } from "#systems"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import type { Style } from "../terminal/theme.ts"
-import { fitting } from "./format.ts"
+import { firstThatFits } from "./format.ts"
 
 /** The width of the name column. */
 const named = 7
@@ -67,7 +67,7 @@ const paintReader = (canvas: Canvas, y: number, reader: Reader, log: Log): void 
   canvas.fill({ x: named, y, width: place, height: 1 }, glyphs.empty, "faint")
   canvas.fill({ x: named + place, y, width: end - place, height: 1 }, glyphs.full, "warn")
   canvas.put(named + place, y, position + 1 < first ? glyphs.back : glyphs.up, behind === 0 ? "ok" : "bad")
-  canvas.right(canvas.width, y, fitting(sayBehind(behind, lag), tailWidth - 1), behind === 0 ? "dim" : "warn")
+  canvas.right(canvas.width, y, firstThatFits(sayBehind(behind, lag), tailWidth - 1), behind === 0 ? "dim" : "warn")
 }
 
 const paintProducts = (canvas: Canvas, y: number, products: readonly boolean[]): void => {
@@ -149,7 +149,7 @@ const linesOf = ({ log, products, table, waits, counted, summaries }: Projection
           canvas.text(0, y, "locks", "strong")
           const tail = `${counted} counted`
           const ways = waits.length === 0 ? ["no waiters", ""] : ["row, holder, waiters", "row, holder", ""]
-          canvas.text(named, y, fitting(ways, canvas.width - named - columnsOf(tail) - 1), "dim")
+          canvas.text(named, y, firstThatFits(ways, canvas.width - named - columnsOf(tail) - 1), "dim")
           canvas.right(canvas.width, y, tail, "dim")
         },
       ]),

@@ -6,8 +6,8 @@ import type { RingPicture, RingViewModel, ShardViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style } from "../terminal/theme.ts"
-import { across, Dots, down } from "./braille.ts"
-import { clipped, fitting } from "./format.ts"
+import { dotsPerColumn, Dots, dotsPerRow } from "./braille.ts"
+import { truncate, firstThatFits } from "./format.ts"
 
 /** The thickness of the circle, in dots. */
 const thickness = 2
@@ -75,7 +75,7 @@ const paintCircle = (canvas: Canvas, { change, looks, owners, letters, moving }:
   else {
     for (const [nth, owner] of owners.entries()) {
       const [column, row] = place(nth / owners.length, middle, radius)
-      canvas.put(Math.floor(column / across), Math.floor(row / down), letters[owner] ?? "", "plain")
+      canvas.put(Math.floor(column / dotsPerColumn), Math.floor(row / dotsPerRow), letters[owner] ?? "", "plain")
     }
   }
   for (const { at, look } of moving) {
@@ -94,7 +94,7 @@ const paintMiddle = (canvas: Canvas, { epoch, from, to, step, moved, celebrity, 
   const room = canvas.width - 2 * thickness - 2
   const top = Math.floor((canvas.height - words.length) / 2)
   for (const [nth, each] of words.entries()) {
-    const said = clipped(each, room)
+    const said = truncate(each, room)
     const look = nth === 0 ? "strong" : isMoving ? "warn" : "dim"
     canvas.text(Math.round((canvas.width - said.length) / 2), top + nth, said, look)
   }
@@ -137,7 +137,7 @@ const paintShards = (
     }
     canvas.text(0, y, member.name, hueOf(member))
     if (hasShares && member.member) canvas.right(start - 1, y, `${Math.round(100 * member.share)}%`, "dim")
-    const said = fitting(figures(member), canvas.width - start - leastBar - 1)
+    const said = firstThatFits(figures(member), canvas.width - start - leastBar - 1)
     const width = canvas.width - start - said.length - 1
     if (width >= leastBar) {
       canvas.bar(start, y, width, [{ share: member.load / busiest, style: member.late ? "bad" : hueOf(member) }])
@@ -166,12 +166,12 @@ export const ringPanel = (canvas: Canvas, picture: RingPicture, at: number): voi
   const viewModel = picture.viewModel(at)
   const size = Math.min(canvas.height, Math.floor((canvas.width - gap) / 4))
   const circle = canvas.within({ x: 0, y: Math.floor((canvas.height - size) / 2), width: size * 2, height: size })
-  circle.print(paintCircle, circleOf(circle, viewModel))
+  circle.paintCached(paintCircle, circleOf(circle, viewModel))
   const left = size * 2 + gap
   const width = canvas.width - left
   const { members, epoch, format, routers } = viewModel
   const rows = Math.max(1, Math.min(2, canvas.height - members.length - 1))
   const shards = canvas.within({ x: left, y: 0, width, height: canvas.height - rows })
-  shards.print(paintShards, { members, epoch, format })
-  canvas.within({ x: left, y: canvas.height - rows, width, height: rows }).print(paintRouters, routers)
+  shards.paintCached(paintShards, { members, epoch, format })
+  canvas.within({ x: left, y: canvas.height - rows, width, height: rows }).paintCached(paintRouters, routers)
 }

@@ -2,11 +2,11 @@
 
 import type { DesignRunLabel } from "../session/design-runs.ts"
 import type { View } from "../session/view.ts"
-import type { Glance, Stage } from "../stage/stage.ts"
+import type { StageFrame, Stage } from "../stage/stage.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { fitting, grouped, millis } from "./format.ts"
+import { firstThatFits, formatInteger, formatMillis } from "./format.ts"
 import type { Panel } from "./panel.ts"
 
 /** One second, in microseconds. */
@@ -14,18 +14,18 @@ const second = 1_000_000
 
 export const stage: Panel = (
   canvas,
-  { stage: shown, view, speed, selected, link, beside, playing, against, designRuns },
+  { stage: shown, view, speed, selected, link, previous, playing, previousStage, designRuns },
 ) => {
-  const glance = { rate: speed * second, selected, link, before: beside?.view?.nodes }
-  if (against === undefined || beside === undefined) {
+  const glance = { rate: speed * second, selected, link, before: previous?.view?.nodes }
+  if (previousStage === undefined || previous === undefined) {
     shown.paint(canvas, { ...glance, view, playing })
     return
   }
   const [loser, winner] = [designRuns.at(-2), designRuns.at(-1)]
-  paintVersus(
+  paintSideBySide(
     canvas,
     [
-      { stage: against, view: beside.view ?? view, design: loser, playing },
+      { stage: previousStage, view: previous.view ?? view, design: loser, playing },
       { stage: shown, view, design: winner, playing: undefined },
     ],
     { ...glance, before: undefined },
@@ -39,17 +39,17 @@ export interface Side {
   readonly stage: Stage
   readonly view: View
   readonly design: DesignRunLabel | undefined
-  readonly playing: Glance["playing"]
+  readonly playing: StageFrame["playing"]
 }
 
 /** Counts the acknowledged writes that appear in some log, and how many of them are on a node that is up. */
-const keptOf = ({ answers }: Stage, view: View): { readonly acknowledged: number; readonly kept: number } => {
+const countWrites = ({ successes }: Stage, view: View): { readonly acknowledged: number; readonly kept: number } => {
   const held = new Map<string, boolean>()
   for (const { health, picture } of view.nodes)
     for (const { as, things } of picture?.holds ?? [])
       for (const { words } of as === "cells" ? things : []) held.set(words, held.get(words) === true || health === "up")
   let [acknowledged, kept] = [0, 0]
-  for (const id of answers.before(view.index)) {
+  for (const id of successes.before(view.index)) {
     const isUp = held.get(id)
     if (isUp === undefined) continue
     acknowledged++
@@ -59,22 +59,22 @@ const keptOf = ({ answers }: Stage, view: View): { readonly acknowledged: number
 }
 
 /** Formats a design's results so far: its kept writes or successful calls, and its latency. */
-const priceOf = ({ stage, view }: Side, width: number): string => {
-  const { acknowledged, kept } = keptOf(stage, view)
+const formatSummary = ({ stage, view }: Side, width: number): string => {
+  const { acknowledged, kept } = countWrites(stage, view)
   const { samples } = view.clientMetrics
   const answered = samples.reduce((sum, sample) => sum + sample.answered, 0)
   const slowest = Math.max(0, ...samples.map(({ p50 = 0 }) => p50))
-  const counted = acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${grouped(answered)} succeeded`
-  return fitting([`${counted} ${glyphs.between} p50 up to ${millis(slowest)} ms`, counted], width)
+  const counted = acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${formatInteger(answered)} succeeded`
+  return firstThatFits([`${counted} ${glyphs.between} p50 up to ${formatMillis(slowest)} ms`, counted], width)
 }
 
 const looks = { holds: "ok", violated: "bad", unknown: "dim" } as const
 const marks = { holds: glyphs.holds, violated: glyphs.violated, unknown: glyphs.unknown } as const
 
-export const paintVersus = (
+export const paintSideBySide = (
   canvas: Canvas,
   sides: readonly [Side, Side],
-  glance: Omit<Glance, "view" | "playing">,
+  glance: Omit<StageFrame, "view" | "playing">,
 ): void => {
   const { width, height } = canvas
   const half = Math.floor((width - 1) / 2)
@@ -85,7 +85,7 @@ export const paintVersus = (
     const look: Style = style(looks[verdict], "bold")
     part.text(1, 0, `${marks[verdict]} ${design?.label ?? ""}`, look, half - 2)
     stage.paint(part.within({ x: 0, y: 1, width: half, height: height - 2 }), { ...glance, view, playing })
-    part.text(1, height - 1, priceOf(side, half - 2), looks[verdict])
+    part.text(1, height - 1, formatSummary(side, half - 2), looks[verdict])
   }
   canvas.fill({ x: half, y: 0, width: 1, height }, "│", "border")
 }

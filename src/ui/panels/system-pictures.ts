@@ -3,7 +3,7 @@
 import type { Picture } from "#kit"
 import type { ResolvedPart } from "#run"
 import { memoized } from "../deep-equal.ts"
-import type { Own, Scene } from "../scene.ts"
+import type { SystemPanel, Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { geodnsPanel } from "./geodns.ts"
 import { monitoringPanel } from "./monitoring.ts"
@@ -29,7 +29,7 @@ interface Staged {
 }
 
 /** Returns the parts that have a system-specific panel. Only GeoDNS draws a world map. */
-export const ownOf = memoized(({ parts, pictures }: Staged): readonly Own[] =>
+export const ownOf = memoized(({ parts, pictures }: Staged): readonly SystemPanel[] =>
   parts.flatMap((part, nth) => {
     const { name } = part.system
     const picture = Object.hasOwn(paintings, name) ? pictures[nth] : undefined
@@ -39,7 +39,7 @@ export const ownOf = memoized(({ parts, pictures }: Staged): readonly Own[] =>
   }),
 )
 
-export const ownPicture = (canvas: Canvas, scene: Scene, { panel, part, system, picture }: Own): void => {
+export const ownPicture = (canvas: Canvas, scene: Scene, { panel, part, system, picture }: SystemPanel): void => {
   const title = part === "" ? system : part
   const inside = framed(canvas, scene, panel, [title === system ? "" : system], "dim", title)
   paintings[system]?.(inside, picture as never, scene.view.at, scene.selected)

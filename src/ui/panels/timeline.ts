@@ -7,7 +7,7 @@ import type { Scene } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { clock, inSeconds } from "./format.ts"
+import { formatClock, formatSeconds } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 type Activity = Scene["activity"]
@@ -21,11 +21,11 @@ interface Scale {
 const columnAt = ({ micros, from }: Scale, at: number): number => Math.floor(at / micros) - from
 
 /** Returns a scale that fits this run and the previous one or, when zoomed in, the time around the current position. */
-const scaleIn = ({ head, activity, beside, enlarged, view }: Scene, width: number): Scale => {
+const scaleIn = ({ head, activity, previous: beside, timelineZoom, view }: Scene, width: number): Scale => {
   const least = Math.max(activity.stretch, beside?.activity.stretch ?? 0)
   let micros = least
   while (Math.max(head, beside?.head ?? 0) >= micros * width) micros *= 2
-  const finer = Math.max(least, micros / 2 ** enlarged)
+  const finer = Math.max(least, micros / 2 ** timelineZoom)
   const half = width >> 1
   return { micros: finer, from: finer === micros ? 0 : half * Math.max(0, Math.floor(view.at / finer / half) - 1) }
 }
@@ -50,7 +50,7 @@ const tallestOf = (columns: readonly number[]): number => {
 
 const paintActivity = (canvas: Canvas, scene: Scene, scale: Scale): void => {
   const columns = columnsOf(scene.activity, scale)
-  const before = scene.beside === undefined ? [] : columnsOf(scene.beside.activity, scale)
+  const before = scene.previous === undefined ? [] : columnsOf(scene.previous.activity, scale)
   const tallest = tallestOf([...columns, ...before])
   const { width } = canvas
   const faint = (from: number, values: readonly number[]): void => {
@@ -75,15 +75,15 @@ const marks = {
 
 /** Paints the marks for faults, violations and the current position. Where marks share a column, the more important one wins. */
 const paintMarks = (canvas: Canvas, scene: Scene, scale: Scale): void => {
-  const { view, breaks, beside, head } = scene
-  const broke = [...(beside?.broken.values() ?? [])].map((at) => ({ what: "broken" as const, at }))
+  const { view, violations, previous: beside, head } = scene
+  const broke = [...(beside?.violatedAt.values() ?? [])].map((at) => ({ what: "broken" as const, at }))
   const before = [...(beside?.marks ?? []), ...broke].filter(({ at }) => at > head)
   for (const { what, at } of before) canvas.put(columnAt(scale, at), 0, marks[what].glyph, "dim")
   const befell: readonly { readonly what: keyof typeof marks; readonly at: number }[] = [
-    ...(beside?.since === undefined ? [] : [{ what: "parted" as const, at: beside.since }]),
+    ...(beside?.divergedAt === undefined ? [] : [{ what: "parted" as const, at: beside.divergedAt }]),
     ...scene.marks,
     { what: "looked", at: view.at },
-    ...breaks.map(({ at }) => ({ what: "broken" as const, at })),
+    ...violations.map(({ at }) => ({ what: "broken" as const, at })),
   ]
   for (const name of Object.keys(marks) as (keyof typeof marks)[]) {
     const { glyph, style: look } = marks[name]
@@ -99,21 +99,21 @@ const paintScale = (canvas: Canvas, scale: Scale): void => {
   const { micros, from } = scale
   const step = 1_000_000 * (steps.find((each) => (each * 1_000_000) / micros >= leastStep) ?? 3600)
   for (let at = Math.ceil((from * micros) / step) * step; columnAt(scale, at) < canvas.width; at += step) {
-    const words = `${glyphs.between}${inSeconds(at, step < 1_000_000 ? 1 : 0)}s`
+    const words = `${glyphs.between}${formatSeconds(at, step < 1_000_000 ? 1 : 0)}s`
     const x = columnAt(scale, at)
     if (x + words.length <= canvas.width) canvas.text(x, 0, words, "dim")
   }
 }
 
-const badgesOf = ({ view, head, beside }: Scene): readonly string[] => {
+const badgesOf = ({ view, head, previous: beside }: Scene): readonly string[] => {
   const back = head - view.at
-  const now = back === 0 ? clock(head) : `${clock(view.at)} / ${clock(head)}  −${inSeconds(back, 1)}s`
-  if (beside?.since === undefined) return [now]
-  return [`${glyphs.differs} previous run, diverged at ${inSeconds(beside.since)} s  ${now}`, now]
+  const now = back === 0 ? formatClock(head) : `${formatClock(view.at)} / ${formatClock(head)}  −${formatSeconds(back, 1)}s`
+  if (beside?.divergedAt === undefined) return [now]
+  return [`${glyphs.differs} previous run, diverged at ${formatSeconds(beside.divergedAt)} s  ${now}`, now]
 }
 
 /** Returns the width of the one-row timeline, which leaves room for the clock. */
-const besideClock = ({ view }: Scene, width: number): number => width - clock(view.at).length - 1
+const besideClock = ({ view }: Scene, width: number): number => width - formatClock(view.at).length - 1
 
 /** Returns the time at a column of the panel, in microseconds. */
 export const instantAt = (
@@ -134,13 +134,13 @@ export const timeline: Panel = (canvas, scene) => {
     const scale = scaleIn(scene, line.width)
     paintActivity(line, scene, scale)
     paintMarks(line, scene, scale)
-    canvas.text(line.width + 1, 0, clock(scene.view.at), "dim")
+    canvas.text(line.width + 1, 0, formatClock(scene.view.at), "dim")
     return
   }
   const inside = framed(canvas, scene, "timeline", badgesOf(scene))
   const row = (y: number): Canvas => inside.within({ x: 1, y, width: inside.width - 2, height: 1 })
   const scale = scaleIn(scene, inside.width - 2)
   paintActivity(row(0), scene, scale)
-  if (inside.height > 1) row(inside.height - 1).print(paintScale, scale)
+  if (inside.height > 1) row(inside.height - 1).paintCached(paintScale, scale)
   paintMarks(row(0), scene, scale)
 }

@@ -2,13 +2,13 @@
 
 import type { NodeInfo } from "#run"
 import { memoized } from "../deep-equal.ts"
-import { nameOf } from "../node-names.ts"
+import { shortName } from "../node-names.ts"
 import type { Scene, TraceRow } from "../scene.ts"
 import type { NodeView } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, type Token } from "../terminal/theme.ts"
-import { clipped, grouped, inSeconds } from "./format.ts"
+import { truncate, formatInteger, formatSeconds } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 const tones: Readonly<Record<TraceRow["tone"], Style>> = {
@@ -21,22 +21,22 @@ const tones: Readonly<Record<TraceRow["tone"], Style>> = {
 }
 
 const badgeOf = (scene: Scene): string => {
-  const { filter, typing, scroll, every, broken, matches } = scene
+  const { filter, typing, scroll, showsAll, broken, matches } = scene
   const back = scroll > 0 ? `${glyphs.up}${scroll}  ` : ""
   if (broken !== undefined) return `${glyphs.cure} causal chain`
-  const words = typing ? `${filter}█` : filter === "" ? (every ? "all" : "key events") : filter
-  const found = matches === undefined ? "" : `  ${grouped(matches)} found`
+  const words = typing ? `${filter}█` : filter === "" ? (showsAll ? "all" : "key events") : filter
+  const found = matches === undefined ? "" : `  ${formatInteger(matches)} found`
   return `${back}/ filter: ${words}${found}`
 }
 
 /** The node column takes at most a quarter of the panel's width, but may always take this many columns. */
-const leastWay = 12
+const minActorWidth = 12
 
 /** Returns the width of the time column. */
-const timeWidth = ({ head }: Scene): number => Math.max(6, inSeconds(head).length)
+const timeWidth = ({ head }: Scene): number => Math.max(6, formatSeconds(head).length)
 
 /** The data that the panel shows. Rows are newest first. */
-interface Told {
+interface TraceData {
   readonly rows: readonly TraceRow[]
   readonly cast: Scene["view"]["cast"]
   /** The width of the time column. */
@@ -57,17 +57,17 @@ const paintRow = (
   row: TraceRow,
   { time, way, hueOf, now, focused }: Columns & { readonly now: boolean; readonly focused: boolean },
 ): void => {
-  if (now && (focused || !row.lit)) canvas.put(0, y, glyphs.cursor, "focus")
-  else if (row.lit) canvas.put(0, y, glyphs.cure, style("bad", "bold"))
-  canvas.right(1 + time, y, inSeconds(row.entry.at), row.lit ? "plain" : "dim")
-  paintWho(canvas, 2 + time, y, row.who, hueOf, way)
+  if (now && (focused || !row.isHighlighted)) canvas.put(0, y, glyphs.cursor, "focus")
+  else if (row.isHighlighted) canvas.put(0, y, glyphs.cure, style("bad", "bold"))
+  canvas.right(1 + time, y, formatSeconds(row.entry.at), row.isHighlighted ? "plain" : "dim")
+  paintActor(canvas, 2 + time, y, row.who, hueOf, way)
   const x = 4 + time + way
-  const look = row.lit ? style(row.tone === "bad" ? "bad" : "strong", "bold") : tones[row.tone]
-  canvas.text(x, y, clipped(row.words, canvas.width - x - 1), look)
+  const look = row.isHighlighted ? style(row.tone === "bad" ? "bad" : "strong", "bold") : tones[row.tone]
+  canvas.text(x, y, truncate(row.text, canvas.width - x - 1), look)
 }
 
-const paintRows = (canvas: Canvas, { rows, cast, time, focused }: Told): void => {
-  const way = Math.min(wayWidth(cast), Math.max(leastWay, Math.floor(canvas.width / 4)))
+const paintRows = (canvas: Canvas, { rows, cast, time, focused }: TraceData): void => {
+  const way = Math.min(maxLinkWidth(cast), Math.max(minActorWidth, Math.floor(canvas.width / 4)))
   const columns = { time, way, hueOf: hues(cast), focused }
   for (const [nth, row] of rows.entries()) {
     paintRow(canvas, rows.length - 1 - nth, row, { ...columns, now: nth === 0 })
@@ -78,7 +78,7 @@ export const trace: Panel = (canvas, scene) => {
   const inside = framed(canvas, scene, "trace", [badgeOf(scene)], scene.typing ? "mark" : "dim")
   const rows = scene.rows(inside.height)
   const { cast } = scene.view
-  inside.print(paintRows, { rows, cast, time: timeWidth(scene), focused: scene.focus === "trace" })
+  inside.paintCached(paintRows, { rows, cast, time: timeWidth(scene), focused: scene.focus === "trace" })
   if (rows.length === 0) {
     const words = scene.filter === "" ? "no events yet" : "no events match the filter"
     inside.text(Math.floor((inside.width - columnsOf(words)) / 2), Math.floor(inside.height / 2), words, "faint")
@@ -98,7 +98,7 @@ export const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token
 })
 
 /** Paints `n1` or `n1→n2` in at most `width` columns, with each name in its colour. The second name may omit its part. */
-export const paintWho = (
+export const paintActor = (
   canvas: Canvas,
   x: number,
   y: number,
@@ -116,7 +116,7 @@ export const paintWho = (
 }
 
 /** Returns the width of the longest possible link name. */
-export const wayWidth = memoized((cast: readonly NodeInfo[]): number => {
+export const maxLinkWidth = memoized((cast: readonly NodeInfo[]): number => {
   const longest = (names: readonly string[]): number => names.reduce((most, name) => Math.max(most, name.length), 0)
-  return longest(cast.map(({ id }) => id)) + longest(cast.map(nameOf)) + arrow.length
+  return longest(cast.map(({ id }) => id)) + longest(cast.map(shortName)) + arrow.length
 })

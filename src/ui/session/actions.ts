@@ -5,7 +5,7 @@ import { type Fault, faultShape } from "#world"
 import type { View } from "./view.ts"
 
 /** The default duration of a fault that moves from node to node, in microseconds. */
-const usualPlan = 5_000_000
+const defaultDuration = 5_000_000
 
 /** A user action and the time at which it takes effect. */
 export type FaultAction =
@@ -32,9 +32,9 @@ export const inputOf = (origin: Input, actions: readonly FaultAction[]): Input =
 }
 
 /** Gives an explicit duration to a fault that moves from node to node. It needs one, because a session's end is not known in advance. */
-export const planned = (fault: Fault): Fault =>
+export const withDuration = (fault: Fault): Fault =>
   faultShape(fault.kind).optional && fault.value === undefined
-    ? { ...fault, value: fault.for ?? usualPlan, for: fault.for ?? usualPlan }
+    ? { ...fault, value: fault.for ?? defaultDuration, for: fault.for ?? defaultDuration }
     : fault
 
 /** An intercepted message that waits for the user's decision. */

@@ -24,13 +24,13 @@ export interface DesignRunLabel extends Pick<DesignRun, "verdict" | "brokeAt"> {
   readonly current: boolean
 }
 
-export const sameDesign = (left: Design, right: Design): boolean => choicesApart([left, right]).length === 0
+export const sameDesign = (left: Design, right: Design): boolean => differingChoices([left, right]).length === 0
 
 /** Returns the choices in which the designs differ. */
-export const choicesApart = ([first = {}, ...others]: readonly Design[]): readonly string[] =>
+export const differingChoices = ([first = {}, ...others]: readonly Design[]): readonly string[] =>
   Object.keys(first).filter((choice) => others.some((design) => design[choice] !== first[choice]))
 
-const usualDesign = ({ parts }: Scenario): Design =>
+const defaultDesign = ({ parts }: Scenario): Design =>
   Object.fromEntries(
     Object.entries(parts).flatMap(([as, { system }]) =>
       Object.entries(system.designs).map(([choice, { default: value }]) => [inPart(as, choice), value]),
@@ -38,13 +38,13 @@ const usualDesign = ({ parts }: Scenario): Design =>
   )
 
 /** Returns the choices that distinguish the designs. A single design is compared with the defaults. */
-const toldOf = memoized(({ designs, scenario }: { readonly designs: readonly Design[]; readonly scenario: Scenario }) =>
-  choicesApart(designs.length > 1 ? designs : [...designs, usualDesign(scenario)]),
+const distinguishingChoices = memoized(({ designs, scenario }: { readonly designs: readonly Design[]; readonly scenario: Scenario }) =>
+  differingChoices(designs.length > 1 ? designs : [...designs, defaultDesign(scenario)]),
 )
 
 /** Labels each run with the choices that distinguish it. The last run is the current one. */
 export const labelRuns = (designRuns: readonly DesignRun[], scenario: Scenario): readonly DesignRunLabel[] => {
-  const told = toldOf({ designs: designRuns.map(({ design }) => design), scenario })
+  const told = distinguishingChoices({ designs: designRuns.map(({ design }) => design), scenario })
   return designRuns.map(({ design, verdict, brokeAt }, nth) => ({
     label: told.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
     brief: told.length === 1 ? "1 choice" : `${told.length} choices`,

@@ -12,11 +12,11 @@ export interface InvariantStatus {
   readonly description: string
   readonly state: "broken" | "holds" | "untested"
   /** The reason for the violation, or what an unchecked invariant is waiting for. */
-  readonly words: string | undefined
+  readonly reason: string | undefined
   /** Set if the violation occurred under faults that the design does not tolerate. The clause names those faults. */
   readonly untolerated: string | undefined
   /** The times of the violation and of the first check, in microseconds. */
-  readonly brokeAt: number | undefined
+  readonly violatedAt: number | undefined
   readonly testedAt: number | undefined
   readonly exercised: number
   /** Whether the scenario's `about` list singles out this invariant. */
@@ -24,7 +24,7 @@ export interface InvariantStatus {
 }
 
 /** A violated invariant, with the entries that led to it. */
-export interface Break {
+export interface ViolationInfo {
   readonly name: string
   readonly description: string
   readonly because: string
@@ -61,9 +61,9 @@ export const statusesOf = (
         kind,
         description,
         state: broken ? "broken" : isTested ? "holds" : "untested",
-        words: broken ? violation.because : isTested ? undefined : waits,
+        reason: broken ? violation.because : isTested ? undefined : waits,
         untolerated: broken ? untolerated && sayUntolerated(untolerated) : undefined,
-        brokeAt: broken ? violation.at : undefined,
+        violatedAt: broken ? violation.at : undefined,
         testedAt: isTested || broken ? (tested ?? violation)?.at : undefined,
         exercised,
         isAbout: about.length < results.length && about.includes(inPart(part, name)),
@@ -75,13 +75,13 @@ export const statusesOf = (
 }
 
 /** Returns the violations in order of occurrence. `faultEntries` are the trace indexes of faults and their effects. */
-export const breaksOf = (
+export const violationsOf = (
   broken: readonly InvariantResult[],
   trace: Trace,
   befell: readonly number[],
-): readonly Break[] =>
+): readonly ViolationInfo[] =>
   broken
-    .flatMap(({ part, name, description, violation, untolerated: faults }): readonly Break[] => {
+    .flatMap(({ part, name, description, violation, untolerated: faults }): readonly ViolationInfo[] => {
       if (violation === undefined) return []
       const chain = new Set<number>()
       // Visit entries in ascending order, because reading a dropped entry reruns the input.

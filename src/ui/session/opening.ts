@@ -3,11 +3,11 @@ import { inPart, type Opening, type Scenario } from "#run"
 import type { Fault } from "#world"
 
 /** By default, a scenario opens this many microseconds before its first fault. */
-const before = 100_000
+const leadMicros = 100_000
 
 export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Opening =>
   opening ?? {
-    at: faults.length === 0 ? 0 : Math.max(0, Math.min(...faults.map(({ at }) => at)) - before),
+    at: faults.length === 0 ? 0 : Math.max(0, Math.min(...faults.map(({ at }) => at)) - leadMicros),
     question:
       faults.length === 0 ? "Press x. Does every invariant hold?" : "Faults are coming. Does every invariant hold?",
   }
@@ -16,7 +16,7 @@ export const openingOf = ({ opening }: Scenario, faults: readonly Fault[]): Open
 export const asksForKey = ({ question }: Opening): boolean => question.includes("Press ")
 
 /** Whether the scenario's violation can be detected only after faults have stopped. */
-export const breaksInTheEnd = ({ parts, expects, about }: Scenario): boolean =>
+export const isViolatedOnlyAtEnd = ({ parts, expects, about }: Scenario): boolean =>
   expects === "violated" &&
   Object.entries(parts).some(([as, { system }]) =>
     system.invariants.some(

@@ -1,13 +1,13 @@
 /** The previous run, kept for comparison after the user changes the past or the design. It finds where the two runs diverge. */
 import { inPart, type Run } from "#run"
-import type { Mark, Missing, Snapshots } from "./snapshots.ts"
+import type { Mark, PendingRerun, Snapshots } from "./snapshots.ts"
 import type { NodeView, View } from "./view.ts"
 
 /** The previous run at the displayed time of the current run. */
-export interface Beside {
+export interface PreviousRunView {
   readonly run: Run
   /** The time at which the runs diverge, in microseconds. Undefined while they are identical. */
-  readonly since: number | undefined
+  readonly divergedAt: number | undefined
   /** The latest time of the previous run. */
   readonly head: number
   /** The previous run's view at the same time. Undefined if it did not get that far, or has not diverged. */
@@ -15,7 +15,7 @@ export interface Beside {
   readonly activity: Snapshots["activity"]
   /** The previous run's timeline marks, and the time of each of its violations. */
   readonly marks: readonly Mark[]
-  readonly broken: ReadonlyMap<string, number>
+  readonly violatedAt: ReadonlyMap<string, number>
 }
 
 /** Whether a node's health, role or term differs between two runs. */
@@ -29,52 +29,52 @@ export class PreviousRun {
   readonly #snapshots: Snapshots
   readonly #other: Run
   /** The number of entries known to be identical, and the time of divergence. */
-  #exportd: number
-  #since: number | undefined
+  #shared: number
+  #divergedAt: number | undefined
 
   /** The first `shared` entries of the two runs must be identical. */
   constructor(snapshots: Snapshots, other: Run, shared: number) {
     this.#snapshots = snapshots
     this.#other = other
-    this.#exportd = shared
+    this.#shared = shared
   }
 
   /** Searches the entries that both runs have so far for the first difference. */
   compare(): void {
     const [there, here] = [this.#snapshots.trace, this.#other.trace]
     const end = Math.min(there.length, here.length)
-    for (; this.#since === undefined && this.#exportd < end; this.#exportd++) {
-      const [one, other] = [there.entry(this.#exportd), here.entry(this.#exportd)]
+    for (; this.#divergedAt === undefined && this.#shared < end; this.#shared++) {
+      const [one, other] = [there.entry(this.#shared), here.entry(this.#shared)]
       const isSame =
         one.at === other.at &&
         one.kind === other.kind &&
         one.node === other.node &&
         one.peer === other.peer &&
         one.detail === other.detail
-      if (!isSame) this.#since = Math.min(one.at, other.at)
+      if (!isSame) this.#divergedAt = Math.min(one.at, other.at)
     }
   }
 
   /** Returns the rerun that is needed before the previous run can be shown at `at`, if any. */
-  missing(at: number): Missing | undefined {
+  missing(at: number): PendingRerun | undefined {
     return this.#isSeen(at) ? this.#snapshots.missing(at) : undefined
   }
 
   #isSeen(at: number): boolean {
-    return this.#since !== undefined && at <= this.#snapshots.run.now
+    return this.#divergedAt !== undefined && at <= this.#snapshots.run.now
   }
 
-  beside(at: number): Beside {
+  viewAt(at: number): PreviousRunView {
     this.compare()
     const { run, trace, activity, marks } = this.#snapshots
     return {
       run,
-      since: this.#since,
+      divergedAt: this.#divergedAt,
       head: run.now,
       view: this.#isSeen(at) ? this.#snapshots.at(trace.since(at + 1), at) : undefined,
       activity,
       marks,
-      broken: new Map(
+      violatedAt: new Map(
         run.invariants.flatMap(({ part, name, verdict, violation }) =>
           verdict === "violated" && violation !== undefined ? [[inPart(part, name), violation.at] as const] : [],
         ),

@@ -21,24 +21,24 @@ import {
   type Scenario,
 } from "#run"
 import type { Entry, Fault } from "#world"
-import { type FaultAction, type FaultRequest, Intercept, inputOf, type PendingMessage, planned } from "./actions.ts"
-import { choicesApart, type DesignRun, type DesignRunLabel, labelRuns, sameDesign } from "./design-runs.ts"
-import { type Break, breaksOf, type InvariantStatus, statusesOf } from "./invariant-status.ts"
-import { breaksInTheEnd } from "./opening.ts"
-import { type Beside, PreviousRun } from "./previous-run.ts"
+import { type FaultAction, type FaultRequest, Intercept, inputOf, type PendingMessage, withDuration } from "./actions.ts"
+import { differingChoices, type DesignRun, type DesignRunLabel, labelRuns, sameDesign } from "./design-runs.ts"
+import { type ViolationInfo, violationsOf, type InvariantStatus, statusesOf } from "./invariant-status.ts"
+import { isViolatedOnlyAtEnd } from "./opening.ts"
+import { type PreviousRunView, PreviousRun } from "./previous-run.ts"
 import { Snapshots, type Window } from "./snapshots.ts"
 import type { View } from "./view.ts"
 
-export type { Break, FaultRequest, InvariantStatus }
+export type { ViolationInfo, FaultRequest, InvariantStatus }
 
 /** The default length of an open-ended session: one virtual hour, in microseconds. */
-const longest = 3_600_000_000
+const defaultDuration = 3_600_000_000
 
 /** A violation within this many microseconds counts as the current position. One frame at high speed can be this long. */
-const justNow = 300_000
+const recentMicros = 300_000
 
 /** A rerun up to a given time, and the callback for its completion. */
-interface Task {
+interface Rerun {
   readonly snapshots: Snapshots
   /** The run that the rerun replaces. */
   readonly previous?: PreviousRun
@@ -82,10 +82,10 @@ export class Session {
   #run: Run
   #snapshots: Snapshots
   readonly #options: SessionOptions
-  #task: Task | undefined
+  #rerun: Rerun | undefined
   #designRuns: readonly DesignRun[] = []
   /** The displayed position, or undefined for the latest one. */
-  #glance: { readonly index: number; readonly at: number } | undefined
+  #position: { readonly index: number; readonly at: number } | undefined
   /** Whether time is running, and whether it runs backwards. */
   playing = true
   #backwards = false
@@ -97,13 +97,13 @@ export class Session {
   #stopAt: number | undefined
   /** The number of violations seen so far, and the latest one that the controller has not taken yet. */
   #noticed = 0
-  #news: Break | undefined
-  #breaks: readonly Break[] = []
-  #judged: { readonly moment: readonly unknown[]; readonly results: readonly InvariantResult[] } | undefined
-  #sayable: Describable | undefined
+  #newViolation: ViolationInfo | undefined
+  #violations: readonly ViolationInfo[] = []
+  #cachedResults: { readonly moment: readonly unknown[]; readonly results: readonly InvariantResult[] } | undefined
+  #describable: Describable | undefined
   #design: { readonly of: Run; readonly design: Design } | undefined
   /** Called for each new entry of the current run. Returning true ends the current `pass` early. A rerun clears it. */
-  watches: ((entry: Entry) => boolean) | undefined
+  onEntry: ((entry: Entry) => boolean) | undefined
   /** Whether the user has changed the scenario's input or design. */
   #changed: boolean
 
@@ -111,14 +111,14 @@ export class Session {
     this.scenario = scenario
     this.open = options.input === undefined
     this.#changed = (options.input ?? options.design ?? options.faults) !== undefined
-    const { seed = 1, lasts = longest } = options
-    const heldUntil = breaksInTheEnd(scenario) ? Math.min(lasts, scenario.story(seed).calmAt) : lasts
+    const { seed = 1, lasts = defaultDuration } = options
+    const heldUntil = isViolatedOnlyAtEnd(scenario) ? Math.min(lasts, scenario.story(seed).calmAt) : lasts
     const story = options.input ?? scenario.story(seed, heldUntil)
     const faults = options.faults ?? story.faults
     this.#origin = {
       ...story,
       design: { ...story.design, ...options.design },
-      faults: this.open ? faults.map(planned) : faults,
+      faults: this.open ? faults.map(withDuration) : faults,
     }
     this.#options = options
     this.#run = this.#start(this.#origin)
@@ -128,7 +128,7 @@ export class Session {
   #start(input: Input): Run {
     const run = new Run(this.scenario, input, { haltAtViolation: true })
     run.awaits = (entry) => {
-      const isNew = this.#run === run && this.watches?.(entry) === true
+      const isNew = this.#run === run && this.onEntry?.(entry) === true
       return this.#intercept?.awaits(entry) === true || isNew
     }
     return run
@@ -146,15 +146,15 @@ export class Session {
   }
 
   /** The input for the dry run: the script at its normal length, or the given input. */
-  get rehearsed(): Input {
+  get dryRunInput(): Input {
     return this.open ? { ...this.scenario.story(this.#origin.seed), design: this.#origin.design } : this.#origin
   }
 
   /** The data needed to describe the current run's entries. */
-  get sayable(): Describable {
+  get describable(): Describable {
     const run = this.#run
-    if (this.#sayable?.trace !== run.trace) {
-      this.#sayable = {
+    if (this.#describable?.trace !== run.trace) {
+      this.#describable = {
         scenario: this.scenario,
         get input() {
           return run.input
@@ -163,7 +163,7 @@ export class Session {
         trace: run.trace,
       }
     }
-    return this.#sayable
+    return this.#describable
   }
 
   /** The latest simulated time, in microseconds. */
@@ -173,28 +173,28 @@ export class Session {
 
   /** The displayed time, in microseconds. */
   get at(): number {
-    return this.#glance?.at ?? this.head
+    return this.#position?.at ?? this.head
   }
 
   /** The number of trace entries up to the displayed position. */
   get index(): number {
-    return this.#glance?.index ?? this.#run.trace.length
+    return this.#position?.index ?? this.#run.trace.length
   }
 
   get view(): View {
-    return this.#glance === undefined ? this.#snapshots.head : this.#snapshots.at(this.#glance.index, this.#glance.at)
+    return this.#position === undefined ? this.#snapshots.head : this.#snapshots.at(this.#position.index, this.#position.at)
   }
 
   get mode(): "live" | "paused" | "past" | "replay" | "reverse" | "working" {
-    if (this.#task !== undefined) return "working"
+    if (this.#rerun !== undefined) return "working"
     if (this.playing && this.#backwards) return "reverse"
-    if (this.#glance !== undefined) return this.playing ? "replay" : "past"
+    if (this.#position !== undefined) return this.playing ? "replay" : "past"
     return this.playing && !this.#run.ended ? "live" : "paused"
   }
 
   /** The progress of the current rerun (0 to 1), and its reason. */
   get progress(): { readonly share: number; readonly why: string } | undefined {
-    const task = this.#task
+    const task = this.#rerun
     if (task === undefined) return undefined
     return { share: task.until === 0 ? 1 : task.snapshots.run.now / task.until, why: task.why }
   }
@@ -251,37 +251,37 @@ export class Session {
   get #results(): readonly InvariantResult[] {
     const run = this.#run
     const moment = [run, run.now, run.trace.length, run.ended] as const
-    if (this.#judged === undefined || moment.some((each, nth) => each !== this.#judged?.moment[nth]))
-      this.#judged = { moment, results: run.invariants }
-    return this.#judged.results
+    if (this.#cachedResults === undefined || moment.some((each, nth) => each !== this.#cachedResults?.moment[nth]))
+      this.#cachedResults = { moment, results: run.invariants }
+    return this.#cachedResults.results
   }
 
   /** The status of each invariant at the displayed position, in display order. */
   get invariantStatuses(): readonly InvariantStatus[] {
-    return statusesOf(this.#results, this.index, this.view.calm, this.scenario.about)
+    return statusesOf(this.#results, this.index, this.view.faultsStopped, this.scenario.about)
   }
 
   /** All violations up to the latest time, in order. */
-  get breaks(): readonly Break[] {
+  get violations(): readonly ViolationInfo[] {
     const broken = this.#results.filter(({ verdict }) => verdict === "violated")
-    if (broken.length !== this.#breaks.length) this.#breaks = breaksOf(broken, this.#run.trace, this.#snapshots.befell)
-    return this.#breaks
+    if (broken.length !== this.#violations.length) this.#violations = violationsOf(broken, this.#run.trace, this.#snapshots.faultEntries)
+    return this.#violations
   }
 
   /** Returns the violation that paused the session since the last call, if any. */
-  takeNews(): Break | undefined {
-    const news = this.#news
-    this.#news = undefined
+  takeNewViolation(): ViolationInfo | undefined {
+    const news = this.#newViolation
+    this.#newViolation = undefined
     return news
   }
 
   /** The previous run at the displayed time, if there is one. */
-  get beside(): Beside | undefined {
-    return this.#previous?.beside(this.at)
+  get previous(): PreviousRunView | undefined {
+    return this.#previous?.viewAt(this.at)
   }
 
   /** Discards the previous run. Returns whether there was one. */
-  forget(): boolean {
+  forgetPreviousRun(): boolean {
     const had = this.#previous !== undefined
     this.#previous = undefined
     return had
@@ -291,10 +291,10 @@ export class Session {
 
   /** Advances by `micros` of virtual time, or continues a rerun, for at most `events` events. A violation pauses the session. */
   pass(micros: number, events = 50_000): void {
-    if (this.#task !== undefined) this.#work(this.#task, events)
+    if (this.#rerun !== undefined) this.#work(this.#rerun, events)
     else if (!this.playing) return
     else if (this.#backwards) this.#rewind(this.at - micros)
-    else if (this.#glance !== undefined) this.#replay(this.at + micros)
+    else if (this.#position !== undefined) this.#replay(this.at + micros)
     else this.#advance(this.head + micros, events)
   }
 
@@ -306,16 +306,16 @@ export class Session {
 
   #notice(): void {
     if (this.#intercept?.takeHeld() === true) this.playing = false
-    const { breaks } = this
-    const news = breaks.slice(this.#noticed).find((each) => this.#matters(each))
-    this.#noticed = breaks.length
+    const { violations } = this
+    const news = violations.slice(this.#noticed).find((each) => this.#shouldPause(each))
+    this.#noticed = violations.length
     if (news === undefined) return
-    this.#news = news
+    this.#newViolation = news
     this.playing = false
   }
 
   /** Whether a violation should pause the session. An unchanged scenario ignores system invariants that it is not about. */
-  #matters({ name, entry }: Break): boolean {
+  #shouldPause({ name, entry }: ViolationInfo): boolean {
     const { about, parts } = this.scenario
     if (about.includes(name)) return true
     // One failure often violates several invariants in turn. Only the first one after each action of the user pauses the run.
@@ -334,7 +334,7 @@ export class Session {
 
   #replay(until: number): void {
     const stop = Math.min(until, this.#stopAt ?? this.head)
-    if (stop < this.head) this.#look(stop)
+    if (stop < this.head) this.#moveTo(stop)
     else this.live()
     if (this.#stopAt !== undefined && stop >= this.#stopAt) {
       this.#stopAt = undefined
@@ -350,32 +350,32 @@ export class Session {
   }
 
   #rewind(until: number): void {
-    this.#look(Math.max(0, until))
+    this.#moveTo(Math.max(0, until))
     if (until > 0) return
     this.playing = false
     this.#backwards = false
   }
 
   /** Displays the state after all entries at the time `at`. */
-  #look(at: number): void {
-    this.#once(at, () => {
-      this.#glance = { index: this.#run.trace.since(at + 1), at }
+  #moveTo(at: number): void {
+    this.#whenAvailable(at, () => {
+      this.#position = { index: this.#run.trace.since(at + 1), at }
     })
   }
 
   /** Calls `look` once the time `at` and the entry `index` are in memory. Starts a rerun first if they were dropped. */
-  #once(at: number, look: () => void, index?: number): void {
+  #whenAvailable(at: number, look: () => void, index?: number): void {
     const missing = this.#snapshots.missing(at, index) ?? this.#previous?.missing(at)
     if (missing === undefined) {
       look()
       return
     }
-    this.#task = {
+    this.#rerun = {
       ...missing,
       why: "rebuilding an earlier part of the run",
       afterwards: () => {
-        this.#task = undefined
-        this.#once(at, look, index)
+        this.#rerun = undefined
+        this.#whenAvailable(at, look, index)
       },
     }
   }
@@ -383,8 +383,8 @@ export class Session {
   /** Returns to the latest time. */
   live(): void {
     this.#backwards = false
-    this.#once(this.head, () => {
-      this.#glance = undefined
+    this.#whenAvailable(this.head, () => {
+      this.#position = undefined
     })
   }
 
@@ -400,7 +400,7 @@ export class Session {
     this.#backwards = false
     this.#stopAt = undefined
     if (at >= this.head) this.live()
-    else this.#look(Math.max(0, at))
+    else this.#moveTo(Math.max(0, at))
   }
 
   /** Moves forwards or backwards by a number of trace entries, and pauses. */
@@ -412,10 +412,10 @@ export class Session {
     const index = Math.max(1, this.index + entries)
     if (index < trace.length) {
       const look = () => {
-        this.#glance = { index, at: trace.entry(index - 1).at }
+        this.#position = { index, at: trace.entry(index - 1).at }
       }
-      this.#once(this.at, look, index)
-    } else if (this.#glance === undefined && entries > 0) this.#next()
+      this.#whenAvailable(this.at, look, index)
+    } else if (this.#position === undefined && entries > 0) this.#next()
     else this.live()
   }
 
@@ -432,8 +432,8 @@ export class Session {
   jump(direction: 1 | -1): boolean {
     const { index, at: now } = this
     // When jumping back from the latest time, skip a violation that has just occurred.
-    const isSeen = ({ at }: Break) => direction < 0 && now === this.head && now - at < justNow
-    const breaks = this.breaks.filter((each) => !isSeen(each))
+    const isSeen = ({ at }: ViolationInfo) => direction < 0 && now === this.head && now - at < recentMicros
+    const breaks = this.violations.filter((each) => !isSeen(each))
     const marks = [...this.#snapshots.marks, ...breaks].sort((a, b) => a.entry - b.entry)
     // The position is on a mark when the mark is the last visible entry.
     const mark =
@@ -444,15 +444,15 @@ export class Session {
     this.#backwards = false
     this.#stopAt = undefined
     const look = () => {
-      this.#glance = { index: entry + 1, at: this.#run.trace.entry(entry).at }
+      this.#position = { index: entry + 1, at: this.#run.trace.entry(entry).at }
     }
-    this.#once(at, look, entry + 1)
+    this.#whenAvailable(at, look, entry + 1)
     return true
   }
 
   /** Replays a range of the past, and pauses at its end. */
-  again(from: number, until: number): void {
-    this.#look(Math.max(0, from))
+  replayRange(from: number, until: number): void {
+    this.#moveTo(Math.max(0, from))
     this.#stopAt = Math.min(until, this.head)
     this.playing = true
     this.#backwards = false
@@ -462,9 +462,9 @@ export class Session {
 
   /** Injects a fault at the displayed time. */
   strike(request: FaultRequest): void {
-    this.#from("inject the fault", () => {
+    this.#atPosition("inject the fault", () => {
       const at = this.head + 1
-      const fault = planned({ ...request, id: `f${nextOrdinal(this.#run.input.faults)}`, at })
+      const fault = withDuration({ ...request, id: `f${nextOrdinal(this.#run.input.faults)}`, at })
       this.#actions = [...this.#actions, { _tag: "struck", at, fault }]
       this.#run.inject(fault)
       this.#advance(at, Number.POSITIVE_INFINITY)
@@ -488,7 +488,7 @@ export class Session {
   }
 
   /** Stops intercepting and releases all held messages. */
-  letGo(): void {
+  stopIntercepting(): void {
     const clog = this.#intercept?.clog(this.view)
     this.#intercept = undefined
     if (clog !== undefined) this.heal([clog.id])
@@ -496,12 +496,12 @@ export class Session {
 
   /** Heals active faults at the displayed time. A fault whose schedule depends on its end time cannot be healed early. */
   heal(ids: readonly string[]): void {
-    this.#from("heal the fault", () => {
+    this.#atPosition("heal the fault", () => {
       const at = this.head + 1
       const { faults } = this.#run.input
       for (const id of ids) {
         const fault = faults.find((each) => each.id === id)
-        if (fault === undefined || planned(fault) !== fault) continue
+        if (fault === undefined || withDuration(fault) !== fault) continue
         this.#actions = [...this.#actions, { _tag: "healed", at, id }]
         this.#run.heal(id)
       }
@@ -513,7 +513,7 @@ export class Session {
   redesign(design: Design): void {
     const before = this.#designRun()
     const origin = { ...this.#origin, design: { ...this.#origin.design, ...design } }
-    this.#play(origin, this.#actions, this.head, "running the same faults with another design", () => {
+    this.#startRerun(origin, this.#actions, this.head, "running the same faults with another design", () => {
       this.#changed = true
       this.playing = true
       this.#notice()
@@ -525,74 +525,74 @@ export class Session {
   }
 
   /** Stops all faults at the displayed time and runs to the end, where liveness is checked. */
-  judge(): void {
+  runToEnd(): void {
     const calmAt = nextMillisecond(this.at)
-    const known = new Set(this.breaks.map(({ name }) => name))
+    const known = new Set(this.violations.map(({ name }) => name))
     const actions: readonly FaultAction[] = [
       ...this.#actions.filter(({ at }) => at <= this.at),
       { _tag: "calmed", at: calmAt },
     ]
     const { until } = inputOf(this.#origin, actions)
-    this.#play(this.#origin, actions, until, "running to the end without faults", () => {
+    this.#startRerun(this.#origin, actions, until, "running to the end without faults", () => {
       this.#previous = undefined
       this.playing = false
-      this.#news = this.breaks.find(({ name }) => !known.has(name))
-      this.#noticed = this.breaks.length
+      this.#newViolation = this.violations.find(({ name }) => !known.has(name))
+      this.#noticed = this.violations.length
     })
   }
 
   /** Cancels the current rerun. The session is unchanged, except that reverse play stops. */
   cancel(): void {
-    if (this.#task !== undefined && this.#backwards) this.toggle()
-    this.#task = undefined
+    if (this.#rerun !== undefined && this.#backwards) this.toggle()
+    this.#rerun = undefined
   }
 
   /** Performs an action at the displayed time. If that is in the past, first reruns up to it and discards what came later. */
-  #from(why: string, act: () => void): void {
-    if (this.#glance === undefined) {
+  #atPosition(why: string, act: () => void): void {
+    if (this.#position === undefined) {
       act()
       return
     }
-    const { at } = this.#glance
+    const { at } = this.#position
     const actions = this.#actions.filter((action) => action.at <= at)
-    this.#play(this.#origin, actions, at, `rewinding to ${why}`, () => {
-      this.#noticed = this.breaks.length
+    this.#startRerun(this.#origin, actions, at, `rewinding to ${why}`, () => {
+      this.#noticed = this.violations.length
       // The verdicts of other designs no longer apply, because the input has changed.
       this.#designRuns = []
       act()
     })
   }
 
-  #play(origin: Input, actions: readonly FaultAction[], until: number, why: string, after: () => void): void {
+  #startRerun(origin: Input, actions: readonly FaultAction[], until: number, why: string, after: () => void): void {
     const run = this.#start(inputOf(origin, actions))
     const snapshots = new Snapshots(run, this.#options.window)
     // With the same design, the two traces are identical up to `until`.
     const shared = origin === this.#origin ? this.#run.trace.since(until + 1) : 0
     const previous = new PreviousRun(this.#snapshots, run, shared)
-    this.#task = {
+    this.#rerun = {
       snapshots,
       previous,
       until,
       why,
       afterwards: () => {
-        this.#task = undefined
+        this.#rerun = undefined
         this.#previous = previous
         this.#backwards = false
         this.#origin = origin
         this.#actions = actions
         this.#run = run
-        this.watches = undefined
+        this.onEntry = undefined
         this.#snapshots = snapshots
-        this.#glance = undefined
+        this.#position = undefined
         this.#stopAt = undefined
         this.#noticed = 0
-        this.#breaks = []
+        this.#violations = []
         after()
       },
     }
   }
 
-  #work({ snapshots, previous, until, afterwards }: Task, events: number): void {
+  #work({ snapshots, previous, until, afterwards }: Rerun, events: number): void {
     const { run } = snapshots
     const { simulation } = run.world
     const limit = simulation.events + events
@@ -612,7 +612,7 @@ export class Session {
   get next(): Session | undefined {
     const { seed, design, calmAt } = this.#origin
     const isTold = this.open && this.#run.ended && this.head >= calmAt
-    if (!isTold || !this.playing || this.#glance !== undefined || this.#task !== undefined) return undefined
+    if (!isTold || !this.playing || this.#position !== undefined || this.#rerun !== undefined) return undefined
     return new Session(this.scenario, { ...this.#options, seed: (seed + 1) >>> 0, design })
   }
 
@@ -652,7 +652,7 @@ export class Session {
       result: run(this.scenario, { ...input, design: broke.chosen }),
       designRuns: labels,
       otherwise: Object.fromEntries(
-        choicesApart([design, broke.design]).map((choice) => [choice, design[choice] ?? ""]),
+        differingChoices([design, broke.design]).map((choice) => [choice, design[choice] ?? ""]),
       ),
     }
   }

@@ -5,8 +5,8 @@
 
 import type { Run } from "#run"
 import { chunkRows, type Entry, Kind, type Trace } from "#sim"
-import { nameOf } from "../node-names.ts"
-import { Recalled } from "./history-rerun.ts"
+import { shortName } from "../node-names.ts"
+import { HistoryRerun } from "./history-rerun.ts"
 import { pictureOf, View } from "./view.ts"
 
 /** The number of snapshots per trace chunk, and the number of entries between two snapshots. */
@@ -19,19 +19,19 @@ export interface Window {
   readonly entries: number
 }
 
-const usualWindow: Window = { micros: 120_000_000, entries: 16 * chunkRows }
+const defaultWindow: Window = { micros: 120_000_000, entries: 16 * chunkRows }
 
 /** The maximum number of activity buckets. When it is reached, adjacent buckets are merged in pairs. */
-const mostStretches = 4096
-const firstStretch = 50_000
+const maxBuckets = 4096
+const initialBucketMicros = 50_000
 
 /** A rerun that must advance to `until` before a position can be shown. */
-export interface Missing {
+export interface PendingRerun {
   readonly snapshots: Snapshots
   readonly until: number
 }
 
-const befalls = new Set<number>([Kind.fault, Kind.heal, Kind.crash, Kind.stopped, Kind.damage])
+const faultEntryKinds = new Set<number>([Kind.fault, Kind.heal, Kind.crash, Kind.stopped, Kind.damage])
 
 /** A point on the timeline that the user can jump to. */
 export interface Mark {
@@ -44,20 +44,20 @@ export interface Mark {
 export class Snapshots {
   readonly run: Run
   readonly #window: Window
-  readonly #recalled: Recalled<Snapshots>
+  readonly #history: HistoryRerun<Snapshots>
   readonly #kept: View[] = []
   readonly #marks: Mark[] = []
-  readonly #befell: number[] = []
+  readonly #faultEntries: number[] = []
   #head: View
-  #glance: View | undefined
-  #stretch = firstStretch
+  #lastView: View | undefined
+  #bucketMicros = initialBucketMicros
   #busy: number[] = []
 
-  constructor(run: Run, window: Window = usualWindow) {
+  constructor(run: Run, window: Window = defaultWindow) {
     this.run = run
     this.#window = window
-    this.#recalled = new Recalled(run, (again) => new Snapshots(again, window))
-    run.trace.recall = this.#recalled
+    this.#history = new HistoryRerun(run, (again) => new Snapshots(again, window))
+    run.trace.recall = this.#history
     const { nodes } = run.world
     const cast = run.cast
     const pictures = new Map(
@@ -65,7 +65,7 @@ export class Snapshots {
         const context = {
           name: (node: number) => {
             const named = cast[node]
-            return named === undefined ? "nobody" : named.part === as ? nameOf(named) : named.id
+            return named === undefined ? "nobody" : named.part === as ? shortName(named) : named.id
           },
           isClient: (node: number) => nodes[node]?.client === true,
           parameters,
@@ -92,8 +92,8 @@ export class Snapshots {
   }
 
   /** The trace indexes of all faults, heals, crashes, stops and disk damage so far, in order. */
-  get befell(): readonly number[] {
-    return this.#befell
+  get faultEntries(): readonly number[] {
+    return this.#faultEntries
   }
 
   /** The timeline marks so far, in order. */
@@ -103,7 +103,7 @@ export class Snapshots {
 
   /** The number of entries in each bucket since the start, and the length of a bucket in microseconds. */
   get activity(): { readonly busy: readonly number[]; readonly stretch: number } {
-    return { busy: this.#busy, stretch: this.#stretch }
+    return { busy: this.#busy, stretch: this.#bucketMicros }
   }
 
   /** Processes the entries that were added since the last call. */
@@ -130,26 +130,26 @@ export class Snapshots {
   }
 
   /** Returns the rerun that is needed before the time `at` and the entry `index` can be shown, if any. */
-  missing(at: number, index = Number.POSITIVE_INFINITY): Missing | undefined {
+  missing(at: number, index = Number.POSITIVE_INFINITY): PendingRerun | undefined {
     // Treat the first kept chunk as a margin, because the trace panel also reads the entries before a position.
     const first = this.#kept[viewsPerChunk] ?? this.from
     if (this.from.index === 0 || (at >= first.at && index >= first.index)) return undefined
     const until = Math.min(at, first.at)
-    const snapshots = this.#recalled.missing(until, index)
+    const snapshots = this.#history.missing(until, index)
     return snapshots && { snapshots, until }
   }
 
   /** Returns the view after `index` entries, at a time no earlier than the last of them. It is valid until the next call. */
   at(index: number, instant: number): View {
     const { from: oldest, trace } = this
-    if (index < oldest.index) return this.#recalled.after(index).at(index, instant)
-    const glance = this.#glance
+    if (index < oldest.index) return this.#history.after(index).at(index, instant)
+    const glance = this.#lastView
     const near =
       glance !== undefined && glance.index <= index && index - glance.index < interval && glance.at <= instant
     const from = near ? glance : (this.#kept[Math.floor((index - oldest.index) / interval)] as View).copy()
     while (from.index < index) from.see(trace.entry(from.index))
     from.reach(instant)
-    this.#glance = from
+    this.#lastView = from
     return from
   }
 
@@ -157,17 +157,17 @@ export class Snapshots {
     const { at, index, kind } = entry
     if (kind === Kind.fault) this.#marks.push({ what: "fault", at, entry: index })
     if (kind === Kind.heal) this.#marks.push({ what: "heal", at, entry: index })
-    if (befalls.has(kind)) this.#befell.push(index)
+    if (faultEntryKinds.has(kind)) this.#faultEntries.push(index)
     if (kind === Kind.calm) this.#marks.push({ what: "calm", at, entry: index })
-    while (at >= this.#stretch * mostStretches) {
+    while (at >= this.#bucketMicros * maxBuckets) {
       const pairs = this.#busy
       this.#busy = Array.from(
         { length: Math.ceil(pairs.length / 2) },
         (_, i) => (pairs[2 * i] ?? 0) + (pairs[2 * i + 1] ?? 0),
       )
-      this.#stretch *= 2
+      this.#bucketMicros *= 2
     }
-    const place = Math.floor(at / this.#stretch)
+    const place = Math.floor(at / this.#bucketMicros)
     while (this.#busy.length <= place) this.#busy.push(0)
     this.#busy[place] = (this.#busy[place] as number) + 1
   }

@@ -27,11 +27,11 @@ export interface NodeView extends NodeInfo {
   readonly since: number
   readonly picture: NodePicture | undefined
   /** The `call` entry of a client's pending operation. */
-  readonly asks: number | undefined
+  readonly pendingCall: number | undefined
   /** The time of a client's latest call, in microseconds. */
-  readonly askedAt: number
+  readonly calledAt: number
   /** The `return` entry of a client's last completed operation. */
-  readonly told: number | undefined
+  readonly lastReturn: number | undefined
 }
 
 /** A directed link between two nodes, given by their indexes. */
@@ -59,21 +59,21 @@ export interface LostMessage extends Flight {
 }
 
 /** An active fault. */
-export interface Trouble {
+export interface ActiveFault {
   readonly fault: Fault
   readonly entry: number
 }
 
 /** The number of dropped messages to keep. */
-const mostFallen = 64
+const maxLostMessages = 64
 
 /** The mutable part of a `NodeView`. */
 interface NodeState {
   health: Health
   since: number
-  asks: number | undefined
-  askedAt: number
-  told: number | undefined
+  pendingCall: number | undefined
+  calledAt: number
+  lastReturn: number | undefined
 }
 
 /** The lookup from a message's number to its key. */
@@ -88,12 +88,12 @@ export class View {
   readonly #pictures: ReadonlyMap<string, PartPicture>
   #flights = new Map<number, Flight>()
   #lostMessages: LostMessage[] = []
-  #troubles: readonly Trouble[] = []
+  #activeFaults: readonly ActiveFault[] = []
   #calls = new Map<number, number>()
   /** The latency of the last delivered message on each link. */
-  #usual = new Map<number, number>()
+  #latencies = new Map<number, number>()
   #clientMetrics = new ClientMetrics()
-  #calm = false
+  #faultsStopped = false
   /** The cached node views, and the parts that have had entries since they were computed. */
   #nodes: readonly NodeView[] = []
   readonly #changed: Set<string>
@@ -116,11 +116,11 @@ export class View {
     for (const [index, state] of this.#states.entries()) copy.#states[index] = { ...state }
     copy.#flights = new Map(this.#flights)
     copy.#lostMessages = this.#lostMessages.slice()
-    copy.#troubles = this.#troubles
+    copy.#activeFaults = this.#activeFaults
     copy.#calls = new Map(this.#calls)
-    copy.#usual = new Map(this.#usual)
+    copy.#latencies = new Map(this.#latencies)
     copy.#clientMetrics = this.#clientMetrics.copy()
-    copy.#calm = this.#calm
+    copy.#faultsStopped = this.#faultsStopped
     return copy
   }
 
@@ -144,9 +144,9 @@ export class View {
     const isSame =
       before?.health === state.health &&
       before.since === state.since &&
-      before.asks === state.asks &&
-      before.askedAt === state.askedAt &&
-      before.told === state.told &&
+      before.pendingCall === state.pendingCall &&
+      before.calledAt === state.calledAt &&
+      before.lastReturn === state.lastReturn &&
       deepEqual(before.picture, picture)
     return isSame ? before : { ...cast, ...state, index, picture }
   }
@@ -156,19 +156,19 @@ export class View {
     return this.#flights.values()
   }
 
-  get flying(): number {
+  get inFlight(): number {
     return this.#flights.size
   }
 
   /** Returns the latency of the last delivered message on a link, in microseconds. */
-  usual(from: number, to: number): number | undefined {
-    return this.#usual.get(from * this.#cast.length + to)
+  lastLatency(from: number, to: number): number | undefined {
+    return this.#latencies.get(from * this.#cast.length + to)
   }
 
   /** The links that have delivered a message, in order of first delivery. */
-  get ways(): readonly { readonly from: number; readonly to: number }[] {
+  get links(): readonly { readonly from: number; readonly to: number }[] {
     const { length } = this.#cast
-    return [...this.#usual.keys()].map((key) => ({ from: Math.floor(key / length), to: key % length }))
+    return [...this.#latencies.keys()].map((key) => ({ from: Math.floor(key / length), to: key % length }))
   }
 
   /** Recently dropped messages, oldest first. */
@@ -177,8 +177,8 @@ export class View {
   }
 
   /** The active faults, oldest first. */
-  get troubles(): readonly Trouble[] {
-    return this.#troubles
+  get troubles(): readonly ActiveFault[] {
+    return this.#activeFaults
   }
 
   get clientMetrics(): ClientMetrics {
@@ -186,15 +186,15 @@ export class View {
   }
 
   /** Whether faults have stopped. */
-  get calm(): boolean {
-    return this.#calm
+  get faultsStopped(): boolean {
+    return this.#faultsStopped
   }
 
   /** The trace entries that this view refers to, and that painting it will read. */
   get entries(): readonly number[] {
     return [
-      ...[...this.#flights.values(), ...this.#lostMessages, ...this.#troubles].map(({ entry }) => entry),
-      ...this.#states.flatMap(({ asks }) => asks ?? []),
+      ...[...this.#flights.values(), ...this.#lostMessages, ...this.#activeFaults].map(({ entry }) => entry),
+      ...this.#states.flatMap(({ pendingCall }) => pendingCall ?? []),
     ]
   }
 
@@ -225,20 +225,20 @@ export class View {
     }
     switch (kind) {
       case Kind.boot:
-        this.#turn(entry, "up")
+        this.#setHealth(entry, "up")
         return
       case Kind.crash:
       case Kind.stopped:
-        this.#turn(entry, "down")
+        this.#setHealth(entry, "down")
         return
       case Kind.pause:
-        this.#turn(entry, "paused")
+        this.#setHealth(entry, "paused")
         return
       case Kind.resume:
-        this.#turn(entry, "up")
+        this.#setHealth(entry, "up")
         return
       case Kind.stop:
-        this.#turn(entry, "stopping")
+        this.#setHealth(entry, "stopping")
         return
       case Kind.send:
         this.#flights.set(n, { number: n, from: node, to: entry.peer, sentAt: entry.at, entry: entry.index })
@@ -246,7 +246,7 @@ export class View {
       case Kind.deliver: {
         const flight = this.#flights.get(n)
         if (flight === undefined) return
-        this.#usual.set(flight.from * this.#cast.length + flight.to, entry.at - flight.sentAt)
+        this.#latencies.set(flight.from * this.#cast.length + flight.to, entry.at - flight.sentAt)
         this.#flights.delete(n)
         return
       }
@@ -256,31 +256,31 @@ export class View {
         return
       }
       case Kind.drop:
-        this.#fall(entry)
+        this.#drop(entry)
         return
       case Kind.fault: {
         const fault = entry.value as Fault
         if (strikesOneMessage(fault.kind)) this.#release(fault)
-        if (!faultShape(fault.kind).instant) this.#troubles = [...this.#troubles, { fault, entry: entry.index }]
+        if (!faultShape(fault.kind).instant) this.#activeFaults = [...this.#activeFaults, { fault, entry: entry.index }]
         return
       }
       case Kind.heal:
-        this.#troubles = this.#troubles.filter((trouble) => trouble.entry !== entry.cause)
+        this.#activeFaults = this.#activeFaults.filter((trouble) => trouble.entry !== entry.cause)
         return
       case Kind.calm:
-        this.#calm = true
-        this.#troubles = []
+        this.#faultsStopped = true
+        this.#activeFaults = []
         return
       case Kind.fact:
         // Cohorts of users record their results as facts, and count as clients too.
-        if (isAnswered(entry.value)) this.#crowd(entry.value)
+        if (isAnswered(entry.value)) this.#recordCohort(entry.value)
         return
       case Kind.call: {
         this.#calls.set(n, entry.at)
         const state = this.#states[node]
         if (state === undefined) return
-        state.asks = entry.index
-        state.askedAt = entry.at
+        state.pendingCall = entry.index
+        state.calledAt = entry.at
         return
       }
       case Kind.return:
@@ -302,19 +302,19 @@ export class View {
     return most
   }
 
-  #turn({ node, at }: Entry, to: Health): void {
+  #setHealth({ node, at }: Entry, to: Health): void {
     const state = this.#states[node]
     if (state === undefined) return
     state.health = to
     state.since = at
   }
 
-  #fall({ n, at, detail }: Entry): void {
+  #drop({ n, at, detail }: Entry): void {
     const flight = this.#flights.get(n)
     if (flight === undefined) return
     this.#flights.delete(n)
     this.#lostMessages.push({ ...flight, reason: reasons[detail] ?? "none", lostAt: at })
-    if (this.#lostMessages.length > mostFallen) this.#lostMessages.shift()
+    if (this.#lostMessages.length > maxLostMessages) this.#lostMessages.shift()
   }
 
   #returned({ node, n, at, value, index }: Entry): void {
@@ -327,7 +327,7 @@ export class View {
     else this.#clientMetrics.failed()
   }
 
-  #crowd({ first, again, inTime, took }: Answered): void {
+  #recordCohort({ first, again, inTime, took }: Answered): void {
     for (const [millis, many] of middles(took)) this.#clientMetrics.answered(millis * 1000, many)
     this.#clientMetrics.failed(first + again - inTime)
   }

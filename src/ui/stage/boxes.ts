@@ -1,18 +1,18 @@
 /** Paints the boxes of the cluster view: nodes with their data, clients with their operations, and groups of nodes. */
 import type { ShownState, ShownThing } from "#kit"
-import { nameOf } from "../node-names.ts"
-import { troublesIn, troublesOf } from "../panels/faults.ts"
-import { fitting, lasting } from "../panels/format.ts"
+import { shortName } from "../node-names.ts"
+import { faultLabels, faultsOnNode } from "../panels/faults.ts"
+import { firstThatFits, formatElapsed } from "../panels/format.ts"
 import { differs } from "../session/previous-run.ts"
 import type { NodeView, View } from "../session/view.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
 import type { Box } from "./geometry.ts"
-import { counted, type Known, paintHolding } from "./node-state.ts"
+import { formatCount, type ItemContext, paintState } from "./node-state.ts"
 
 /** The data from which the boxes are painted. */
-export interface Moment {
+export interface BoxContext {
   readonly view: View
   /** The speed, in virtual microseconds per wall second. */
   readonly rate: number
@@ -28,10 +28,10 @@ export interface Moment {
 }
 
 /** How long new data is highlighted, in wall seconds. */
-const glow = 0.45
+const highlightSeconds = 0.45
 
 /** Compares the data of nodes within a part, to find stale and unreplicated items. */
-export class Holdings {
+export class StateComparison {
   /** The newest value of each key, and the role that has it. */
   readonly #newest = new Map<string, ShownThing & { readonly role: string }>()
   readonly #homes = new Map<string, { readonly node: NodeView; readonly since: number }>()
@@ -69,7 +69,7 @@ export class Holdings {
   }
 
   /** Returns the ordered items called `name` on each other node with the same role. */
-  #cellsBeside(node: NodeView, name: string): readonly (readonly ShownThing[])[] {
+  #peerCells(node: NodeView, name: string): readonly (readonly ShownThing[])[] {
     return this.#nodes
       .filter(({ part, role, client }) => part === node.part && role === node.role && !client)
       .flatMap((each) => (each === node ? [] : [cellsOf(each, name)]))
@@ -80,32 +80,32 @@ export class Holdings {
     const found = (things: readonly ShownThing[]) => things.find(({ words }) => subject.has(words))?.words
     if (leader.picture?.isLeader !== true || leader.health !== "up" || found(cellsOf(leader, name)) !== undefined)
       return undefined
-    return this.#cellsBeside(leader, name)
+    return this.#peerCells(leader, name)
       .map(found)
       .find((each) => each !== undefined)
   }
 
-  knownTo(node: NodeView, name: string, { view: { at }, rate, isAiry, subject }: Moment): Known {
+  contextFor(node: NodeView, name: string, { view: { at }, rate, isAiry: isSpacious, subject }: BoxContext): ItemContext {
     const { part, role, health } = node
     let others: readonly (readonly ShownThing[])[] | undefined
     return {
-      isAlone: ({ key, words }) => {
-        others ??= this.#cellsBeside(node, name)
+      isUnreplicated: ({ key, words }) => {
+        others ??= this.#peerCells(node, name)
         // Search from the end, because visible items are recent on both nodes.
         const has = (things: readonly ShownThing[]) => things.findLast((thing) => thing.key === key)?.words === words
         return others.length > 0 && !others.some(has)
       },
-      isOld: ({ key, words, since, version }) => {
+      isStale: ({ key, words, since, version }) => {
         if (version !== undefined) return version < (this.#versions.get(`${part} ${key}`) ?? 0)
         const newest = this.#newest.get(`${part} ${key}`)
         return newest !== undefined && newest.role !== role && newest.since > since && newest.words !== words
       },
       homeOf: ({ key }) => this.#homes.get(key)?.node,
-      freshSince: at - rate * glow,
+      freshSince: at - rate * highlightSeconds,
       isDown: health === "down",
       subject,
       missing: subject === undefined ? undefined : this.#missing(node, name, subject),
-      isAiry,
+      isSpacious,
     }
   }
 }
@@ -132,13 +132,13 @@ const frameOf = (
   width: number,
 ): { readonly line: Style; readonly title: string; readonly look: Style; readonly badge: string } => {
   const { health, picture, part, role, id } = node
-  const name = nameOf({ part, id })
+  const name = shortName({ part, id })
   if (health === "down")
     return {
       line: "faint",
       title: `${glyphs.down} ${name}`,
       look: style("bad", "bold"),
-      badge: fitting(["down", ""], width - columnsOf(name) - 9),
+      badge: firstThatFits(["down", ""], width - columnsOf(name) - 9),
     }
   if (health === "paused") return { line: "warn", title: `${glyphs.paused} ${name}`, look: "warn", badge: "paused" }
   if (health === "stopping") return { line: "warn", title: `${glyphs.idle} ${name}`, look: "warn", badge: "stopping" }
@@ -154,9 +154,9 @@ const frameOf = (
 }
 
 /** Whether a state has anything to show. Idle counters ("0 of …") are hidden. */
-const isWorthSaying = ({ things }: ShownState): boolean => things.some(({ words }) => !words.startsWith("0 of "))
+const hasContent = ({ things }: ShownState): boolean => things.some(({ words }) => !words.startsWith("0 of "))
 
-const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Holdings, moment: Moment): void => {
+const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: StateComparison, moment: BoxContext): void => {
   const { line, title, look, badge } = frameOf(node, rect.width)
   const leads = node.picture?.isLeader === true && node.health === "up"
   const isSelected = moment.selected === node.index
@@ -171,20 +171,20 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Hold
   })
   if (leads) emphasize(canvas, rect, style("leader", "bold"))
   // Omit the faults of a node that is down, and partitions, which are drawn as a line.
-  const troubles = troublesOf(node, moment.view).filter(({ kind }) => node.health !== "down" && kind !== "partition")
-  canvas.text(rect.x + 2, rect.y + rect.height - 1, fitting(troublesIn(troubles), rect.width - 4), "bad")
+  const troubles = faultsOnNode(node, moment.view).filter(({ kind }) => node.health !== "down" && kind !== "partition")
+  canvas.text(rect.x + 2, rect.y + rect.height - 1, firstThatFits(faultLabels(troubles), rect.width - 4), "bad")
   const edge = moment.isAiry ? 1 : 0
   const area = inside.within({ x: 1 + edge, y: edge, width: inside.width - 2 - 2 * edge, height: inside.height - edge })
-  const holds = (node.picture?.holds ?? []).filter(isWorthSaying)
+  const holds = (node.picture?.holds ?? []).filter(hasContent)
   let y = 0
   for (const [nth, state] of holds.entries()) {
     if (y >= area.height) break
     // Leave at least one row for each remaining state.
     const height = Math.max(1, area.height - y - (holds.length - nth - 1))
-    y += paintHolding(
+    y += paintState(
       area.within({ x: 0, y, width: area.width, height }),
       state,
-      holdings.knownTo(node, state.name, moment),
+      holdings.contextFor(node, state.name, moment),
     )
   }
 }
@@ -192,18 +192,18 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Hold
 /** Paints a client's pending operation and its age, or else its last result. */
 const paintClient = (
   canvas: Canvas,
-  { asks, askedAt, told }: NodeView,
-  { view: { at }, rate, operation }: Moment,
+  { pendingCall, calledAt, lastReturn }: NodeView,
+  { view: { at }, rate, operation }: BoxContext,
 ): void => {
-  if (asks !== undefined) {
-    const { id } = operation(asks)
-    const waited = at - askedAt
-    const since = waited < 30_000 ? "" : lasting(waited)
+  if (pendingCall !== undefined) {
+    const { id } = operation(pendingCall)
+    const waited = at - calledAt
+    const since = waited < 30_000 ? "" : formatElapsed(waited)
     const taken = canvas.text(0, 0, id, "plain")
     if (taken + columnsOf(since) < canvas.width)
       canvas.right(canvas.width, 0, since === "" ? glyphs.unknown : since, since === "" ? "dim" : "warn")
-  } else if (told !== undefined) {
-    const { id, words, isWell } = operation(told)
+  } else if (lastReturn !== undefined) {
+    const { id, words, isWell } = operation(lastReturn)
     const own = isWell ? "ok" : "warn"
     // Show the result only if all of it fits.
     const line = columnsOf(id) + columnsOf(words) + 5 > canvas.width ? id : `${id} ${glyphs.sent} ${words}`
@@ -211,7 +211,7 @@ const paintClient = (
       0,
       0,
       `${isWell ? glyphs.holds : glyphs.unknown} ${line}`,
-      at - askedAt < rate * glow * 2 ? style(own, "bold") : "dim",
+      at - calledAt < rate * highlightSeconds * 2 ? style(own, "bold") : "dim",
     )
   }
 }
@@ -224,8 +224,8 @@ const paintRow = (
   canvas: Canvas,
   members: readonly NodeView[],
   isRole: boolean,
-  holdings: Holdings,
-  moment: Moment,
+  holdings: StateComparison,
+  moment: BoxContext,
 ): void => {
   const [first] = members
   if (first === undefined) return
@@ -237,7 +237,7 @@ const paintRow = (
       canvas.text(
         0,
         0,
-        chosen === undefined ? title : `${glyphs.cursor} ${nameOf(chosen)}`,
+        chosen === undefined ? title : `${glyphs.cursor} ${shortName(chosen)}`,
         chosen ? "mark" : "dim",
         10,
       ) + 1
@@ -254,7 +254,7 @@ const paintRow = (
     const isDown = first.health === "down"
     const isSelected = moment.selected === first.index
     const mark = isDown ? `${glyphs.down} ` : isSelected ? `${glyphs.cursor} ` : ""
-    x = canvas.text(0, 0, `${mark}${nameOf(first)}`, isDown ? "bad" : isSelected ? "mark" : "strong") + 1
+    x = canvas.text(0, 0, `${mark}${shortName(first)}`, isDown ? "bad" : isSelected ? "mark" : "strong") + 1
   }
   const rest = canvas.within({ x, y: 0, width: canvas.width - x, height: 1 })
   if (first.client) {
@@ -264,15 +264,15 @@ const paintRow = (
   // A role's row shows the data of its leader, or else of the node with the most items.
   const chief =
     members.find(({ picture }) => picture?.isLeader) ?? members.toSorted((a, b) => sizeOf(b) - sizeOf(a))[0] ?? first
-  const state = chief.picture?.holds?.find(isWorthSaying)
+  const state = chief.picture?.holds?.find(hasContent)
   if (state === undefined) return
-  if (isRole || state.as === "cells") rest.right(rest.width, 0, fitting([counted(state), ""], rest.width), "dim")
+  if (isRole || state.as === "cells") rest.right(rest.width, 0, firstThatFits([formatCount(state), ""], rest.width), "dim")
   // Skip a list if none of its values fits, because a truncated value is useless.
   else if (state.as !== "list" || state.things.some(({ words }) => columnsOf(words) <= rest.width))
-    paintHolding(rest, state, holdings.knownTo(chief, state.name, { ...moment, isAiry: false }))
+    paintState(rest, state, holdings.contextFor(chief, state.name, { ...moment, isAiry: false }))
 }
 
-const paintRows = (canvas: Canvas, { title, nodes, kind, rect }: Box, holdings: Holdings, moment: Moment): void => {
+const paintRows = (canvas: Canvas, { title, nodes, kind, rect }: Box, holdings: StateComparison, moment: BoxContext): void => {
   const members = nodes.flatMap((node) => moment.view.nodes[node] ?? [])
   canvas.clear(rect)
   const inside = canvas.box(rect, { title, badge: kind === "rows" ? String(nodes.length) : "" })
@@ -284,7 +284,7 @@ const paintRows = (canvas: Canvas, { title, nodes, kind, rect }: Box, holdings: 
   }
 }
 
-export const paintBox = (canvas: Canvas, box: Box, holdings: Holdings, moment: Moment): void => {
+export const paintBox = (canvas: Canvas, box: Box, holdings: StateComparison, moment: BoxContext): void => {
   const node = moment.view.nodes[box.nodes[0] ?? -1]
   if (node === undefined) return
   if (box.kind === "node") paintNode(canvas, box, node, holdings, moment)
@@ -294,12 +294,12 @@ export const paintBox = (canvas: Canvas, box: Box, holdings: Holdings, moment: M
     const isSelected = moment.selected === node.index
     if (box.rect.height === 1) {
       const row = canvas.within(box.rect)
-      const x = row.text(0, 0, `${nameOf(node)} `, isSelected ? "mark" : "strong")
+      const x = row.text(0, 0, `${shortName(node)} `, isSelected ? "mark" : "strong")
       paintClient(row.within({ x, y: 0, width: row.width - x, height: 1 }), node, moment)
       return
     }
     const inside = canvas.box(box.rect, {
-      title: nameOf(node),
+      title: shortName(node),
       titleStyle: "strong",
       style: isSelected ? "mark" : "border",
     })

@@ -4,7 +4,7 @@ import { wrap } from "../panels/wrap.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { overlap, type Plan } from "./geometry.ts"
+import { overlap, type StageLayout } from "./geometry.ts"
 import { along, type Paths } from "./paths.ts"
 import type { Caption } from "./playback.ts"
 
@@ -52,7 +52,7 @@ const distance = (a: Place, b: Place): number => Math.abs(a.x - b.x) + 2 * Math.
 /** Places a caption next to its box, or at the nearest free position if every adjacent one hides something. */
 const placeFor = (
   canvas: Size,
-  { boxes }: Plan,
+  { boxes }: StageLayout,
   words: string,
   near: Rect | undefined,
   taken: readonly Rect[],
@@ -89,7 +89,7 @@ const placeFor = (
   )
 }
 
-const besideOf = ({ boxOf }: Plan, paths: Paths, { node, peer, words }: Caption): Rect | undefined => {
+const besideOf = ({ boxOf }: StageLayout, paths: Paths, { node, peer, words }: Caption): Rect | undefined => {
   const path = peer === undefined ? undefined : paths.of(node, peer)
   if (path === undefined) return boxOf.get(node)?.rect
   const { x, y } = along(path, 0.5)
@@ -98,7 +98,7 @@ const besideOf = ({ boxOf }: Plan, paths: Paths, { node, peer, words }: Caption)
 
 /** The inputs of caption placement. */
 interface Ground extends Size {
-  readonly plan: Plan
+  readonly plan: StageLayout
   readonly paths: Paths
   readonly all: readonly Caption[]
 }
@@ -121,7 +121,7 @@ const markOf = ({ isBad }: Caption): Style => style(isBad ? "bad" : "warn", "bol
 /** Paints the captions reached so far. All captions are placed up front, so that none moves later. */
 export const paintCaptions = (
   canvas: Canvas,
-  plan: Plan,
+  plan: StageLayout,
   paths: Paths,
   all: readonly Caption[],
   told: number,
@@ -141,7 +141,7 @@ export const paintCaptions = (
   }
 }
 
-const paintLatest = (canvas: Canvas, plan: Plan, paths: Paths, told: readonly Caption[]): void => {
+const paintLatest = (canvas: Canvas, plan: StageLayout, paths: Paths, told: readonly Caption[]): void => {
   const many = new Map<Rect, number>()
   for (const [nth, caption] of told.entries()) {
     const rect = besideOf(plan, paths, caption)

@@ -6,30 +6,30 @@ import { type Describable, type Input, type NodeInfo, Run, type Scenario } from 
 import { Kind } from "#sim"
 import { type Earth, MessageKind } from "#world"
 import { Snapshots } from "../session/snapshots.ts"
-import { Tokens } from "./message-labels.ts"
+import { MessageLabels } from "./message-labels.ts"
 
 /** The dry run stops after this many entries. A node that is inactive until then gets no box. */
-const longest = 20_000
+const maxEntries = 20_000
 /** The number of events between two samples of the nodes' data. */
-const stretch = 400
+const sampleEvents = 400
 
 /** The peak size of one of a node's states. */
-export interface Need {
+export interface PeakSize {
   readonly name: string
   readonly as: "cells" | "pile" | "list" | "bars" | "waits"
-  readonly most: number
+  readonly size: number
 }
 
-export interface Rehearsal {
+export interface DryRun {
   readonly cast: readonly NodeInfo[]
   /** The nodes and clients that have data, or that send or receive labelled messages. */
-  readonly speakers: ReadonlySet<number>
+  readonly activeNodes: ReadonlySet<number>
   /** The number of labelled messages on each link. */
-  readonly ways: ReadonlyMap<number, number>
+  readonly links: ReadonlyMap<number, number>
   /** Each node's distance from the clients, in request hops. */
   readonly depth: ReadonlyMap<number, number>
   /** The peak sizes of each node's states. */
-  readonly needs: ReadonlyMap<number, readonly Need[]>
+  readonly peakSizes: ReadonlyMap<number, readonly PeakSize[]>
   /** For each proxy, the node on whose behalf it sends. The proxy shares that node's box. */
   readonly hosts: ReadonlyMap<number, number>
   /** The location of each region, if the scenario has one part and that part has a geography. */
@@ -37,7 +37,7 @@ export interface Rehearsal {
 }
 
 /** Packs two node indexes into one key. */
-export const wayKey = (from: number, to: number): number => from * 10_000 + to
+export const linkKey = (from: number, to: number): number => from * 10_000 + to
 export const endsOf = (way: number): readonly [from: number, to: number] => [Math.floor(way / 10_000), way % 10_000]
 
 /** Computes each node's distance from the clients, by breadth-first search over the request links. */
@@ -55,15 +55,15 @@ const depthsOf = (cast: readonly NodeInfo[], ways: Iterable<number>): ReadonlyMa
   return depths
 }
 
-export const rehearse = (scenario: Scenario, input: Input): Rehearsal => {
+export const runDry = (scenario: Scenario, input: Input): DryRun => {
   const run = new Run(scenario, input)
   const { cast, trace } = run
   const sayable: Describable = { scenario, input, world: { nodes: cast }, trace }
-  const tokens = new Tokens(run, sayable)
+  const tokens = new MessageLabels(run, sayable)
   const snapshots = new Snapshots(run)
-  const needs = new Map<number, Map<string, Need>>()
-  while (!run.ended && trace.length < longest && run.now < input.calmAt) {
-    run.advance(input.calmAt, stretch)
+  const needs = new Map<number, Map<string, PeakSize>>()
+  while (!run.ended && trace.length < maxEntries && run.now < input.calmAt) {
+    run.advance(input.calmAt, sampleEvents)
     snapshots.follow()
     for (const { index, picture } of snapshots.head.nodes) {
       const known = needs.get(index) ?? new Map()
@@ -76,23 +76,23 @@ export const rehearse = (scenario: Scenario, input: Input): Rehearsal => {
   for (const { kind, node, peer } of trace)
     if (kind === Kind.send && cast[peer]?.role === "proxy" && !hosts.has(peer)) hosts.set(peer, node)
   const standsAt = (node: number) => hosts.get(node) ?? node
-  const ways = new Map<number, number>()
+  const links = new Map<number, number>()
   const asked = new Set<number>()
   for (const { kind, n, index, node, peer, detail } of trace) {
     if (kind !== Kind.send || peer < 0 || tokens.of({ number: n, entry: index }) === undefined) continue
     const [from, to] = [standsAt(node), standsAt(peer)]
     if (from === to) continue
-    const way = wayKey(from, to)
-    ways.set(way, (ways.get(way) ?? 0) + 1)
+    const way = linkKey(from, to)
+    links.set(way, (links.get(way) ?? 0) + 1)
     if (detail !== MessageKind.answer) asked.add(way)
   }
   const holding = [...needs].flatMap(([index, some]) => (some.size > 0 ? index : []))
   return {
     cast,
-    speakers: new Set([...[...ways.keys()].flatMap(endsOf), ...holding]),
-    ways,
+    activeNodes: new Set([...[...links.keys()].flatMap(endsOf), ...holding]),
+    links,
     depth: depthsOf(cast, asked),
-    needs: new Map([...needs].map(([index, some]) => [index, [...some.values()]])),
+    peakSizes: new Map([...needs].map(([index, some]) => [index, [...some.values()]])),
     hosts,
     places: run.parts.length === 1 ? run.parts[0]?.topology.earth?.places : undefined,
   }

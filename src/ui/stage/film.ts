@@ -3,28 +3,28 @@
  * violation. The run is simulated incrementally, and frames are available as far as it has got.
  */
 import { type Describable, type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
-import { type Break, breaksOf } from "../session/invariant-status.ts"
+import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
 import { Snapshots } from "../session/snapshots.ts"
 import type { NodeView, View } from "../session/view.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { Playback } from "./playback.ts"
 import { sequenceOfBreak } from "./sequences.ts"
-import { Pace } from "./slow-motion.ts"
-import { type Glance, Stage } from "./stage.ts"
+import { SlowMotion } from "./slow-motion.ts"
+import { type StageFrame, Stage } from "./stage.ts"
 
 /** The duration of a frame, in milliseconds. */
 export const frameMillis = 1000 / 30
 /** The maximum number of frames before the playback. */
-const longest = 90 * 30
+const maxFrames = 90 * 30
 /** The extra rows for captions, and the minimum total height. */
 const rowsOfCaptions = 12
-const leastRows = 20
+const minRows = 20
 
 /** The speed of a still frame, in microseconds per second. It is so low that nothing is highlighted as new. */
-const standing = 1
+const stillRate = 1
 
 /** The film starts this many microseconds before the first event of interest. */
-const before = 250_000
+const leadMicros = 250_000
 
 /** A frame before the playback: its time, and the speed in virtual microseconds per wall second. */
 interface Frame {
@@ -35,7 +35,7 @@ interface Frame {
 /** Any frame of the film. */
 export interface Shot extends Frame {
   /** The playback and its elapsed milliseconds. */
-  readonly playing?: NonNullable<Glance["playing"]>
+  readonly playing?: NonNullable<StageFrame["playing"]>
 }
 
 interface FilmOptions {
@@ -54,26 +54,26 @@ export class Film {
   readonly #run: Run
   readonly #snapshots: Snapshots
   readonly #frames: Frame[] = []
-  readonly #pace: Pace
+  readonly #slowMotion: SlowMotion
   readonly #about: readonly string[]
   #from: number | undefined
   #index: number | undefined
   #result: RunResult | undefined
   /** The first violation of an invariant of interest, or else of any invariant, and its playback. */
-  broken: Break | undefined
+  broken: ViolationInfo | undefined
   playback: Playback | undefined
 
   constructor(scenario: Scenario, input: Input, { from, about = scenario.about, after }: FilmOptions = {}) {
     const run = new Run(scenario, input, { haltAtViolation: true })
     const { cast, trace } = run
-    const sayable: Describable = { scenario, input, world: { nodes: cast }, trace }
+    const describable: Describable = { scenario, input, world: { nodes: cast }, trace }
     this.#run = run
     this.#snapshots = new Snapshots(run, forever)
     this.#from = from
     this.#about = about
-    this.stage = Stage.of({ run, sayable, scenario, rehearsed: input }, after?.stage)
+    this.stage = Stage.of({ run, describable, scenario, dryRunInput: input }, after?.stage)
     this.stage.leavesRoom = true
-    this.#pace = new Pace(run.world.transport, this.stage, () => (this.broken === undefined ? "break" : "next"))
+    this.#slowMotion = new SlowMotion(run.world.transport, this.stage, () => (this.broken === undefined ? "break" : "next"))
   }
 
   /** Simulates a whole run and returns its film. */
@@ -118,11 +118,11 @@ export class Film {
     const violated = ({ verdict, part, name }: InvariantResult) => verdict === "violated" && matters(inPart(part, name))
     const broken = this.#run.invariants.filter(violated)
     if (broken.length === 0) return
-    const { befell, head: view } = this.#snapshots
-    const [first] = breaksOf(broken, this.#run.trace, befell)
+    const { faultEntries, head: view } = this.#snapshots
+    const [first] = violationsOf(broken, this.#run.trace, faultEntries)
     if (first === undefined) return
     this.broken = first
-    this.playback = new Playback(sequenceOfBreak({ run: this.#run, tokens: this.stage.tokens, view, befell }, first))
+    this.playback = new Playback(sequenceOfBreak({ run: this.#run, tokens: this.stage.tokens, view, befell: faultEntries }, first))
   }
 
   /** The start time in microseconds: shortly before the playback's first event, or else before the first fault. */
@@ -131,7 +131,7 @@ export class Film {
     const { scenario, input } = this.#run
     const told = this.playback?.after(0).at ?? Math.min(...input.faults.map(({ at }) => at))
     const first = Number.isFinite(told) ? told : (scenario.opening?.at ?? 0)
-    return Math.max(0, Math.round(first - before))
+    return Math.max(0, Math.round(first - leadMicros))
   }
 
   /** The time at which the frames before the playback end, as far as it is known. */
@@ -141,36 +141,36 @@ export class Film {
   }
 
   /** Whether all frames before the playback exist. */
-  get #isShot(): boolean {
+  get #hasAllFrames(): boolean {
     const last = this.#frames.at(-1)?.at ?? this.opening
     return (
-      this.#frames.length >= longest ||
+      this.#frames.length >= maxFrames ||
       ((this.broken !== undefined || this.#result !== undefined || this.#run.now >= this.#run.input.calmAt) &&
         last >= this.#until)
     )
   }
 
   /** Creates the frames for the part of the run that has been simulated. */
-  #shoot(): void {
+  #createFrames(): void {
     const { trace } = this.#run
     const until = this.#until
     this.#from = this.opening
     let at = this.#frames.at(-1)?.at ?? this.#from
     this.#index ??= trace.since(at + 1)
-    while (at < until && this.#frames.length < longest) {
-      const passed = this.#pace.through(trace, this.#index, at, frameMillis)
+    while (at < until && this.#frames.length < maxFrames) {
+      const passed = this.#slowMotion.through(trace, this.#index, at, frameMillis)
       at = Math.min(until, at + passed.micros)
       this.#index = passed.index
-      this.#frames.push({ at, rate: this.#pace.rate })
+      this.#frames.push({ at, rate: this.#slowMotion.rate })
     }
   }
 
   /** The number of available frames including the playback, the first frame of the playback, and whether the film is complete. */
   get frames(): { readonly count: number; readonly told: number; readonly isWhole: boolean } {
-    this.#shoot()
+    this.#createFrames()
     const told = this.#frames.length
-    const millis = this.#isShot ? (this.playback?.millis ?? 0) : 0
-    const isWhole = this.#isShot && (this.broken !== undefined || this.#result !== undefined)
+    const millis = this.#hasAllFrames ? (this.playback?.millis ?? 0) : 0
+    const isWhole = this.#hasAllFrames && (this.broken !== undefined || this.#result !== undefined)
     return { count: told + Math.ceil(millis / frameMillis), told, isWhole }
   }
 
@@ -183,13 +183,13 @@ export class Film {
       return { ...playback.after(millis), playing: { playback, millis } }
     }
     const isLast = playback === undefined && isWhole && nth >= told - 1
-    return frame === undefined || isLast ? { at: this.#frames.at(-1)?.at ?? this.opening, rate: standing } : frame
+    return frame === undefined || isLast ? { at: this.#frames.at(-1)?.at ?? this.opening, rate: stillRate } : frame
   }
 
   /** Returns the height needed for all boxes and captions, up to the given maximum. */
   rowsIn(width: number, most: number): number {
     const wanted = this.stage.heightIn({ width, height: most }) + rowsOfCaptions
-    return Math.min(most, Math.max(leastRows, wanted))
+    return Math.min(most, Math.max(minRows, wanted))
   }
 
   /** Returns the first frame at or after a time, not counting the playback. */

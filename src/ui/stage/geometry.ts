@@ -16,13 +16,13 @@ export interface Box {
   readonly rect: Rect
 }
 
-export interface Plan {
+export interface StageLayout {
   readonly boxes: readonly Box[]
   readonly boxOf: ReadonlyMap<number, Box>
   /** Whether the layers are stacked vertically. */
-  readonly isUpright: boolean
+  readonly isVertical: boolean
   /** Whether there is room for double-spaced rows and for message labels that are 3 rows high. */
-  readonly isAiry: boolean
+  readonly isSpacious: boolean
   /** The nodes without a box. They are listed in the last row. */
   readonly others: readonly number[]
   /** On a map, the cell of each node's location. Its box is placed nearby. */

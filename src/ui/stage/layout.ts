@@ -3,42 +3,42 @@
  * depends only on the dry run and the size.
  */
 import type { NodeInfo } from "#run"
-import { nameOf } from "../node-names.ts"
-import { endsOf, type Need, type Rehearsal } from "./dry-run.ts"
-import type { Box, Plan } from "./geometry.ts"
-import { planOnEarth } from "./map-layout.ts"
+import { shortName } from "../node-names.ts"
+import { endsOf, type PeakSize, type DryRun } from "./dry-run.ts"
+import type { Box, StageLayout } from "./geometry.ts"
+import { layOutOnMap } from "./map-layout.ts"
 
 type Unplaced = Omit<Box, "rect">
 type Layer = readonly Unplaced[]
 
 const clientWidth = { least: 11, most: 20 }
 const boxWidth = { least: 18, most: 54 }
-const leastGap = 10
+const minGap = 10
 /** A role with more nodes than this is shown as rows in one box. */
-const mostApart = 8
+const maxSeparateBoxes = 8
 
 const isClients = (layer: Layer): boolean => layer.every(({ kind }) => kind === "client")
 
 /** Groups nodes into layers of boxes, and computes the height that each box needs. */
-class Company {
-  readonly #rehearsal: Rehearsal
+class LayerBuilder {
+  readonly #dryRun: DryRun
 
-  constructor(rehearsal: Rehearsal) {
-    this.#rehearsal = rehearsal
+  constructor(rehearsal: DryRun) {
+    this.#dryRun = rehearsal
   }
 
   #info(node: number): NodeInfo {
-    return this.#rehearsal.cast[node] as NodeInfo
+    return this.#dryRun.cast[node] as NodeInfo
   }
 
   #single(kind: "client" | "node", node: number): Unplaced {
-    return { title: nameOf(this.#info(node)), nodes: [node], kind }
+    return { title: shortName(this.#info(node)), nodes: [node], kind }
   }
 
   /** Splits peers that exchange messages into two facing layers, so that each pair has a clear path. */
   #facing(boxes: Layer): readonly Layer[] {
     const nodes = new Set(boxes.flatMap((box) => box.nodes))
-    const talk = [...this.#rehearsal.ways.keys()].map(endsOf).some((ends) => ends.every((end) => nodes.has(end)))
+    const talk = [...this.#dryRun.links.keys()].map(endsOf).some((ends) => ends.every((end) => nodes.has(end)))
     if (boxes.length < 3 || !talk) return [boxes]
     const first = boxes.length === 3 ? 1 : Math.floor(boxes.length / 2)
     return [boxes.slice(0, first), boxes.slice(first)]
@@ -46,7 +46,7 @@ class Company {
 
   /** Returns the layers of the client-facing part: one for the clients, and one or two for each role. */
   #layersOf(nodes: readonly number[], rows: number, isAlone: boolean): readonly Layer[] {
-    const { depth, ways } = this.#rehearsal
+    const { depth, links } = this.#dryRun
     const clients = nodes.filter((node) => this.#info(node).client)
     const roles = Map.groupBy(
       nodes.filter((node) => !this.#info(node).client),
@@ -54,14 +54,14 @@ class Company {
     )
     const farOf = (members: readonly number[]) => Math.min(...members.map((node) => depth.get(node) ?? 99))
     const askedOf = (members: readonly number[]) =>
-      [...ways].reduce((sum, [way, many]) => (members.includes(endsOf(way)[1]) ? sum + many : sum), 0)
+      [...links].reduce((sum, [way, many]) => (members.includes(endsOf(way)[1]) ? sum + many : sum), 0)
     const sorted = [...roles].sort(([, a], [, b]) => farOf(a) - farOf(b) || askedOf(b) - askedOf(a))
     return [
       isAlone && clients.length * 4 <= rows
         ? clients.map((node) => this.#single("client", node))
         : [{ title: "clients", nodes: clients, kind: "rows" }],
       ...sorted.flatMap(([role, members]): readonly Layer[] =>
-        members.length > mostApart || (!isAlone && members.length > 1)
+        members.length > maxSeparateBoxes || (!isAlone && members.length > 1)
           ? [[{ title: `${role}s`, nodes: members, kind: "rows" }]]
           : this.#facing(members.map((node) => this.#single("node", node))),
       ),
@@ -93,11 +93,11 @@ class Company {
     if (kind === "roles") return framed(new Set(nodes.map((node) => this.#info(node).role)).size)
     const { role, part } = this.#info(nodes[0] as number)
     // All nodes of a role have the same size.
-    const needs = new Map<string, Need>()
-    for (const [node, some] of this.#rehearsal.needs) {
+    const needs = new Map<string, PeakSize>()
+    for (const [node, some] of this.#dryRun.peakSizes) {
       const info = this.#info(node)
       if (info.role !== role || info.part !== part) continue
-      for (const need of some) if (need.most > (needs.get(need.name)?.most ?? 0)) needs.set(need.name, need)
+      for (const need of some) if (need.size > (needs.get(need.name)?.size ?? 0)) needs.set(need.name, need)
     }
     const inside = Math.max(4, width - 4)
     const wanted = [...needs.values()].reduce((sum, need) => sum + rowsFor(need, inside, isAiry), 0)
@@ -105,20 +105,20 @@ class Company {
   }
 }
 
-const rowsFor = ({ as, most }: Need, width: number, isAiry: boolean): number => {
+const rowsFor = ({ as, size }: PeakSize, width: number, isAiry: boolean): number => {
   const spaced = (rows: number) => (isAiry ? 2 * rows : rows)
-  if (as === "cells") return spaced(Math.min(isAiry ? 4 : 5, Math.ceil((most * (isAiry ? 6 : 5)) / width)))
-  if (as === "pile") return (isAiry ? 3 : 1) + Math.ceil(most / (isAiry ? Math.floor(width / 2) : width))
+  if (as === "cells") return spaced(Math.min(isAiry ? 4 : 5, Math.ceil((size * (isAiry ? 6 : 5)) / width)))
+  if (as === "pile") return (isAiry ? 3 : 1) + Math.ceil(size / (isAiry ? Math.floor(width / 2) : width))
   // Leave room for drawing a deadlock as a cycle.
-  if (as === "waits") return Math.max(9, spaced(Math.min(8, most)))
-  return spaced(Math.min(8, most))
+  if (as === "waits") return Math.max(9, spaced(Math.min(8, size)))
+  return spaced(Math.min(8, size))
 }
 
 /** Merges the smallest adjacent layers until all layers fit. */
-const merged = (layers: readonly Layer[], room: number, isUpright: boolean): readonly Layer[] => {
+const mergeLayers = (layers: readonly Layer[], room: number, isUpright: boolean): readonly Layer[] => {
   const least = (layer: Layer) =>
     isUpright ? (isClients(layer) ? 3 : 5) : isClients(layer) ? clientWidth.least : boxWidth.least
-  const gap = isUpright ? 2 : leastGap
+  const gap = isUpright ? 2 : minGap
   const all = [...layers]
   while (all.length > 2 && all.reduce((sum, layer) => sum + least(layer) + gap, -gap) > room) {
     const weight = (at: number) => (all[at]?.length ?? 0) + (all[at + 1]?.length ?? 0)
@@ -130,7 +130,7 @@ const merged = (layers: readonly Layer[], room: number, isUpright: boolean): rea
 }
 
 /** Divides space by max-min fairness: small requests are met first, and no request gets more than it asked for. */
-const shared = (wants: readonly number[], room: number, least: number): readonly number[] => {
+const shareFairly = (wants: readonly number[], room: number, least: number): readonly number[] => {
   const given = wants.map((want) => Math.min(want, least))
   for (let left = room - given.reduce((sum, each) => sum + each, 0); left > 0; left--) {
     const open = given.map((each, nth) => (each < (wants[nth] ?? 0) ? each : Number.POSITIVE_INFINITY))
@@ -150,21 +150,21 @@ interface Placed {
   readonly fits: boolean
 }
 
-interface Ground {
-  readonly company: Company
+interface PlacementInput {
+  readonly builder: LayerBuilder
   readonly layers: readonly Layer[]
   readonly width: number
   readonly height: number
-  readonly isAiry: boolean
+  readonly isSpacious: boolean
 }
 
 /** Places the layers from left to right. */
-const across = ({ company, layers, width, height, isAiry }: Ground): Placed => {
+const placeHorizontally = ({ builder, layers, width, height, isSpacious }: PlacementInput): Placed => {
   const many = layers.filter((layer) => !isClients(layer)).length
   const narrow = Math.max(clientWidth.least, Math.min(clientWidth.most, Math.round(width * 0.12)))
   const fixed = (layers.length - many) * narrow
   const gaps = Math.max(1, layers.length - 1)
-  const gap = Math.max(leastGap, Math.min(32, Math.round(((width - fixed) * 0.36) / gaps)))
+  const gap = Math.max(minGap, Math.min(32, Math.round(((width - fixed) * 0.36) / gaps)))
   const most = many === 1 ? 64 : boxWidth.most
   const own = Math.min(most, Math.floor((width - fixed - gap * (layers.length - 1)) / Math.max(1, many)))
   const between = Math.min(48, (width - fixed - many * own) / gaps)
@@ -173,8 +173,8 @@ const across = ({ company, layers, width, height, isAiry }: Ground): Placed => {
   const boxes = layers.flatMap((layer) => {
     const wide = isClients(layer) ? narrow : own
     const least = layer.length > 5 ? 0 : 1
-    const wants = layer.map((box) => company.rowsOf(box, wide, isAiry))
-    const heights = shared(wants, height - least * (layer.length - 1), 3)
+    const wants = layer.map((box) => builder.rowsOf(box, wide, isSpacious))
+    const heights = shareFairly(wants, height - least * (layer.length - 1), 3)
     if (heights.some((given, nth) => given < (wants[nth] ?? 0))) fits = false
     const free = height - sum(heights)
     // Clients stay close together in the middle. Other boxes spread out further.
@@ -192,15 +192,15 @@ const across = ({ company, layers, width, height, isAiry }: Ground): Placed => {
 }
 
 /** Places the layers from top to bottom. */
-const downward = ({ company, layers, width, height, isAiry }: Ground): Placed => {
+const placeVertically = ({ builder, layers, width, height, isSpacious }: PlacementInput): Placed => {
   const widths = layers.map((layer) =>
     Math.min(isClients(layer) ? 15 : boxWidth.most, Math.floor((width - 2 * (layer.length - 1)) / layer.length)),
   )
   const wants = layers.map((layer, nth) =>
-    Math.max(...layer.map((box) => company.rowsOf(box, widths[nth] ?? 10, isAiry))),
+    Math.max(...layer.map((box) => builder.rowsOf(box, widths[nth] ?? 10, isSpacious))),
   )
   const gap = Math.max(2, Math.min(5, Math.floor((height * 0.3) / Math.max(1, layers.length - 1))))
-  const heights = shared(wants, height - gap * (layers.length - 1), 3)
+  const heights = shareFairly(wants, height - gap * (layers.length - 1), 3)
   const free = height - sum(heights)
   const between = layers.length === 1 ? 0 : Math.min(7, free / (layers.length - 1))
   let y = (free - between * (layers.length - 1)) / 2
@@ -219,25 +219,25 @@ const downward = ({ company, layers, width, height, isAiry }: Ground): Placed =>
   return { boxes, fits: heights.every((given, nth) => given >= (wants[nth] ?? 0)) }
 }
 
-export const planOf = (rehearsal: Rehearsal, width: number, whole: number): Plan => {
-  const { cast, speakers, hosts, places } = rehearsal
-  if (places !== undefined) return planOnEarth(rehearsal, places, { width, height: whole })
+export const layOutStage = (rehearsal: DryRun, width: number, whole: number): StageLayout => {
+  const { cast, activeNodes, hosts, places } = rehearsal
+  if (places !== undefined) return layOutOnMap(rehearsal, places, { width, height: whole })
   const everybody = cast.flatMap((_, node) => (hosts.has(node) || cast[node]?.role === "proxy" ? [] : node))
   // If the dry run found no active nodes, show all nodes.
-  const seen = speakers.size === 0 ? everybody : everybody.filter((node) => speakers.has(node))
+  const seen = activeNodes.size === 0 ? everybody : everybody.filter((node) => activeNodes.has(node))
   const others = everybody.filter((node) => !seen.includes(node) && cast[node]?.client === false)
   const height = whole - (others.length > 0 ? 1 : 0)
-  const isUpright = width < 2.6 * height
-  const company = new Company(rehearsal)
-  const layers = merged(company.layers(seen, isUpright ? width / 4 : height), isUpright ? height : width, isUpright)
-  const place = isUpright ? downward : across
-  const airy = width >= 100 ? place({ company, layers, width, height, isAiry: true }) : undefined
+  const isVertical = width < 2.6 * height
+  const builder = new LayerBuilder(rehearsal)
+  const layers = mergeLayers(builder.layers(seen, isVertical ? width / 4 : height), isVertical ? height : width, isVertical)
+  const place = isVertical ? placeVertically : placeHorizontally
+  const airy = width >= 100 ? place({ builder, layers, width, height, isSpacious: true }) : undefined
   const isAiry = airy?.fits === true
-  const { boxes } = isAiry ? airy : place({ company, layers, width, height, isAiry: false })
+  const { boxes } = isAiry ? airy : place({ builder, layers, width, height, isSpacious: false })
   const boxOf = new Map(boxes.flatMap((box) => box.nodes.map((node) => [node, box] as const)))
   for (const [proxy, host] of hosts) {
     const box = boxOf.get(host)
     if (box !== undefined) boxOf.set(proxy, box)
   }
-  return { boxes, boxOf, isUpright, isAiry, others }
+  return { boxes, boxOf, isVertical, isSpacious: isAiry, others }
 }

@@ -1,10 +1,10 @@
 /** Lays out the cluster view on a world map. Each box is placed near its node's location, with as little overlap as possible. */
 import type { Earth } from "#world"
-import { nameOf } from "../node-names.ts"
-import { across, down } from "../panels/braille.ts"
-import { dotOf, type Extent } from "../panels/earth/map.ts"
-import type { Rehearsal } from "./dry-run.ts"
-import { type Box, overlap, type Plan } from "./geometry.ts"
+import { shortName } from "../node-names.ts"
+import { dotsPerColumn, dotsPerRow } from "../panels/braille.ts"
+import { project, type Extent } from "../panels/earth/map.ts"
+import type { DryRun } from "./dry-run.ts"
+import { type Box, overlap, type StageLayout } from "./geometry.ts"
 
 /** The candidate distances between a box and its location, in rows. One row equals two columns. */
 const distances = [1, 2, 3, 4, 5, 6, 8, 10, 13]
@@ -25,21 +25,21 @@ const within = (at: number, size: number, room: number): number => Math.round(Ma
 const beside = (direction: number, at: number, size: number): number =>
   direction < 0 ? at + 1 - size : direction === 0 ? at - Math.floor(size / 2) : at
 
-export const planOnEarth = (
-  { cast, speakers, needs }: Rehearsal,
+export const layOutOnMap = (
+  { cast, activeNodes, peakSizes }: DryRun,
   places: Earth["places"],
   { width, height }: Extent,
-): Plan => {
+): StageLayout => {
   // Only clients and nodes with data get a box.
   const seen = cast.flatMap(({ client }, node) => {
-    return speakers.has(node) && (client || (needs.get(node)?.length ?? 0) > 0) ? node : []
+    return activeNodes.has(node) && (client || (peakSizes.get(node)?.length ?? 0) > 0) ? node : []
   })
   const pins = new Map(
     seen.flatMap((node) => {
       const place = places[cast[node]?.region ?? ""]
       if (place === undefined) return []
-      const [x, y] = dotOf([place.longitude, place.latitude], { width, height })
-      return [[node, { x: Math.floor(x / across), y: Math.floor(y / down) }] as const]
+      const [x, y] = project([place.longitude, place.latitude], { width, height })
+      return [[node, { x: Math.floor(x / dotsPerColumn), y: Math.floor(y / dotsPerRow) }] as const]
     }),
   )
   const boxes: Box[] = []
@@ -50,7 +50,7 @@ export const planOnEarth = (
     const size = info.client
       ? { width: 13, height: 1 }
       : {
-          width: Math.max(nameOf(info).length + 16, Math.min(30, Math.floor(width / 5))),
+          width: Math.max(shortName(info).length + 16, Math.min(30, Math.floor(width / 5))),
           height: height > 30 ? 5 : height > 22 ? 4 : 3,
         }
     const candidates = distances.flatMap((distance) =>
@@ -68,13 +68,13 @@ export const planOnEarth = (
       }),
     )
     const { rect } = candidates.reduce((best, each) => (each.cost < best.cost ? each : best))
-    boxes.push({ title: nameOf(info), nodes: [node], kind: info.client ? "client" : "node", rect })
+    boxes.push({ title: shortName(info), nodes: [node], kind: info.client ? "client" : "node", rect })
   }
   return {
     boxes,
     boxOf: new Map(boxes.flatMap((box) => box.nodes.map((node) => [node, box] as const))),
-    isUpright: false,
-    isAiry: false,
+    isVertical: false,
+    isSpacious: false,
     others: cast.flatMap(({ client }, node) => (client || pins.has(node) ? [] : node)),
     pins,
   }

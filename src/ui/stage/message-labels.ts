@@ -10,7 +10,7 @@ import type { Flight } from "../session/view.ts"
 import { columnsOf } from "../terminal/canvas.ts"
 import type { Token as Colour } from "../terminal/theme.ts"
 
-export interface Token {
+export interface MessageLabel {
   readonly label: string
   readonly look: Colour
   /** The ids of the operations that the message relates to. */
@@ -18,31 +18,31 @@ export interface Token {
 }
 
 /** A label wider than this many columns is replaced by operation ids. */
-const longest = 24
+const maxLabelWidth = 24
 
 /** The capacity of the label cache. */
-const mostKnown = 4000
+const cacheSize = 4000
 
 /** Collects all operation ids in a value, recursively. */
-const namesIn = (value: unknown, isOperation: (id: string) => boolean, found: Set<string>): Set<string> => {
+const operationIdsIn = (value: unknown, isOperation: (id: string) => boolean, found: Set<string>): Set<string> => {
   if (typeof value === "string" && isOperation(value)) found.add(value)
   else if (typeof value === "object" && value !== null && !(value instanceof Uint8Array))
-    for (const each of Object.values(value)) namesIn(each, isOperation, found)
+    for (const each of Object.values(value)) operationIdsIn(each, isOperation, found)
   return found
 }
 
 const joined = (names: readonly string[]): string =>
   names.length > 1 ? `${names[0]}–${names.at(-1)?.replace(/^\D+/, "")}` : (names[0] ?? "")
 
-export class Tokens {
+export class MessageLabels {
   readonly #run: Run
-  readonly #say: (entry: Entry) => string
+  readonly #describe: (entry: Entry) => string
   readonly #operations: ReadonlySet<string>
-  readonly #known = new Map<number, Token | undefined>()
+  readonly #cache = new Map<number, MessageLabel | undefined>()
 
   constructor(run: Run, sayable: Describable) {
     this.#run = run
-    this.#say = entryDescriber(sayable)
+    this.#describe = entryDescriber(sayable)
     this.#operations = new Set(run.input.operations.map(({ id }) => id))
   }
 
@@ -51,12 +51,12 @@ export class Tokens {
   }
 
   /** Returns a message's label, or undefined for a background message. */
-  of({ number, entry }: Pick<Flight, "number" | "entry">): Token | undefined {
-    if (!this.#known.has(number)) {
-      if (this.#known.size > mostKnown) this.#known.clear()
-      this.#known.set(number, this.#made(number, this.#run.trace.entry(entry)))
+  of({ number, entry }: Pick<Flight, "number" | "entry">): MessageLabel | undefined {
+    if (!this.#cache.has(number)) {
+      if (this.#cache.size > cacheSize) this.#cache.clear()
+      this.#cache.set(number, this.#create(number, this.#run.trace.entry(entry)))
     }
-    return this.#known.get(number)
+    return this.#cache.get(number)
   }
 
   /** Returns a label's colour, which distinguishes failures, responses, client requests and messages between nodes. */
@@ -65,17 +65,17 @@ export class Tokens {
     return detail === MessageKind.answer ? "ok" : this.#run.cast[node]?.client === true ? "plain" : "accent"
   }
 
-  #made(number: number, entry: Entry): Token | undefined {
+  #create(number: number, entry: Entry): MessageLabel | undefined {
     const { value, detail } = entry
     const { world } = this.#run
     const operation = world.transport.operationOf(number)
-    const names = [...namesIn(value, (id) => this.#operations.has(id), new Set())]
+    const names = [...operationIdsIn(value, (id) => this.#operations.has(id), new Set())]
     const about = operation === "" || names.includes(operation) ? names : [...names, operation]
     // A datagram gets a label only if its payload names an operation.
     if (about.length === 0 || (detail === MessageKind.datagram && names.length === 0)) return undefined
-    const words = detail === MessageKind.answer || names.length === 0 ? this.#say(entry) : joined(names)
+    const words = detail === MessageKind.answer || names.length === 0 ? this.#describe(entry) : joined(names)
     return {
-      label: columnsOf(words) > longest ? joined(about) : words,
+      label: columnsOf(words) > maxLabelWidth ? joined(about) : words,
       look: this.lookOf(entry),
       about,
     }

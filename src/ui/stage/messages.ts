@@ -1,21 +1,21 @@
 /** Paints messages and links in the cluster view. A dropped message turns red, shatters, and briefly shows the reason. */
 import type { Reason } from "#sim"
-import { across, Dots, down } from "../panels/braille.ts"
+import { dotsPerColumn, Dots, dotsPerRow } from "../panels/braille.ts"
 import type { Flight, LostMessage } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { has, type Style, style, styleId } from "../terminal/theme.ts"
-import type { Plan, Point } from "./geometry.ts"
-import type { Token, Tokens } from "./message-labels.ts"
+import type { StageLayout, Point } from "./geometry.ts"
+import type { MessageLabel, MessageLabels } from "./message-labels.ts"
 import { along, type Path, type Paths } from "./paths.ts"
 import type { Leg } from "./playback.ts"
 
 /** How long a dropped message stays visible, in wall seconds. */
-const wreck = 1.1
+const droppedSeconds = 1.1
 /** The fraction of its path at which a message is shown as dropped. */
-const fallsAt = 0.5
+const droppedAt = 0.5
 /** The fraction of its path at which a held message waits. */
-const waitsAt = 0.85
+const heldAt = 0.85
 
 const reasons: Partial<Readonly<Record<Reason, string>>> = {
   "receiver down": "node down",
@@ -24,12 +24,12 @@ const reasons: Partial<Readonly<Record<Reason, string>>> = {
 }
 
 interface Spot {
-  readonly token: Token | undefined
+  readonly token: MessageLabel | undefined
   readonly path: Path
   /** The fraction of the path covered, from 0 to 1. */
   readonly share: number
   /** The wall seconds since the message was dropped, and the reason. */
-  readonly dead?: { readonly since: number; readonly reason: Reason }
+  readonly dropped?: { readonly since: number; readonly reason: Reason }
   readonly held: boolean
 }
 
@@ -40,7 +40,7 @@ export interface Traffic {
   readonly rate: number
   /** Returns a message's arrival time, or undefined if it is not known yet. */
   readonly arrivalOf: (message: number) => number | undefined
-  readonly tokens: Tokens
+  readonly tokens: MessageLabels
   readonly paths: Paths
   /** The subject of the current playback. Other messages are hidden. */
   readonly subject?: ReadonlySet<string>
@@ -55,19 +55,19 @@ const spotsOf = ({ flights, lost, at, rate, arrivalOf, tokens, paths }: Traffic)
     const arrivesAt = arrivalOf(number)
     const share =
       held !== undefined || arrivesAt === undefined
-        ? waitsAt
+        ? heldAt
         : Math.min(1, (at - sentAt) / Math.max(1, arrivesAt - sentAt))
     spots.push({ token: tokens.of(flight), path, share, held: held !== undefined })
   }
   for (const message of lost) {
     const since = (at - message.lostAt) / rate
-    const path = since < wreck ? paths.of(message.from, message.to) : undefined
+    const path = since < droppedSeconds ? paths.of(message.from, message.to) : undefined
     if (path !== undefined)
       spots.push({
         token: tokens.of(message),
         path,
-        share: fallsAt,
-        dead: { since, reason: message.reason },
+        share: droppedAt,
+        dropped: { since, reason: message.reason },
         held: false,
       })
   }
@@ -75,14 +75,14 @@ const spotsOf = ({ flights, lost, at, rate, arrivalOf, tokens, paths }: Traffic)
 }
 
 /** Places message labels so that they do not overlap. */
-class Air {
+class LabelPlacer {
   readonly #canvas: Canvas
-  readonly #isAiry: boolean
+  readonly #isSpacious: boolean
   readonly #taken: { readonly x: number; readonly y: number; readonly width: number }[] = []
 
   constructor(canvas: Canvas, isAiry: boolean) {
     this.#canvas = canvas
-    this.#isAiry = isAiry
+    this.#isSpacious = isAiry
   }
 
   #isFree(x: number, y: number, width: number): boolean {
@@ -96,7 +96,7 @@ class Air {
       const width = columnsOf(words)
       const start = Math.max(0, Math.min(this.#canvas.width - width, x - (width - 1) / 2))
       const left = Math.round(start)
-      const isTall = this.#isAiry && width > 2 && has(styleId(look), "inverse")
+      const isTall = this.#isSpacious && width > 2 && has(styleId(look), "inverse")
       for (const row of width === 1 ? [0] : isTall ? [0, -1, 1, -2, 2, -3, 3] : [0, -1, 1]) {
         const top = Math.round(y) + row
         const rows = isTall ? [top - 1, top, top + 1] : [top]
@@ -110,16 +110,16 @@ class Air {
 }
 
 const trail = (dots: Dots, path: Path, from: number, to: number, look: Style): void => {
-  const length = Math.max(across * Math.abs(path.to.x - path.from.x), down * Math.abs(path.to.y - path.from.y), 8)
+  const length = Math.max(dotsPerColumn * Math.abs(path.to.x - path.from.x), dotsPerRow * Math.abs(path.to.y - path.from.y), 8)
   const steps = Math.ceil(length * 1.2)
   for (let step = Math.ceil((from * steps) / 2) * 2; step <= to * steps; step += 2) {
     const { x, y } = along(path, step / steps)
-    dots.put(Math.round(across * x + 0.5), Math.round(down * y + 1.5), look)
+    dots.put(Math.round(dotsPerColumn * x + 0.5), Math.round(dotsPerRow * y + 1.5), look)
   }
 }
 
 /** Shifts a label's centre, so that its edges touch the boxes at the ends of the path. */
-const edged = ({ from, to }: Path, { x, y }: Point, width: number, height: number): Point => {
+const labelCentre = ({ from, to }: Path, { x, y }: Point, width: number, height: number): Point => {
   const squeeze = (at: number, start: number, way: number, size: number) =>
     Math.abs(way) <= size + 2
       ? at
@@ -139,22 +139,22 @@ const shatter = (canvas: Canvas, label: string, { x, y }: Point, far: number): v
 }
 
 /** Idle links are drawn only if there are at most this many. */
-const mostWays = 12
+const maxLinks = 12
 
 /** Paints the links and the remaining paths of messages. Call it before painting the boxes. */
-export const paintWays = (
+export const paintLinks = (
   canvas: Canvas,
   traffic: Traffic,
   ways: readonly (readonly [from: number, to: number])[],
   selected: { readonly from: number; readonly to: number } | undefined,
 ): void => {
   const lines = new Dots()
-  for (const [from, to] of ways.length > mostWays ? [] : ways) {
+  for (const [from, to] of ways.length > maxLinks ? [] : ways) {
     const path = traffic.paths.of(from, to)
     if (path !== undefined && path.detour < 0.2) trail(lines, path, 0, 1, "faint")
   }
-  for (const { token, path, share, dead } of spotsOf(traffic))
-    if (token !== undefined) trail(lines, path, share, dead === undefined ? 1 : share, "border")
+  for (const { token, path, share, dropped } of spotsOf(traffic))
+    if (token !== undefined) trail(lines, path, share, dropped === undefined ? 1 : share, "border")
   const chosen = selected && traffic.paths.of(selected.from, selected.to)
   if (chosen !== undefined) trail(lines, chosen, 0, 1, style("mark", "bold"))
   lines.paint(canvas)
@@ -165,36 +165,36 @@ export const paintLegs = (canvas: Canvas, paths: Paths, legs: readonly Leg[], at
   const lines = new Dots()
   for (const { from, to, sentAt, endsAt, isLost } of legs) {
     const path = sentAt > at ? undefined : paths.of(from, to)
-    const share = Math.min(isLost ? fallsAt : 1, (at - sentAt) / Math.max(1, endsAt - sentAt))
+    const share = Math.min(isLost ? droppedAt : 1, (at - sentAt) / Math.max(1, endsAt - sentAt))
     if (path !== undefined) trail(lines, path, 0, share, style("warn", "bold"))
   }
   lines.paint(canvas)
 }
 
-export const paintMessages = (canvas: Canvas, traffic: Traffic, { isAiry, boxes }: Plan): void => {
+export const paintMessages = (canvas: Canvas, traffic: Traffic, { isSpacious, boxes }: StageLayout): void => {
   const { subject } = traffic
-  const air = new Air(canvas, isAiry)
-  const order = ({ dead, token }: Spot) => (dead !== undefined ? 0 : token?.look === "accent" ? 2 : 1)
+  const air = new LabelPlacer(canvas, isSpacious)
+  const order = ({ dropped, token }: Spot) => (dropped !== undefined ? 0 : token?.look === "accent" ? 2 : 1)
   const spots = spotsOf(traffic).toSorted((a, b) => order(a) - order(b))
-  for (const { token, path, share, dead, held } of spots) {
+  for (const { token, path, share, dropped, held } of spots) {
     if (token === undefined) continue
     const { label } = token
     const isSubject = subject !== undefined && token.about.some((each) => subject.has(each))
     const look = isSubject ? "warn" : token.look
     if (subject !== undefined && !isSubject) continue
-    const point = edged(path, along(path, share), columnsOf(label) + 2, isAiry ? 3 : 1)
-    if (dead === undefined) {
+    const point = labelCentre(path, along(path, share), columnsOf(label) + 2, isSpacious ? 3 : 1)
+    if (dropped === undefined) {
       const own = held ? "warn" : look
       const words = held ? ` ${glyphs.paused} ${label} ` : ` ${label} `
       air.put(point, [
         [words, style(own, "inverse", "bold")],
         [held ? glyphs.paused : glyphs.alive, style(own, "bold")],
       ])
-    } else if (dead.since < 0.15) air.put(point, [[` ${label} `, style("bad", "inverse", "bold")]])
-    else if (dead.since < 0.45) shatter(canvas, label, point, 1 + (dead.since - 0.15) * 8)
+    } else if (dropped.since < 0.15) air.put(point, [[` ${label} `, style("bad", "inverse", "bold")]])
+    else if (dropped.since < 0.45) shatter(canvas, label, point, 1 + (dropped.since - 0.15) * 8)
     else
       air.put(point, [
-        [`${glyphs.down} ${reasons[dead.reason] ?? dead.reason}`, "bad"],
+        [`${glyphs.down} ${reasons[dropped.reason] ?? dropped.reason}`, "bad"],
         [glyphs.down, "bad"],
       ])
   }
@@ -202,9 +202,9 @@ export const paintMessages = (canvas: Canvas, traffic: Traffic, { isAiry, boxes 
   // Background messages have no label, and are drawn as dots.
   const isCovered = ({ x, y }: Point) =>
     boxes.some(({ rect }) => x > rect.x - 1 && x < rect.x + rect.width && y > rect.y - 1 && y < rect.y + rect.height)
-  for (const { token, path, share, dead } of spots) {
+  for (const { token, path, share, dropped } of spots) {
     const point = along(path, share)
     if (token === undefined && !isCovered(point))
-      air.put(point, [[dead === undefined ? glyphs.between : glyphs.down, dead === undefined ? "dim" : "border"]])
+      air.put(point, [[dropped === undefined ? glyphs.between : glyphs.down, dropped === undefined ? "dim" : "border"]])
   }
 }

@@ -6,11 +6,11 @@ import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, styleId, type Token, tokenOf } from "../terminal/theme.ts"
 
 /** The context for painting a node's items, mostly from comparing it with other nodes. */
-export interface Known {
+export interface ItemContext {
   /** Whether no other node of the same role has the item. */
-  readonly isAlone: (thing: ShownThing) => boolean
+  readonly isUnreplicated: (thing: ShownThing) => boolean
   /** Whether another node has a newer value of the item. */
-  readonly isOld: (thing: ShownThing) => boolean
+  readonly isStale: (thing: ShownThing) => boolean
   /** The node that had the item first. An unordered item takes that node's colour, or the last letter of its name. */
   readonly homeOf: (thing: ShownThing) => Pick<NodeView, "index" | "id"> | undefined
   /** Items added after this time, in microseconds, are highlighted as new. */
@@ -21,7 +21,7 @@ export interface Known {
   /** An item of the playback that this node should have but lacks. */
   readonly missing: string | undefined
   /** Whether rows are double-spaced. */
-  readonly isAiry: boolean
+  readonly isSpacious: boolean
 }
 
 type Look = "alone" | ShownThing["is"]
@@ -34,15 +34,15 @@ const looks: Readonly<Record<Look, { readonly glyph: string; readonly colour: To
   wrong: { glyph: glyphs.down, colour: "bad" },
 }
 
-const lookOf = (thing: ShownThing, known: Known) =>
-  looks[thing.is === "kept" && known.isAlone(thing) ? "alone" : thing.is]
+const lookOf = (thing: ShownThing, known: ItemContext) =>
+  looks[thing.is === "kept" && known.isUnreplicated(thing) ? "alone" : thing.is]
 
 /** Whether an item is in the playback's subject, or ends in an id that is: `w13`, `pay p2`. */
 const isAbout = ({ key, words }: ShownThing, subject: ReadonlySet<string>): boolean =>
   subject.has(key) || subject.has(words) || subject.has(/ ([a-z]\d+)$/.exec(words)?.[1] ?? "")
 
 /** Returns an item's style. New items and items at risk are highlighted. On a node that is down, only items at risk stand out. */
-const inkOf = (thing: ShownThing, known: Known, own: Style): Style => {
+const styleOf = (thing: ShownThing, known: ItemContext, own: Style): Style => {
   const { subject } = known
   if (subject !== undefined) return isAbout(thing, subject) ? style("warn", "inverse", "bold") : "faint"
   const atRisk = own === "warn" && thing.is !== "held"
@@ -53,18 +53,18 @@ const inkOf = (thing: ShownThing, known: Known, own: Style): Style => {
 }
 
 /** The maximum width of a name, and its minimum width next to a value. */
-const widest = 12
-const leastName = 5
+const maxNameWidth = 12
+const minNameWidth = 5
 
 const widthOf = (names: readonly string[]): number =>
-  Math.min(widest, Math.max(0, ...names.map((name) => columnsOf(name))))
+  Math.min(maxNameWidth, Math.max(0, ...names.map((name) => columnsOf(name))))
 
 /** Paints ordered items, newest last. It scrolls by whole rows, so that items stay in place until a row is full. */
-const cells = (canvas: Canvas, { things: held }: ShownState, known: Known): number => {
+const paintCells = (canvas: Canvas, { things: held }: ShownState, known: ItemContext): number => {
   const { missing } = known
   const gone = missing === undefined ? undefined : ({ key: "", words: missing, is: "wrong", since: 0 } as const)
   const things = gone === undefined ? held : [...held, gone]
-  const step = known.isAiry ? 2 : 1
+  const step = known.isSpacious ? 2 : 1
   const wide = widthOf(things.slice(-30).map(({ words }) => words)) + step + 1
   const columns = Math.max(1, Math.floor((canvas.width + 1) / wide))
   const rows = Math.min(Math.ceil(canvas.height / step), Math.ceil(things.length / columns))
@@ -76,7 +76,7 @@ const cells = (canvas: Canvas, { things: held }: ShownState, known: Known): numb
       x,
       Math.floor(nth / columns) * step,
       `${glyph}${thing.words}`,
-      thing === gone ? style("bad", "inverse", "bold") : inkOf(thing, known, colour),
+      thing === gone ? style("bad", "inverse", "bold") : styleOf(thing, known, colour),
       wide - 1,
     )
   }
@@ -84,28 +84,28 @@ const cells = (canvas: Canvas, { things: held }: ShownState, known: Known): numb
 }
 
 /** Formats the number of items with the state's plural name, which becomes singular for 1. */
-export const counted = ({ name, things: { length } }: ShownState): string =>
+export const formatCount = ({ name, things: { length } }: ShownState): string =>
   `${length} ${length === 1 ? name.replace(/(?<!s)s$/, "") : name}`
 
 /** Paints unordered items and their count: by name if all fit, otherwise as one square each. */
-const pile = (canvas: Canvas, state: ShownState, known: Known): number => {
+const paintPile = (canvas: Canvas, state: ShownState, known: ItemContext): number => {
   const { things } = state
   const { width, height } = canvas
-  const old = things.filter(known.isOld).length
+  const old = things.filter(known.isStale).length
   const isWrong = old > 0 || things.some(({ is }) => is === "wrong")
-  canvas.text(0, 0, `${counted(state)}${old > 0 ? `, ${old} ${glyphs.differs}` : ""}`, isWrong ? "bad" : "dim")
+  canvas.text(0, 0, `${formatCount(state)}${old > 0 ? `, ${old} ${glyphs.differs}` : ""}`, isWrong ? "bad" : "dim")
   if (height < 2) return 1
-  const wide = widthOf(things.map((thing) => (known.isOld(thing) ? `${glyphs.differs}${thing.key}` : thing.key))) + 1
+  const wide = widthOf(things.map((thing) => (known.isStale(thing) ? `${glyphs.differs}${thing.key}` : thing.key))) + 1
   const named = Math.floor((width + 1) / wide) * (height - 1) >= things.length
   const step = named ? wide : 1
   const columns = Math.max(1, Math.floor((width + 1) / step))
   const seen = things.slice(0, columns * (height - 1))
   for (const [nth, thing] of seen.entries()) {
     const home = known.homeOf(thing)
-    const isOld = known.isOld(thing)
+    const isOld = known.isStale(thing)
     const { glyph, colour } = isOld ? { glyph: glyphs.differs, colour: "bad" as const } : looks[thing.is]
     const isWell = thing.is === "kept" && !isOld
-    const ink = inkOf(thing, known, isWell && home !== undefined ? hue(home.index) : colour)
+    const ink = styleOf(thing, known, isWell && home !== undefined ? hue(home.index) : colour)
     const [x, y] = [(nth % columns) * step, 1 + Math.floor(nth / columns)]
     if (named) canvas.text(x, y, `${isOld ? glyph : ""}${thing.key}`, ink, wide - 1)
     else canvas.put(x, y, !isWell ? glyph : canvas.isColourless ? (home?.id.slice(-1) ?? "") : glyphs.square, ink)
@@ -115,27 +115,27 @@ const pile = (canvas: Canvas, state: ShownState, known: Known): number => {
 }
 
 /** Returns the width available for a key. Keys are truncated before values, because a key's prefix is still recognizable. */
-const roomBeside = (value: string, width: number): number => {
+const keyWidth = (value: string, width: number): number => {
   const wide = columnsOf(value)
-  if (wide <= width - leastName) return width - 1 - wide
+  if (wide <= width - minNameWidth) return width - 1 - wide
   // A text value may take the whole row, but a number needs its key.
   return wide <= width && /^\p{L}/u.test(value) ? 0 : width - 1 - Math.min(wide, Math.floor(width / 2))
 }
 
 /** Paints one key and value per row, with a bar for values that have a fill level. */
-const list = (canvas: Canvas, { things }: ShownState, known: Known): number => {
-  const step = known.isAiry ? 2 : 1
+const paintList = (canvas: Canvas, { things }: ShownState, known: ItemContext): number => {
+  const step = known.isSpacious ? 2 : 1
   const rows = Math.min(Math.ceil(canvas.height / step), things.length)
   for (const [nth, thing] of things.slice(-rows).entries()) {
     const { key, words, is, share } = thing
     const y = nth * step
-    const isOld = known.isOld(thing)
+    const isOld = known.isStale(thing)
     const isOver = share !== undefined && share > 1
     const own = isOld ? "bad" : isOver ? "warn" : is === "kept" ? "plain" : looks[is].colour
-    const ink = inkOf(thing, known, own)
+    const ink = styleOf(thing, known, own)
     const value = `${isOld ? `${glyphs.differs} ` : ""}${words}`
     const mark = is === "kept" ? "" : `${looks[is].glyph} `
-    const taken = canvas.text(0, y, `${mark}${key}`, ink, roomBeside(value, canvas.width))
+    const taken = canvas.text(0, y, `${mark}${key}`, ink, keyWidth(value, canvas.width))
     const x = taken === 0 ? 0 : taken + 1
     if (share !== undefined)
       canvas.bar(x, y, canvas.width - x - columnsOf(value) - 1, [
@@ -147,7 +147,7 @@ const list = (canvas: Canvas, { things }: ShownState, known: Known): number => {
 }
 
 /** Returns a cycle in the wait-for graph, or an empty array. */
-const circleIn = (things: readonly ShownThing[]): readonly ShownThing[] => {
+const findCycle = (things: readonly ShownThing[]): readonly ShownThing[] => {
   const waiting = new Map(things.map((thing) => [thing.key, thing]))
   for (const start of things) {
     const circle: ShownThing[] = []
@@ -161,16 +161,16 @@ const circleIn = (things: readonly ShownThing[]): readonly ShownThing[] => {
 }
 
 /** Paints lock waits. A deadlock between two transactions is drawn as a cycle of arrows. */
-const waits = (canvas: Canvas, { things }: ShownState, known: Known): number => {
+const paintWaits = (canvas: Canvas, { things }: ShownState, known: ItemContext): number => {
   const { width, height } = canvas
-  const [first, second, ...others] = circleIn(things)
+  const [first, second, ...others] = findCycle(things)
   if (first === undefined || second === undefined || others.length > 0 || height < 7 || width < 30) {
     const rows = things.slice(0, height)
     for (const [y, { key, words, holder }] of rows.entries())
       canvas.text(0, y, `${key} waits for ${words}, held by ${holder}`, first === undefined ? "warn" : "bad")
     return rows.length
   }
-  const bottom = Math.min(height, known.isAiry ? 13 : 9) - 1
+  const bottom = Math.min(height, known.isSpacious ? 13 : 9) - 1
   const line = style("bad", "bold")
   const [who, what] = [style("warn", "inverse", "bold"), style("strong", "inverse")]
   for (const [y, one, other] of [
@@ -194,8 +194,8 @@ const waits = (canvas: Canvas, { things }: ShownState, known: Known): number => 
   return bottom + 1
 }
 
-const painters = { cells, pile, list, bars: list, waits } as const
+const painters = { cells: paintCells, pile: paintPile, list: paintList, bars: paintList, waits: paintWaits } as const
 
 /** Paints one state of a node. Returns the number of rows used. */
-export const paintHolding = (canvas: Canvas, state: ShownState, known: Known): number =>
+export const paintState = (canvas: Canvas, state: ShownState, known: ItemContext): number =>
   state.things.length === 0 ? 0 : painters[state.as](canvas, state, known)

@@ -1,14 +1,14 @@
 /** Draws a network partition as a jagged line, equidistant from the boxes on its two sides. */
 import type { Fault } from "#world"
-import { across, Dots, down } from "../panels/braille.ts"
+import { dotsPerColumn, Dots, dotsPerRow } from "../panels/braille.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
 import { style } from "../terminal/theme.ts"
-import type { Plan } from "./geometry.ts"
+import type { StageLayout } from "./geometry.ts"
 
 const distance = ({ x, y, width, height }: Rect, px: number, py: number): number =>
   Math.hypot(Math.max(x - px, 0, px - (x + width - 1)) / 2, Math.max(y - py, 0, py - (y + height - 1)))
 
-const torn = (plan: Plan, sides: readonly (readonly number[])[], { width, height }: Canvas): Dots => {
+const partitionLine = (plan: StageLayout, sides: readonly (readonly number[])[], { width, height }: Canvas): Dots => {
   const places = plan.boxes
     .map(({ rect, nodes }) => {
       const pin = plan.pins?.get(nodes[0] ?? -1)
@@ -31,9 +31,9 @@ const torn = (plan: Plan, sides: readonly (readonly number[])[], { width, height
   const tooth = (at: number) => Math.abs((at % 6) - 3) - 1.5
   const dots = new Dots()
   let above: readonly number[] = []
-  for (let row = 0; row < height * down; row++) {
-    const here = Array.from({ length: width * across }, (_, column) =>
-      sideAt(column / across + tooth(row) * 0.5, row / down + tooth(column) * 0.16),
+  for (let row = 0; row < height * dotsPerRow; row++) {
+    const here = Array.from({ length: width * dotsPerColumn }, (_, column) =>
+      sideAt(column / dotsPerColumn + tooth(row) * 0.5, row / dotsPerRow + tooth(column) * 0.16),
     )
     for (const [column, side] of here.entries()) {
       const neighbours = [here[column - 1] ?? side, above[column] ?? side]
@@ -46,12 +46,12 @@ const torn = (plan: Plan, sides: readonly (readonly number[])[], { width, height
 }
 
 /** A cache of the partition lines of a layout. */
-export class Tears {
-  readonly #plan: Plan
+export class PartitionLines {
+  readonly #plan: StageLayout
   readonly #indexOf: ReadonlyMap<string, number>
-  readonly #known = new Map<string, Dots>()
+  readonly #cache = new Map<string, Dots>()
 
-  constructor(plan: Plan, indexOf: ReadonlyMap<string, number>) {
+  constructor(plan: StageLayout, indexOf: ReadonlyMap<string, number>) {
     this.#plan = plan
     this.#indexOf = indexOf
   }
@@ -59,11 +59,11 @@ export class Tears {
   paint(canvas: Canvas, faults: readonly Fault[]): void {
     for (const { kind, target } of faults) {
       if (kind !== "partition") continue
-      let dots = this.#known.get(target)
+      let dots = this.#cache.get(target)
       if (dots === undefined) {
         const sides = target.split("|").map((side) => side.split("+").map((id) => this.#indexOf.get(id) ?? -1))
-        dots = torn(this.#plan, sides, canvas)
-        this.#known.set(target, dots)
+        dots = partitionLine(this.#plan, sides, canvas)
+        this.#cache.set(target, dots)
       }
       dots.paint(canvas)
     }

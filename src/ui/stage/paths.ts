@@ -1,7 +1,7 @@
 /** The paths of messages: curves between the edges of boxes, with a separate lane for each direction. */
 import type { Rect } from "../terminal/canvas.ts"
-import { wayKey } from "./dry-run.ts"
-import type { Plan, Point } from "./geometry.ts"
+import { linkKey } from "./dry-run.ts"
+import type { StageLayout, Point } from "./geometry.ts"
 
 /** A quadratic Bézier curve. */
 export interface Path {
@@ -33,7 +33,7 @@ const covers = ({ x, y, width, height }: Rect, point: Point): boolean =>
   point.x >= x - 1 && point.x <= x + width && point.y >= y - 0.4 && point.y <= y + height - 0.6
 
 /** Returns a node's box, and the row at which paths attach to it. */
-const doorOf = ({ boxOf, isAiry }: Plan, node: number, roleOf: (node: number) => string) => {
+const anchorOf = ({ boxOf, isSpacious }: StageLayout, node: number, roleOf: (node: number) => string) => {
   const box = boxOf.get(node)
   if (box === undefined) return undefined
   const { rect, kind, nodes } = box
@@ -42,17 +42,17 @@ const doorOf = ({ boxOf, isAiry }: Plan, node: number, roleOf: (node: number) =>
   const y =
     row === undefined
       ? rect.y + (rect.height - 1) / 2
-      : rect.y + 1 + Math.min(isAiry ? 2 * Math.max(0, row) + 1 : Math.max(0, row), rect.height - 3)
+      : rect.y + 1 + Math.min(isSpacious ? 2 * Math.max(0, row) + 1 : Math.max(0, row), rect.height - 3)
   return { rect, y }
 }
 
 /** Returns the endpoints of a path, on the facing sides of two boxes. */
-const endsOf = (plan: Plan, a: { readonly rect: Rect; readonly y: number }, b: typeof a): readonly [Point, Point] => {
+const endsOf = (plan: StageLayout, a: { readonly rect: Rect; readonly y: number }, b: typeof a): readonly [Point, Point] => {
   const [here, there] = [middleOf(a.rect), middleOf(b.rect)]
   const [right, down] = [there.x > here.x, there.y > here.y]
   const apartX = right ? b.rect.x - (a.rect.x + a.rect.width) : a.rect.x - (b.rect.x + b.rect.width)
   const apartY = down ? b.rect.y - (a.rect.y + a.rect.height) : a.rect.y - (b.rect.y + b.rect.height)
-  if (apartX >= 5 && (!plan.isUpright || apartY < 1)) {
+  if (apartX >= 5 && (!plan.isVertical || apartY < 1)) {
     // Messages that travel right use the upper lane.
     const lane = ({ height }: Rect) => (height > 3 ? 0.8 : height > 2 ? 0.5 : 0)
     const side = right ? -1 : 1
@@ -79,11 +79,11 @@ const arc = (from: Point, to: Point): Path => {
   return { from, to, bend: { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 - far * 0.45 }, detour: 0 }
 }
 
-const drawn = (plan: Plan, from: number, to: number, roleOf: (node: number) => string): Path | undefined => {
+const route = (plan: StageLayout, from: number, to: number, roleOf: (node: number) => string): Path | undefined => {
   const [here, there] = [plan.pins?.get(from), plan.pins?.get(to)]
   if (here !== undefined && there !== undefined)
     return here.x === there.x && here.y === there.y ? undefined : arc(here, there)
-  const [a, b] = [doorOf(plan, from, roleOf), doorOf(plan, to, roleOf)]
+  const [a, b] = [anchorOf(plan, from, roleOf), anchorOf(plan, to, roleOf)]
   if (a === undefined || b === undefined || a.rect === b.rect) return undefined
   const [start, end] = endsOf(plan, a, b)
   const others = plan.boxes.filter(({ rect }) => rect !== a.rect && rect !== b.rect)
@@ -110,24 +110,24 @@ const drawn = (plan: Plan, from: number, to: number, roleOf: (node: number) => s
 
 /** A cache of the paths of a layout. Nodes that share a box have no path. */
 export class Paths {
-  readonly #plan: Plan
+  readonly #plan: StageLayout
   readonly #roleOf: (node: number) => string
-  readonly #known = new Map<number, Path | undefined>()
+  readonly #cache = new Map<number, Path | undefined>()
 
-  constructor(plan: Plan, roleOf: (node: number) => string) {
+  constructor(plan: StageLayout, roleOf: (node: number) => string) {
     this.#plan = plan
     this.#roleOf = roleOf
   }
 
   /** Returns the point that represents a node in its box. */
-  doorOf(node: number): Point | undefined {
-    const door = doorOf(this.#plan, node, this.#roleOf)
+  anchorOf(node: number): Point | undefined {
+    const door = anchorOf(this.#plan, node, this.#roleOf)
     return door === undefined ? undefined : { x: middleOf(door.rect).x, y: door.y }
   }
 
   of(from: number, to: number): Path | undefined {
-    const key = wayKey(from, to)
-    if (!this.#known.has(key)) this.#known.set(key, drawn(this.#plan, from, to, this.#roleOf))
-    return this.#known.get(key)
+    const key = linkKey(from, to)
+    if (!this.#cache.has(key)) this.#cache.set(key, route(this.#plan, from, to, this.#roleOf))
+    return this.#cache.get(key)
   }
 }

@@ -2,10 +2,10 @@
 import { type Run, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape, linkEnds } from "#world"
-import { wayOf } from "../node-names.ts"
-import type { Break } from "../session/invariant-status.ts"
+import { formatLink } from "../node-names.ts"
+import type { ViolationInfo } from "../session/invariant-status.ts"
 import type { View } from "../session/view.ts"
-import type { Tokens } from "./message-labels.ts"
+import type { MessageLabels } from "./message-labels.ts"
 import type { Caption, Leg, Sequence } from "./playback.ts"
 
 /** The number of entries before the end that are searched for related messages. */
@@ -18,7 +18,7 @@ const mostStations = 9
 /** The data from which a sequence is built. */
 export interface Past {
   readonly run: Run
-  readonly tokens: Tokens
+  readonly tokens: MessageLabels
   readonly view: View
   /** The trace indexes of all faults so far, and of their effects. */
   readonly befell: readonly number[]
@@ -69,7 +69,7 @@ const captionOf = ({ cast }: Run, { at, value }: Entry): Caption => {
   const indexOf = (id: string) => cast.findIndex((each) => each.id === id)
   const [from, to] = (linkEnds(target) ?? [target, ""]).map(indexOf) as [number, number]
   const [sender, receiver] = [cast[from], cast[to]]
-  const who = sender === undefined ? "" : `${receiver === undefined ? sender.id : wayOf(sender, receiver)}: `
+  const who = sender === undefined ? "" : `${receiver === undefined ? sender.id : formatLink(sender, receiver)}: `
   if (kind === "partition") {
     const side = cutOff(target)
     const who = side.length > 3 ? `${side.length} nodes` : side.join(", ")
@@ -98,7 +98,7 @@ const shortened = (all: readonly Caption[], most: number): readonly Caption[] =>
 }
 
 /** Builds the sequence of a violation from the checker's steps, the related messages and the faults. */
-export const sequenceOfBreak = (past: Past, broken: Break): Sequence => {
+export const sequenceOfBreak = (past: Past, broken: ViolationInfo): Sequence => {
   const { trace } = past.run
   const { name, description, because, untolerated, steps, evidence, entry, at: end } = broken
   const subject = subjectOf(past, [because, ...steps.map(({ what }) => what)])

@@ -7,71 +7,71 @@ import type { Transport } from "#world"
 import type { Stage } from "./stage.ts"
 
 /** The wall seconds that a new kind of message takes to cross, and the speed-up for each repeat. */
-const crossing = 0.8
-const habit = 1.45
+const crossingSeconds = 0.8
+const repeatSpeedUp = 1.45
 /** After this many messages of a kind, that kind no longer slows time down. */
-const mostNew = 12
+const maxRepeats = 12
 /** The minimum speed, the fast-forward speed and real time, in virtual microseconds per wall second. */
-const slowest = 1500
-const fastest = 4_000_000
-const asItIs = 1_000_000
+const minRate = 1500
+const fastForwardRate = 4_000_000
+const realTimeRate = 1_000_000
 /** While a violation is expected, fast-forward accelerates after this many uneventful seconds, by this factor per second. */
-const patience = 6
-const impatience = 1.15
+const idleSeconds = 6
+const idleSpeedUp = 1.15
 /** The maximum acceleration per second. Slowing down is immediate. */
-const quickening = 1.3 ** 30
+const maxAcceleration = 1.3 ** 30
 /** How long time nearly stops at a fault, in wall seconds. */
-const shock = 0.9
+const faultPauseSeconds = 0.9
 
-const blows = new Set<Kind>([Kind.crash, Kind.stopped, Kind.pause, Kind.resume, Kind.fault, Kind.heal, Kind.calm])
+const faultKinds = new Set<Kind>([Kind.crash, Kind.stopped, Kind.pause, Kind.resume, Kind.fault, Kind.heal, Kind.calm])
 
 /** The assumed travel time of a dropped message, and the minimum for any message, in microseconds. */
-const usual = 3000
-const leastWay = 200
+const defaultTravelMicros = 3000
+const minTravelMicros = 200
 
 /** The target of fast-forwarding: an expected violation, the next event, or none. */
-export type Aim = "break" | "next" | "nowhere"
+export type FastForwardTarget = "break" | "next" | "nowhere"
 
-export class Pace {
+export class SlowMotion {
   readonly #transport: Pick<Transport, "arrivalOf">
   readonly #stage: Stage
-  readonly #aim: () => Aim
+  readonly #target: () => FastForwardTarget
   /** The number of messages seen of each kind. */
   readonly #seen = new Map<string, number>()
   /** The in-flight messages that slow time down, each with its send time and the number of earlier messages of its kind. */
-  #held: readonly { readonly message: number; readonly since: number; readonly times: number }[] = []
-  #stands = 0
+  #inFlight: readonly { readonly message: number; readonly since: number; readonly times: number }[] = []
+  #pauseLeft = 0
   /** The wall seconds since the last new event. */
-  #dull = 0
+  #idleFor = 0
   /** The current speed, in virtual microseconds per wall second. */
-  rate = fastest / 10
+  rate = fastForwardRate / 10
 
-  constructor(transport: Pick<Transport, "arrivalOf">, stage: Stage, aim: () => Aim) {
+  constructor(transport: Pick<Transport, "arrivalOf">, stage: Stage, aim: () => FastForwardTarget) {
     this.#transport = transport
     this.#stage = stage
-    this.#aim = aim
+    this.#target = aim
   }
 
   /** Processes an entry. Returns true if the current frame should end at it. */
   see(entry: Entry): boolean {
     const { kind, at, n, index, node, peer, value, cause, detail } = entry
-    if (blows.has(kind) || (kind === Kind.boot && n > 0)) {
-      this.#stands = shock
+    if (faultKinds.has(kind) || (kind === Kind.boot && n > 0)) {
+      this.#pauseLeft = faultPauseSeconds
       return true
     }
     if (kind !== Kind.send && kind !== Kind.drop) return false
-    const talk = this.#stage.talk(node, peer)
+    const talk = this.#stage.linkKind(node, peer)
     if (talk === undefined) return false
     const { tokens, run } = this.#stage
     const look = tokens.lookOf(kind === Kind.send ? entry : run.trace.entry(cause))
     const { _tag: tag } = (value ?? {}) as { readonly _tag?: string }
     // Messages of a collapsed part all count as one kind.
-    const what = `${kind} ${detail} ${talk.who} ${look} ${talk.isClose ? tag : ""}`
+    const what = `${kind} ${detail} ${talk.roles} ${look} ${talk.isClose ? tag : ""}`
     const times = this.#seen.get(what) ?? 0
-    if (times >= mostNew || tokens.of({ number: n, entry: kind === Kind.send ? index : cause }) === undefined)
+    if (times >= maxRepeats || tokens.of({ number: n, entry: kind === Kind.send ? index : cause }) === undefined)
       return false
     this.#seen.set(what, times + 1)
-    this.#held = [...this.#held, { message: n, since: at, times }]
+    this.#inFlight = [...this.#inFlight, { message: n, since: at, times }]
     return true
   }
 
@@ -90,27 +90,27 @@ export class Pace {
   }
 
   #arrivalOf({ message, since }: { readonly message: number; readonly since: number }): number {
-    return this.#transport.arrivalOf(message) ?? since + usual
+    return this.#transport.arrivalOf(message) ?? since + defaultTravelMicros
   }
 
   /** Updates the speed, and returns the virtual microseconds that pass after `at` in `millis` of wall time. */
   after(at: number, millis: number): number {
     const seconds = millis / 1000
-    this.#held = this.#held.filter((each) => this.#arrivalOf(each) > at)
-    const aim = this.#aim()
-    this.#dull = this.#stands > 0 || this.#held.length > 0 || aim !== "break" ? 0 : this.#dull + seconds
-    if (this.#stands > 0) {
-      this.#stands -= seconds
-      this.rate = slowest
+    this.#inFlight = this.#inFlight.filter((each) => this.#arrivalOf(each) > at)
+    const aim = this.#target()
+    this.#idleFor = this.#pauseLeft > 0 || this.#inFlight.length > 0 || aim !== "break" ? 0 : this.#idleFor + seconds
+    if (this.#pauseLeft > 0) {
+      this.#pauseLeft -= seconds
+      this.rate = minRate
     } else {
-      const wanted = this.#held.reduce(
+      const wanted = this.#inFlight.reduce(
         (least, each) => {
-          const takes = Math.max(leastWay, this.#arrivalOf(each) - each.since)
-          return Math.min(least, (takes / crossing) * habit ** each.times)
+          const takes = Math.max(minTravelMicros, this.#arrivalOf(each) - each.since)
+          return Math.min(least, (takes / crossingSeconds) * repeatSpeedUp ** each.times)
         },
-        aim === "nowhere" ? asItIs : fastest * impatience ** Math.max(0, this.#dull - patience),
+        aim === "nowhere" ? realTimeRate : fastForwardRate * idleSpeedUp ** Math.max(0, this.#idleFor - idleSeconds),
       )
-      this.rate = Math.max(slowest, Math.min(wanted, this.rate * quickening ** seconds))
+      this.rate = Math.max(minRate, Math.min(wanted, this.rate * maxAcceleration ** seconds))
     }
     return this.rate * seconds
   }

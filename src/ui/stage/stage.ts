@@ -5,41 +5,41 @@
 import { type Called, operationName, type Returned } from "#consistency"
 import { type Describable, entryDescriber, type Run } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
-import { nameOf } from "../node-names.ts"
+import { shortName } from "../node-names.ts"
 import { landOf } from "../panels/earth/map.ts"
 import type { Session } from "../session/session.ts"
 import type { Link, NodeView, View } from "../session/view.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { styleId, tokenOf } from "../terminal/theme.ts"
-import { Holdings, type Moment, paintBox } from "./boxes.ts"
+import { StateComparison, type BoxContext, paintBox } from "./boxes.ts"
 import { paintCaptions, rowsBelow } from "./captions.ts"
-import { endsOf, type Rehearsal, rehearse, wayKey } from "./dry-run.ts"
-import { type Direction, nearest, type Plan, type Point } from "./geometry.ts"
-import { planOf } from "./layout.ts"
-import { Tokens } from "./message-labels.ts"
-import { paintLegs, paintMessages, paintWays, type Traffic } from "./messages.ts"
-import { Tears } from "./partition.ts"
+import { endsOf, type DryRun, runDry, linkKey } from "./dry-run.ts"
+import { type Direction, nearest, type StageLayout, type Point } from "./geometry.ts"
+import { layOutStage } from "./layout.ts"
+import { MessageLabels } from "./message-labels.ts"
+import { paintLegs, paintMessages, paintLinks, type Traffic } from "./messages.ts"
+import { PartitionLines } from "./partition.ts"
 import { distance, Paths } from "./paths.ts"
 import type { Playback } from "./playback.ts"
 
 /** The data that is cached for one size. */
-interface Scenery {
-  readonly plan: Plan
+interface SizedLayout {
+  readonly plan: StageLayout
   readonly paths: Paths
-  readonly tears: Tears
+  readonly partitions: PartitionLines
   /** The kind of each link, by link key. */
-  readonly talks: Map<number, Talk | undefined>
+  readonly linkKinds: Map<number, LinkKind | undefined>
 }
 
 /** The roles at the ends of a link, and whether neither end is in a collapsed part. */
-interface Talk {
-  readonly who: string
+interface LinkKind {
+  readonly roles: string
   readonly isClose: boolean
 }
 
 /** The inputs of one frame. */
-export interface Glance {
+export interface StageFrame {
   readonly view: View
   /** The speed, in virtual microseconds per wall second. */
   readonly rate: number
@@ -55,7 +55,7 @@ const isWithin = ({ x, y, width, height }: Rect, column: number, row: number): b
   column >= x && column < x + width && row >= y && row < y + height
 
 /** Dims the canvas during a playback. Highlighted boxes, errors and the playback's subject keep their style. */
-const setBack = (canvas: Canvas, isLit: (x: number, y: number) => boolean): void =>
+const dim = (canvas: Canvas, isLit: (x: number, y: number) => boolean): void =>
   canvas.restyle((look, x, y) => {
     const colour = tokenOf(look)
     if (isLit(x, y) || colour === "bad" || (colour === "warn" && look !== styleId("warn"))) return look
@@ -64,54 +64,54 @@ const setBack = (canvas: Canvas, isLit: (x: number, y: number) => boolean): void
   })
 
 export class Stage {
-  readonly tokens: Tokens
+  readonly tokens: MessageLabels
   readonly run: Run
-  readonly answers: Answers
-  readonly #say: (entry: Entry) => string
-  readonly #rehearsal: Rehearsal
+  readonly successes: SuccessfulOperations
+  readonly #describe: (entry: Entry) => string
+  readonly #dryRun: DryRun
   /** The links that carried labelled messages in the dry run. */
-  readonly #ways: readonly (readonly [from: number, to: number])[]
-  readonly #sceneries = new Map<string, Scenery>()
-  #latest: Scenery | undefined
-  #holdings = new Holdings([])
+  readonly #links: readonly (readonly [from: number, to: number])[]
+  readonly #layouts = new Map<string, SizedLayout>()
+  #latest: SizedLayout | undefined
+  #comparison = new StateComparison([])
   /** Whether a small layout reserves its bottom rows for the latest caption. */
   leavesRoom = false
 
-  constructor(run: Run, sayable: Describable, rehearsal: Rehearsal) {
+  constructor(run: Run, sayable: Describable, rehearsal: DryRun) {
     this.run = run
-    this.#say = entryDescriber(sayable)
-    this.#rehearsal = rehearsal
-    this.#ways = [...rehearsal.ways.keys()].map(endsOf)
-    this.tokens = new Tokens(run, sayable)
-    this.answers = new Answers(run.trace)
+    this.#describe = entryDescriber(sayable)
+    this.#dryRun = rehearsal
+    this.#links = [...rehearsal.links.keys()].map(endsOf)
+    this.tokens = new MessageLabels(run, sayable)
+    this.successes = new SuccessfulOperations(run.trace)
   }
 
   /** Creates the stage for a session's current run. Reuses the layout of `before` if it has the same nodes. */
   static of(session: Pick<Session, "run" | "sayable" | "scenario" | "rehearsed">, before?: Stage): Stage {
-    const { run, sayable, scenario } = session
-    const names = (cast: Rehearsal["cast"]) => cast.map(({ id }) => id).join()
-    const isSame = before !== undefined && names(before.#rehearsal.cast) === names(run.cast)
-    const rehearsal = isSame ? before.#rehearsal : rehearse(scenario, session.rehearsed)
-    return new Stage(run, sayable, rehearsal)
+    const { run, describable, scenario } = session
+    const names = (cast: DryRun["cast"]) => cast.map(({ id }) => id).join()
+    const isSame = before !== undefined && names(before.#dryRun.cast) === names(run.cast)
+    const rehearsal = isSame ? before.#dryRun : runDry(scenario, session.dryRunInput)
+    return new Stage(run, describable, rehearsal)
   }
 
   shows(run: Run): boolean {
     return this.run === run
   }
 
-  #sceneryFor({ width, height }: Pick<Canvas, "width" | "height">): Scenery {
+  #layoutFor({ width, height }: Pick<Canvas, "width" | "height">): SizedLayout {
     const size = `${width} ${height}`
-    let scenery = this.#sceneries.get(size)
+    let scenery = this.#layouts.get(size)
     if (scenery === undefined) {
       const { cast } = this.run
-      const plan = planOf(this.#rehearsal, width, height - (this.leavesRoom ? rowsBelow({ width, height }) : 0))
+      const plan = layOutStage(this.#dryRun, width, height - (this.leavesRoom ? rowsBelow({ width, height }) : 0))
       scenery = {
         plan,
         paths: new Paths(plan, (node) => cast[node]?.role ?? ""),
-        tears: new Tears(plan, new Map(cast.map(({ id }, index) => [id, index]))),
-        talks: new Map(),
+        partitions: new PartitionLines(plan, new Map(cast.map(({ id }, index) => [id, index]))),
+        linkKinds: new Map(),
       }
-      this.#sceneries.set(size, scenery)
+      this.#layouts.set(size, scenery)
     }
     this.#latest = scenery
     return scenery
@@ -119,24 +119,24 @@ export class Stage {
 
   /** Returns the number of rows from the top box to the bottom box. */
   heightIn(size: Pick<Canvas, "width" | "height">): number {
-    const rects = this.#sceneryFor(size).plan.boxes.map(({ rect }) => rect)
+    const rects = this.#layoutFor(size).plan.boxes.map(({ rect }) => rect)
     return Math.max(0, ...rects.map(({ y, height }) => y + height)) - Math.min(size.height, ...rects.map(({ y }) => y))
   }
 
   /** Returns the box that contains a node. */
   boxOf(node: number): unknown {
-    return (this.#latest ?? this.#sceneryFor({ width: 80, height: 20 })).plan.boxOf.get(node)
+    return (this.#latest ?? this.#layoutFor({ width: 80, height: 20 })).plan.boxOf.get(node)
   }
 
   /** Returns a node's neighbour in a direction, in the most recently used layout. */
   neighbour(node: number, direction: Direction): number | undefined {
-    const { paths, plan } = this.#latest ?? this.#sceneryFor({ width: 80, height: 20 })
+    const { paths, plan } = this.#latest ?? this.#layoutFor({ width: 80, height: 20 })
     const others = [...plan.boxOf.keys()].filter((each) => each !== node)
     const points = others.flatMap((each) => {
-      const point = paths.doorOf(each)
+      const point = paths.anchorOf(each)
       return point === undefined ? [] : [[each, point] as const]
     })
-    const from = paths.doorOf(node)
+    const from = paths.anchorOf(node)
     return from === undefined ? others[0] : nearest(from, points, direction)
   }
 
@@ -145,13 +145,13 @@ export class Stage {
     size: Pick<Canvas, "width" | "height">,
     { x, y }: Point,
   ): { readonly from: number; readonly to?: number } | undefined {
-    const { plan, paths } = this.#sceneryFor(size)
+    const { plan, paths } = this.#layoutFor(size)
     const box = plan.boxes.find(({ rect }) => isWithin(rect, x, y))
     if (box !== undefined) {
-      const rowOf = (node: number) => Math.abs((paths.doorOf(node)?.y ?? 0) - y)
+      const rowOf = (node: number) => Math.abs((paths.anchorOf(node)?.y ?? 0) - y)
       return { from: box.nodes.reduce((best, node) => (rowOf(node) < rowOf(best) ? node : best)) }
     }
-    const near = this.#ways.flatMap(([from, to]) => {
+    const near = this.#links.flatMap(([from, to]) => {
       const path = paths.of(from, to)
       return path === undefined ? [] : [{ from, to, far: distance(path, { x, y }) }]
     })
@@ -160,20 +160,20 @@ export class Stage {
   }
 
   /** Classifies a link by the roles at its ends. Returns undefined if the link is not visible. */
-  talk(from: number, to: number): Talk | undefined {
-    const { plan, talks } = this.#latest ?? this.#sceneryFor({ width: 80, height: 20 })
-    const key = wayKey(from, to)
-    if (!talks.has(key)) talks.set(key, this.#talkOf(plan, from, to))
-    return talks.get(key)
+  linkKind(from: number, to: number): LinkKind | undefined {
+    const { plan, linkKinds } = this.#latest ?? this.#layoutFor({ width: 80, height: 20 })
+    const key = linkKey(from, to)
+    if (!linkKinds.has(key)) linkKinds.set(key, this.#linkKindOf(plan, from, to))
+    return linkKinds.get(key)
   }
 
-  #talkOf({ boxOf }: Plan, from: number, to: number): Talk | undefined {
+  #linkKindOf({ boxOf }: StageLayout, from: number, to: number): LinkKind | undefined {
     const [here, there] = [boxOf.get(from), boxOf.get(to)]
     if (here === undefined || there === undefined || here === there) return undefined
     const { cast } = this.run
     const boxes = [here, there]
     const names = boxes.map(({ kind, title, nodes }) => (kind === "roles" ? title : cast[nodes[0] ?? -1]?.role))
-    return { who: names.join(), isClose: boxes.every(({ kind }) => kind !== "roles") }
+    return { roles: names.join(), isClose: boxes.every(({ kind }) => kind !== "roles") }
   }
 
   /** Describes an operation, given its `call` or `return` entry. */
@@ -184,13 +184,13 @@ export class Stage {
     return {
       // Drop the part's prefix, as for node names.
       id: operationName(part !== "" && id.startsWith(`${part}-`) ? id.slice(part.length + 1) : id),
-      words: this.#say(entry).slice(operationName(id).length + 2),
+      words: this.#describe(entry).slice(operationName(id).length + 2),
       isWell: entry.kind === Kind.call || outcome?._tag === "ok",
     }
   }
 
-  paint(canvas: Canvas, { view, rate, selected, link, before, playing }: Glance): void {
-    const { plan, paths, tears } = this.#sceneryFor(canvas)
+  paint(canvas: Canvas, { view, rate, selected, link, before, playing }: StageFrame): void {
+    const { plan, paths, partitions } = this.#layoutFor(canvas)
     const { at } = view
     const playback = playing?.playback
     const subject = playback?.sequence.subject
@@ -204,22 +204,22 @@ export class Stage {
       paths,
       ...(subject !== undefined && { subject }),
     }
-    const moment: Moment = { view, rate, selected, isAiry: plan.isAiry, subject, before, operation: this.#operation }
+    const moment: BoxContext = { view, rate, selected, isAiry: plan.isSpacious, subject, before, operation: this.#operation }
     if (plan.pins !== undefined) for (const dots of landOf(canvas)) dots.paint(canvas)
     if (playback !== undefined) paintLegs(canvas, paths, playback.sequence.legs, at)
-    else paintWays(canvas, traffic, this.#ways, link)
-    tears.paint(
+    else paintLinks(canvas, traffic, this.#links, link)
+    partitions.paint(
       canvas,
       view.troubles.map(({ fault }) => fault),
     )
-    if (!this.#holdings.shows(view.nodes)) this.#holdings = new Holdings(view.nodes)
-    for (const box of plan.boxes) paintBox(canvas, box, this.#holdings, moment)
+    if (!this.#comparison.shows(view.nodes)) this.#comparison = new StateComparison(view.nodes)
+    for (const box of plan.boxes) paintBox(canvas, box, this.#comparison, moment)
     for (const [node, { x, y }] of plan.pins ?? [])
       canvas.put(x, y, view.nodes[node]?.health === "down" ? glyphs.down : glyphs.alive, "strong")
     this.#paintOthers(canvas, plan, moment)
     if (playback !== undefined) {
       const lit = plan.boxes.filter(({ nodes }) => nodes.some((node) => playback.sequence.lit.has(node)))
-      setBack(canvas, (x, y) => lit.some(({ rect }) => isWithin(rect, x, y)))
+      dim(canvas, (x, y) => lit.some(({ rect }) => isWithin(rect, x, y)))
     }
     paintMessages(canvas, traffic, plan)
     if (playing !== undefined)
@@ -233,7 +233,7 @@ export class Stage {
   }
 
   /** Lists the nodes without a box, so that the user can see when they are down. */
-  #paintOthers(canvas: Canvas, { others }: Plan, { view, selected }: Moment): void {
+  #paintOthers(canvas: Canvas, { others }: StageLayout, { view, selected }: BoxContext): void {
     if (others.length === 0) return
     const y = canvas.height - 1
     let x = canvas.text(0, y, "other nodes", "faint") + 2
@@ -241,7 +241,7 @@ export class Stage {
       const node = view.nodes[index]
       if (node === undefined) continue
       const isDown = node.health === "down"
-      const words = `${isDown ? glyphs.down : index === selected ? glyphs.cursor : glyphs.between} ${nameOf(node)}`
+      const words = `${isDown ? glyphs.down : index === selected ? glyphs.cursor : glyphs.between} ${shortName(node)}`
       if (x + words.length > canvas.width) return
       x += canvas.text(x, y, words, isDown ? "bad" : index === selected ? "mark" : "border") + 2
     }
@@ -249,7 +249,7 @@ export class Stage {
 }
 
 /** An incremental index of successful operations, which frames query repeatedly. */
-export class Answers {
+export class SuccessfulOperations {
   readonly #trace: Trace
   readonly #known: { readonly entry: number; readonly id: string }[] = []
   #read = 0

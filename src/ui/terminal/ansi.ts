@@ -7,13 +7,13 @@ import { asciiOf } from "./glyphs.ts"
 import { colourOf, has, type StyleId, type ThemeName, type Token, themes, tokenOf } from "./theme.ts"
 
 /** The terminal's capabilities and the user's theme. */
-export interface Look {
+export interface TerminalOptions {
   readonly theme: ThemeName
   readonly level: ColourLevel
   readonly ascii: boolean
 }
 
-export interface Pen {
+export interface AnsiEncoder {
   /** Returns the escape sequence that switches between two styles, or "" if they look the same. */
   readonly change: (from: StyleId, to: StyleId) => string
   /** Returns the text for a cell's code point. */
@@ -21,7 +21,7 @@ export interface Pen {
 }
 
 /** A style, resolved to terminal attributes. */
-export interface Ink {
+export interface CellAttributes {
   /** The SGR parameter of the foreground colour. */
   readonly colour: string
   readonly bold: boolean
@@ -31,11 +31,11 @@ export interface Ink {
 }
 
 /** Tokens that are always bold. */
-const heavy: readonly Token[] = ["strong", "leader", "mark"]
+const boldTokens: readonly Token[] = ["strong", "leader", "mark"]
 
 /** Tokens that become faint or bold on a monochrome terminal. */
-const backward: readonly Token[] = ["dim", "faint", "border"]
-const forward: readonly Token[] = ["focus", "bad"]
+const faintWithoutColour: readonly Token[] = ["dim", "faint", "border"]
+const boldWithoutColour: readonly Token[] = ["focus", "bad"]
 
 const parameterOf = (rgb: number | undefined, level: ColourLevel): string => {
   if (rgb === undefined || level === "none") return "39"
@@ -45,22 +45,22 @@ const parameterOf = (rgb: number | undefined, level: ColourLevel): string => {
 }
 
 /** Resolves a style to terminal attributes. */
-export const inkOf = (style: StyleId, look: Look): Ink => {
+export const inkOf = (style: StyleId, look: TerminalOptions): CellAttributes => {
   const token = tokenOf(style)
   const colourless = look.level === "none"
   return {
     colour: parameterOf(colourOf(token, themes[look.theme]), look.level),
-    bold: has(style, "bold") || heavy.includes(token) || (colourless && forward.includes(token)),
-    faint: colourless && backward.includes(token),
+    bold: has(style, "bold") || boldTokens.includes(token) || (colourless && boldWithoutColour.includes(token)),
+    faint: colourless && faintWithoutColour.includes(token),
     underline: has(style, "underline"),
     inverse: has(style, "inverse"),
   }
 }
 
-const none: Ink = { colour: "39", bold: false, faint: false, underline: false, inverse: false }
+const none: CellAttributes = { colour: "39", bold: false, faint: false, underline: false, inverse: false }
 
 /** Returns the SGR parameters that switch between two sets of attributes without a reset. */
-const parameters = (from: Ink, to: Ink): readonly string[] => {
+const parameters = (from: CellAttributes, to: CellAttributes): readonly string[] => {
   // Parameter 22 clears both bold and faint, so the one that remains must be set again.
   const lighter = (from.bold && !to.bold) || (from.faint && !to.faint)
   const was = lighter ? { ...from, bold: false, faint: false } : from
@@ -74,7 +74,7 @@ const parameters = (from: Ink, to: Ink): readonly string[] => {
   ]
 }
 
-const changeOf = (from: Ink, to: Ink): string => {
+const changeOf = (from: CellAttributes, to: CellAttributes): string => {
   const onward = parameters(from, to)
   if (onward.length === 0) return ""
   const afresh = parameters(none, to)
@@ -83,7 +83,7 @@ const changeOf = (from: Ink, to: Ink): string => {
   return `\u001b[${direct.length < restart.length ? direct : restart}m`
 }
 
-export const penOf = (look: Look): Pen => {
+export const ansiEncoder = (look: TerminalOptions): AnsiEncoder => {
   const changes = new Map<number, string>()
   return {
     change: (from, to) => {

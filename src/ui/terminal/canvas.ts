@@ -5,7 +5,7 @@
  */
 
 import { deepEqual } from "../deep-equal.ts"
-import type { Pen } from "./ansi.ts"
+import type { AnsiEncoder } from "./ansi.ts"
 import { cellOf, glyphs, heights } from "./glyphs.ts"
 import { type Style, type StyleId, showsOnBlank, styleId, tokenOf } from "./theme.ts"
 
@@ -54,7 +54,7 @@ interface Grid extends Cells {
   /** Moving text, for renderers that can draw between cells. If undefined, such text is rounded to cells. */
   floats: Float[] | undefined
   /** The paint cache, keyed by the first cell of each area. */
-  readonly prints: Map<number, Print>
+  readonly paintCache: Map<number, CachedPaint>
 }
 
 /** A canvas's origin and clipping rectangle in its grid. */
@@ -71,10 +71,10 @@ interface GridPlace {
 const space = 0x20
 
 /** A badge is omitted instead of being truncated to fewer columns than this. */
-const leastBadge = 4
+const minBadgeWidth = 4
 
 /** Zero-width characters: controls, format characters and combining marks. */
-const widthless = /[\p{Cc}\p{Cf}\p{Mn}\p{Me}]/u
+const zeroWidth = /[\p{Cc}\p{Cf}\p{Mn}\p{Me}]/u
 
 const codeOf = (glyph: string): number => cellOf(glyph.codePointAt(0) ?? space)
 
@@ -86,8 +86,8 @@ const shownStyle = (code: number, style: number): number => (code === space && !
 const isPlain = (code: number): boolean => code >= space && code < 0x7f
 
 /** Whether a code point has zero width. The first two tests avoid the regular expression for common characters. */
-const isWidthless = (code: number): boolean =>
-  !isPlain(code) && cellOf(code) !== code && widthless.test(String.fromCodePoint(code))
+const isZeroWidth = (code: number): boolean =>
+  !isPlain(code) && cellOf(code) !== code && zeroWidth.test(String.fromCodePoint(code))
 
 /** Returns the width of text, in columns. */
 export const columnsOf = (words: string): number => {
@@ -95,7 +95,7 @@ export const columnsOf = (words: string): number => {
   for (let at = 0; at < words.length; at++) {
     const code = words.codePointAt(at) ?? space
     if (code > 0xffff) at++
-    if (!isWidthless(code)) columns++
+    if (!isZeroWidth(code)) columns++
   }
   return columns
 }
@@ -108,7 +108,7 @@ const whole = (width: number, height: number, isColourless = false): GridPlace =
     floats: undefined,
     codes: new Uint32Array(width * height).fill(space),
     styles: new Uint16Array(width * height),
-    prints: new Map(),
+    paintCache: new Map(),
   },
   x: 0,
   y: 0,
@@ -181,11 +181,11 @@ export class Canvas {
    * Calls `painting` on this canvas, which must be empty, or copies the cached cells if this area last showed an equal value.
    * `painting` must be pure, and the value must not be mutated afterwards.
    */
-  print<Of>(painting: (canvas: Canvas, of: Of) => void, of: Of): void {
+  paintCached<Of>(painting: (canvas: Canvas, of: Of) => void, of: Of): void {
     const { grid, left, top, right, bottom } = this.#place
     const at = top * grid.width + left
     const what = [painting, this.width, this.height, this.#place, of]
-    let print = grid.prints.get(at)
+    let print = grid.paintCache.get(at)
     if (print?.shows(what) === true) {
       print.put(grid, at)
       return
@@ -194,8 +194,8 @@ export class Canvas {
     if (width <= 0 || height <= 0) return
     painting(this, of)
     if (print?.width !== width || print.height !== height) {
-      print = new Print(width, height)
-      grid.prints.set(at, print)
+      print = new CachedPaint(width, height)
+      grid.paintCache.set(at, print)
     }
     print.take(what, grid, at)
   }
@@ -331,7 +331,7 @@ export class Canvas {
   }
 
   /** Returns the rows with ANSI escape sequences. Each row ends by resetting the style. */
-  toAnsi(pen: Pen): string {
+  toAnsi(pen: AnsiEncoder): string {
     return this.#rows((row) => {
       let last = row.length
       while (last > 0 && row[last - 1]?.code === space && row[last - 1]?.style === 0) last--
@@ -380,7 +380,7 @@ export class Canvas {
     for (let at = 0; at < words.length; at++) {
       const code = words.codePointAt(at) ?? space
       if (code > 0xffff) at++
-      if (isWidthless(code)) continue
+      if (isZeroWidth(code)) continue
       if (columns === room) {
         this.#set(x + columns - 1, y, ellipsis, style)
         return columns
@@ -396,7 +396,7 @@ export class Canvas {
     let x = key === "" ? 0 : 1 + this.text(1, 0, key, "mark")
     if (title !== "") x += this.text(x, 0, ` ${title} `, titleStyle)
     const room = this.width - 1 - x
-    if (badge === "" || Math.min(columnsOf(badge), leastBadge) > room) return
+    if (badge === "" || Math.min(columnsOf(badge), minBadgeWidth) > room) return
     const taken = this.right(this.width - 1, 0, badge, badgeStyle, room)
     for (const blank of [this.width - 2 - taken, this.width - 1]) this.put(blank, 0, " ")
   }
@@ -413,7 +413,7 @@ export interface Cells {
  * The paint cache keeps the cells of an area with the value that they show. Most of the screen is unchanged between frames, and
  * comparing values is much cheaper than painting them.
  */
-export class Print implements Cells {
+export class CachedPaint implements Cells {
   readonly width: number
   readonly height: number
   readonly codes: Uint32Array

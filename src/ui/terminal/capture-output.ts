@@ -38,9 +38,9 @@ export const modesOnly = (stdout: NodeJS.WriteStream): NodeJS.WriteStream => {
 
 // Console capture keeps the last lines that were logged, to print them after the UI exits.
 
-const mostLines = 200
+const maxLines = 200
 
-export interface Printed {
+export interface CapturedConsole {
   /** The captured lines, oldest first. */
   readonly lines: readonly string[]
   /** Restores the global console. */
@@ -48,12 +48,12 @@ export interface Printed {
 }
 
 /** Captures the output of the global console until `restore` is called. */
-export const capturePrinted = (): Printed => {
+export const captureConsole = (): CapturedConsole => {
   const lines: string[] = []
   const keep = {
     write: (chunk: string): boolean => {
       lines.push(...chunk.replace(/\n$/, "").split("\n"))
-      lines.splice(0, Math.max(0, lines.length - mostLines))
+      lines.splice(0, Math.max(0, lines.length - maxLines))
       return true
     },
   }

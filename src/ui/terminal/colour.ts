@@ -57,10 +57,10 @@ export const to256 = (rgb: number): number => {
 }
 
 /** A colour counts as grey if its channels differ by less than this. */
-const leastChroma = 0x40
+const minChroma = 0x40
 
 /** A colour counts as bright if its strongest channel is at least this. */
-const leastBright = 0xc0
+const minBright = 0xc0
 
 /**
  * Returns the SGR parameter of the nearest of the 16 colours (30 to 37, or 90 to 97 for bright). Users customize these, so only the
@@ -70,9 +70,9 @@ export const to16 = (rgb: number): number => {
   const [red, green, blue] = channels(rgb)
   const most = Math.max(red, green, blue)
   const chroma = most - Math.min(red, green, blue)
-  if (chroma < leastChroma) return 90
+  if (chroma < minChroma) return 90
   const sixth =
     most === red ? (green - blue) / chroma : most === green ? 2 + (blue - red) / chroma : 4 + (red - green) / chroma
   const colour = [1, 3, 2, 6, 4, 5][(Math.round(sixth) + 6) % 6] ?? 0
-  return (most < leastBright ? 30 : 90) + colour
+  return (most < minBright ? 30 : 90) + colour
 }

@@ -20,15 +20,15 @@ export class FrameClock {
   wake(): void {
     if (this.#timer !== undefined) return
     this.#last = performance.now()
-    this.#expect(this.#last)
+    this.#schedule(this.#last)
   }
 
-  rest(): void {
+  stop(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
   }
 
-  #expect(from: number): void {
+  #schedule(from: number): void {
     const due = from + 1000 / this.#options.fps()
     this.#timer = setTimeout(() => this.#tick(due), Math.max(0, due - performance.now()))
   }
@@ -42,6 +42,6 @@ export class FrameClock {
     if (!moves) return
     // Keep the schedule after a frame that was on time. After a late one, wait a full interval so that keys are handled.
     const done = performance.now()
-    this.#expect(done - due < 1000 / this.#options.fps() ? due : done)
+    this.#schedule(done - due < 1000 / this.#options.fps() ? due : done)
   }
 }

@@ -61,7 +61,7 @@ export const pastedKeys = (paste: string): readonly string[] =>
 // Mouse reports (SGR mode 1006) are removed from the input before Ink can parse them as keys.
 
 /** A mouse event, with the column and row of its cell (from 0). */
-export interface Pointing {
+export interface MouseInput {
   readonly what: "press" | "drag" | "wheel up" | "wheel down"
   readonly x: number
   readonly y: number
@@ -76,10 +76,10 @@ export const mouseMode = (isOn: boolean): string => {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: mouse reports start with the escape character
 const report = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
 
-const kinds: Readonly<Record<number, Pointing["what"]>> = { 0: "press", 32: "drag", 64: "wheel up", 65: "wheel down" }
+const kinds: Readonly<Record<number, MouseInput["what"]>> = { 0: "press", 32: "drag", 64: "wheel up", 65: "wheel down" }
 
 /** Wraps stdin, so that mouse reports go to the callback instead of the reader. */
-export const withoutMouse = (stdin: NodeJS.ReadStream, tell: (pointing: Pointing) => void): NodeJS.ReadStream => {
+export const withoutMouse = (stdin: NodeJS.ReadStream, tell: (pointing: MouseInput) => void): NodeJS.ReadStream => {
   const read = (size?: number): unknown => {
     const chunk: unknown = stdin.read(size)
     if (typeof chunk !== "string" && !(chunk instanceof Uint8Array)) return chunk

@@ -3,20 +3,20 @@
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
 /** Why the UI exited. A closed terminal or input counts as "quit". */
-export type End =
+export type ExitReason =
   | { readonly by: "quit" }
   | { readonly by: "signal"; readonly signal: (typeof signals)[number] }
   | { readonly by: "error"; readonly error: unknown }
 
 /** The streams and process to watch. */
-export interface Outside {
+export interface ProcessIo {
   readonly stdin: NodeJS.ReadStream
   readonly stdout: NodeJS.WriteStream
   readonly process: NodeJS.Process
 }
 
 /** Calls `end` for each reason to exit. Returns a function that stops watching. */
-export const watchEndings = ({ stdin, stdout, process }: Outside, end: (how: End) => void): (() => void) => {
+export const watchExits = ({ stdin, stdout, process }: ProcessIo, end: (how: ExitReason) => void): (() => void) => {
   const quit = () => end({ by: "quit" })
   const failed = (error: unknown) => end({ by: "error", error })
   const signalled = signals.map((signal) => [signal, () => end({ by: "signal", signal })] as const)

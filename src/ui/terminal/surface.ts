@@ -3,7 +3,7 @@
  * mode 2026). Frames are skipped under backpressure, and a repaint is requested when the stream drains.
  */
 
-import type { Pen } from "./ansi.ts"
+import type { AnsiEncoder } from "./ansi.ts"
 import type { Canvas } from "./canvas.ts"
 import { showsOnBlank } from "./theme.ts"
 
@@ -15,69 +15,69 @@ export interface Sink {
 
 export interface SurfaceOptions {
   readonly sink: Sink
-  readonly pen: Pen
+  readonly pen: AnsiEncoder
   /** The target frame rate. */
   readonly fps: number
   /** The wall clock, in milliseconds. */
   readonly now: () => number
   /** Called when the stream drains, if a frame was skipped in the meantime. */
-  readonly owed: () => void
+  readonly requestRepaint: () => void
 }
 
 export class Surface {
   readonly #options: SurfaceOptions
-  readonly #difference = new Difference()
-  readonly #pace: Pace
-  #pen: Pen
+  readonly #diff = new ScreenDiff()
+  readonly #frameRate: FrameRate
+  #pen: AnsiEncoder
   #draining = false
-  #owes = false
+  #hasSkipped = false
 
   constructor(options: SurfaceOptions) {
     this.#options = options
     this.#pen = options.pen
-    this.#pace = new Pace(options.fps)
+    this.#frameRate = new FrameRate(options.fps)
   }
 
   /** The current frame rate. */
   get fps(): number {
-    return this.#pace.fps
+    return this.#frameRate.fps
   }
 
   /** Forgets the terminal's contents, so that the next frame writes every cell. */
-  reset(pen: Pen = this.#pen): void {
+  reset(pen: AnsiEncoder = this.#pen): void {
     this.#pen = pen
-    this.#difference.forget()
+    this.#diff.forget()
   }
 
   /** Shows a canvas. Returns the number of bytes written. */
   frame(canvas: Canvas): number {
     if (this.#draining) {
-      this.#owes = true
-      this.#pace.busy()
+      this.#hasSkipped = true
+      this.#frameRate.busy()
       return 0
     }
-    const text = this.#difference.to(canvas, this.#pen)
+    const text = this.#diff.to(canvas, this.#pen)
     if (text === "") return 0
     const { sink, now } = this.#options
     const start = now()
     this.#draining = !sink.write(text)
-    this.#pace.wrote(now() - start)
+    this.#frameRate.wrote(now() - start)
     if (this.#draining) sink.once("drain", this.#drained)
     return Buffer.byteLength(text)
   }
 
   readonly #drained = (): void => {
     this.#draining = false
-    if (!this.#owes) return
-    this.#owes = false
-    this.#options.owed()
+    if (!this.#hasSkipped) return
+    this.#hasSkipped = false
+    this.#options.requestRepaint()
   }
 }
 
 const space = 0x20
 
 /** The longest gap of unchanged cells that may take fewer bytes to rewrite than to skip. */
-const longestGap = 3
+const maxRewriteGap = 3
 
 const bytesOf = (text: string): number => Buffer.byteLength(text)
 
@@ -85,7 +85,7 @@ const bytesOf = (text: string): number => Buffer.byteLength(text)
  * The diff between the terminal's contents and a canvas, as a short escape sequence. Each diff starts with an absolute cursor
  * position, so foreign output damages only the cells that it overwrote.
  */
-export class Difference {
+export class ScreenDiff {
   #width = 0
   #height = 0
   #codes = new Uint32Array()
@@ -98,7 +98,7 @@ export class Difference {
   }
 
   /** Returns the output that updates the terminal to this canvas, or "" if nothing changed. The caller must write it. */
-  to(canvas: Canvas, pen: Pen): string {
+  to(canvas: Canvas, pen: AnsiEncoder): string {
     const { width, height, codes, styles } = canvas
     let text = ""
     if (!this.#known || this.#width !== width || this.#height !== height) {
@@ -130,7 +130,7 @@ export class Difference {
   }
 
   /** Returns the shortest cursor movement: absolute, relative, a newline, or rewriting the cells in between. */
-  #move(from: number, to: number, style: number, pen: Pen): string {
+  #move(from: number, to: number, style: number, pen: AnsiEncoder): string {
     const width = this.#width
     const column = to % width
     const row = (to - column) / width
@@ -138,14 +138,14 @@ export class Difference {
     const gap = to - from
     if (from > to - column) {
       ways.push(`\u001b[${gap === 1 ? "" : gap}C`)
-      if (gap <= longestGap) ways.push(...this.#again(from, to, style, pen))
+      if (gap <= maxRewriteGap) ways.push(...this.#rewrite(from, to, style, pen))
     }
     if (from > 0 && column === 0 && row === Math.floor((from - 1) / width) + 1) ways.push("\r\n")
     return ways.reduce((best, way) => (bytesOf(way) < bytesOf(best) ? way : best))
   }
 
   /** Returns the text of a gap's unchanged cells, or nothing if writing them would need a style change. */
-  #again(from: number, to: number, style: number, pen: Pen): readonly string[] {
+  #rewrite(from: number, to: number, style: number, pen: AnsiEncoder): readonly string[] {
     let text = ""
     for (let at = from; at < to; at++) {
       const code = this.#codes[at] ?? space
@@ -158,15 +158,15 @@ export class Difference {
 }
 
 /** A write that blocks for more milliseconds than this delays key handling noticeably. */
-const longestMillis = 15
+const maxWriteMillis = 15
 
-const slowest = 4
+const maxDivisor = 4
 
 /**
  * The adaptive frame rate. A slow or skipped frame halves the rate, down to a quarter of the target. Two seconds of timely frames
  * double it again.
  */
-export class Pace {
+export class FrameRate {
   readonly #wanted: number
   #divisor = 1
   #inTime = 0
@@ -181,13 +181,13 @@ export class Pace {
 
   /** Records that the terminal was busy. */
   busy(): void {
-    this.#divisor = Math.min(slowest, this.#divisor * 2)
+    this.#divisor = Math.min(maxDivisor, this.#divisor * 2)
     this.#inTime = 0
   }
 
   /** Records that writing a frame took `millis`. */
   wrote(millis: number): void {
-    if (millis > longestMillis) {
+    if (millis > maxWriteMillis) {
       this.busy()
       return
     }

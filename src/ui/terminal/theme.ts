@@ -65,13 +65,13 @@ export const showsOnBlank = (id: StyleId): boolean => has(id, "inverse") || has(
 export const hue = (ordinal: number): Token => `hue${((ordinal % 8) + 1) as 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8}`
 
 /** The tokens that use the terminal's default colour. */
-type Own = "plain" | "strong"
+type DefaultColourToken = "plain" | "strong"
 
 /** Colours as 0xRRGGBB. Only exported images use `background` and `foreground`. */
 export interface Theme {
   readonly background: number
   readonly foreground: number
-  readonly colours: Readonly<Record<Exclude<Token, Own>, number>>
+  readonly colours: Readonly<Record<Exclude<Token, DefaultColourToken>, number>>
 }
 
 /** Returns a token's colour, or undefined for the terminal's default. */

@@ -10,18 +10,18 @@ export interface Label {
   readonly look: Style
 }
 
-interface Stretch {
+interface Span {
   readonly x: number
   readonly y: number
   readonly width: number
 }
 
-const meets = (a: Stretch, b: Stretch): boolean => a.y === b.y && a.x < b.x + b.width && b.x < a.x + a.width
+const overlaps = (a: Span, b: Span): boolean => a.y === b.y && a.x < b.x + b.width && b.x < a.x + a.width
 
 export class Labels {
   readonly #canvas: Canvas
   readonly #isBusy: (x: number, y: number) => boolean
-  readonly #taken: Stretch[] = []
+  readonly #taken: Span[] = []
 
   /** `isBusy` marks cells that labels should avoid if possible. */
   constructor(canvas: Canvas, isBusy: (x: number, y: number) => boolean) {
@@ -30,17 +30,17 @@ export class Labels {
   }
 
   /** Reserves a cell, so that no label covers it. */
-  keep(x: number, y: number): void {
+  reserve(x: number, y: number): void {
     this.#taken.push({ x, y, width: 1 })
   }
 
-  #isFree({ x, y, width }: Stretch): boolean {
+  #isFree({ x, y, width }: Span): boolean {
     const fits = x >= 0 && x + width <= this.#canvas.width && y >= 0 && y < this.#canvas.height
     // Keep one blank column on each side of a label.
-    return fits && !this.#taken.some((taken) => meets({ x: x - 1, y, width: width + 2 }, taken))
+    return fits && !this.#taken.some((taken) => overlaps({ x: x - 1, y, width: width + 2 }, taken))
   }
 
-  #covers({ x, y, width }: Stretch): number {
+  #covers({ x, y, width }: Span): number {
     let covered = 0
     for (let column = x; column < x + width; column++) if (this.#isBusy(column, y)) covered++
     return covered

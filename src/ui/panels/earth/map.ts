@@ -1,5 +1,5 @@
 /** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
-import { across, Dots, down } from "../braille.ts"
+import { dotsPerColumn, Dots, dotsPerRow } from "../braille.ts"
 import { coast } from "./coast.ts"
 
 /** The latitude range of the map, in degrees. It omits the sparsely populated polar regions. */
@@ -16,9 +16,9 @@ export interface Extent {
 export type Land = readonly [inside: Dots, coast: Dots]
 
 /** Projects a place to dot coordinates, which may be fractional. */
-export const dotOf = ([east, latitude]: Degrees, { width, height }: Extent): Degrees => {
+export const project = ([east, latitude]: Degrees, { width, height }: Extent): Degrees => {
   const around = (((east - westernmost) % 360) + 360) % 360
-  return [(around / 360) * width * across, ((north - latitude) / (north - south)) * height * down]
+  return [(around / 360) * width * dotsPerColumn, ((north - latitude) / (north - south)) * height * dotsPerRow]
 }
 
 /** Returns the columns at which a row of dots crosses the coastlines, in ascending order. */
@@ -37,13 +37,13 @@ const crossings = (row: number, outlines: readonly (readonly Degrees[])[]): read
 /** Land is stippled: one dot in this many is drawn, on every second row, in a staggered pattern. */
 const sparse = 4
 
-const drawn = (extent: Extent): Land => {
-  const columns = extent.width * across
-  const rows = extent.height * down
+const rasterize = (extent: Extent): Land => {
+  const columns = extent.width * dotsPerColumn
+  const rows = extent.height * dotsPerRow
   // Do not wrap longitudes here, so that a polygon that crosses the map's edge stays in one piece.
   const outlines = rings.map((ring) =>
     ring.map(([east, latitude]): Degrees => {
-      const [, y] = dotOf([0, latitude], extent)
+      const [, y] = project([0, latitude], extent)
       return [((east - westernmost) / 360) * columns, y]
     }),
   )
@@ -73,15 +73,15 @@ const drawn = (extent: Extent): Land => {
 }
 
 /** An LRU cache of maps by size, because many frames are drawn at the same size. */
-const known = new Map<string, Land>()
-const mostKnown = 4
+const cache = new Map<string, Land>()
+const cacheSize = 4
 
 export const landOf = (extent: Extent): Land => {
   const size = `${extent.width} ${extent.height}`
-  const land = known.get(size) ?? drawn(extent)
-  known.delete(size)
-  known.set(size, land)
-  if (known.size > mostKnown) known.delete(known.keys().next().value as string)
+  const land = cache.get(size) ?? rasterize(extent)
+  cache.delete(size)
+  cache.set(size, land)
+  if (cache.size > cacheSize) cache.delete(cache.keys().next().value as string)
   return land
 }
 
@@ -98,7 +98,7 @@ export const onArc = ([fromX, fromY]: Degrees, [toX, toY]: Degrees, share: numbe
 }
 
 /** Returns the number of dots needed to draw an arc. */
-export const lengthOf = ([fromX, fromY]: Degrees, [toX, toY]: Degrees): number =>
+export const arcLength = ([fromX, fromY]: Degrees, [toX, toY]: Degrees): number =>
   Math.ceil(1.2 * Math.max(Math.abs(toX - fromX), Math.abs(toY - fromY), Math.hypot(toX - fromX, toY - fromY)))
 
 // Each coastline is a polygon, delta-encoded on a grid of half degrees with two letters per step. The first step starts at 0° N, 0° E.
@@ -117,7 +117,7 @@ export const farthest = letters.length / 2 - 1
 
 const stepOf = new Map([...letters].map((letter, nth) => [letter, nth - letters.length / 2]))
 
-const read = (ring: string): readonly Degrees[] => {
+const decodeRing = (ring: string): readonly Degrees[] => {
   const points: Degrees[] = []
   let [x, y] = [0, 0]
   for (let at = 0; at < ring.length; at += 2) {
@@ -130,4 +130,4 @@ const read = (ring: string): readonly Degrees[] => {
   return points
 }
 
-export const rings: readonly (readonly Degrees[])[] = coast.map(read)
+export const rings: readonly (readonly Degrees[])[] = coast.map(decodeRing)
