@@ -25,7 +25,7 @@ afterEach(async () => {
 
 /** Opens a 40×6 screen that displays the keys pressed, on a fake terminal that records its output. */
 const openFake = async (given: Partial<ScreenOptions> = {}) => {
-  const said: string[] = []
+  const written: string[] = []
   const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode: vi.fn(), ref: vi.fn(), unref: vi.fn() })
   const stdout = Object.assign(new EventEmitter(), {
     isTTY: true,
@@ -33,7 +33,7 @@ const openFake = async (given: Partial<ScreenOptions> = {}) => {
     rows: 6,
     getColorDepth: () => 4,
     write: (text: string, done?: () => void): boolean => {
-      if (text !== "") said.push(text)
+      if (text !== "") written.push(text)
       if (done !== undefined) setImmediate(done)
       return true
     },
@@ -64,35 +64,35 @@ const openFake = async (given: Partial<ScreenOptions> = {}) => {
   await eventually(() => expect(paint).toHaveBeenCalled())
   const screen = handle.screen as Screen
   open.push({ screen, ended })
-  return { said, stdin, stdout, process, keys, paint, ended, screen, all: () => said.join("") }
+  return { written, stdin, stdout, process, keys, paint, ended, screen, all: () => written.join("") }
 }
 
 describe("an open screen", () => {
   it("switches the terminal's modes, paints once, and then writes nothing while idle", async () => {
-    const { all, said, paint, stdin } = await openFake()
+    const { all, written, paint, stdin } = await openFake()
     expect(all()).toContain("\u001b[?1049h")
     expect(all()).toContain("\u001b[?2004h")
     expect(all()).toContain("40x6")
     expect(stdin.setRawMode).toHaveBeenLastCalledWith(true)
     expect(paint).toHaveBeenCalledOnce()
-    const before = said.length
+    const before = written.length
     await settled()
-    expect(said.length).toBe(before)
+    expect(written.length).toBe(before)
   })
 
   it("writes only whole frames and mode switches", async () => {
-    const { said, screen, stdin, ended } = await openFake()
+    const { written, screen, stdin, ended } = await openFake()
     stdin.write("j")
     await settled()
     screen.quit()
     await ended
-    const strays = said.filter(
+    const strays = written.filter(
       (text) =>
         !/^((~\[\?(1049|25|2004|1000|1002|1006)[hl])+|~\[\?2026h.*~\[\?2026l)$/s.test(text.replaceAll("\u001b", "~")),
     )
     expect(strays).toEqual([])
-    expect(said.filter((text) => text.includes("?1049l"))).toHaveLength(1)
-    expect(said.slice(-4).join("")).toContain("\u001b[?25h")
+    expect(written.filter((text) => text.includes("?1049l"))).toHaveLength(1)
+    expect(written.slice(-4).join("")).toContain("\u001b[?25h")
   })
 })
 
@@ -156,11 +156,11 @@ describe("a key", () => {
   })
 
   it("ctrl+l redraws the whole screen, and is not forwarded", async () => {
-    const { stdin, said, keys } = await openFake()
-    const first = said.findLast((text) => text.includes("40x6"))
+    const { stdin, written, keys } = await openFake()
+    const first = written.findLast((text) => text.includes("40x6"))
     stdin.write("\f")
     await settled()
-    expect(said.at(-1)).toBe(first)
+    expect(written.at(-1)).toBe(first)
     expect(keys).toEqual([])
   })
 })
@@ -168,15 +168,15 @@ describe("a key", () => {
 describe("a running screen", () => {
   it("is redrawn after a resize", async () => {
     const resized = vi.fn()
-    const { stdout, said } = await openFake({ resized })
+    const { stdout, written } = await openFake({ resized })
     Object.assign(stdout, { columns: 20, rows: 3 }).emit("resize")
     await settled()
     expect(resized.mock.calls).toEqual([
       [40, 6],
       [20, 3],
     ])
-    expect(said.at(-1)).toContain("\u001b[2J")
-    expect(said.at(-1)).toContain("20x3")
+    expect(written.at(-1)).toContain("\u001b[2J")
+    expect(written.at(-1)).toContain("20x3")
   })
 
   it("is 80×24 if the terminal reports no size", async () => {
@@ -187,10 +187,10 @@ describe("a running screen", () => {
   })
 
   it("is redrawn after a theme change", async () => {
-    const { screen, said } = await openFake()
+    const { screen, written } = await openFake()
     screen.theme("light")
     await settled()
-    expect(said.at(-1)).toContain("\u001b[2J")
+    expect(written.at(-1)).toContain("\u001b[2J")
   })
 
   it("starts each frame on an empty canvas", async () => {
@@ -210,15 +210,15 @@ describe("a running screen", () => {
   })
 
   it("skips frames under backpressure, and repaints when the stream drains", async () => {
-    const { stdout, stdin, said, all } = await openFake()
+    const { stdout, stdin, written, all } = await openFake()
     const { write } = stdout
     stdout.write = (text, done) => !write(text, done)
     stdin.write("j")
     await settled()
-    const before = said.length
+    const before = written.length
     stdin.write("k")
     await settled()
-    expect(said.length).toBe(before)
+    expect(written.length).toBe(before)
     stdout.emit("drain")
     await settled()
     expect(all()).toContain("k")
@@ -232,10 +232,10 @@ describe("ctrl+z", () => {
     const fake = await openFake({ frame })
     fake.process.platform = platform
     const frames = { atStop: 0, atReturn: 0 }
-    const at = { key: fake.said.length, stop: Number.POSITIVE_INFINITY }
+    const at = { key: fake.written.length, stop: Number.POSITIVE_INFINITY }
     let rawAtStop: unknown
     fake.process.kill.mockImplementation(() => {
-      at.stop = fake.said.length
+      at.stop = fake.written.length
       rawAtStop = fake.stdin.setRawMode.mock.lastCall?.[0]
       frames.atStop = frame.mock.calls.length
     })
@@ -245,8 +245,8 @@ describe("ctrl+z", () => {
       return write(text, done)
     }
     fake.stdin.write("\u001a")
-    const until = (): string => fake.said.slice(at.key, at.stop).join("")
-    const since = (): string => fake.said.slice(at.stop).join("")
+    const until = (): string => fake.written.slice(at.key, at.stop).join("")
+    const since = (): string => fake.written.slice(at.stop).join("")
     return { ...fake, frame, frames, until, since, rawAtStop: () => rawAtStop }
   }
 
@@ -265,30 +265,30 @@ describe("ctrl+z", () => {
   })
 
   it("pressed twice stops once", async () => {
-    const { process, stdin, keys, said } = await openFake()
+    const { process, stdin, keys, written } = await openFake()
     stdin.write("\u001a\u001a")
-    await eventually(() => expect(said.filter((text) => text.includes("?1049h"))).toHaveLength(2))
+    await eventually(() => expect(written.filter((text) => text.includes("?1049h"))).toHaveLength(2))
     expect(process.kill).toHaveBeenCalledOnce()
     stdin.write("j")
     await eventually(() => expect(keys).toEqual(["j"]))
   })
 
   it("prevents painting while the process is stopped", async () => {
-    const { process, stdout, said, since, screen } = await suspension("linux")
+    const { process, stdout, written, since, screen } = await suspension("linux")
     await eventually(() => expect(process.kill).toHaveBeenCalled())
-    const before = said.length
+    const before = written.length
     stdout.emit("resize")
     screen.wake()
     await new Promise(setImmediate)
-    expect(said.length).toBe(before)
+    expect(written.length).toBe(before)
     await eventually(() => expect(since()).toContain("40x6"))
   })
 
   it("does nothing on Windows", async () => {
-    const { process, said } = await suspension("win32")
+    const { process, written } = await suspension("win32")
     await settled()
     expect(process.kill).not.toHaveBeenCalled()
-    expect(said.join("")).not.toContain("?1049l")
+    expect(written.join("")).not.toContain("?1049l")
   })
 })
 
@@ -374,8 +374,8 @@ describe("a screen ends", () => {
     await settled()
     expect(pressed).toEqual(["q"])
     expect(fake.paint.mock.calls.length).toBeLessThanOrEqual(painted + 1)
-    expect(fake.said.findLastIndex((text) => text.includes("?2026h"))).toBeLessThan(
-      fake.said.findIndex((text) => text.includes("?1049l")),
+    expect(fake.written.findLastIndex((text) => text.includes("?2026h"))).toBeLessThan(
+      fake.written.findIndex((text) => text.includes("?1049l")),
     )
   })
 
@@ -395,8 +395,8 @@ describe("a screen ends", () => {
     quit = fake.screen.quit
     fake.screen.wake()
     await fake.ended
-    expect(fake.said.findLastIndex((text) => text.includes("?2026h"))).toBeLessThan(
-      fake.said.findIndex((text) => text.includes("?1049l")),
+    expect(fake.written.findLastIndex((text) => text.includes("?2026h"))).toBeLessThan(
+      fake.written.findIndex((text) => text.includes("?1049l")),
     )
   })
 
@@ -413,15 +413,15 @@ describe("a screen ends", () => {
 
   it("and ignores later wake-ups, keys and resizes", async () => {
     const frame = vi.fn(() => true)
-    const { screen, ended, stdin, stdout, paint, keys, said } = await openFake({ frame })
+    const { screen, ended, stdin, stdout, paint, keys, written } = await openFake({ frame })
     screen.quit()
     await ended
-    const before = [frame.mock.calls.length, paint.mock.calls.length, said.length]
+    const before = [frame.mock.calls.length, paint.mock.calls.length, written.length]
     screen.wake()
     stdin.write("j")
     stdout.emit("resize")
     await settled()
-    expect([frame.mock.calls.length, paint.mock.calls.length, said.length]).toEqual(before)
+    expect([frame.mock.calls.length, paint.mock.calls.length, written.length]).toEqual(before)
     expect(keys).toEqual([])
   })
 })

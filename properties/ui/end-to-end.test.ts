@@ -26,8 +26,8 @@ it("a user traces an order, cuts a link on its path, and switches to a design th
   const command = [process.execPath, bin, "run", "shop/end-to-end", "--tui", "--design", "page=other-session"]
   using screen = openPty(command, { columns: 120, rows: 40 })
   /** Presses a key until the screen matches, up to a limit. */
-  const pressUntil = async (key: string, wanted: RegExp, most = 100) => {
-    for (let times = 0; times < most && !wanted.test(screen.text()); times++) {
+  const pressUntil = async (key: string, wanted: RegExp, maxPresses = 100) => {
+    for (let times = 0; times < maxPresses && !wanted.test(screen.text()); times++) {
       const before = screen.bytes()
       screen.press(key)
       await screen.until(() => screen.bytes() > before, 1000).catch(() => {})

@@ -32,7 +32,7 @@ const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], b
     /** Advances until the lesson's text contains a match. */
     until: (words: string | RegExp) => {
       const isThere = () =>
-        guide.scene().lines.some(({ lead = "", words: said }) => `${lead} ${said}`.search(words) >= 0)
+        guide.scene().lines.some(({ lead = "", words: text }) => `${lead} ${text}`.search(words) >= 0)
       for (let tenths = 0; !isThere(); tenths++) {
         expect(tenths, `${words} is not on\n${screen()}`).toBeLessThan(900)
         guide.frame(100)
@@ -47,26 +47,26 @@ describe("the challenge", () => {
   const lesson = lessons.find(({ title }) => title === "Split brain") as Lesson
 
   it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
-    const pupil = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
-    while (pupil.guide.scene().scene.view.at < 100_000) pupil.guide.frame(100)
-    pupil.press("i")
-    pupil.until(/^You 1 fault, \d+ ms$/)
-    expect(pupil.until("✔ reached")).toContain("Best")
-    pupil.press("enter")
-    expect(pupil.notes()).toMatchObject({
+    const learner = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
+    while (learner.guide.scene().scene.view.at < 100_000) learner.guide.frame(100)
+    learner.press("i")
+    learner.until(/^You 1 fault, \d+ ms$/)
+    expect(learner.until("✔ reached")).toContain("Best")
+    learner.press("enter")
+    expect(learner.notes()).toMatchObject({
       next: "repair it",
       solution: expect.stringMatching(/^isolate:n1@\d+ms\+\d+ms$/),
     })
   })
 
   it("can be reset, and saves no solution for a failed attempt", () => {
-    const pupil = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
-    pupil.guide.frame(500)
-    pupil.press("x", "x")
-    pupil.until("✗ not reached")
-    pupil.press("u")
-    pupil.until("nothing yet")
-    expect(pupil.notes().solution).toBeUndefined()
+    const learner = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
+    learner.guide.frame(500)
+    learner.press("x", "x")
+    learner.until("✗ not reached")
+    learner.press("u")
+    learner.until("nothing yet")
+    expect(learner.notes().solution).toBeUndefined()
   })
 })
 

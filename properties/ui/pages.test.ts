@@ -25,7 +25,16 @@ describe("e", () => {
   })
 
   it("lists the selected event's causes, and traces its operation", () => {
-    const controller = press(startScenario("replication/lost-write"), "space", "2", "/", ..."applies", "enter", "up", "e")
+    const controller = press(
+      startScenario("replication/lost-write"),
+      "space",
+      "2",
+      "/",
+      ..."applies",
+      "enter",
+      "up",
+      "e",
+    )
     const about = pageText(controller)
     expect(about).toMatch(/^Event \d+ of \d+\n.* applies .*\n\ncaused by\n/)
     expect(about).toMatch(/▸ .* applies entry \d+\n/)

@@ -7,7 +7,7 @@ import { deepEqual, memoized } from "../../src/ui/deep-equal.ts"
 import { paintScreen } from "../../src/ui/screen.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { runs } from "../thorough.ts"
-import { press, scenes, finishRerun, startScenario, wait } from "./scenes.ts"
+import { finishRerun, press, scenes, startScenario, wait } from "./scenes.ts"
 
 const sizes = [
   [80, 24],
@@ -23,8 +23,8 @@ const keys = [
 ]
 
 /** Presses a key, or waits for a number of wall milliseconds. */
-const perform = (controller: Controller, deed: string | number): Controller =>
-  typeof deed === "number" ? wait(controller, deed) : finishRerun(press(controller, deed))
+const perform = (controller: Controller, action: string | number): Controller =>
+  typeof action === "number" ? wait(controller, action) : finishRerun(press(controller, action))
 
 const another = scenes["a shop of three systems"]().scene()
 
@@ -52,13 +52,13 @@ const names = [
 
 describe("a frame painted with a warm cache", () => {
   it.each(names)("equals one painted with a cold cache, in %s", async (name) => {
-    const deed = fc.oneof(fc.constantFrom(...keys), fc.integer({ min: 10, max: 400 }))
-    const deeds = fc.array(deed, { minLength: 5, maxLength: 15 })
+    const action = fc.oneof(fc.constantFrom(...keys), fc.integer({ min: 10, max: 400 }))
+    const actions = fc.array(action, { minLength: 5, maxLength: 15 })
     await fc.assert(
-      fc.property(deeds, fc.constantFrom(...sizes), (deeds, [width, height]) => {
+      fc.property(actions, fc.constantFrom(...sizes), (actions, [width, height]) => {
         const [watched, glanced] = [startScenario(name), startScenario(name)]
         const canvas = new Canvas(width, height)
-        for (const each of deeds) {
+        for (const each of actions) {
           canvas.clear()
           paintScreen(canvas, perform(watched, each).scene())
           expectSame(canvas, paintCold(watched, canvas))

@@ -111,7 +111,9 @@ export const scenes = {
   "money that is missing": () => finishPlayback(runToViolation("ring/transfer")),
   "two active regions": () => finishPlayback(runToViolation("geodns/split-brain")),
   "the way of an order": () =>
-    finishPlayback(press(wait(startScenario("shop/end-to-end"), 4000), "space", "2", "/", ..."placed in", "enter", "up", "r")),
+    finishPlayback(
+      press(wait(startScenario("shop/end-to-end"), 4000), "space", "2", "/", ..."placed in", "enter", "up", "r"),
+    ),
   "two designs side by side": () => finishPlayback(finishRerun(press(lost(), "d", "enter"))),
   "a shop of three systems": shopping,
   "the second system of a shop": () => press(shopping(), "6", "x", "3", "down"),

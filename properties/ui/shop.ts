@@ -21,12 +21,12 @@ export const together = (name: string, parts: Readonly<Record<string, Scenario>>
     about: all.flatMap(([as, { about }]) => about.map((each) => inPart(as, each))),
     story: (seed, heldUntil) => {
       const stories = all.map(([as, each]) => [as, each.story(seed, heldUntil)] as const)
-      const told = stories.map(([as, story]) => within(as, story))
+      const renamed = stories.map(([as, story]) => within(as, story))
       return {
         ...first.story(seed, heldUntil),
         scenario: name,
-        operations: told.flatMap(({ operations }) => operations),
-        core: told.flatMap(({ core }) => core),
+        operations: renamed.flatMap(({ operations }) => operations),
+        core: renamed.flatMap(({ core }) => core),
         faults: [],
         until: Math.max(...stories.map(([, { until }]) => until)),
       }

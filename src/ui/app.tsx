@@ -73,7 +73,7 @@ const Host = ({ keys, suspender }: HostProps) => {
 export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
   const { stdin, stdout, process } = options
   const level = colourLevel(process.env, stdout.isTTY, () => stdout.getColorDepth())
-  const pen = (theme: ThemeName): AnsiEncoder => ansiEncoder({ theme, level, ascii: options.ascii })
+  const encoder = (theme: ThemeName): AnsiEncoder => ansiEncoder({ theme, level, ascii: options.ascii })
   let ended: ExitReason | undefined
   let suspended = false
   let awaitsPaint = false
@@ -143,7 +143,7 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
 
   const surface = new Surface({
     sink: stdout,
-    pen: pen(options.theme),
+    encoder: encoder(options.theme),
     fps: options.fps,
     now: () => performance.now(),
     requestRepaint: repaint,
@@ -161,7 +161,7 @@ export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
     quit: () => end({ by: "quit" }),
     wake,
     theme: (name) => {
-      surface.reset(pen(name))
+      surface.reset(encoder(name))
       wake()
     },
     fps: () => surface.fps,

@@ -1,6 +1,6 @@
 /** The entry point of the terminal UI. The UI displays traces; it never decides a verdict. */
 import { outsidePromises } from "#sim"
-import type { ShowResult, ShowOptions } from "./app.tsx"
+import type { ShowOptions, ShowResult } from "./app.tsx"
 import { type Ended, openScreen } from "./app.tsx"
 import { Controller } from "./controls/controller.ts"
 import type { Recent } from "./controls/menus.ts"
@@ -17,7 +17,7 @@ import { colourLevel } from "./terminal/colour.ts"
 import { mouseMode } from "./terminal/input.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
-export type { Beat, Ended, Ending, LessonsOptions, Recent, ShowResult, ShowOptions }
+export type { Beat, Ended, Ending, LessonsOptions, Recent, ShowOptions, ShowResult }
 export { rehearseTalk, showLessons, showTalk }
 
 /** The target frame rate during animation. */
@@ -74,7 +74,9 @@ const showSession = async (options: ShowOptions): Promise<ShowResult> => {
   if (controller.exit === "keep") {
     const canvas = new Canvas(stdout.columns, stdout.rows)
     paintScreen(canvas, controller.scene())
-    frame = canvas.toAnsi(ansiEncoder({ theme, ascii, level: colourLevel(process.env, true, () => stdout.getColorDepth()) }))
+    frame = canvas.toAnsi(
+      ansiEncoder({ theme, ascii, level: colourLevel(process.env, true, () => stdout.getColorDepth()) }),
+    )
   }
   return { ended, ending: await outsidePromises(() => controller.session.end()), frame }
 }

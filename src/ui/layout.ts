@@ -3,7 +3,7 @@
  * size. Where panels share a rectangle, the most recently focused one is shown.
  */
 import { memoized } from "./deep-equal.ts"
-import { allPanels, type SystemPanel, type PanelName, type Scene } from "./scene.ts"
+import { allPanels, type PanelName, type Scene, type SystemPanel } from "./scene.ts"
 import type { Rect } from "./terminal/canvas.ts"
 
 /** The smallest supported terminal. */
@@ -25,7 +25,7 @@ export interface Layout {
 
 /** The part of a scene that determines the layout. */
 export type LayoutState = Pick<Scene, "focus" | "recent" | "zoomed"> & {
-  readonly own: readonly Pick<SystemPanel, "panel" | "isMap">[]
+  readonly systemPanels: readonly Pick<SystemPanel, "panel" | "isMap">[]
 }
 
 /** A rectangle and the panels that share it. The first is the default. */
@@ -55,41 +55,48 @@ const splitColumns = ({ x, y, width, height }: Rect, widths: readonly number[]):
 const share = (whole: number, of: number): number => Math.round(whole * of)
 
 /** Assigns panels to rectangles. `isMap` is true if the only system-specific panel is a world map. */
-type Arrange = (body: Rect, own: readonly PanelName[], isMap: boolean) => readonly SharedRect[]
+type Arrange = (body: Rect, systemPanels: readonly PanelName[], isMap: boolean) => readonly SharedRect[]
 
 /** A world map replaces the cluster view as the default panel. */
-const mainPanels = (own: readonly PanelName[], isMap: boolean): readonly [PanelName, ...PanelName[]] =>
-  isMap ? [own[0] ?? "stage", "stage"] : ["stage"]
+const mainPanels = (systemPanels: readonly PanelName[], isMap: boolean): readonly [PanelName, ...PanelName[]] =>
+  isMap ? [systemPanels[0] ?? "stage", "stage"] : ["stage"]
 
 /** Only the cluster view is shown. Another panel replaces it when focused. */
-const small: Arrange = (body, own, isMap) => [
-  [body, ...mainPanels(own, isMap), ...own.filter((each) => !isMap || each !== own[0]), "trace", "invariants", "metrics"],
+const small: Arrange = (body, systemPanels, isMap) => [
+  [
+    body,
+    ...mainPanels(systemPanels, isMap),
+    ...systemPanels.filter((each) => !isMap || each !== systemPanels[0]),
+    "trace",
+    "invariants",
+    "metrics",
+  ],
 ]
 
 /** The cluster view is on top. Below it are the trace, the invariants, and the metrics or a system-specific panel. */
-const medium: Arrange = (body, own, isMap) => {
+const medium: Arrange = (body, systemPanels, isMap) => {
   const [stage, below] = splitRows(body, [share(body.height, 0.68)]) as [Rect, Rect]
   const widths = [share(body.width, 0.42), share(body.width, 0.29)]
   const [trace, invariants, rest] = splitColumns(below, widths) as [Rect, Rect, Rect]
   return [
-    [stage, ...mainPanels(own, isMap)],
+    [stage, ...mainPanels(systemPanels, isMap)],
     [trace, "trace"],
     [invariants, "invariants"],
-    [rest, ...(isMap ? [] : own), "metrics"],
+    [rest, ...(isMap ? [] : systemPanels), "metrics"],
   ]
 }
 
 /** The cluster view and the trace are on the left, and all other panels on the right. */
-const large: Arrange = (body, own, isMap) => {
+const large: Arrange = (body, systemPanels, isMap) => {
   const [left, right] = splitColumns(body, [share(body.width, 0.68)]) as [Rect, Rect]
   const [stage, trace] = splitRows(left, [share(left.height, 0.74)]) as [Rect, Rect]
-  const pictures = isMap ? [] : own
+  const pictures = isMap ? [] : systemPanels
   const heights =
     pictures.length === 0 ? [share(right.height, 0.5)] : [share(right.height, 0.3), share(right.height, 0.4)]
   const [invariants, middle, last] = splitRows(right, heights) as [Rect, Rect, Rect | undefined]
   const [picture, ...others] = pictures
   return [
-    [stage, ...mainPanels(own, isMap)],
+    [stage, ...mainPanels(systemPanels, isMap)],
     [trace, "trace"],
     [invariants, "invariants"],
     ...(picture === undefined || last === undefined
@@ -109,33 +116,39 @@ const visiblePanel = ([, ...panels]: SharedRect, { focus, recent }: LayoutState)
   [focus, ...recent].find((each) => panels.includes(each)) ?? (panels[0] as PanelName)
 
 /** Returns the layout, or undefined if the terminal is too small. */
-export const layoutOf = (columns: number, rows: number, { focus, recent, zoomed, own }: LayoutState): Layout | undefined =>
-  isAtLeast(columns, rows, minSize) ? computeLayout({ columns, rows, wanted: { focus, recent, zoomed, own } }) : undefined
+export const layoutOf = (
+  columns: number,
+  rows: number,
+  { focus, recent, zoomed, systemPanels }: LayoutState,
+): Layout | undefined =>
+  isAtLeast(columns, rows, minSize)
+    ? computeLayout({ columns, rows, state: { focus, recent, zoomed, systemPanels } })
+    : undefined
 
 interface LayoutInput {
   readonly columns: number
   readonly rows: number
-  readonly wanted: LayoutState
+  readonly state: LayoutState
 }
 
-const computeLayout = memoized(({ columns, rows, wanted }: LayoutInput): Layout => {
+const computeLayout = memoized(({ columns, rows, state }: LayoutInput): Layout => {
   const all = { x: 0, y: 0, width: columns, height: rows }
   const [header, headline, rest] = splitRows(all, [1, 1]) as [Rect, Rect, Rect]
   const [body, footer] = splitRows(rest, [rest.height - 1]) as [Rect, Rect]
-  if (wanted.zoomed) return { header, headline, panels: [[wanted.focus, body]], footer, body }
+  if (state.zoomed) return { header, headline, panels: [[state.focus, body]], footer, body }
   const isLarge = isAtLeast(columns, rows, minLargeSize)
   const isMedium = isAtLeast(columns, rows, minMediumSize)
   const [upper, timeline] = splitRows(body, [body.height - (isLarge ? 4 : isMedium ? 3 : 1)]) as [Rect, Rect]
   const arrange = isLarge ? large : isMedium ? medium : small
-  const isMap = wanted.own.length === 1 && wanted.own[0]?.isMap === true
+  const isMap = state.systemPanels.length === 1 && state.systemPanels[0]?.isMap === true
   const places = arrange(
     upper,
-    wanted.own.map(({ panel }) => panel),
+    state.systemPanels.map(({ panel }) => panel),
     isMap,
   )
-  const seen = new Map<PanelName, Rect>(places.map((place) => [visiblePanel(place, wanted), place[0]]))
+  const seen = new Map<PanelName, Rect>(places.map((place) => [visiblePanel(place, state), place[0]]))
   seen.set("timeline", timeline)
-  const panels = allPanels(wanted.own).flatMap((name) => {
+  const panels = allPanels(state.systemPanels).flatMap((name) => {
     const rect = seen.get(name)
     return rect === undefined ? [] : [[name, rect] as const]
   })

@@ -7,4 +7,5 @@ type Named = Pick<NodeInfo, "id" | "part">
 export const shortName = ({ id, part }: Named): string => (part === "" ? id : id.slice(part.length + 1))
 
 /** Formats a link. A shared part is named only once: `shards.s1→s2`. */
-export const formatLink = (from: Named, to: Named): string => `${from.id}→${from.part === to.part ? shortName(to) : to.id}`
+export const formatLink = (from: Named, to: Named): string =>
+  `${from.id}→${from.part === to.part ? shortName(to) : to.id}`

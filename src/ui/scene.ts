@@ -4,10 +4,10 @@ import type { Picture } from "#kit"
 import type { Entry } from "#sim"
 import type { DesignRunLabel } from "./session/design-runs.ts"
 import type { PreviousRunView } from "./session/previous-run.ts"
-import type { ViolationInfo, InvariantStatus } from "./session/session.ts"
+import type { InvariantStatus, ViolationInfo } from "./session/session.ts"
 import type { Mark } from "./session/snapshots.ts"
 import type { Link, View } from "./session/view.ts"
-import type { StageFrame, Stage } from "./stage/stage.ts"
+import type { Stage, StageFrame } from "./stage/stage.ts"
 import type { Token } from "./terminal/theme.ts"
 
 /** The panels that every scenario has. */
@@ -29,15 +29,15 @@ export interface SystemPanel {
 }
 
 /** Returns all panels in reading order, with the timeline last. */
-export const allPanels = (own: readonly Pick<SystemPanel, "panel">[]): readonly PanelName[] => [
+export const allPanels = (systemPanels: readonly Pick<SystemPanel, "panel">[]): readonly PanelName[] => [
   ...panelNames.slice(0, -1),
-  ...own.map(({ panel }) => panel),
+  ...systemPanels.map(({ panel }) => panel),
   "timeline",
 ]
 
 /** Returns the digit that focuses a panel: its position in reading order, "0" for the tenth, and "" for later ones. */
-export const focusKeyOf = (panel: PanelName, own: readonly Pick<SystemPanel, "panel">[]): string => {
-  const nth = allPanels(own).indexOf(panel) + 1
+export const focusKeyOf = (panel: PanelName, systemPanels: readonly Pick<SystemPanel, "panel">[]): string => {
+  const nth = allPanels(systemPanels).indexOf(panel) + 1
   return nth > 10 ? "" : String(nth % 10)
 }
 
@@ -136,7 +136,7 @@ export interface Scene {
   /** The cluster view of the previous run, during a side-by-side playback. */
   readonly previousStage: Stage | undefined
   /** Returns a limited number of trace rows up to the displayed time, newest first. */
-  readonly rows: (most: number) => readonly TraceRow[]
+  readonly rows: (maxRows: number) => readonly TraceRow[]
   /** The number of rows that the trace is scrolled back. */
   readonly scroll: number
   /** The trace filter. */

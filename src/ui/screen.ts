@@ -41,9 +41,9 @@ export const paintScreen = (canvas: Canvas, scene: Scene): void => {
   header(canvas.within(layout.header), scene)
   headline(canvas.within(layout.headline), scene)
   for (const [name, rect] of layout.panels) {
-    const own = scene.systemPanels.find(({ panel }) => panel === name)
-    if (own === undefined) panels[name as keyof typeof panels](canvas.within(rect), scene)
-    else ownPicture(canvas.within(rect), scene, own)
+    const systemPanel = scene.systemPanels.find(({ panel }) => panel === name)
+    if (systemPanel === undefined) panels[name as keyof typeof panels](canvas.within(rect), scene)
+    else ownPicture(canvas.within(rect), scene, systemPanel)
   }
   footer(canvas.within(layout.footer), scene)
   if (scene.progress !== undefined) paintProgress(canvas, scene.progress, layout.body)

@@ -245,10 +245,10 @@ describe("time", () => {
   it("jumps from a new violation to the fault before it", () => {
     const controller = controllerOf("replication/lost-write")
     press(controller, "x")
-    const struck = controller.session.at
+    const injectedAt = controller.session.at
     while (controller.session.violations.length === 0) controller.frame(100)
     press(controller, "{")
-    expect(controller.session.at - struck).toBeLessThan(100_000)
+    expect(controller.session.at - injectedAt).toBeLessThan(100_000)
     expect(controller.session.head - controller.session.at).toBeGreaterThan(500_000)
   })
 })
@@ -311,9 +311,9 @@ describe("fault keys", () => {
     expect(new Set(labels.flat())).toEqual(new Set(all.map(nameOfFault)))
     expect(ofLink.title).toBe("faults for n1→n3")
     for (const { items } of [ofNode, ofLink]) {
-      for (const { label, key, description: words } of items) {
+      for (const { label, key, description } of items) {
         const kind = all.find((each) => nameOfFault(each) === label) as FaultKind
-        expect([key, words]).toEqual([faultKeys[kind], faultKinds[kind].description])
+        expect([key, description]).toEqual([faultKeys[kind], faultKinds[kind].description])
       }
       const keys = items.flatMap(({ key }) => key ?? [])
       expect(new Set(keys).size).toBe(keys.length)
@@ -356,7 +356,7 @@ describe("fault keys", () => {
       words.push(title)
       press(controller, key)
     }
-    expect(words.every((said) => /^(heartbeat|sends entr)/.test(said))).toBe(true)
+    expect(words.every((title) => /^(heartbeat|sends entr)/.test(title))).toBe(true)
     wait(controller, 300)
     press(controller, "escape", "m", "e")
     wait(controller, 300)
@@ -437,8 +437,8 @@ describe("changing the past", () => {
     const { at } = controller.session
     press(controller, "right", "x", "space")
     expect(controller.scene().previous).toMatchObject({
-      since: at + 1,
-      broken: new Map([["acknowledged-writes-survive", expect.any(Number)]]),
+      divergedAt: at + 1,
+      violatedAt: new Map([["acknowledged-writes-survive", expect.any(Number)]]),
     })
     wait(controller, 1500)
     const frame = frameOf(controller)
@@ -501,7 +501,7 @@ describe("a violation", () => {
     expect(scene.broken?.because).toMatch(/^c1 got an acknowledgement for w\d+ as entry \d+; only n1 had it/)
     const rows = scene.rows(50)
     expect(rows.every(({ isHighlighted }) => isHighlighted)).toBe(true)
-    expect(rows.map(({ text: words }) => words).join("\n")).toMatch(/crash n1 begins\n/)
+    expect(rows.map(({ text }) => text).join("\n")).toMatch(/crash n1 begins\n/)
     expect(frameOf(controller)).toContain("✗ acknowledged-writes-survive")
     wait(controller, 500)
     expect(controller.session.head).toBe(scene.head)
@@ -519,14 +519,14 @@ describe("a violation", () => {
   it("is played back within 6 s, can be stepped through, and is replayed by r", () => {
     const controller = broken()
     const { at } = controller.scene().broken ?? { at: 0 }
-    const told = () => controller.scene().playing?.playback.after(controller.scene().playing?.millis ?? 0).told
+    const captionsShown = () => controller.scene().playing?.playback.after(controller.scene().playing?.millis ?? 0).told
     wait(controller, 6000)
-    expect([controller.session.at, told()]).toEqual([at, 4])
+    expect([controller.session.at, captionsShown()]).toEqual([at, 4])
     press(controller, "r")
-    expect([controller.scene().mode, told()]).toEqual(["broken", 0])
+    expect([controller.scene().mode, captionsShown()]).toEqual(["broken", 0])
     press(controller, "right", "right", "left", "right")
     wait(controller, 3000)
-    expect(told()).toBe(2)
+    expect(captionsShown()).toBe(2)
     expect(controller.session.at).toBeLessThan(at)
     press(controller, "space")
     expect([controller.session.at, controller.scene().mode]).toEqual([at, "live"])
@@ -569,9 +569,9 @@ describe("navigation", () => {
     expect(filter).toBe("APPEND")
     expect(rows(1000).length).toBe(matches)
     expect(matches).toBeGreaterThan(10)
-    for (const { text: words } of rows(1000)) expect(words).toContain("append")
+    for (const { text } of rows(1000)) expect(text).toContain("append")
     press(controller, "escape", "/", ..."!append", "backspace", "enter")
-    for (const { text: words } of controller.scene().rows(1000)) expect(words).not.toContain("appen")
+    for (const { text } of controller.scene().rows(1000)) expect(text).not.toContain("appen")
     expect((controller.scene().matches ?? 0) + (matches ?? 0)).toBe(controller.session.run.trace.length)
   })
 
@@ -586,7 +586,7 @@ describe("navigation", () => {
 
   it("lists every binding in the help, and only enabled ones in the footer", () => {
     const help = helpLines().join("\n")
-    for (const { shown, description: words } of bindings) expect(help).toContain(`${shown.padEnd(14)}${words}`)
+    for (const { shown, description } of bindings) expect(help).toContain(`${shown.padEnd(14)}${description}`)
     expect(new Set(bindings.flatMap(({ keys }) => keys)).size).toBe(bindings.flatMap(({ keys }) => keys).length)
     const controller = controllerOf()
     const keys = () => controller.scene().hints.map(({ keys }) => keys)
@@ -694,19 +694,19 @@ describe("random keys", () => {
     { weight: 8, arbitrary: fc.constantFrom(...bindings.flatMap(({ keys }) => keys)) },
     { weight: 1, arbitrary: fc.constantFrom("w", "!", "ß", "ctrl+a", "backspace", "delete", "alt+x", "€") },
   )
-  const deed = fc.oneof({ weight: 3, arbitrary: key }, { weight: 1, arbitrary: fc.integer({ min: 1, max: 200 }) })
+  const action = fc.oneof({ weight: 3, arbitrary: key }, { weight: 1, arbitrary: fc.integer({ min: 1, max: 200 }) })
   const script = fc.record({
     nth: fc.nat({ max: scenarios.length - 1 }),
-    deeds: fc.array(deed, { maxLength: 60, size: "max" }),
+    actions: fc.array(action, { maxLength: 60, size: "max" }),
     columns: fc.integer({ min: 80, max: 200 }),
     rows: fc.integer({ min: 24, max: 60 }),
   })
 
   it("leave a paintable frame, and a session that its input reproduces", { tags: "slow" }, async () => {
     await fc.assert(
-      fc.property(script, ({ nth, deeds, columns, rows }) => {
+      fc.property(script, ({ nth, actions, columns, rows }) => {
         const controller = new Controller({ session: new Session(scenarios[nth] as Scenario, { lasts }), scenarios })
-        for (const each of deeds) {
+        for (const each of actions) {
           if (typeof each === "string") controller.press(each)
           else controller.frame(each)
         }

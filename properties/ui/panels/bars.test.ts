@@ -7,7 +7,7 @@ import { panelNames, type Scene } from "../../../src/ui/scene.ts"
 import type { DesignRunLabel } from "../../../src/ui/session/design-runs.ts"
 import { asciiOf } from "../../../src/ui/terminal/glyphs.ts"
 import { scenes } from "../scenes.ts"
-import { paint, rowsOf, withView, tokenAt, tokenOfText } from "./paint.ts"
+import { paint, rowsOf, tokenAt, tokenOfText, withView } from "./paint.ts"
 
 const opening = scenes["the opening"]().scene()
 const lineOf = (panel: typeof header, scene: Scene, width: number): string =>
@@ -119,7 +119,9 @@ describe("the headline", () => {
   })
 
   it("shows that faults have stopped", () => {
-    expect(lineOf(headline, withView(opening, { troubles, faultsStopped: true }), 120)).toMatch(/ {2}○ faults have stopped$/)
+    expect(lineOf(headline, withView(opening, { troubles, faultsStopped: true }), 120)).toMatch(
+      / {2}○ faults have stopped$/,
+    )
   })
 })
 

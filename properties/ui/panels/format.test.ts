@@ -2,15 +2,15 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
-  truncate,
-  formatClock,
   firstThatFits,
-  formatInteger,
-  formatSeconds,
+  formatClock,
   formatElapsed,
+  formatInteger,
   formatMillis,
+  formatSeconds,
   formatSpeed,
   plural,
+  truncate,
 } from "../../../src/ui/panels/format.ts"
 import { firstVisible } from "../../../src/ui/panels/panel.ts"
 import { wrap } from "../../../src/ui/panels/wrap.ts"
@@ -71,11 +71,11 @@ describe("wrapping", () => {
 
 describe("fitting", () => {
   it("chooses the first alternative that fits", () => {
-    const ways = ["slow ×20, isolate", "slow, isolate", "slow +1"]
-    expect(firstThatFits(ways, 17)).toBe("slow ×20, isolate")
-    expect(firstThatFits(ways, 16)).toBe("slow, isolate")
-    expect(firstThatFits(ways, 7)).toBe("slow +1")
-    expect(firstThatFits(ways, 2)).toBe("slow +1")
+    const alternatives = ["slow ×20, isolate", "slow, isolate", "slow +1"]
+    expect(firstThatFits(alternatives, 17)).toBe("slow ×20, isolate")
+    expect(firstThatFits(alternatives, 16)).toBe("slow, isolate")
+    expect(firstThatFits(alternatives, 7)).toBe("slow +1")
+    expect(firstThatFits(alternatives, 2)).toBe("slow +1")
     expect(firstThatFits([], 5)).toBe("")
   })
 })

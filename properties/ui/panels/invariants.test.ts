@@ -84,16 +84,16 @@ describe("the invariants", () => {
       statusOf("apple", "untested"),
       statusOf("berry", "untested"),
     ]
-    const told = (focus: Scene["focus"]) =>
+    const rowsWith = (focus: Scene["focus"]) =>
       rowsOf(paint(invariants, { ...scene, focus, statuses }, 40, 6))
         .slice(1, -1)
         .map((row) => /[…✔] (\d )?\w+/.exec(row)?.[0])
-    expect(told("trace")).toEqual(["… plum", "✔ zebra", "… 2 others", undefined])
-    expect(told("invariants")).toEqual(["… plum", "✔ zebra", "… apple", "… berry"])
+    expect(rowsWith("trace")).toEqual(["… plum", "✔ zebra", "… 2 others", undefined])
+    expect(rowsWith("invariants")).toEqual(["… plum", "✔ zebra", "… apple", "… berry"])
   })
 
   it("drop their note before truncating their name", () => {
-    const long = { ...scene, standings: [statusOf("acknowledged-writes-survive", "broken")] }
+    const long = { ...scene, statuses: [statusOf("acknowledged-writes-survive", "broken")] }
     const row = rowsOf(paint(invariants, long, 33, 9))[1] ?? ""
     expect(row).toBe("│ ✗ acknowledged-writes-survive │")
     expect(tokenOfText(paint(invariants, long, 33, 9), "acknowledged")).toBe("bad")

@@ -33,12 +33,33 @@ export const tokenOfText = (canvas: Canvas, words: string): Token => {
 /** The fields of a view that panels read. */
 type Seen = Pick<
   View,
-  "at" | "cast" | "nodes" | "flights" | "flying" | "lostMessages" | "troubles" | "clientMetrics" | "calm" | "lag"
+  | "at"
+  | "cast"
+  | "nodes"
+  | "flights"
+  | "inFlight"
+  | "lostMessages"
+  | "troubles"
+  | "clientMetrics"
+  | "faultsStopped"
+  | "lag"
 >
 
 /** Returns a copy of a scene with some fields of its view replaced. */
 export const withView = (scene: Scene, instead: Partial<Seen>): Scene => {
   const { at, cast, nodes, flights, inFlight, lostMessages, troubles, clientMetrics, faultsStopped, lag } = scene.view
-  const seen: Seen = { at, cast, nodes, flights, inFlight, lostMessages, troubles, clientMetrics, faultsStopped, lag, ...instead }
+  const seen: Seen = {
+    at,
+    cast,
+    nodes,
+    flights,
+    inFlight,
+    lostMessages,
+    troubles,
+    clientMetrics,
+    faultsStopped,
+    lag,
+    ...instead,
+  }
   return { ...scene, view: seen as View }
 }

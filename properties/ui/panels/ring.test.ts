@@ -165,7 +165,7 @@ describe("the picture", () => {
 
 describe("the panel", () => {
   /** Returns the headline and the panel of a scenario at a time in milliseconds. */
-  const said = (name: string, design: Input["design"], millis: number): string => {
+  const textAt = (name: string, design: Input["design"], millis: number): string => {
     const { trace, world } = run(named(name), { ...named(name).story(1), design })
     const picture = pictureOf(world)
     for (const entry of trace) if (entry.at <= millis * 1000) picture.see(entry)
@@ -175,16 +175,16 @@ describe("the panel", () => {
   }
 
   it("shows how far each shard has migrated", () => {
-    const meanwhile = said("ring/migration", { migrate: "shard-by-shard" }, 1300)
+    const meanwhile = textAt("ring/migration", { migrate: "shard-by-shard" }, 1300)
     expect(meanwhile).toContain("Rows are brought to format 2, shard by shard.")
     expect(meanwhile).toMatch(/s1 .* keys\n[\s\S]*s2 .*, 4 to migrate[\s\S]*s4 .*, format 1/)
-    expect(said("ring/migration", { migrate: "shard-by-shard" }, 2200)).not.toMatch(/migrate|format/)
+    expect(textAt("ring/migration", { migrate: "shard-by-shard" }, 2200)).not.toMatch(/migrate|format/)
   })
 
   it("marks an overloaded shard, and a shard that is dedicated to a hot key", () => {
-    expect(said("ring/hot-key", {}, 950)).toMatch(/s4 .*, overloaded/)
+    expect(textAt("ring/hot-key", {}, 950)).toMatch(/s4 .*, overloaded/)
     const design = { route: "move-first" }
-    expect(said("ring/celebrity-list", design, 1250)).toMatch(/k000 changes its shard, copying in epoch 2\./)
-    expect(said("ring/celebrity-list", design, 1500)).toMatch(/s5 .* 1 key, for k000/)
+    expect(textAt("ring/celebrity-list", design, 1250)).toMatch(/k000 changes its shard, copying in epoch 2\./)
+    expect(textAt("ring/celebrity-list", design, 1500)).toMatch(/s5 .* 1 key, for k000/)
   })
 })

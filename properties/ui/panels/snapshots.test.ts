@@ -24,7 +24,7 @@ const sizes = [
   [100, 24],
 ] as const
 
-const own: readonly (readonly [string, typeof shop, Panel])[] = [shop, world].flatMap((scene) =>
+const systemPanelCases: readonly (readonly [string, typeof shop, Panel])[] = [shop, world].flatMap((scene) =>
   scene.systemPanels.map((each) => [each.system, scene, (canvas, shown) => ownPicture(canvas, shown, each)] as const),
 )
 
@@ -36,8 +36,8 @@ it.each([
   ["metrics", storm, metrics],
   ["trace", storm, trace],
   ["timeline", storm, timeline],
-  ...own,
+  ...systemPanelCases,
 ] as const)("%s", async (name, scene, panel) => {
-  const told = sizes.map(([width, height]) => paint(panel, scene, width, height).toString()).join("\n\n")
-  await expect(`${told}\n`).toMatchFileSnapshot(`../frames/panels/${name}.txt`)
+  const text = sizes.map(([width, height]) => paint(panel, scene, width, height).toString()).join("\n\n")
+  await expect(`${text}\n`).toMatchFileSnapshot(`../frames/panels/${name}.txt`)
 })

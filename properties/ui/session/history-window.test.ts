@@ -59,7 +59,7 @@ const press: fc.Arbitrary<Press> = fc.oneof(
   fc.constantFrom<1 | -1>(1, -1).map((direction) => (session: Session) => void session.jump(direction)),
   fc.constant((session: Session) => session.reverse()),
   fc.constant(live),
-  fc.tuple(fc.constantFrom("crash", "isolate"), fc.constantFrom("n1", "n2", "n3")).map((blow) => inject(...blow)),
+  fc.tuple(fc.constantFrom("crash", "isolate"), fc.constantFrom("n1", "n2", "n3")).map((fault) => inject(...fault)),
   fc.constant((session: Session) => session.heal(session.view.troubles.map(({ fault }) => fault.id))),
   fc.constantFrom("quorum", "local").map((ack) => (session: Session) => session.redesign({ ack })),
 )
@@ -73,17 +73,21 @@ const seen = (session: Session, entry: number, instant: number) => {
   const { at, index, mode, view, run, previous, violations, invariantStatuses } = session
   const { trace } = run
   const shown = ({ nodes, flights, lostMessages, troubles, lag, clientMetrics, links }: typeof view) => {
-    return { nodes, flights: [...flights], lostMessages, troubles, lag, samples: clientMetrics.samples, ways: links }
+    return { nodes, flights: [...flights], lostMessages, troubles, lag, samples: clientMetrics.samples, links }
   }
   return {
     moment: { at, index, mode, length: trace.length },
     view: shown(view),
-    said: view.entries.map((each) => trace.entry(each)),
+    entries: view.entries.map((each) => trace.entry(each)),
     rows: rowsOf(session),
     entry: trace.entry(Math.floor(((trace.length - 1) * entry) / 1000)),
     since: trace.since(Math.floor((run.now * instant) / 1000)),
-    beside: previous && { since: previous.divergedAt, head: previous.head, view: previous.view && shown(previous.view) },
-    breaks: violations,
+    previous: previous && {
+      since: previous.divergedAt,
+      head: previous.head,
+      view: previous.view && shown(previous.view),
+    },
+    violations,
     invariantStatuses,
   }
 }

@@ -29,7 +29,7 @@ describe("the terminal is restored", () => {
     ["SIGTERM", 143, "ended by signal SIGTERM", (pty) => pty.kill("SIGTERM")],
     ["SIGINT", 130, "ended by signal SIGINT", (pty) => pty.kill("SIGINT")],
     ["SIGHUP", 129, "ended by signal SIGHUP", (pty) => pty.kill("SIGHUP")],
-  ])("after %s, with exit code %i and the output %j", async (_, code, says, act) => {
+  ])("after %s, with exit code %i and the output %j", async (_, code, output, act) => {
     using pty = await openFixture()
     expect(pty.modes()).toEqual({ mainScreen: false, cursor: false, bracketedPaste: true, mouse: true })
     act(pty)
@@ -41,7 +41,7 @@ describe("the terminal is restored", () => {
       mouse: false,
       sane: true,
     })
-    expect(pty.text()).toContain(says)
+    expect(pty.text()).toContain(output)
     expect(pty.text()).not.toContain("fixture ─")
   })
 

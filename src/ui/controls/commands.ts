@@ -6,7 +6,7 @@ import type { NodeView } from "../session/view.ts"
 import type { Direction } from "../stage/geometry.ts"
 import type { Menu } from "./menus.ts"
 import type { Selection } from "./selection.ts"
-import type { TracePanelState, TraceList } from "./trace-list.ts"
+import type { TraceList, TracePanelState } from "./trace-list.ts"
 
 export interface Commands {
   readonly session: Session
@@ -14,8 +14,8 @@ export interface Commands {
   readonly tracePanel: TracePanelState
   readonly faultActions: {
     readonly node: NodeView | undefined
-    strikeNode(kind: FaultKind): void
-    strikeLinks(kind: FaultKind): void
+    toggleOnNode(kind: FaultKind): void
+    toggleOnLinks(kind: FaultKind): void
     intercept(): void
     healAll(): void
   }

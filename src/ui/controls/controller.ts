@@ -9,10 +9,10 @@ import { isGrowing } from "../growing/game.ts"
 import { detailPage, metricsPage } from "../pages/index.ts"
 import { invariantPage } from "../pages/invariant.ts"
 import { ownOf } from "../panels/system-pictures.ts"
-import { allPanels, type Hint, focusKeyOf, type SystemPanel, type Scene, type TraceRow } from "../scene.ts"
+import { allPanels, focusKeyOf, type Hint, type Scene, type SystemPanel, type TraceRow } from "../scene.ts"
 import { labelRuns } from "../session/design-runs.ts"
 import { asksForKey, openingOf } from "../session/opening.ts"
-import { type ViolationInfo, Session } from "../session/session.ts"
+import { Session, type ViolationInfo } from "../session/session.ts"
 import type { Direction } from "../stage/geometry.ts"
 import { Playback } from "../stage/playback.ts"
 import { type Past, sequenceOfBreak, sequenceOfOperation } from "../stage/sequences.ts"
@@ -128,9 +128,9 @@ export class Controller implements Commands {
     }
     session.playing = false
     this.#opensAt = at === undefined ? session.head : undefined
-    const [own] = this.systemPanels()
+    const [first] = this.systemPanels()
     selection.selectLeader(session.view.nodes, session.run.parts[0]?.as)
-    selection.focusOn(own?.isMap === true ? own.panel : "stage")
+    selection.focusOn(first?.isMap === true ? first.panel : "stage")
     if (selects !== undefined) selection.select(selects, session.view)
     this.showNewViolation()
     // Skip the playback of an earlier violation, so that the user sees the requested time.
@@ -226,8 +226,8 @@ export class Controller implements Commands {
   get moving(): boolean {
     const { mode } = this.session
     const time = mode === "live" || mode === "replay" || mode === "reverse" || mode === "working"
-    const isTold = this.#playing === undefined || this.#playing.millis >= this.#playing.playback.millis
-    return time || !isTold || this.#toast !== undefined || this.tracePanel.searching
+    const isPlaybackDone = this.#playing === undefined || this.#playing.millis >= this.#playing.playback.millis
+    return time || !isPlaybackDone || this.#toast !== undefined || this.tracePanel.searching
   }
 
   #changeKey(): string {
@@ -248,7 +248,7 @@ export class Controller implements Commands {
   /** The data from which playbacks are built. */
   get #history(): Past {
     const { session, stage } = this
-    return { run: session.run, tokens: stage.tokens, view: session.view, befell: session.snapshots.faultEntries }
+    return { run: session.run, tokens: stage.tokens, view: session.view, faultEntries: session.snapshots.faultEntries }
   }
 
   /** Starts a playback in the cluster view. */
@@ -321,9 +321,9 @@ export class Controller implements Commands {
       return
     }
     if (broken !== undefined && key === "e") {
-      const standing = this.session.invariantStatuses.find(({ name }) => name === broken.name)
-      if (standing !== undefined)
-        this.#overlays.openPage({ title: broken.name, lines: invariantPage(this.session, standing) })
+      const status = this.session.invariantStatuses.find(({ name }) => name === broken.name)
+      if (status !== undefined)
+        this.#overlays.openPage({ title: broken.name, lines: invariantPage(this.session, status) })
       return
     }
     if (broken !== undefined || playing !== undefined) {
@@ -416,7 +416,9 @@ export class Controller implements Commands {
 
   toggleConstantSpeed(): void {
     this.#isConstantSpeed = !this.#isConstantSpeed
-    this.showToast(this.#isConstantSpeed ? "the speed is now constant" : "playback now slows down for new kinds of events")
+    this.showToast(
+      this.#isConstantSpeed ? "the speed is now constant" : "playback now slows down for new kinds of events",
+    )
   }
 
   changeSpeed(direction: 1 | -1): void {
@@ -426,9 +428,12 @@ export class Controller implements Commands {
   replay(): void {
     const { session } = this
     const selected =
-      this.selection.focus === "trace" ? this.list().rows(session.index, 1, this.tracePanel.scroll, noEntries)[0] : undefined
-    const way = selected && sequenceOfOperation(this.#history, selected.entry.index, (node) => this.stage.boxOf(node))
-    if (way !== undefined) this.#startPlayback(new Playback(way))
+      this.selection.focus === "trace"
+        ? this.list().rows(session.index, 1, this.tracePanel.scroll, noEntries)[0]
+        : undefined
+    const sequence =
+      selected && sequenceOfOperation(this.#history, selected.entry.index, (node) => this.stage.boxOf(node))
+    if (sequence !== undefined) this.#startPlayback(new Playback(sequence))
     else if (this.#lastViolation !== undefined) this.#showViolation(this.#lastViolation)
     else session.replayRange(session.at - second, session.at)
   }
@@ -444,14 +449,14 @@ export class Controller implements Commands {
   /** Focuses the panel with a given number, or the next or previous panel. */
   focusPanel(to: string | 1 | -1): void {
     const selection = this.selection
-    const own = this.systemPanels()
-    if (typeof to === "number") selection.moveFocus(to, own)
+    const systemPanels = this.systemPanels()
+    if (typeof to === "number") selection.moveFocus(to, systemPanels)
     else {
-      const panel = allPanels(own).find((each) => focusKeyOf(each, own) === to)
+      const panel = allPanels(systemPanels).find((each) => focusKeyOf(each, systemPanels) === to)
       if (panel !== undefined) selection.focusOn(panel)
     }
     // Select a node of the part that the focused panel shows, so that fault keys apply to that part.
-    const part = own.find(({ panel }) => panel === selection.focus)?.part
+    const part = systemPanels.find(({ panel }) => panel === selection.focus)?.part
     if (part !== undefined && this.faultActions.node?.part !== part)
       selection.selectLeader(this.session.view.nodes, part)
   }
@@ -480,9 +485,9 @@ export class Controller implements Commands {
 
   /** Attaches automatic slow motion to the current run. */
   #attachSlowMotion(): void {
-    const pace = this.#createSlowMotion()
-    this.#slowMotion = pace
-    this.session.onEntry = (entry) => !this.#isConstantSpeed && pace.see(entry)
+    const slowMotion = this.#createSlowMotion()
+    this.#slowMotion = slowMotion
+    this.session.onEntry = (entry) => !this.#isConstantSpeed && slowMotion.see(entry)
   }
 
   /** The cluster view of the current run. */
@@ -643,7 +648,8 @@ export class Controller implements Commands {
     const { session } = this
     if (session.progress !== undefined) return ""
     if (!this.faultActions.hasInjected) return session.open ? this.#opening.question : ""
-    if (session.violations.length > 0 && session.designRuns.length === 1) return "Press d to replay with another design."
+    if (session.violations.length > 0 && session.designRuns.length === 1)
+      return "Press d to replay with another design."
     return ""
   }
 
@@ -653,8 +659,12 @@ export class Controller implements Commands {
     if (this.#playing !== undefined)
       return playbackHints.filter(({ keys }) => keys !== "e" || this.#violation !== undefined)
     if (this.session.mode === "working") return [hint("esc", "cancel"), hint("q", "quit")]
-    return hinted.flatMap(([binding, told]) =>
-      binding.disabledReason?.(this) !== undefined ? [] : told.keys === "space" && !this.session.playing ? playHint : told,
+    return hinted.flatMap(([binding, keyHint]) =>
+      binding.disabledReason?.(this) !== undefined
+        ? []
+        : keyHint.keys === "space" && !this.session.playing
+          ? playHint
+          : keyHint,
     )
   }
 
@@ -663,9 +673,15 @@ export class Controller implements Commands {
     const { view, snapshots, index } = session
     const isOver = session.mode === "paused" && session.run.ended
     const mode =
-      this.#playing !== undefined ? (this.#violation === undefined ? "replay" : "broken") : isOver ? "over" : session.mode
+      this.#playing !== undefined
+        ? this.#violation === undefined
+          ? "replay"
+          : "broken"
+        : isOver
+          ? "over"
+          : session.mode
     const list = this.list()
-    const lit = this.#lastViolation?.chain ?? noEntries
+    const highlighted = this.#lastViolation?.chain ?? noEntries
     return {
       mode,
       progress: session.progress,
@@ -691,7 +707,7 @@ export class Controller implements Commands {
       broken: this.#violation,
       playing: this.#playing,
       previousStage: this.#playing?.previousStage,
-      rows: (most): readonly TraceRow[] => list.rows(index, most, this.tracePanel.scroll, lit),
+      rows: (maxRows): readonly TraceRow[] => list.rows(index, maxRows, this.tracePanel.scroll, highlighted),
       scroll: this.tracePanel.scroll,
       filter: this.tracePanel.filter,
       matches: this.tracePanel.filter === "" ? undefined : list.count(index),

@@ -4,7 +4,7 @@ import { type Fault, type FaultKind, faultShape } from "#world"
 import type { FaultRequest } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
 import type { Commands } from "./commands.ts"
-import { faultMenu, type FaultChoice, type Target } from "./menus.ts"
+import { type FaultChoice, faultMenu, type Target } from "./menus.ts"
 
 export class FaultActions {
   readonly #controller: Commands
@@ -132,7 +132,9 @@ export class FaultActions {
   /** The description of the pending intercepted message. */
   get pendingDescription(): string | undefined {
     const { pendingMessage, run } = this.#controller.session
-    return pendingMessage === undefined ? undefined : this.#controller.list().describe(run.trace.entry(pendingMessage.entry))
+    return pendingMessage === undefined
+      ? undefined
+      : this.#controller.list().describe(run.trace.entry(pendingMessage.entry))
   }
 
   healAll(): void {

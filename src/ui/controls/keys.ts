@@ -26,7 +26,11 @@ const atStart = (controller: Commands): string | undefined =>
   controller.session.index <= 1 ? "this is the start of the run" : undefined
 
 /** Creates a binding that toggles a fault on the selection. */
-const faultBinding = (kind: FaultKind, description: string, how: "strikeNode" | "strikeLinks" = "strikeNode"): Binding => ({
+const faultBinding = (
+  kind: FaultKind,
+  description: string,
+  how: "toggleOnNode" | "toggleOnLinks" = "toggleOnNode",
+): Binding => ({
   group: "actions",
   keys: [faultKeys[kind]],
   shown: faultKeys[kind],
@@ -166,8 +170,8 @@ export const bindings: readonly Binding[] = [
     act: (controller) => controller.forgetPreviousRun(),
   },
   faultBinding("isolate", "isolate or reconnect the selected node"),
-  faultBinding("latency", "toggle latency on the selected node or link", "strikeLinks"),
-  faultBinding("loss", "toggle message loss on the selected node or link", "strikeLinks"),
+  faultBinding("latency", "toggle latency on the selected node or link", "toggleOnLinks"),
+  faultBinding("loss", "toggle message loss on the selected node or link", "toggleOnLinks"),
   {
     group: "actions",
     keys: ["m"],
@@ -343,5 +347,7 @@ export const helpLines = (): readonly string[] =>
   (Object.keys(groups) as (keyof typeof groups)[]).flatMap((group, nth) => [
     ...(nth === 0 ? [] : [""]),
     groups[group],
-    ...bindings.filter((binding) => binding.group === group).map(({ shown, description }) => `  ${shown.padEnd(14)}${description}`),
+    ...bindings
+      .filter((binding) => binding.group === group)
+      .map(({ shown, description }) => `  ${shown.padEnd(14)}${description}`),
   ])

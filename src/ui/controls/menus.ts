@@ -6,7 +6,7 @@ import { type Design, isCorrect } from "#kit"
 import { decodeToken, type Input, inPart, nameOfFault, type Scenario, sayAim, sayTime, targetsOf } from "#run"
 import { type Aim, type FaultKind, faultKinds, faultShape, type Unit } from "#world"
 import type { MenuItem } from "../scene.ts"
-import { differingChoices, type DesignRun } from "../session/design-runs.ts"
+import { type DesignRun, differingChoices } from "../session/design-runs.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
 
 export type Menu = "palette" | "designs" | "picker" | "delivery" | "everything"
@@ -17,9 +17,9 @@ export interface Choice<A> extends MenuItem {
 }
 
 /** Creates a section heading, which cannot be selected. */
-export const headingOf = (label: string, words: string): Choice<never> => ({
+const headingOf = (label: string, description: string): Choice<never> => ({
   label,
-  description: words,
+  description,
   isHeading: true,
   value: undefined as never,
 })
@@ -62,7 +62,12 @@ const variants = (kind: FaultKind): readonly Pick<FaultRequest, "value" | "mode"
  * Returns the target string of a fault kind for the selection, or undefined if the kind does not apply to it. A multi-node fault
  * targets all nodes of the selection's part.
  */
-const faultTargetOf = (kind: FaultKind, target: Target, nodes: readonly string[], isWhole: boolean): string | undefined => {
+const faultTargetOf = (
+  kind: FaultKind,
+  target: Target,
+  nodes: readonly string[],
+  isWhole: boolean,
+): string | undefined => {
   const { aim, family } = faultShape(kind)
   const place: Readonly<Record<Aim, () => string | undefined>> = {
     node: () => (target._tag === "node" && (!target.client || family === "network") ? target.id : undefined),
@@ -96,18 +101,18 @@ export const faultMenu = (
   const servers = view.nodes.filter(({ client }) => !client)
   const nodes = servers.filter((node) => node.part === part).map(({ id }) => id)
   return (Object.keys(faultKinds) as FaultKind[]).flatMap((kind) => {
-    const aimed = faultTargetOf(kind, target, nodes, nodes.length === servers.length)
-    if (aimed === undefined || (kind === "slow-cpu" && !workers.includes(aimed))) return []
+    const faultTarget = faultTargetOf(kind, target, nodes, nodes.length === servers.length)
+    if (faultTarget === undefined || (kind === "slow-cpu" && !workers.includes(faultTarget))) return []
     const all = variants(kind)
     const turns = (nth.get(kind) ?? 0) % all.length
-    const request = { kind, target: aimed, ...all[(turns + all.length) % all.length] }
-    const same = view.troubles.find(({ fault }) => fault.kind === kind && fault.target === aimed)?.fault
+    const request = { kind, target: faultTarget, ...all[(turns + all.length) % all.length] }
+    const same = view.troubles.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault
     const { description } = faultShape(kind)
     return [
       {
         label: nameOfFault(kind),
         key: faultKeys[kind],
-        words: same === undefined ? description : `heal: ${description}`,
+        description: same === undefined ? description : `heal: ${description}`,
         note: `${sayAim(request)}${same === undefined ? "" : " on"}`,
         value: { ...request, healed: same?.id },
       },
@@ -120,7 +125,12 @@ export const deliveryMenu = (target: string, nth: number): readonly Choice<Fault
   const delays = strengthsByUnit.micros
   const delay = delays[((nth % delays.length) + delays.length) % delays.length] ?? 0
   return [
-    { label: "deliver", key: "a", description: "the message arrives normally", value: { kind: "late", target, value: 0 } },
+    {
+      label: "deliver",
+      key: "a",
+      description: "the message arrives normally",
+      value: { kind: "late", target, value: 0 },
+    },
     {
       label: "delay",
       key: faultKeys.late,
@@ -128,7 +138,12 @@ export const deliveryMenu = (target: string, nth: number): readonly Choice<Fault
       note: sayTime(delay),
       value: { kind: "late", target, value: delay },
     },
-    { label: "duplicate", key: faultKeys.twice, description: "the message arrives twice", value: { kind: "twice", target } },
+    {
+      label: "duplicate",
+      key: faultKeys.twice,
+      description: "the message arrives twice",
+      value: { kind: "twice", target },
+    },
     { label: "drop", key: faultKeys.drop, description: "the message is lost", value: { kind: "drop", target } },
     { label: "stop", key: "e", description: "deliver all and stop intercepting", value: "let go" },
   ]
@@ -155,7 +170,7 @@ export const designMenu = (session: Session): readonly Choice<Design>[] => {
         const marks = [tried, now[choice] === value ? "current" : isCorrect(declared) ? "correct" : "flawed"]
         return {
           label: `${choice}=${value}`,
-          words: declared.description,
+          description: declared.description,
           note: marks.filter((mark) => mark !== undefined).join(" "),
           value: { [choice]: value },
         }
@@ -240,7 +255,7 @@ const startOf = (token: string, scenarios: readonly Scenario[]): SessionStart | 
 export const playable = (recent: readonly Recent[], scenarios: readonly Scenario[]): readonly Choice<SessionStart>[] =>
   recent.flatMap(({ token, words }) => {
     const value = startOf(token, scenarios)
-    return value === undefined ? [] : [{ label: value.scenario.name, words, note: "again", value }]
+    return value === undefined ? [] : [{ label: value.scenario.name, description: words, note: "again", value }]
   })
 
 export const scenarioMenu = (
@@ -255,7 +270,7 @@ export const scenarioMenu = (
       headingOf(family, descriptionOf(family, members)),
       ...members.map((scenario) => ({
         label: scenario.name,
-        words: scenario.summary,
+        description: scenario.summary,
         note: scenario.name === now.name ? "now" : scenario.expects,
         value: { scenario },
       })),

@@ -10,11 +10,11 @@ import {
   type Choice,
   deliveryMenu,
   designMenu,
-  type Menu,
-  faultMenu,
-  scenarioMenu,
-  type SessionStart,
   type FaultChoice,
+  faultMenu,
+  type Menu,
+  type SessionStart,
+  scenarioMenu,
   type Target,
 } from "./menus.ts"
 import { Filter, search } from "./search.ts"
@@ -39,7 +39,7 @@ export interface OverlayContext {
   /** The description of the pending intercepted message. */
   readonly pendingDescription: string | undefined
   /** The bindings that are currently enabled. */
-  readonly keys: readonly Pick<Binding, "keys" | "shown" | "words">[]
+  readonly keys: readonly Pick<Binding, "keys" | "shown" | "description">[]
 }
 
 /** The contents of a detail page, fixed when the page opens. */
@@ -93,7 +93,7 @@ export class Overlays {
   }
 
   /** Handles a key. Returns the selection if the key made one. */
-  press(key: string, matter: OverlayContext): Picked | undefined {
+  press(key: string, context: OverlayContext): Picked | undefined {
     const what = this.#what
     if (what === undefined) return undefined
     // While the user is typing, `j` and `k` are text and do not move the cursor.
@@ -102,7 +102,7 @@ export class Overlays {
       this.#chosen = 0
       if (key === "escape" && what === "everything") this.close()
     } else if (key === "escape" || key === "q") this.close()
-    else if (isMenu(what)) return this.#pressInMenu(what, key, matter)
+    else if (isMenu(what)) return this.#pressInMenu(what, key, context)
     else if (steps[key] === undefined) this.close()
     else this.#move(steps[key], this.#page(what).lines.length)
     return undefined
@@ -112,8 +112,8 @@ export class Overlays {
     this.#chosen = Math.max(0, Math.min(length - 1, this.#chosen + by))
   }
 
-  #pressInMenu(menu: Menu, key: string, matter: OverlayContext): Picked | undefined {
-    const rows = this.#rows(menu, matter)
+  #pressInMenu(menu: Menu, key: string, context: OverlayContext): Picked | undefined {
+    const rows = this.#rows(menu, context)
     const choices = rows.filter(isRow)
     if (key === "/") this.#filter.typing = true
     if (steps[key] !== undefined) this.#move(steps[key], choices.length)
@@ -132,25 +132,25 @@ export class Overlays {
   }
 
   /** Returns the rows that match the filter. */
-  #rows(menu: Menu, matter: OverlayContext): readonly Choice<unknown>[] {
-    return search(this.#choices(menu, matter), this.#filter.filter)
+  #rows(menu: Menu, context: OverlayContext): readonly Choice<unknown>[] {
+    return search(this.#choices(menu, context), this.#filter.filter)
   }
 
   /** Returns the rows of the global search: scenarios, designs, faults and keys. */
-  #everything(matter: OverlayContext): readonly Choice<Picked>[] {
-    const keys = matter.keys.map(({ keys: [key = ""], shown, description }) => {
-      return { label: description, words: "", note: shown, value: { menu: "key", value: key } } as const
+  #everything(context: OverlayContext): readonly Choice<Picked>[] {
+    const keys = context.keys.map(({ keys: [key = ""], shown, description }) => {
+      return { label: description, description: "", note: shown, value: { menu: "key", value: key } } as const
     })
     const of = <Name extends "palette" | "designs" | "picker">(menu: Name, kind: string) =>
-      this.#choices(menu, matter)
+      this.#choices(menu, context)
         .filter(isRow)
         .map(({ key: _, ...row }) => ({ ...row, note: kind, value: { menu, value: row.value } as Picked }))
     return [...of("picker", "scenario"), ...of("designs", "design"), ...of("palette", "fault"), ...keys]
   }
 
-  #choices(menu: Menu, matter: OverlayContext): readonly Choice<unknown>[] {
-    const { session, scenarios, recent, target } = matter
-    if (menu === "everything") return this.#everything(matter)
+  #choices(menu: Menu, context: OverlayContext): readonly Choice<unknown>[] {
+    const { session, scenarios, recent, target } = context
+    if (menu === "everything") return this.#everything(context)
     if (menu === "designs") return designMenu(session)
     if (menu === "picker") return scenarioMenu(scenarios, session.scenario, recent())
     if (menu === "delivery") return deliveryMenu(session.pendingMessage?.target ?? "", this.#strengths.get("late") ?? 0)
@@ -162,23 +162,23 @@ export class Overlays {
     return page === "help" ? { title: "keys", lines: helpLines() } : this.#detail
   }
 
-  overlay(matter: OverlayContext): Overlay | undefined {
+  overlay(context: OverlayContext): Overlay | undefined {
     const what = this.#what
     if (what === undefined) return undefined
     if (!isMenu(what)) {
       return { _tag: "page", ...this.#page(what), scroll: this.#chosen, hint: "↑↓ scroll · any key closes" }
     }
-    const { target } = matter
+    const { target } = context
     const whom =
       target === undefined ? "no selection" : target._tag === "link" ? `${target.from}→${target.to}` : target.id
     const titles: Readonly<Record<Menu, string>> = {
       palette: `faults for ${whom}`,
       designs: "designs",
       picker: "scenarios",
-      delivery: matter.pendingDescription ?? "",
+      delivery: context.pendingDescription ?? "",
       everything: "find",
     }
-    const items = this.#rows(what, matter)
+    const items = this.#rows(what, context)
     const choices = items.filter(isRow)
     const { filter, typing } = this.#filter
     return {

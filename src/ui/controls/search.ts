@@ -12,21 +12,21 @@ const isSubsequence = (words: string, letters: string): boolean => {
 }
 
 /** Ranks a row, best first: label prefix, label substring, description substring, label subsequence. Infinity means no match. */
-const rankOf = ({ label, description }: MenuItem, sought: string): number => {
+const rankOf = ({ label, description }: MenuItem, query: string): number => {
   const name = label.toLowerCase()
-  if (name.startsWith(sought)) return 0
-  if (name.includes(sought)) return 1
-  if (description.toLowerCase().includes(sought)) return 2
-  return isSubsequence(name, sought.replaceAll(" ", "")) ? 3 : Number.POSITIVE_INFINITY
+  if (name.startsWith(query)) return 0
+  if (name.includes(query)) return 1
+  if (description.toLowerCase().includes(query)) return 2
+  return isSubsequence(name, query.replaceAll(" ", "")) ? 3 : Number.POSITIVE_INFINITY
 }
 
 /** Returns the matching rows, best first. An empty query returns all rows, including headings. */
 export const search = <Item extends MenuItem>(rows: readonly Item[], typed: string): readonly Item[] => {
-  const sought = typed.trim().toLowerCase()
-  if (sought === "") return rows
+  const query = typed.trim().toLowerCase()
+  if (query === "") return rows
   return rows
     .filter(({ isHeading }) => isHeading !== true)
-    .map((row) => ({ row, rank: rankOf(row, sought) }))
+    .map((row) => ({ row, rank: rankOf(row, query) }))
     .filter(({ rank }) => rank < Number.POSITIVE_INFINITY)
     .sort((a, b) => a.rank - b.rank)
     .map(({ row }) => row)

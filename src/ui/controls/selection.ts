@@ -1,5 +1,5 @@
 /** The user's focus and selection: the focused panel, the zoom, and the selected node, link and invariant. */
-import { allPanels, type SystemPanel, type PanelName } from "../scene.ts"
+import { allPanels, type PanelName, type SystemPanel } from "../scene.ts"
 import type { Link, NodeView, View } from "../session/view.ts"
 
 const maxTimelineZoom = 5
@@ -28,8 +28,8 @@ export class Selection {
   }
 
   /** Focuses the next or previous panel in reading order. */
-  moveFocus(places: 1 | -1, own: readonly SystemPanel[]): void {
-    const names = allPanels(own)
+  moveFocus(places: 1 | -1, systemPanels: readonly SystemPanel[]): void {
+    const names = allPanels(systemPanels)
     this.focusOn(names[(names.indexOf(this.focus) + places + names.length) % names.length] as PanelName)
   }
 

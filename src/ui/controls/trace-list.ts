@@ -67,9 +67,9 @@ export class TraceList {
     rows: [],
   }
 
-  constructor(run: Describable, wanted: RowCriteria, index: number) {
+  constructor(run: Describable, criteria: RowCriteria, index: number) {
     this.#run = run
-    this.#criteria = wanted
+    this.#criteria = criteria
     this.#notable = isNotable(run)
     this.#describe = entryDescriber(run)
     this.#low = index
@@ -82,17 +82,19 @@ export class TraceList {
     return this.#run === run && filter === had && showsAll === all && only === chosen
   }
 
-  /** Returns matching rows among the first `index` entries, newest first, after skipping `skip`. Entries in `lit` are highlighted. */
-  rows(index: number, most: number, skip: number, lit: ReadonlySet<number>): readonly TraceRow[] {
-    this.#scan(index, most + skip)
+  /** Returns matching rows among the first `index` entries, newest first, after skipping `skip`. Entries in `highlighted` are highlighted. */
+  rows(index: number, maxRows: number, skip: number, highlighted: ReadonlySet<number>): readonly TraceRow[] {
+    this.#scan(index, maxRows + skip)
     const end = this.#end(index)
-    const chosen = this.#matches.slice(Math.max(0, end - skip - most), Math.max(0, end - skip))
+    const chosen = this.#matches.slice(Math.max(0, end - skip - maxRows), Math.max(0, end - skip))
     const { input } = this.#run
     const known = this.#shown.input === input ? this.#shown.rows : []
     const rows = chosen.map(
       (index) =>
-        known.find(({ entry, isHighlighted: wasLit }) => entry.index === index && wasLit === lit.has(index)) ??
-        this.#row(this.#run.trace.entry(index), lit.has(index)),
+        known.find(
+          ({ entry, isHighlighted: wasHighlighted }) =>
+            entry.index === index && wasHighlighted === highlighted.has(index),
+        ) ?? this.#row(this.#run.trace.entry(index), highlighted.has(index)),
     )
     this.#shown = { input, rows }
     return rows.toReversed()
@@ -134,7 +136,7 @@ export class TraceList {
     return this.#describe(entry)
   }
 
-  #scan(index: number, most: number): void {
+  #scan(index: number, maxRows: number): void {
     let left = maxScanPerFrame
     if (index < this.#low || index - this.#high > maxScanPerFrame) {
       this.#low = index
@@ -150,7 +152,7 @@ export class TraceList {
     for (; this.#high < index; this.#high++) if (this.#matchesEntry(this.#high)) this.#matches.push(this.#high)
     const earlier: number[] = []
     // With a filter, scan the whole trace eventually, so that the match count is complete.
-    const enough = this.#criteria.filter === "" ? most - this.#end(index) : Number.POSITIVE_INFINITY
+    const enough = this.#criteria.filter === "" ? maxRows - this.#end(index) : Number.POSITIVE_INFINITY
     while (this.#low > this.#first && earlier.length < enough && left-- > 0) {
       this.#low--
       if (this.#matchesEntry(this.#low)) earlier.push(this.#low)
@@ -189,8 +191,8 @@ export class TracePanelState extends Filter {
 
   /** Returns the row list for the current filter. `only` restricts it to the given entries. */
   list(run: Describable, index: number, only: ReadonlySet<number> | undefined): TraceList {
-    const wanted = { filter: this.filter, every: this.showsAll, only }
-    if (this.#listing?.isFor(run, wanted) !== true) this.#listing = new TraceList(run, wanted, index)
+    const criteria = { filter: this.filter, showsAll: this.showsAll, only }
+    if (this.#listing?.isFor(run, criteria) !== true) this.#listing = new TraceList(run, criteria, index)
     return this.#listing
   }
 

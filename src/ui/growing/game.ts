@@ -4,7 +4,7 @@
  */
 import { type Input, Run, type RunResult, type Scenario } from "#run"
 import { type Cause, type DayTold, Diary, lastDay } from "#systems"
-import { remediesOf, canBuild, designOf, type Remedy } from "./remedies.ts"
+import { canBuild, designOf, type Remedy, remediesOf } from "./remedies.ts"
 
 /** Whether a scenario opens as this game. */
 export const isGrowing = ({ name }: Scenario): boolean => name === "site/growing-up"
@@ -29,7 +29,7 @@ export interface FailedDay {
 }
 
 /** The wall milliseconds per simulated hour: for a new day, for the last day of the previous attempt, and for earlier days. */
-const millisPerHour = { anew: 150, again: 30, before: 3 }
+const millisPerHour = { newDay: 150, lastDayReached: 30, before: 3 }
 
 export class Game {
   readonly #scenario: Scenario
@@ -107,11 +107,11 @@ export class Game {
   }
 
   /** Injects a fault and reruns the same days. */
-  inject(strike: (typeof gameFaults)[number], moment: GameTime): void {
+  inject(gameFault: (typeof gameFaults)[number], moment: GameTime): void {
     if (this.step !== "choose" && this.step !== "end") return
     const { faults } = this.#input
-    this.#input = { ...this.#input, faults: [...faults, faultAt(strike, moment, `x${faults.length}`)] }
-    this.#replay(this.built, { is: "struck", by: strike.name, moment })
+    this.#input = { ...this.#input, faults: [...faults, faultAt(gameFault, moment, `x${faults.length}`)] }
+    this.#replay(this.built, { is: "struck", by: gameFault.name, moment })
   }
 
   /** Removes all faults that the player injected. */
@@ -134,9 +134,9 @@ export class Game {
     if (this.step !== "play") return
     const { today } = this
     if (today !== undefined && this.hours < 24) {
-      const { anew, again, before } = millisPerHour
+      const { newDay, lastDayReached, before } = millisPerHour
       const reached = this.#reached
-      this.hours += millis / (today.day < reached ? before : today.day === reached ? again : anew)
+      this.hours += millis / (today.day < reached ? before : today.day === reached ? lastDayReached : newDay)
     }
     if (today === undefined || this.hours >= 24) {
       this.hours = Math.min(24, this.hours)
@@ -201,7 +201,7 @@ const endOf = (day: number): number => (24 * day + 2.5) * second
 const stepMicros = second / 4
 
 /** The simulated days of one site design. They form a single run, which advances on demand. */
-export class Days {
+class Days {
   readonly #run: Run
   readonly #diary: Diary
   #read = 0
@@ -263,7 +263,7 @@ export const gameFaults: readonly GameFault[] = [
 /** One simulated second represents one hour. */
 const hourMicros = 1_000_000
 
-export const faultAt = ({ fault, hours }: GameFault, { day, hour }: GameTime, id: string): Fault => ({
+const faultAt = ({ fault, hours }: GameFault, { day, hour }: GameTime, id: string): Fault => ({
   ...fault,
   id,
   at: (24 * (day - 1) + hour) * hourMicros,

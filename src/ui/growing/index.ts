@@ -1,6 +1,6 @@
 /** The growing-site game, "From one server to many regions". It has its own UI, in which the player scales a site. */
 
-import type { ShowResult, ShowOptions } from "../app.tsx"
+import type { ShowOptions, ShowResult } from "../app.tsx"
 import { openScreen } from "../app.tsx"
 import { minSize } from "../layout.ts"
 import { paintTooSmall } from "../screen.ts"

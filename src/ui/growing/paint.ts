@@ -18,9 +18,9 @@ import type { Hint } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs, heights } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
-import { type Attempt, minRemedies, type Game, type GameTime, startOf, type PlanChange, gameFaults } from "./game.ts"
+import { type Attempt, type Game, type GameTime, gameFaults, minRemedies, type PlanChange, startOf } from "./game.ts"
 import { canBuild, designOf, remedies } from "./remedies.ts"
-import { percent, remedyText, symptomText, type DayReport } from "./text.ts"
+import { type DayReport, percent, remedyText, symptomText } from "./text.ts"
 
 /** The page of the game that is shown. */
 export type GamePage = "site" | "faults" | "attempts" | "explained"
@@ -51,96 +51,103 @@ const healthyColours = ["calm1", "calm2", "calm3", "calm4"] as const
 const peakLoad = Math.max(...busyness)
 
 /** Paints one hour as a bar whose height grows with the share of slow or failed requests. */
-const paintHour = (canvas: Canvas, screen: GameLayout, y: number, told: DayReport, nth: number, isPlain: boolean): void => {
-  const hour = told.hours[nth] as HourTold
+const paintHour = (
+  canvas: Canvas,
+  layout: GameLayout,
+  y: number,
+  report: DayReport,
+  nth: number,
+  isPlain: boolean,
+): void => {
+  const hour = report.hours[nth] as HourTold
   const share = lostIn(hour) / Math.max(1, hour.requests)
-  const well = healthyColours[Math.min(3, Math.floor((4 * (busyness[nth] as number)) / peakLoad))] ?? "calm4"
-  const isWorst = told.isFailed && (hour.lost[told.worst.cause] ?? 0) > 0
-  const height = share < 0.0005 ? 0 : Math.min(1, Math.max(0.25, 1.4 * Math.sqrt(share))) * 8 * screen.line
-  for (let line = 0; line < screen.line; line++) {
-    const eighths = Math.round(Math.min(8, Math.max(0, height - 8 * (screen.line - 1 - line))))
-    const still = isPlain ? (line === screen.line - 1 ? glyphs.between : " ") : "█"
+  const healthy = healthyColours[Math.min(3, Math.floor((4 * (busyness[nth] as number)) / peakLoad))] ?? "calm4"
+  const isWorst = report.isFailed && (hour.lost[report.worst.cause] ?? 0) > 0
+  const height = share < 0.0005 ? 0 : Math.min(1, Math.max(0.25, 1.4 * Math.sqrt(share))) * 8 * layout.line
+  for (let line = 0; line < layout.line; line++) {
+    const eighths = Math.round(Math.min(8, Math.max(0, height - 8 * (layout.line - 1 - line))))
+    const still = isPlain ? (line === layout.line - 1 ? glyphs.between : " ") : "█"
     const glyph = eighths === 0 ? still : (heights[eighths - 1] as string)
-    const look = eighths === 0 ? well : isWorst ? "bad" : "warn"
-    canvas.text(screen.left + nth * screen.hour, y + line, glyph.repeat(screen.hour), look)
+    const look = eighths === 0 ? healthy : isWorst ? "bad" : "warn"
+    canvas.text(layout.left + nth * layout.hour, y + line, glyph.repeat(layout.hour), look)
   }
 }
 
 /** Paints a future day as a bar whose length is proportional to its load. */
-const paintFuture = (canvas: Canvas, screen: GameLayout, y: number, day: number, isFirst: boolean): void => {
-  const long = (rateOf(day) / rateOf(lastDay)) * 24 * screen.hour
+const paintFuture = (canvas: Canvas, layout: GameLayout, y: number, day: number, isFirst: boolean): void => {
+  const long = (rateOf(day) / rateOf(lastDay)) * 24 * layout.hour
   const whole = "█".repeat(long) + ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"][Math.ceil((long % 1) * 7)]
   const look = !isFirst ? "faint" : day > 10 ? "bad" : day > 8 ? "warn" : "accent"
-  for (let line = 0; line < screen.line; line++)
-    canvas.text(screen.left, y + line, isFirst ? whole : "░".repeat(Math.max(1, long)), look)
+  for (let line = 0; line < layout.line; line++)
+    canvas.text(layout.left, y + line, isFirst ? whole : "░".repeat(Math.max(1, long)), look)
 }
 
 const withPlan = (game: Game, day: DayTold | undefined): DayReport | undefined =>
   day && { ...day, plan: planOf(designOf(game.built)) }
 
-const paintDays = (canvas: Canvas, screen: GameLayout, { game, isPlain }: GameScene): void => {
-  for (const hour of [0, 6, 12, 18]) canvas.text(screen.left + hour * screen.hour, screen.top - 1, `${hour}:00`, "dim")
-  canvas.right(screen.left - 1, screen.top - 1, "req/s", "dim")
+const paintDays = (canvas: Canvas, layout: GameLayout, { game, isPlain }: GameScene): void => {
+  for (const hour of [0, 6, 12, 18]) canvas.text(layout.left + hour * layout.hour, layout.top - 1, `${hour}:00`, "dim")
+  canvas.right(layout.left - 1, layout.top - 1, "req/s", "dim")
   const isEnd = game.step === "end"
   for (let nth = 1; nth <= lastDay; nth++) {
-    const y = screen.top + (nth - 1) * screen.line
+    const y = layout.top + (nth - 1) * layout.line
     const failed = isEnd ? game.failedDays.get(nth) : undefined
     const day = withPlan(game, failed?.day ?? game.days[nth - 1])
     const isNow = nth === game.days.length && !isEnd
     canvas.right(2, y, String(nth), isNow ? "strong" : "dim")
-    canvas.right(screen.left - 1, y, formatInteger(rateOf(nth)), isNow ? "strong" : day ? "plain" : "faint")
+    canvas.right(layout.left - 1, y, formatInteger(rateOf(nth)), isNow ? "strong" : day ? "plain" : "faint")
     if (day === undefined) {
-      paintFuture(canvas, screen, y, nth, game.step === "begin")
+      paintFuture(canvas, layout, y, nth, game.step === "begin")
       continue
     }
     for (let hour = 0; hour < (isNow ? game.hours : 24) && hour < 24; hour++)
-      paintHour(canvas, screen, y, day, hour, isPlain)
-    if (failed !== undefined) canvas.text(screen.left + 1, y, ` ${nameOf(failed.day.worst.cause)} `, "strong")
+      paintHour(canvas, layout, y, day, hour, isPlain)
+    if (failed !== undefined) canvas.text(layout.left + 1, y, ` ${nameOf(failed.day.worst.cause)} `, "strong")
   }
 }
 
 /** Paints the player's faults and the fault cursor. */
-const paintFaults = (canvas: Canvas, screen: GameLayout, { game, moment, view }: GameScene): void => {
+const paintFaults = (canvas: Canvas, layout: GameLayout, { game, moment, view }: GameScene): void => {
   const mark = ({ day, hour }: GameTime, glyph: string, look: Style) =>
-    canvas.text(screen.left + hour * screen.hour, screen.top + day * screen.line - 1, glyph, look)
+    canvas.text(layout.left + hour * layout.hour, layout.top + day * layout.line - 1, glyph, look)
   for (const fault of game.injectedFaults) mark(startOf(fault), glyphs.fault, "mark")
   if (view !== "faults") return
-  mark(moment, glyphs.fault.repeat(screen.hour), style("mark", "inverse"))
-  canvas.text(screen.list, screen.top - 1, `day ${moment.day}, ${moment.hour}:00`, style("accent", "bold"))
+  mark(moment, glyphs.fault.repeat(layout.hour), style("mark", "inverse"))
+  canvas.text(layout.list, layout.top - 1, `day ${moment.day}, ${moment.hour}:00`, style("accent", "bold"))
   for (const [nth, { name, fault }] of gameFaults.entries()) {
-    const y = screen.top + 3 * nth
-    canvas.text(screen.list, y, faultKeys[fault.kind], "mark")
-    for (const [line, words] of wrap(name, canvas.width - screen.list - 3).entries())
-      canvas.text(screen.list + 2, y + line, words, "strong")
+    const y = layout.top + 3 * nth
+    canvas.text(layout.list, y, faultKeys[fault.kind], "mark")
+    for (const [line, words] of wrap(name, canvas.width - layout.list - 3).entries())
+      canvas.text(layout.list + 2, y + line, words, "strong")
   }
 }
 
 const nameOf = (cause: Cause): string => (cause === "faults" ? "faults" : symptomText[cause].name)
 
 /** Paints the list of remedies. At the end, paints the remedy that fixed each failed day, and its growth stage. */
-const paintRemedies = (canvas: Canvas, screen: GameLayout, { game, view }: GameScene): void => {
+const paintRemedies = (canvas: Canvas, layout: GameLayout, { game, view }: GameScene): void => {
   if (view === "faults") return
   if (game.step === "end") {
     for (const [day, { ended }] of game.failedDays) {
-      const y = screen.top + (day - 1) * screen.line
+      const y = layout.top + (day - 1) * layout.line
       if (ended === undefined) continue
-      canvas.text(screen.list, y, remedyText[ended].name, "strong")
+      canvas.text(layout.list, y, remedyText[ended].name, "strong")
       canvas.right(canvas.width - 1, y, remedyText[ended].stage, "accent")
     }
     return
   }
   const isChoosing = game.step === "choose"
   const shown = remedies.filter((each) => isChoosing || game.built.includes(each))
-  if (isChoosing) canvas.text(screen.list, screen.top - 1, "choose an upgrade", style("accent", "bold"))
-  else if (shown.length > 0) canvas.text(screen.list, screen.top - 1, "built", "dim")
+  if (isChoosing) canvas.text(layout.list, layout.top - 1, "choose an upgrade", style("accent", "bold"))
+  else if (shown.length > 0) canvas.text(layout.list, layout.top - 1, "built", "dim")
   for (const [nth, remedy] of shown.entries()) {
-    const y = screen.top + nth * screen.line
+    const y = layout.top + nth * layout.line
     const { key, name, description } = remedyText[remedy]
     const times = game.built.filter((each) => each === remedy).length
     const isOpen = game.canBuild(remedy)
-    canvas.text(screen.list, y, isOpen ? key : glyphs.holds, isOpen ? "mark" : "ok")
-    canvas.text(screen.list + 2, y, times > 1 ? `${name} ×${times}` : name, isOpen ? "strong" : "dim")
-    if (screen.isWide && isChoosing) canvas.text(screen.list + 2, y + 1, description, "dim")
+    canvas.text(layout.list, y, isOpen ? key : glyphs.holds, isOpen ? "mark" : "ok")
+    canvas.text(layout.list + 2, y, times > 1 ? `${name} ×${times}` : name, isOpen ? "strong" : "dim")
+    if (layout.isWide && isChoosing) canvas.text(layout.list + 2, y + 1, description, "dim")
   }
 }
 
@@ -151,7 +158,7 @@ interface Part {
 }
 
 /** Paints the components on a request's path with their utilization. Three of them share a box on a single machine. */
-const paintSite = (canvas: Canvas, screen: GameLayout, { game }: GameScene): void => {
+const paintSite = (canvas: Canvas, layout: GameLayout, { game }: GameScene): void => {
   const day = withPlan(game, game.today)
   const at = game.step === "choose" ? (day?.worst.hour ?? 0) : Math.max(0, Math.ceil(game.hours) - 1)
   const hour = day?.hours[Math.min(23, at)]
@@ -172,14 +179,14 @@ const paintSite = (canvas: Canvas, screen: GameLayout, { game }: GameScene): voi
       place: "database",
       name: named(databases, "database"),
       is: plan.isApart
-        ? `${screen.isWide ? "connections " : ""}${plan.connectionsOf(servers)}/${plan.maxConnections}`
+        ? `${layout.isWide ? "connections " : ""}${plan.connectionsOf(servers)}/${plan.maxConnections}`
         : "",
     },
     { place: "disk", name: named(databases, "disk"), is: `orders ${formatInteger(hour?.orders ?? 0)}` },
     { place: "mail", name: "email", is: "third party" },
   ]
-  const width = screen.isWide ? 22 : 14
-  const y = screen.site
+  const width = layout.isWide ? 22 : 14
+  const y = layout.site
   for (const [nth, { place, name, is }] of parts.entries()) {
     const x = 1 + nth * (width + 2)
     const [joinsLast, joinsNext] = plan.isApart ? [false, false] : [nth === 2 || nth === 3, nth === 1 || nth === 2]
@@ -230,15 +237,15 @@ const describeFailure = (game: Game, day: DayReport): readonly [headline: string
 const stages =
   "The letters are the growth stages of article 000: A one server, B replicas and a pooler, C workers, D services, E shards, queues and caches, F regions."
 
-const paintStatus = (canvas: Canvas, screen: GameLayout, { game }: GameScene): void => {
-  const y = screen.words
+const paintStatus = (canvas: Canvas, layout: GameLayout, { game }: GameScene): void => {
+  const y = layout.words
   const day = withPlan(game, game.today)
-  const say = (headline: string, look: Style, words = "", then: Style = "plain"): void => {
+  const print = (headline: string, look: Style, words = "", then: Style = "plain"): void => {
     canvas.text(1, y, headline, look)
     for (const [nth, line] of wrap(words, canvas.width - 2).entries()) canvas.text(1, y + 1 + nth, line, then)
   }
   if (game.step === "begin")
-    say(
+    print(
       `One server handles ${rateOf(1)} requests/s. Traffic doubles every day.`,
       "strong",
       "How many days will the site last?",
@@ -248,10 +255,10 @@ const paintStatus = (canvas: Canvas, screen: GameLayout, { game }: GameScene): v
     const par = built.length > minRemedies ? ` (minimum ${minRemedies})` : ""
     const score = wastedRemedies === 0 ? "all helped" : `${wastedRemedies} did not help`
     const all = `You serve ${formatInteger(rateOf(lastDay))} requests/s with ${built.length} upgrades${par}, ${score}.`
-    say(`✔ ${all}`, style("ok", "bold"), stages, "dim")
+    print(`✔ ${all}`, style("ok", "bold"), stages, "dim")
   } else if (game.step === "choose" && day !== undefined) {
     const [headline, why] = describeFailure(game, day)
-    say(headline, style("bad", "bold"), why)
+    print(headline, style("bad", "bold"), why)
     const hint = game.symptom === undefined || game.symptom === "faults" ? [] : symptomText[game.symptom].hints
     if (game.hints > 0) canvas.text(1, y + 3, hint[game.hints - 1] ?? "", "warn")
   } else {
@@ -260,7 +267,7 @@ const paintStatus = (canvas: Canvas, screen: GameLayout, { game }: GameScene): v
     if (improvement !== undefined && after !== undefined) {
       const { name, effect } = remedyText[improvement.remedy]
       const [now, before] = [after.worst.lost, improvement.before.worst.lost].map(formatInteger)
-      say(`✔ ${capitalize(name)}: ${now} slow or failed (was ${before}).`, style("ok", "bold"), effect(after))
+      print(`✔ ${capitalize(name)}: ${now} slow or failed (was ${before}).`, style("ok", "bold"), effect(after))
     }
     if (day === undefined) return
     const hours = day.hours.slice(0, Math.floor(game.hours))
@@ -306,14 +313,14 @@ const paintExplained = (canvas: Canvas, { top }: GameLayout, { built }: Game): v
     canvas.text(1, top + remedies.length + 1 + line, words, "dim")
 }
 
-export const paintGrowing = (canvas: Canvas, sight: GameScene): void => {
-  const { game, view, hints } = sight
-  const screen = layoutOf(canvas)
+export const paintGrowing = (canvas: Canvas, scene: GameScene): void => {
+  const { game, view, hints } = scene
+  const layout = layoutOf(canvas)
   const { machines } = machinesOf(planOf(designOf(game.built)), game.days.length || 1)
-  canvas.text(1, screen.top - 2, "From one server to many regions", "strong")
-  canvas.right(canvas.width - 1, screen.top - 2, plural(machines, "machine"))
-  if (view === "attempts") paintAttempts(canvas, screen, game.attempts)
-  else if (view === "explained") paintExplained(canvas, screen, game)
-  else for (const part of [paintDays, paintFaults, paintRemedies, paintSite, paintStatus]) part(canvas, screen, sight)
+  canvas.text(1, layout.top - 2, "From one server to many regions", "strong")
+  canvas.right(canvas.width - 1, layout.top - 2, plural(machines, "machine"))
+  if (view === "attempts") paintAttempts(canvas, layout, game.attempts)
+  else if (view === "explained") paintExplained(canvas, layout, game)
+  else for (const part of [paintDays, paintFaults, paintRemedies, paintSite, paintStatus]) part(canvas, layout, scene)
   paintHints(canvas.within({ x: 0, y: canvas.height - 1, width: canvas.width, height: 1 }), hints)
 }

@@ -5,7 +5,7 @@ import type { Hint } from "../scene.ts"
 import type { ThemeName } from "../terminal/theme.ts"
 import type { Game } from "./game.ts"
 import { type GameTime, gameFaults } from "./game.ts"
-import type { GameScene, GamePage } from "./paint.ts"
+import type { GamePage, GameScene } from "./paint.ts"
 import { remedies } from "./remedies.ts"
 import { remedyText, symptomText } from "./text.ts"
 
@@ -49,21 +49,22 @@ export class Player {
     const [down, right] = moves[key] ?? [0, 0]
     if (down !== 0 || right !== 0) {
       this.#view = "faults"
-      const most = Math.max(1, game.days.length)
-      this.#moment = { day: Math.min(most, Math.max(1, day + down)), hour: (24 + hour + right) % 24 }
+      const lastDay = Math.max(1, game.days.length)
+      this.#moment = { day: Math.min(lastDay, Math.max(1, day + down)), hour: (24 + hour + right) % 24 }
       return
     }
-    const strike = this.#view === "faults" ? gameFaults.find(({ fault }) => faultKeys[fault.kind] === key) : undefined
-    if (strike !== undefined) {
-      game.inject(strike, this.#moment)
+    const gameFault =
+      this.#view === "faults" ? gameFaults.find(({ fault }) => faultKeys[fault.kind] === key) : undefined
+    if (gameFault !== undefined) {
+      game.inject(gameFault, this.#moment)
       this.#view = "site"
       return
     }
     if (key === "H") game.heal()
     if (key === "f" && this.#view !== "faults" && game.today !== undefined)
       this.#moment = { day: game.today.day, hour: Math.max(0, game.today.worst.hour) }
-    const asked: GamePage = key === "f" ? "faults" : key === "v" ? "attempts" : key === "?" ? "explained" : "site"
-    this.#view = this.#view === asked ? "site" : asked
+    const requested: GamePage = key === "f" ? "faults" : key === "v" ? "attempts" : key === "?" ? "explained" : "site"
+    this.#view = this.#view === requested ? "site" : requested
     if (key === "space" || key === "enter") game.goOn()
     else if (key === "u") game.undo()
     else if (key === "h") game.hints = Math.min(2, game.hints + 1)

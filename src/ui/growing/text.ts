@@ -25,7 +25,7 @@ interface RemedyText {
   /** The growth stage to which article 000 assigns this remedy. */
   readonly stage: string
   /** Describes the remedy's measured effect. */
-  readonly effect: (told: DayReport) => string
+  readonly effect: (report: DayReport) => string
 }
 
 /** The keys `e`, `f` and `h` are skipped because they have other meanings. */
@@ -49,15 +49,15 @@ export const remedyText: Readonly<Record<Remedy, RemedyText>> = {
     name: "more servers",
     description: "autoscale with the load",
     stage: "B",
-    effect: (told) => `Up to ${formatInteger(machines(told).servers)} servers share the work now.`,
+    effect: (report) => `Up to ${formatInteger(machines(report).servers)} servers share the work now.`,
   },
   rolling: {
     key: "d",
     name: "rolling restarts",
     description: "restart one server at a time",
     stage: "B",
-    effect: (told) =>
-      machines(told).servers === 1
+    effect: (report) =>
+      machines(report).servers === 1
         ? "A rolling restart needs more than one server."
         : "Servers now restart one at a time.",
   },
@@ -94,7 +94,7 @@ export const remedyText: Readonly<Record<Remedy, RemedyText>> = {
     name: "a pooler",
     description: "shares database connections",
     stage: "B",
-    effect: (told) => `The servers share ${connectionsOf(told)} connections now.`,
+    effect: (report) => `The servers share ${connectionsOf(report)} connections now.`,
   },
   shards: {
     key: "m",
@@ -117,9 +117,9 @@ interface SymptomText {
   /** The component that is saturated or rejects requests. */
   readonly place: Place
   /** Describes the symptom without revealing the remedy. */
-  readonly describe: (told: DayReport, before: DayTold | undefined) => string
+  readonly describe: (report: DayReport, before: DayTold | undefined) => string
   /** Explains why the symptom remains after a wrong remedy. */
-  readonly describePersisting: (told: DayReport) => string
+  readonly describePersisting: (report: DayReport) => string
   readonly hints: readonly [look: string, act: string]
   /** The scenarios that simulate this symptom in detail, best first. */
   readonly scenarios: readonly string[]
@@ -139,7 +139,7 @@ export const symptomText: Readonly<Record<Exclude<Cause, "faults">, SymptomText>
     name: "CPU overload",
     place: "servers",
     describe: ({ plan }) => `All evening, users request more pages than ${plan.cores} cores can render.`,
-    describePersisting: (told) => `The web servers' CPUs are still at ${busy(told, "servers")}.`,
+    describePersisting: (report) => `The web servers' CPUs are still at ${busy(report, "servers")}.`,
     hints: ["Which part is saturated, and what else runs there?", "Spread the rendering over more machines."],
     scenarios: ["web/retry-storm"],
   },
@@ -147,8 +147,8 @@ export const symptomText: Readonly<Record<Exclude<Cause, "faults">, SymptomText>
     name: "deployment",
     place: "servers",
     describe: () => "A release is deployed every day at 15:00. The site is down until it has started.",
-    describePersisting: (told) => {
-      const { servers } = machines(told)
+    describePersisting: (report) => {
+      const { servers } = machines(report)
       return servers === 1
         ? "The site is still down while the server restarts."
         : `At 15:00 all ${formatInteger(servers)} servers still restart together.`
@@ -159,9 +159,9 @@ export const symptomText: Readonly<Record<Exclude<Cause, "faults">, SymptomText>
   pictures: {
     name: "bandwidth",
     place: "line",
-    describe: (told) =>
-      `A newsletter with images went out. The servers are at ${busy(told, "servers")}, but the uplink is saturated.`,
-    describePersisting: (told) => `The uplink is still at ${busy(told, "line")}.`,
+    describe: (report) =>
+      `A newsletter with images went out. The servers are at ${busy(report, "servers")}, but the uplink is saturated.`,
+    describePersisting: (report) => `The uplink is still at ${busy(report, "line")}.`,
     hints: ["All users load the same images from far away.", "Cache the images near the users."],
     scenarios: ["cdn/cold-edge"],
   },
@@ -170,43 +170,44 @@ export const symptomText: Readonly<Record<Exclude<Cause, "faults">, SymptomText>
     place: "mail",
     describe: () =>
       "At lunchtime each order blocks until the email provider responds, and page requests queue behind the orders.",
-    describePersisting: (told) => `Orders still wait for the email provider, which is at ${busy(told, "mail")}.`,
+    describePersisting: (report) => `Orders still wait for the email provider, which is at ${busy(report, "mail")}.`,
     hints: ["Does the customer have to wait for the email?", "Confirm the order first, and send the email later."],
     scenarios: ["queue/uploads"],
   },
   queries: {
     name: "read load",
     place: "database",
-    describe: (told) =>
-      `Each page queries the database. The servers are at ${busy(told, "servers")}, but the database is saturated.`,
-    describePersisting: (told) => `The database is still at ${busy(told, "database")}.`,
+    describe: (report) =>
+      `Each page queries the database. The servers are at ${busy(report, "servers")}, but the database is saturated.`,
+    describePersisting: (report) => `The database is still at ${busy(report, "database")}.`,
     hints: ["How often does the same query run?", "Store the results, or spread the reads over more databases."],
     scenarios: ["cache/cold-restart", "replication/staleness"],
   },
   connections: {
     name: "connections",
     place: "database",
-    describe: (told) =>
-      `The database reports “Too many connections” at only ${busy(told, "database")} load. Each server holds 10 connections.`,
-    describePersisting: (told) =>
-      `A database still accepts only ${told.plan.maxConnections} connections, not ${connectionsOf(told)}.`,
+    describe: (report) =>
+      `The database reports “Too many connections” at only ${busy(report, "database")} load. Each server holds 10 connections.`,
+    describePersisting: (report) =>
+      `A database still accepts only ${report.plan.maxConnections} connections, not ${connectionsOf(report)}.`,
     hints: ["How many of its 10 connections does a server use at a time?", "Let the servers share connections."],
     scenarios: ["web/too-many-connections"],
   },
   commits: {
     name: "write load",
     place: "disk",
-    describe: (told) =>
-      `At lunchtime each order must be synced to disk. The database is at ${busy(told, "database")}, but its disk is saturated.`,
-    describePersisting: (told) => `Every disk still writes every order, and is at ${busy(told, "disk")}.`,
+    describe: (report) =>
+      `At lunchtime each order must be synced to disk. The database is at ${busy(report, "database")}, but its disk is saturated.`,
+    describePersisting: (report) => `Every disk still writes every order, and is at ${busy(report, "disk")}.`,
     hints: ["A replica repeats every write of the primary.", "Give each disk a different subset of the orders."],
     scenarios: ["ring/join-under-load"],
   },
   power: {
     name: "outage",
     place: "servers",
-    describe: (told) => `The east region has lost power, and all ${formatInteger(machines(told).machines)} machines are there.`,
-    describePersisting: (told) => `All ${formatInteger(machines(told).machines)} machines are still in the east.`,
+    describe: (report) =>
+      `The east region has lost power, and all ${formatInteger(machines(report).machines)} machines are there.`,
+    describePersisting: (report) => `All ${formatInteger(machines(report).machines)} machines are still in the east.`,
     hints: ["More capacity will not help.", "Run the site in another location too."],
     scenarios: ["geodns/region-lost"],
   },

@@ -98,7 +98,7 @@ const faultKeysOf = (family: Family | undefined): { readonly keys: string; reado
 }
 
 /** The tutor's `Display`, implemented by the cluster view. */
-export class LessonStage implements Display {
+class LessonStage implements Display {
   readonly #scenarios: readonly Scenario[]
   #controller: Controller | undefined
 

@@ -3,7 +3,7 @@ import { operationName } from "#consistency"
 import { type Describable, type OperationTrace, type TracedStep, traceOperation } from "#run"
 import type { Entry } from "#sim"
 import { formatActor } from "../controls/trace-list.ts"
-import { formatSeconds, formatMillis } from "../panels/format.ts"
+import { formatMillis, formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { heading } from "./lines.ts"
@@ -12,10 +12,10 @@ type Describe = (entry: Entry) => string
 
 /** Returns the width of the node column. */
 const actorWidth = (run: Describable, entries: readonly Entry[]): number =>
-  entries.reduce((most, entry) => Math.max(most, formatActor(run, entry).length), 0)
+  entries.reduce((max, entry) => Math.max(max, formatActor(run, entry).length), 0)
 
-const formatEvent = (run: Describable, entry: Entry, say: Describe, width: number): string =>
-  `${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry).padEnd(width)}  ${say(entry)}`.trimEnd()
+const formatEvent = (run: Describable, entry: Entry, describe: Describe, width: number): string =>
+  `${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry).padEnd(width)}  ${describe(entry)}`.trimEnd()
 
 /** Returns an event and its chain of causes, newest first. */
 const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
@@ -30,11 +30,11 @@ const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
  */
 export const operationLines = (
   run: Describable,
-  journey: OperationTrace,
-  say: Describe,
+  operation: OperationTrace,
+  describe: Describe,
   selected?: number,
 ): readonly (string | StyledLine)[] => {
-  const { id, call, answer, steps } = journey
+  const { id, call, answer, steps } = operation
   const client = formatActor(run, call)
   const width = actorWidth(
     run,
@@ -43,7 +43,7 @@ export const operationLines = (
   const line = ({ entry }: TracedStep, look: StyledLine["look"]): StyledLine => {
     const isSelected = entry.index === selected
     const after = `+${((entry.at - call.at) / 1000).toFixed(1)}`
-    const [at, ...rest] = formatEvent(run, entry, say, width).trimStart().split("  ")
+    const [at, ...rest] = formatEvent(run, entry, describe, width).trimStart().split("  ")
     return {
       text: `${isSelected ? glyphs.cursor : " "} ${at?.padStart(7)} ${after.padStart(8)}  ${rest.join("  ")}`,
       look: isSelected ? "focus" : look,
@@ -66,7 +66,7 @@ export const operationLines = (
 
 export const eventPage = (
   run: Describable,
-  say: Describe,
+  describe: Describe,
   index: number,
   end: number,
 ): readonly (string | StyledLine)[] => {
@@ -74,17 +74,17 @@ export const eventPage = (
   if (index < 0) return ["Nothing has happened yet."]
   const [event, ...causes] = causesOf(run, index) as [Entry, ...Entry[]]
   const width = actorWidth(run, [event, ...causes])
-  const journey = traceOperation(trace, index, end)
+  const operation = traceOperation(trace, index, end)
   const value = JSON.stringify(event.value)
   return [
     `Event ${event.index + 1} of ${trace.length}`,
-    { text: formatEvent(run, event, say, width), look: "strong" },
+    { text: formatEvent(run, event, describe, width), look: "strong" },
     "",
     ...(causes.length === 0
       ? ["No earlier event caused this one."]
-      : [heading("caused by"), ...causes.map((cause) => formatEvent(run, cause, say, width))]),
+      : [heading("caused by"), ...causes.map((cause) => formatEvent(run, cause, describe, width))]),
     "",
-    ...(journey === undefined ? [] : [...operationLines(run, journey, say, index), ""]),
+    ...(operation === undefined ? [] : [...operationLines(run, operation, describe, index), ""]),
     ...(value === undefined
       ? []
       : [heading("recorded data"), ...JSON.stringify(event.value, undefined, 2).split("\n")]),

@@ -20,30 +20,33 @@ export const detailPage = (controller: Commands): DetailPage => {
   const { describable, view, index } = session
   const { focus, link, invariant } = controller.selection
   const list = controller.list()
-  const say = (entry: Entry) => list.describe(entry)
-  const own = controller.systemPanels().find(({ panel }) => panel === focus)
-  const legend = ["", ...legendOf(describable, focus, own)]
+  const describe = (entry: Entry) => list.describe(entry)
+  const systemPanel = controller.systemPanels().find(({ panel }) => panel === focus)
+  const legend = ["", ...legendOf(describable, focus, systemPanel)]
   if (focus === "trace") {
     const selected = list.rows(index, 1, controller.tracePanel.scroll, noEntries)[0]?.entry.index ?? index - 1
-    return { title: "event", lines: [...eventPage(describable, say, selected, index), ...legend] }
+    return { title: "event", lines: [...eventPage(describable, describe, selected, index), ...legend] }
   }
   if (focus === "invariants") {
-    const standing = session.invariantStatuses[invariant]
-    if (standing !== undefined) {
-      return { title: standing.name, lines: [...invariantPage(session, standing), ...legend] }
+    const status = session.invariantStatuses[invariant]
+    if (status !== undefined) {
+      return { title: status.name, lines: [...invariantPage(session, status), ...legend] }
     }
   }
   if (link !== undefined && focus === "stage") {
-    const lines = linkPage(view, link, (entry) => say(session.run.trace.entry(entry)))
+    const lines = linkPage(view, link, (entry) => describe(session.run.trace.entry(entry)))
     return { title: "link", lines: [...lines, ...legend] }
   }
   const node = controller.faultActions.node
   if (focus === "metrics" || focus === "timeline" || node === undefined) {
-    const { previous: beside } = session
-    const lines = focus === "timeline" && beside !== undefined ? previousRunPage(session, beside) : []
-    return { title: focus === "stage" ? "cluster" : focus, lines: [...lines, ...legendOf(describable, focus, own)] }
+    const { previous } = session
+    const lines = focus === "timeline" && previous !== undefined ? previousRunPage(session, previous) : []
+    return {
+      title: focus === "stage" ? "cluster" : focus,
+      lines: [...lines, ...legendOf(describable, focus, systemPanel)],
+    }
   }
-  return { title: node.id, lines: [...nodePage(describable, say, node, view), ...legend] }
+  return { title: node.id, lines: [...nodePage(describable, describe, node, view), ...legend] }
 }
 
 // The page of a run's metrics so far.

@@ -28,8 +28,10 @@ const historyOf = ({
   const row = (at: number, glyph: string, what: string) => `  ${formatSeconds(at).padStart(8)}  ${glyph} ${what}`
   return [
     row(0, glyphs.unknown, "not checked yet"),
-    ...(testedAt === undefined ? [] : [row(testedAt, glyphs.holds, `first checked (${formatInteger(exercised)}× so far)`)]),
-    ...(state === "broken" ? [{ words: row(violatedAt ?? 0, glyphs.violated, "violated"), look: "bad" as const }] : []),
+    ...(testedAt === undefined
+      ? []
+      : [row(testedAt, glyphs.holds, `first checked (${formatInteger(exercised)}× so far)`)]),
+    ...(state === "broken" ? [{ text: row(violatedAt ?? 0, glyphs.violated, "violated"), look: "bad" as const }] : []),
     ...[reason, untolerated].flatMap((text) => (text === undefined ? [] : prose(text, 12))),
   ]
 }
@@ -50,18 +52,18 @@ const reportLines = (session: Session, name: string): readonly string[] =>
     line.replace(/[▶◀]/g, (head) => heads[head] ?? head),
   )
 
-export const invariantPage = (session: Session, standing: InvariantStatus): readonly (string | StyledLine)[] => {
-  const { name, description, kind, state } = standing
+export const invariantPage = (session: Session, status: InvariantStatus): readonly (string | StyledLine)[] => {
+  const { name, description, kind, state } = status
   const designRuns = labelRuns(session.designRuns, session.scenario)
   const conditions = session.designRuns.map(
     (designRun, nth) => `  ${designRuns[nth]?.label}  ${formatVerdict(designRun, name)}`,
   )
   return [
-    ...prose(description).map((words): StyledLine => ({ text: words, look: "strong" })),
+    ...prose(description).map((text): StyledLine => ({ text, look: "strong" })),
     ...prose(kinds[kind]),
     "",
     heading("verdict history"),
-    ...historyOf(standing),
+    ...historyOf(status),
     ...(conditions.length < 2 ? [] : ["", heading("the same input with each design"), ...conditions]),
     ...(state === "broken" ? ["", heading("failure report"), ...reportLines(session, name)] : []),
   ]

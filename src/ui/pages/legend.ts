@@ -1,6 +1,6 @@
 /** The legend of each panel: what it shows and what to try. A system-specific panel uses its system's description. */
 import { type Describable, inPart } from "#run"
-import type { SystemPanel, PanelName, panelNames, StyledLine } from "../scene.ts"
+import type { PanelName, panelNames, StyledLine, SystemPanel } from "../scene.ts"
 import { heading, prose } from "./lines.ts"
 
 interface Legend {
@@ -78,9 +78,10 @@ const systemLegend = ({ scenario }: Describable, { part, system: name }: SystemP
 export const legendOf = (
   run: Describable,
   panel: PanelName,
-  own: SystemPanel | undefined,
+  systemPanel: SystemPanel | undefined,
 ): readonly (string | StyledLine)[] => {
-  const { shows, tries } = own === undefined ? legends[panel as keyof typeof legends] : systemLegend(run, own)
+  const { shows, tries } =
+    systemPanel === undefined ? legends[panel as keyof typeof legends] : systemLegend(run, systemPanel)
   return [
     heading("what this panel shows"),
     ...prose(shows),

@@ -2,8 +2,8 @@
 import { type Describable, sayFault, sayReason, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { faultShape } from "#world"
-import { faultsOnLink, faultsOnAllLinks, faultsOnNode } from "../panels/faults.ts"
-import { formatSeconds, formatMillis } from "../panels/format.ts"
+import { faultsOnAllLinks, faultsOnLink, faultsOnNode } from "../panels/faults.ts"
+import { formatMillis, formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
 import type { Link, NodeView, View } from "../session/view.ts"
 import { operationLines } from "./event.ts"
@@ -20,15 +20,15 @@ const latestCall = ({ trace }: Describable, { index, pendingCall }: NodeView, en
 
 export const nodePage = (
   run: Describable,
-  say: (entry: Entry) => string,
+  describe: (entry: Entry) => string,
   node: NodeView,
   view: View,
 ): readonly (string | StyledLine)[] => {
   const { id, region, role, health, since, picture, client } = node
   const log = picture?.log
-  const hurt = faultsOnNode(node, view)
+  const nodeFaults = faultsOnNode(node, view)
   const call = client ? latestCall(run, node, view.index) : -1
-  const journey = call < 0 ? undefined : traceOperation(run.trace, call, view.index)
+  const operation = call < 0 ? undefined : traceOperation(run.trace, call, view.index)
   return [
     { text: `${id}: ${role} in ${region}`, look: "strong" },
     `  ${health} since ${formatSeconds(since)} s`,
@@ -43,12 +43,12 @@ export const nodePage = (
           `  ${String(log.applied).padStart(7)}  applied: visible to reads`,
         ]),
     "",
-    ...(hurt.length === 0
+    ...(nodeFaults.length === 0
       ? ["  no active faults"]
-      : hurt.map(
+      : nodeFaults.map(
           (fault) => `  ${sayFault(fault)} since ${formatSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
         )),
-    ...(journey === undefined ? [] : ["", ...operationLines(run, journey, say)]),
+    ...(operation === undefined ? [] : ["", ...operationLines(run, operation, describe)]),
   ]
 }
 
@@ -57,28 +57,30 @@ export const nodePage = (
 export const linkPage = (
   view: View,
   { from, to }: Link,
-  say: (entry: number) => string,
+  describe: (entry: number) => string,
 ): readonly (string | StyledLine)[] => {
   const [sender, receiver] = [view.nodes[from], view.nodes[to]]
   if (sender === undefined || receiver === undefined) return []
-  const usual = view.lastLatency(from, to)
-  const isHere = (way: { readonly from: number; readonly to: number }) => way.from === from && way.to === to
+  const latency = view.lastLatency(from, to)
+  const isHere = (link: { readonly from: number; readonly to: number }) => link.from === from && link.to === to
   const flights = [...view.flights].filter(isHere)
-  const dead = view.lostMessages.filter(isHere).slice(-8)
+  const dropped = view.lostMessages.filter(isHere).slice(-8)
   const faults = [...faultsOnAllLinks(view), ...faultsOnLink(sender.id, receiver.id, view)]
   return [
     { text: `from ${sender.id} in ${sender.region} to ${receiver.id} in ${receiver.region}`, look: "strong" },
-    usual === undefined ? "  no message has been delivered yet" : `  the latest message took ${formatMillis(usual)} ms`,
+    latency === undefined
+      ? "  no message has been delivered yet"
+      : `  the latest message took ${formatMillis(latency)} ms`,
     ...faults.map((fault) => `  ${sayFault(fault)}: ${faultShape(fault.kind).description}`),
     "",
     ...(flights.length === 0 ? ["  no messages are in flight"] : []),
     ...flights.map(
       ({ sentAt, entry, held }) =>
-        `  ${formatSeconds(sentAt)}  ${say(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
+        `  ${formatSeconds(sentAt)}  ${describe(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
     ),
-    ...dead.map(
+    ...dropped.map(
       ({ lostAt, entry, reason }): StyledLine => ({
-        text: `  ${formatSeconds(lostAt)}  ${say(entry)}: ${sayReason(reason)}`,
+        text: `  ${formatSeconds(lostAt)}  ${describe(entry)}: ${sayReason(reason)}`,
         look: "bad",
       }),
     ),

@@ -3,7 +3,7 @@ import { type Describable, entryDescriber, inPart, type Run, sayFaultAt } from "
 import { formatActor } from "../controls/trace-list.ts"
 import { formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
-import { type PreviousRunView, differs } from "../session/previous-run.ts"
+import { differs, type PreviousRunView } from "../session/previous-run.ts"
 import type { Session } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
 import { heading } from "./lines.ts"
@@ -18,12 +18,12 @@ const faultsOf = ({ input }: Run): string => input.faults.map(sayFaultAt).join("
 
 /** Formats the first events of a run from the time `since` on. */
 const nextEvents = (run: Describable, since: number): readonly string[] => {
-  const say = entryDescriber(run)
+  const describe = entryDescriber(run)
   const { trace } = run
   const lines: string[] = []
   for (let index = trace.since(since); index < trace.length && lines.length < maxEvents; index++) {
     const entry = trace.entry(index)
-    lines.push(`  ${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry)}  ${say(entry)}`)
+    lines.push(`  ${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry)}  ${describe(entry)}`)
   }
   return lines
 }

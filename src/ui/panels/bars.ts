@@ -9,7 +9,7 @@ import type { DesignRunLabel } from "../session/design-runs.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style, type Token } from "../terminal/theme.ts"
-import { firstThatFits, formatSeconds, formatSpeed, plural, formatRoundedSpeed } from "./format.ts"
+import { firstThatFits, formatRoundedSpeed, formatSeconds, formatSpeed, plural } from "./format.ts"
 import type { Panel } from "./panel.ts"
 
 /** A span of text in one style. */
@@ -19,7 +19,7 @@ interface Span {
 }
 
 /** The data that the header shows. */
-interface HeaderData extends Pick<Scene, "scenario" | "seed" | "slow" | "designRuns"> {
+interface HeaderData extends Pick<Scene, "scenario" | "seed" | "reducedFps" | "designRuns"> {
   readonly mode: Span
   /** The formatted speed. */
   readonly rate: string
@@ -56,18 +56,18 @@ const verdicts = {
 
 const separator: Span = { text: " │ ", style: "border" }
 
-/** Formats a design's verdict. `atLength` adds the time of the violation. */
-const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, atLength: boolean): readonly Span[] => {
+/** Formats a design's verdict. `withTime` adds the time of the violation. */
+const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, withTime: boolean): readonly Span[] => {
   const { glyph, style: look } = verdicts[verdict]
-  const when = atLength && brokeAt !== undefined ? ` at ${formatSeconds(brokeAt, 1)} s` : ""
+  const when = withTime && brokeAt !== undefined ? ` at ${formatSeconds(brokeAt, 1)} s` : ""
   return [
     { text: `${label} `, style: current ? "strong" : "dim" },
     { text: `${glyph}${when}`, style: current ? style(look, "bold") : look },
   ]
 }
 
-const joined = (designRuns: readonly DesignRunLabel[], atLength: boolean): readonly Span[] =>
-  designRuns.flatMap((designRun, nth) => [...(nth === 0 ? [] : [separator]), ...formatDesignRun(designRun, atLength)])
+const joined = (designRuns: readonly DesignRunLabel[], withTime: boolean): readonly Span[] =>
+  designRuns.flatMap((designRun, nth) => [...(nth === 0 ? [] : [separator]), ...formatDesignRun(designRun, withTime)])
 
 /** Returns alternatives for the verdicts, longest first. All of them include the current design. */
 const verdictsOf = ({ designRuns }: HeaderData): readonly (readonly Span[])[] => [
@@ -82,40 +82,46 @@ const verdictsOf = ({ designRuns }: HeaderData): readonly (readonly Span[])[] =>
 ]
 
 /** Returns alternatives for the description of the run, longest first. */
-const runDescriptions = ({ scenario, seed, rate: pace, reducedFps, cast }: HeaderData): readonly (readonly Span[])[] => {
+const runDescriptions = ({
+  scenario,
+  seed,
+  rate: speedText,
+  reducedFps,
+  cast,
+}: HeaderData): readonly (readonly Span[])[] => {
   const clients = cast.filter(({ client }) => client).length
   const name: Span = { text: scenario, style: "plain" }
-  const rate: Span = { text: pace === "" ? "" : ` · ${pace}`, style: "dim" }
+  const rate: Span = { text: speedText === "" ? "" : ` · ${speedText}`, style: "dim" }
   const fps: Span = { text: reducedFps === undefined ? "" : ` · ${Math.round(reducedFps)} fps`, style: "warn" }
-  const sown: Span = { text: ` · seed ${seed}`, style: "dim" }
+  const seedSpan: Span = { text: ` · seed ${seed}`, style: "dim" }
   const size: Span = {
     text: ` · ${plural(cast.length - clients, "node")} ${plural(clients, "client")}`,
     style: "dim",
   }
-  return [[name, sown, size, rate, fps], [name, sown, rate, fps], [name, rate, fps], [name, rate], [name]]
+  return [[name, seedSpan, size, rate, fps], [name, seedSpan, rate, fps], [name, rate, fps], [name, rate], [name]]
 }
 
-const width = (pieces: readonly Span[]): number => pieces.reduce((sum, { text }) => sum + columnsOf(text), 0)
+const width = (spans: readonly Span[]): number => spans.reduce((sum, { text }) => sum + columnsOf(text), 0)
 
-const paint = (canvas: Canvas, x: number, pieces: readonly Span[]): void => {
+const paint = (canvas: Canvas, x: number, spans: readonly Span[]): void => {
   let taken = x
-  for (const { text, style: look } of pieces) taken += canvas.text(taken, 0, text, look)
+  for (const { text, style: look } of spans) taken += canvas.text(taken, 0, text, look)
 }
 
 /** Chooses the longest left and right parts that fit. The verdicts on the right have priority. */
-const fitted = (told: HeaderData, room: number): readonly [left: readonly Span[], right: readonly Span[]] => {
-  const lefts = runDescriptions(told)
-  for (const right of verdictsOf(told)) {
+const fitted = (data: HeaderData, room: number): readonly [left: readonly Span[], right: readonly Span[]] => {
+  const lefts = runDescriptions(data)
+  for (const right of verdictsOf(data)) {
     for (const left of lefts) if (width(left) + 2 + width(right) <= room) return [left, right]
   }
-  return [[], verdictsOf(told).at(-1) ?? []]
+  return [[], verdictsOf(data).at(-1) ?? []]
 }
 
-const paintRow = (canvas: Canvas, told: HeaderData): void => {
+const paintRow = (canvas: Canvas, data: HeaderData): void => {
   const name = canvas.text(0, 0, " SNOWGLOBE ", style("accent", "bold", "inverse"))
-  const chip = canvas.text(name, 0, told.mode.text, told.mode.style)
+  const chip = canvas.text(name, 0, data.mode.text, data.mode.style)
   const x = name + chip + 2
-  const [left, right] = fitted(told, canvas.width - x - 1)
+  const [left, right] = fitted(data, canvas.width - x - 1)
   paint(canvas, x, left)
   paint(canvas, Math.max(x, canvas.width - 1 - width(right)), right)
 }
@@ -131,7 +137,7 @@ const rateOf = ({ mode, playing, isConstantSpeed, speed, speedFactor }: Scene): 
 export const header: Panel = (canvas, scene) => {
   const { scenario, seed, reducedFps, designRuns, view } = scene
   const { words, style: look } = modes[scene.mode]
-  const mode = { words: ` ${words(scene)} `, style: style(look, "bold", "inverse") }
+  const mode = { text: ` ${words(scene)} `, style: style(look, "bold", "inverse") }
   canvas.paintCached(paintRow, {
     mode,
     scenario,
@@ -204,7 +210,7 @@ export const headline: Panel = (canvas, scene) => {
   x += canvas.text(x, 0, scene.question, style("accent", "bold"), canvas.width - x - 1)
   const room = canvas.width - x - 3
   const faults = view.troubles.map(({ fault }) => sayFault(fault))
-  const ways = view.faultsStopped
+  const alternatives = view.faultsStopped
     ? [`${glyphs.idle} faults have stopped`]
     : faults.length > 0
       ? [
@@ -213,5 +219,10 @@ export const headline: Panel = (canvas, scene) => {
           `${glyphs.fault} ${faults.length}`,
         ]
       : []
-  canvas.right(canvas.width - 1, 0, firstThatFits([...ways, ""], Math.min(maxFaultSummaryWidth, room)), view.faultsStopped ? "info" : "bad")
+  canvas.right(
+    canvas.width - 1,
+    0,
+    firstThatFits([...alternatives, ""], Math.min(maxFaultSummaryWidth, room)),
+    view.faultsStopped ? "info" : "bad",
+  )
 }

@@ -5,7 +5,7 @@ import type { NodeView, View } from "../session/view.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 
 /** Formats a fault briefly: `slow disk ×20`. */
-export const formatFaultBriefly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${sayStrength(fault)}`.trimEnd()
+const formatFaultBriefly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${sayStrength(fault)}`.trimEnd()
 
 /** Returns alternative labels for a list of faults, longest first, or none if the list is empty. */
 export const faultLabels = (faults: readonly Fault[]): readonly string[] => {

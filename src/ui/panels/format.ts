@@ -28,7 +28,8 @@ export const formatMillis = (micros: number): string =>
   micros === 0 || micros >= 9_950 ? formatInteger(micros / 1000) : (micros / 1000).toFixed(1)
 
 /** Formats a constant speed, in virtual seconds per wall second: `1×`, `1/8×`. */
-export const formatSpeed = (speed: number): string => (speed < 1 ? `1/${Math.round(1 / speed)}×` : `${Math.round(speed)}×`)
+export const formatSpeed = (speed: number): string =>
+  speed < 1 ? `1/${Math.round(1 / speed)}×` : `${Math.round(speed)}×`
 
 /** Formats an automatic speed, coarsely rounded so that it stays readable while it changes: `20× slower`. */
 export const formatRoundedSpeed = (speed: number): string => {
@@ -37,11 +38,12 @@ export const formatRoundedSpeed = (speed: number): string => {
   return rounded <= 1 ? "real time" : `${rounded}× ${speed < 1 ? "slower" : "faster"}`
 }
 
-export const plural = (count: number, noun: string): string => `${formatInteger(count)} ${noun}${count === 1 ? "" : "s"}`
+export const plural = (count: number, noun: string): string =>
+  `${formatInteger(count)} ${noun}${count === 1 ? "" : "s"}`
 
 /** Returns the first alternative that fits in `width` columns, or the last one if none fits. */
-export const firstThatFits = (ways: readonly string[], width: number): string =>
-  ways.find((words) => columnsOf(words) <= width) ?? ways.at(-1) ?? ""
+export const firstThatFits = (alternatives: readonly string[], width: number): string =>
+  alternatives.find((words) => columnsOf(words) <= width) ?? alternatives.at(-1) ?? ""
 
 /** Truncates text to `width` columns with an ellipsis. It never splits a number, which would show a wrong value. */
 export const truncate = (words: string, width: number): string => {

@@ -7,11 +7,11 @@ import type { CityViewModel, GeodnsViewModel, RegionViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, type Token } from "../terminal/theme.ts"
-import { dotsPerColumn, Dots, dotsPerRow } from "./braille.ts"
+import { Dots, dotsPerColumn, dotsPerRow } from "./braille.ts"
 import { Labels } from "./earth/labels.ts"
 import type { Degrees } from "./earth/map.ts"
-import { project, landOf, arcLength, onArc } from "./earth/map.ts"
-import { truncate, formatElapsed } from "./format.ts"
+import { arcLength, landOf, onArc, project } from "./earth/map.ts"
+import { formatElapsed, truncate } from "./format.ts"
 
 /** The source of the panel's data. Times are in microseconds. */
 export interface GeodnsSource {
@@ -107,25 +107,25 @@ class WorldMap {
     }
     quiet.paint(this.#canvas)
     const flows = flowsOf(this.#world)
-    const ways = new Dots()
+    const arcs = new Dots()
     const travellers = new Dots()
     for (const { from, to, users, isServed } of flows) {
       const ends = [this.#dotOf(from), this.#dotOf(to)] as const
-      this.#arc(ways, ...ends, isServed ? lookOf(to) : "bad", !isServed)
+      this.#arc(arcs, ...ends, isServed ? lookOf(to) : "bad", !isServed)
       const many = isServed ? Math.min(users, maxDots) : 0
       for (let nth = 0; nth < many; nth++) {
         const [x, y] = onArc(...ends, (at / travelMicros + nth / many) % 1)
         travellers.put(Math.round(x), Math.round(y), style("strong", "bold"))
       }
     }
-    ways.paint(this.#canvas)
+    arcs.paint(this.#canvas)
     travellers.paint(this.#canvas)
-    return ways
+    return arcs
   }
 
-  #paintLabels(ways: Dots): void {
+  #paintLabels(arcs: Dots): void {
     const { regions, cities, selected } = this.#world
-    const labels = new Labels(this.#canvas, (x, y) => ways.has(x, y))
+    const labels = new Labels(this.#canvas, (x, y) => arcs.has(x, y))
     const marks = regions.map((region) => {
       const [x, y] = this.#cellOf(region)
       this.#canvas.put(x, y, region.up ? glyphs.alive : glyphs.down, style(lookOf(region), "bold"))
@@ -237,14 +237,17 @@ const tableWidth = (width: number): number => (width >= 110 ? 38 : width >= 66 ?
 /** Paints the panel for the time `at`, in microseconds. */
 export const geodnsPanel = (canvas: Canvas, picture: GeodnsSource, at: number, selected = -1): void => {
   const viewModel = picture.viewModel(at)
-  const beside = tableWidth(canvas.width)
+  const tableColumns = tableWidth(canvas.width)
   const map = canvas.within({
     x: 0,
     y: 0,
-    width: canvas.width - beside - (beside > 0 ? 1 : 0),
+    width: canvas.width - tableColumns - (tableColumns > 0 ? 1 : 0),
     height: canvas.height,
   })
   map.paintCached(paintWorld, worldOf(viewModel, picture.placeOf(selected)))
-  if (beside === 0) return
-  paintTable(canvas.within({ x: canvas.width - beside, y: 0, width: beside, height: canvas.height }), viewModel)
+  if (tableColumns === 0) return
+  paintTable(
+    canvas.within({ x: canvas.width - tableColumns, y: 0, width: tableColumns, height: canvas.height }),
+    viewModel,
+  )
 }

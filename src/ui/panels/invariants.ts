@@ -48,24 +48,25 @@ interface InvariantRow {
 
 /** Whether exactly one of this run and the previous run had violated the invariant by the displayed time. */
 const differsFromPrevious = ({ name, state }: InvariantStatus, { previous, view }: Scene): boolean =>
-  previous !== undefined && (previous.violatedAt.get(name) ?? Number.POSITIVE_INFINITY) <= view.at !== (state === "broken")
+  previous !== undefined &&
+  (previous.violatedAt.get(name) ?? Number.POSITIVE_INFINITY) <= view.at !== (state === "broken")
 
-const rowOf = (standing: InvariantStatus, scene: Scene, name = standing.name, indent = 0): InvariantRow => ({
-  ...looks[standing.state],
+const rowOf = (status: InvariantStatus, scene: Scene, name = status.name, indent = 0): InvariantRow => ({
+  ...looks[status.state],
   name,
-  note: noteOf(standing),
-  differs: differsFromPrevious(standing, scene),
-  noteStyle: standing.state === "broken" ? "bad" : "dim",
-  detail: detailOf(standing),
-  selected: scene.focus === "invariants" && scene.statuses[scene.invariant] === standing,
+  note: noteOf(status),
+  differs: differsFromPrevious(status, scene),
+  noteStyle: status.state === "broken" ? "bad" : "dim",
+  detail: detailOf(status),
+  selected: scene.focus === "invariants" && scene.statuses[scene.invariant] === status,
   indent,
 })
 
 /** Builds the summary row of a part. It omits violated invariants, which are listed at the top. */
-const partRow = (part: string, standings: readonly InvariantStatus[]): InvariantRow => {
-  const holding = standings.filter(({ state }) => state === "holds").length
+const partRow = (part: string, statuses: readonly InvariantStatus[]): InvariantRow => {
+  const holding = statuses.filter(({ state }) => state === "holds").length
   const state = holding > 0 ? "holds" : "untested"
-  const note = `${holding} hold${holding === standings.length ? "" : `, ${standings.length - holding} not checked yet`}`
+  const note = `${holding} hold${holding === statuses.length ? "" : `, ${statuses.length - holding} not checked yet`}`
   return {
     ...looks[state],
     name: part,
@@ -115,10 +116,10 @@ const rowsOf = (scene: Scene, height: number): readonly InvariantRow[] => {
     ...broken.map((each) => rowOf(each, scene)),
     ...[...parts].flatMap(([part, all]) => {
       const rest = all.filter(({ state }) => state !== "broken")
-      const told = part === open ? rest.slice(0, room) : []
+      const details = part === open ? rest.slice(0, room) : []
       return [
         partRow(scene.parts.get(part) ?? part, rest),
-        ...told.map((each) => rowOf(each, scene, part === "" ? each.name : each.name.slice(part.length + 1), 2)),
+        ...details.map((each) => rowOf(each, scene, part === "" ? each.name : each.name.slice(part.length + 1), 2)),
       ]
     }),
   ]
@@ -137,8 +138,8 @@ const paintRow = (canvas: Canvas, y: number, row: InvariantRow): void => {
 }
 
 const paintRows = (inside: Canvas, rows: readonly InvariantRow[]): void => {
-  const told = rows.map(({ detail, indent }) => (detail === "" ? [] : wrap(detail, inside.width - 4 - indent)))
-  const isRoomy = told.reduce((sum, lines) => sum + 1 + lines.length, 0) <= inside.height
+  const details = rows.map(({ detail, indent }) => (detail === "" ? [] : wrap(detail, inside.width - 4 - indent)))
+  const isRoomy = details.reduce((sum, lines) => sum + 1 + lines.length, 0) <= inside.height
   const chosen = rows.findIndex(({ selected }) => selected)
   const first = isRoomy ? 0 : firstVisible(rows.length, Math.max(0, chosen), inside.height)
   let y = 0
@@ -146,7 +147,7 @@ const paintRows = (inside: Canvas, rows: readonly InvariantRow[]): void => {
     if (y >= inside.height) return
     paintRow(inside, y++, row)
     if (!isRoomy) continue
-    for (const line of told[nth] ?? []) inside.text(3 + row.indent, y++, line, "dim")
+    for (const line of details[nth] ?? []) inside.text(3 + row.indent, y++, line, "dim")
   }
 }
 

@@ -12,7 +12,7 @@ import { wrap } from "./wrap.ts"
 const minMargin = 3
 
 /** Centres a rectangle of the given size in `within`, and limits it to that area. */
-export const centred = (within: Rect, size: { readonly width: number; readonly height: number }): Rect => {
+const centred = (within: Rect, size: { readonly width: number; readonly height: number }): Rect => {
   const width = size.width + 2 * minMargin >= within.width ? within.width : size.width
   const height = Math.min(within.height, size.height)
   return {
@@ -24,7 +24,7 @@ export const centred = (within: Rect, size: { readonly width: number; readonly h
 }
 
 /** Clears a rectangle and draws a box. Returns the inner canvas, with one column of padding on each side. */
-export const overlayBox = (canvas: Canvas, rect: Rect, frame: Frame): Canvas => {
+const overlayBox = (canvas: Canvas, rect: Rect, frame: Frame): Canvas => {
   canvas.clear({ ...rect, x: rect.x - 1, width: rect.width + 2 })
   const inside = canvas.box(rect, frame)
   return inside.within({ x: 1, y: 0, width: inside.width - 2, height: inside.height })
@@ -46,7 +46,10 @@ interface Columns {
 const afterKey = (key: number): number => (key === 0 ? 2 : 3 + key)
 
 /** Returns the column and width of the descriptions. */
-const descriptionColumn = (width: number, { key, label, note }: Columns): { readonly x: number; readonly room: number } => {
+const descriptionColumn = (
+  width: number,
+  { key, label, note }: Columns,
+): { readonly x: number; readonly room: number } => {
   const x = afterKey(key) + label + 2
   return { x, room: width - x - (note === 0 ? 0 : note + 2) }
 }
@@ -68,7 +71,7 @@ const paintItem = (canvas: Canvas, y: number, item: MenuItem, chosen: boolean, c
 }
 
 const maxWidthOf = (words: readonly (string | undefined)[]): number =>
-  words.reduce((most, each) => Math.max(most, columnsOf(each ?? "")), 0)
+  words.reduce((max, each) => Math.max(max, columnsOf(each ?? "")), 0)
 
 export const paintMenu = (canvas: Canvas, { title, badge, items, chosen, hint }: Menu, room: Rect): void => {
   const choices = items.filter(({ isHeading }) => isHeading !== true)
@@ -105,7 +108,7 @@ type Page = Extract<Overlay, { readonly _tag: "page" }>
 const textOf = (line: string | StyledLine): string => (typeof line === "string" ? line : line.text)
 
 export const paintPage = (canvas: Canvas, { title, lines, scroll, hint }: Page, room: Rect): void => {
-  const longest = lines.reduce((most, line) => Math.max(most, columnsOf(textOf(line))), columnsOf(hint))
+  const longest = lines.reduce((max, line) => Math.max(max, columnsOf(textOf(line))), columnsOf(hint))
   const width = Math.min(maxWidth, room.width, 4 + longest)
   const rect = centred(room, { width, height: Math.min(lines.length + 4, room.height) })
   const height = Math.max(0, rect.height - 4)
@@ -141,7 +144,7 @@ const maxToastWidth = 100
 
 export const paintToast = (canvas: Canvas, { words, tone }: NonNullable<Scene["toast"]>, room: Rect): void => {
   const lines = wrap(words, Math.min(maxToastWidth, room.width) - 8)
-  const width = lines.reduce((most, line) => Math.max(most, columnsOf(line)), 0) + 6
+  const width = lines.reduce((max, line) => Math.max(max, columnsOf(line)), 0) + 6
   const height = lines.length + 2
   const rect = { x: room.x + room.width - width - 1, y: room.y + room.height - height, width, height }
   const inside = overlayBox(canvas, rect, { style: tone })

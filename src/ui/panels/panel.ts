@@ -9,17 +9,17 @@ export type Panel = (canvas: Canvas, scene: Scene) => void
 /** The data that a border shows. */
 interface Border {
   readonly name: PanelName
-  readonly own: Scene["systemPanels"]
+  readonly systemPanels: Scene["systemPanels"]
   readonly title: string
   readonly badges: readonly string[]
   readonly badgeStyle: Style
   readonly focused: boolean
 }
 
-const paintBorder = (canvas: Canvas, { name, own, title, badges, badgeStyle, focused }: Border): void => {
+const paintBorder = (canvas: Canvas, { name, systemPanels, title, badges, badgeStyle, focused }: Border): void => {
   const { width, height } = canvas
   const badge = firstThatFits(badges, width - columnsOf(title) - borderColumns)
-  canvas.box({ x: 0, y: 0, width, height }, { key: focusKeyOf(name, own), title, badge, badgeStyle, focused })
+  canvas.box({ x: 0, y: 0, width, height }, { key: focusKeyOf(name, systemPanels), title, badge, badgeStyle, focused })
 }
 
 /** The columns that a border needs for its corners, spaces and focus key. */
@@ -34,7 +34,14 @@ export const framed = (
   badgeStyle: Style = "dim",
   title: string = name,
 ): Canvas => {
-  canvas.paintCached(paintBorder, { name, own: scene.systemPanels, title, badges, badgeStyle, focused: scene.focus === name })
+  canvas.paintCached(paintBorder, {
+    name,
+    systemPanels: scene.systemPanels,
+    title,
+    badges,
+    badgeStyle,
+    focused: scene.focus === name,
+  })
   return canvas.within({ x: 1, y: 1, width: canvas.width - 2, height: canvas.height - 2 })
 }
 

@@ -6,8 +6,8 @@ import type { RingPicture, RingViewModel, ShardViewModel } from "#systems"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style } from "../terminal/theme.ts"
-import { dotsPerColumn, Dots, dotsPerRow } from "./braille.ts"
-import { truncate, firstThatFits } from "./format.ts"
+import { Dots, dotsPerColumn, dotsPerRow } from "./braille.ts"
+import { firstThatFits, truncate } from "./format.ts"
 
 /** The thickness of the circle, in dots. */
 const thickness = 2

@@ -2,7 +2,7 @@
 
 import type { DesignRunLabel } from "../session/design-runs.ts"
 import type { View } from "../session/view.ts"
-import type { StageFrame, Stage } from "../stage/stage.ts"
+import type { Stage, StageFrame } from "../stage/stage.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
@@ -16,9 +16,9 @@ export const stage: Panel = (
   canvas,
   { stage: shown, view, speed, selected, link, previous, playing, previousStage, designRuns },
 ) => {
-  const glance = { rate: speed * second, selected, link, before: previous?.view?.nodes }
+  const frame = { rate: speed * second, selected, link, before: previous?.view?.nodes }
   if (previousStage === undefined || previous === undefined) {
-    shown.paint(canvas, { ...glance, view, playing })
+    shown.paint(canvas, { ...frame, view, playing })
     return
   }
   const [loser, winner] = [designRuns.at(-2), designRuns.at(-1)]
@@ -28,7 +28,7 @@ export const stage: Panel = (
       { stage: previousStage, view: previous.view ?? view, design: loser, playing },
       { stage: shown, view, design: winner, playing: undefined },
     ],
-    { ...glance, before: undefined },
+    { ...frame, before: undefined },
   )
 }
 
@@ -64,17 +64,18 @@ const formatSummary = ({ stage, view }: Side, width: number): string => {
   const { samples } = view.clientMetrics
   const answered = samples.reduce((sum, sample) => sum + sample.answered, 0)
   const slowest = Math.max(0, ...samples.map(({ p50 = 0 }) => p50))
-  const counted = acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${formatInteger(answered)} succeeded`
+  const counted =
+    acknowledged > 0 ? `${acknowledged} acknowledged, ${kept} kept` : `${formatInteger(answered)} succeeded`
   return firstThatFits([`${counted} ${glyphs.between} p50 up to ${formatMillis(slowest)} ms`, counted], width)
 }
 
 const looks = { holds: "ok", violated: "bad", unknown: "dim" } as const
 const marks = { holds: glyphs.holds, violated: glyphs.violated, unknown: glyphs.unknown } as const
 
-export const paintSideBySide = (
+const paintSideBySide = (
   canvas: Canvas,
   sides: readonly [Side, Side],
-  glance: Omit<StageFrame, "view" | "playing">,
+  frame: Omit<StageFrame, "view" | "playing">,
 ): void => {
   const { width, height } = canvas
   const half = Math.floor((width - 1) / 2)
@@ -84,7 +85,7 @@ export const paintSideBySide = (
     const verdict = design?.verdict ?? "unknown"
     const look: Style = style(looks[verdict], "bold")
     part.text(1, 0, `${marks[verdict]} ${design?.label ?? ""}`, look, half - 2)
-    stage.paint(part.within({ x: 0, y: 1, width: half, height: height - 2 }), { ...glance, view, playing })
+    stage.paint(part.within({ x: 0, y: 1, width: half, height: height - 2 }), { ...frame, view, playing })
     part.text(1, height - 1, formatSummary(side, half - 2), looks[verdict])
   }
   canvas.fill({ x: half, y: 0, width: 1, height }, "│", "border")

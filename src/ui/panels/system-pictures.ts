@@ -3,7 +3,7 @@
 import type { Picture } from "#kit"
 import type { ResolvedPart } from "#run"
 import { memoized } from "../deep-equal.ts"
-import type { SystemPanel, Scene } from "../scene.ts"
+import type { Scene, SystemPanel } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { geodnsPanel } from "./geodns.ts"
 import { monitoringPanel } from "./monitoring.ts"

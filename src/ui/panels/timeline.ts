@@ -21,11 +21,11 @@ interface Scale {
 const columnAt = ({ micros, from }: Scale, at: number): number => Math.floor(at / micros) - from
 
 /** Returns a scale that fits this run and the previous one or, when zoomed in, the time around the current position. */
-const scaleIn = ({ head, activity, previous: beside, timelineZoom, view }: Scene, width: number): Scale => {
-  const least = Math.max(activity.stretch, beside?.activity.stretch ?? 0)
-  let micros = least
-  while (Math.max(head, beside?.head ?? 0) >= micros * width) micros *= 2
-  const finer = Math.max(least, micros / 2 ** timelineZoom)
+const scaleIn = ({ head, activity, previous, timelineZoom, view }: Scene, width: number): Scale => {
+  const min = Math.max(activity.stretch, previous?.activity.stretch ?? 0)
+  let micros = min
+  while (Math.max(head, previous?.head ?? 0) >= micros * width) micros *= 2
+  const finer = Math.max(min, micros / 2 ** timelineZoom)
   const half = width >> 1
   return { micros: finer, from: finer === micros ? 0 : half * Math.max(0, Math.floor(view.at / finer / half) - 1) }
 }
@@ -75,19 +75,19 @@ const marks = {
 
 /** Paints the marks for faults, violations and the current position. Where marks share a column, the more important one wins. */
 const paintMarks = (canvas: Canvas, scene: Scene, scale: Scale): void => {
-  const { view, violations, previous: beside, head } = scene
-  const broke = [...(beside?.violatedAt.values() ?? [])].map((at) => ({ what: "broken" as const, at }))
-  const before = [...(beside?.marks ?? []), ...broke].filter(({ at }) => at > head)
+  const { view, violations, previous, head } = scene
+  const broke = [...(previous?.violatedAt.values() ?? [])].map((at) => ({ what: "broken" as const, at }))
+  const before = [...(previous?.marks ?? []), ...broke].filter(({ at }) => at > head)
   for (const { what, at } of before) canvas.put(columnAt(scale, at), 0, marks[what].glyph, "dim")
-  const befell: readonly { readonly what: keyof typeof marks; readonly at: number }[] = [
-    ...(beside?.divergedAt === undefined ? [] : [{ what: "parted" as const, at: beside.divergedAt }]),
+  const events: readonly { readonly what: keyof typeof marks; readonly at: number }[] = [
+    ...(previous?.divergedAt === undefined ? [] : [{ what: "parted" as const, at: previous.divergedAt }]),
     ...scene.marks,
     { what: "looked", at: view.at },
     ...violations.map(({ at }) => ({ what: "broken" as const, at })),
   ]
   for (const name of Object.keys(marks) as (keyof typeof marks)[]) {
     const { glyph, style: look } = marks[name]
-    for (const { what, at } of befell) if (what === name) canvas.put(columnAt(scale, at), 0, glyph, look)
+    for (const { what, at } of events) if (what === name) canvas.put(columnAt(scale, at), 0, glyph, look)
   }
 }
 
@@ -105,11 +105,12 @@ const paintScale = (canvas: Canvas, scale: Scale): void => {
   }
 }
 
-const badgesOf = ({ view, head, previous: beside }: Scene): readonly string[] => {
+const badgesOf = ({ view, head, previous }: Scene): readonly string[] => {
   const back = head - view.at
-  const now = back === 0 ? formatClock(head) : `${formatClock(view.at)} / ${formatClock(head)}  −${formatSeconds(back, 1)}s`
-  if (beside?.divergedAt === undefined) return [now]
-  return [`${glyphs.differs} previous run, diverged at ${formatSeconds(beside.divergedAt)} s  ${now}`, now]
+  const now =
+    back === 0 ? formatClock(head) : `${formatClock(view.at)} / ${formatClock(head)}  −${formatSeconds(back, 1)}s`
+  if (previous?.divergedAt === undefined) return [now]
+  return [`${glyphs.differs} previous run, diverged at ${formatSeconds(previous.divergedAt)} s  ${now}`, now]
 }
 
 /** Returns the width of the one-row timeline, which leaves room for the clock. */

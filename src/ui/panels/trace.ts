@@ -8,7 +8,7 @@ import type { NodeView } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { hue, type Style, style, type Token } from "../terminal/theme.ts"
-import { truncate, formatInteger, formatSeconds } from "./format.ts"
+import { formatInteger, formatSeconds, truncate } from "./format.ts"
 import { framed, type Panel } from "./panel.ts"
 
 const tones: Readonly<Record<TraceRow["tone"], Style>> = {
@@ -47,7 +47,7 @@ interface TraceData {
 /** The column widths and the colours of nodes. */
 interface Columns {
   readonly time: number
-  readonly way: number
+  readonly actorWidth: number
   readonly hueOf: (id: string) => Token
 }
 
@@ -55,20 +55,20 @@ const paintRow = (
   canvas: Canvas,
   y: number,
   row: TraceRow,
-  { time, way, hueOf, now, focused }: Columns & { readonly now: boolean; readonly focused: boolean },
+  { time, actorWidth, hueOf, now, focused }: Columns & { readonly now: boolean; readonly focused: boolean },
 ): void => {
   if (now && (focused || !row.isHighlighted)) canvas.put(0, y, glyphs.cursor, "focus")
   else if (row.isHighlighted) canvas.put(0, y, glyphs.cure, style("bad", "bold"))
   canvas.right(1 + time, y, formatSeconds(row.entry.at), row.isHighlighted ? "plain" : "dim")
-  paintActor(canvas, 2 + time, y, row.who, hueOf, way)
-  const x = 4 + time + way
+  paintActor(canvas, 2 + time, y, row.who, hueOf, actorWidth)
+  const x = 4 + time + actorWidth
   const look = row.isHighlighted ? style(row.tone === "bad" ? "bad" : "strong", "bold") : tones[row.tone]
   canvas.text(x, y, truncate(row.text, canvas.width - x - 1), look)
 }
 
 const paintRows = (canvas: Canvas, { rows, cast, time, focused }: TraceData): void => {
-  const way = Math.min(maxLinkWidth(cast), Math.max(minActorWidth, Math.floor(canvas.width / 4)))
-  const columns = { time, way, hueOf: hues(cast), focused }
+  const actorWidth = Math.min(maxLinkWidth(cast), Math.max(minActorWidth, Math.floor(canvas.width / 4)))
+  const columns = { time, actorWidth, hueOf: hues(cast), focused }
   for (const [nth, row] of rows.entries()) {
     paintRow(canvas, rows.length - 1 - nth, row, { ...columns, now: nth === 0 })
   }
@@ -89,16 +89,16 @@ export const trace: Panel = (canvas, scene) => {
 
 const arrow = "→"
 
-export const hueOf = ({ index }: Pick<NodeView, "index">): Token => hue(index)
+const hueOf = ({ index }: Pick<NodeView, "index">): Token => hue(index)
 
 /** Returns a lookup from node id to colour. Unknown ids are dim. */
-export const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token) => {
+const hues = memoized((cast: readonly NodeInfo[]): ((id: string) => Token) => {
   const known = new Map(cast.map(({ id }, index) => [id, hueOf({ index })]))
   return (id) => known.get(id) ?? "dim"
 })
 
 /** Paints `n1` or `n1→n2` in at most `width` columns, with each name in its colour. The second name may omit its part. */
-export const paintActor = (
+const paintActor = (
   canvas: Canvas,
   x: number,
   y: number,
@@ -116,7 +116,7 @@ export const paintActor = (
 }
 
 /** Returns the width of the longest possible link name. */
-export const maxLinkWidth = memoized((cast: readonly NodeInfo[]): number => {
-  const longest = (names: readonly string[]): number => names.reduce((most, name) => Math.max(most, name.length), 0)
+const maxLinkWidth = memoized((cast: readonly NodeInfo[]): number => {
+  const longest = (names: readonly string[]): number => names.reduce((max, name) => Math.max(max, name.length), 0)
   return longest(cast.map(({ id }) => id)) + longest(cast.map(shortName)) + arrow.length
 })

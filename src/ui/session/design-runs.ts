@@ -38,16 +38,17 @@ const defaultDesign = ({ parts }: Scenario): Design =>
   )
 
 /** Returns the choices that distinguish the designs. A single design is compared with the defaults. */
-const distinguishingChoices = memoized(({ designs, scenario }: { readonly designs: readonly Design[]; readonly scenario: Scenario }) =>
-  differingChoices(designs.length > 1 ? designs : [...designs, defaultDesign(scenario)]),
+const distinguishingChoices = memoized(
+  ({ designs, scenario }: { readonly designs: readonly Design[]; readonly scenario: Scenario }) =>
+    differingChoices(designs.length > 1 ? designs : [...designs, defaultDesign(scenario)]),
 )
 
 /** Labels each run with the choices that distinguish it. The last run is the current one. */
 export const labelRuns = (designRuns: readonly DesignRun[], scenario: Scenario): readonly DesignRunLabel[] => {
-  const told = distinguishingChoices({ designs: designRuns.map(({ design }) => design), scenario })
+  const choices = distinguishingChoices({ designs: designRuns.map(({ design }) => design), scenario })
   return designRuns.map(({ design, verdict, brokeAt }, nth) => ({
-    label: told.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
-    brief: told.length === 1 ? "1 choice" : `${told.length} choices`,
+    label: choices.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
+    brief: choices.length === 1 ? "1 choice" : `${choices.length} choices`,
     verdict,
     brokeAt,
     current: nth === designRuns.length - 1,

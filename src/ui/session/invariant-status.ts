@@ -49,7 +49,7 @@ export const statusesOf = (
   calm: boolean,
   about: readonly string[],
 ): readonly InvariantStatus[] => {
-  const standings = results.map(
+  const statuses = results.map(
     ({ part, name, kind, description, violation, tested, exercised, waits, untolerated }): InvariantStatus => {
       const broken = violation !== undefined && violation.entry < index
       // A liveness invariant counts as unchecked while it is still waiting.
@@ -71,14 +71,14 @@ export const statusesOf = (
     },
   )
   const rank = ({ state, isAbout }: InvariantStatus) => (state === "broken" ? 0 : isAbout ? 1 : 2)
-  return standings.sort((a, b) => rank(a) - rank(b))
+  return statuses.sort((a, b) => rank(a) - rank(b))
 }
 
 /** Returns the violations in order of occurrence. `faultEntries` are the trace indexes of faults and their effects. */
 export const violationsOf = (
   broken: readonly InvariantResult[],
   trace: Trace,
-  befell: readonly number[],
+  faultEntries: readonly number[],
 ): readonly ViolationInfo[] =>
   broken
     .flatMap(({ part, name, description, violation, untolerated: faults }): readonly ViolationInfo[] => {
@@ -91,7 +91,7 @@ export const violationsOf = (
       const { because, at, entry, steps = [], evidence } = violation
       // Include the faults between the first evidence and the violation.
       const first = Math.min(...violation.evidence, entry)
-      for (const each of befell) if (each >= first && each < entry) chain.add(each)
+      for (const each of faultEntries) if (each >= first && each < entry) chain.add(each)
       const untolerated = faults && sayUntolerated(faults)
       return [{ name: inPart(part, name), description, because, untolerated, at, entry, steps, evidence, chain }]
     })

@@ -21,15 +21,22 @@ import {
   type Scenario,
 } from "#run"
 import type { Entry, Fault } from "#world"
-import { type FaultAction, type FaultRequest, Intercept, inputOf, type PendingMessage, withDuration } from "./actions.ts"
-import { differingChoices, type DesignRun, type DesignRunLabel, labelRuns, sameDesign } from "./design-runs.ts"
-import { type ViolationInfo, violationsOf, type InvariantStatus, statusesOf } from "./invariant-status.ts"
+import {
+  type FaultAction,
+  type FaultRequest,
+  Intercept,
+  inputOf,
+  type PendingMessage,
+  withDuration,
+} from "./actions.ts"
+import { type DesignRun, type DesignRunLabel, differingChoices, labelRuns, sameDesign } from "./design-runs.ts"
+import { type InvariantStatus, statusesOf, type ViolationInfo, violationsOf } from "./invariant-status.ts"
 import { isViolatedOnlyAtEnd } from "./opening.ts"
-import { type PreviousRunView, PreviousRun } from "./previous-run.ts"
+import { PreviousRun, type PreviousRunView } from "./previous-run.ts"
 import { Snapshots, type Window } from "./snapshots.ts"
 import type { View } from "./view.ts"
 
-export type { ViolationInfo, FaultRequest, InvariantStatus }
+export type { FaultRequest, InvariantStatus, ViolationInfo }
 
 /** The default length of an open-ended session: one virtual hour, in microseconds. */
 const defaultDuration = 3_600_000_000
@@ -182,7 +189,9 @@ export class Session {
   }
 
   get view(): View {
-    return this.#position === undefined ? this.#snapshots.head : this.#snapshots.at(this.#position.index, this.#position.at)
+    return this.#position === undefined
+      ? this.#snapshots.head
+      : this.#snapshots.at(this.#position.index, this.#position.at)
   }
 
   get mode(): "live" | "paused" | "past" | "replay" | "reverse" | "working" {
@@ -264,7 +273,8 @@ export class Session {
   /** All violations up to the latest time, in order. */
   get violations(): readonly ViolationInfo[] {
     const broken = this.#results.filter(({ verdict }) => verdict === "violated")
-    if (broken.length !== this.#violations.length) this.#violations = violationsOf(broken, this.#run.trace, this.#snapshots.faultEntries)
+    if (broken.length !== this.#violations.length)
+      this.#violations = violationsOf(broken, this.#run.trace, this.#snapshots.faultEntries)
     return this.#violations
   }
 
@@ -611,8 +621,8 @@ export class Session {
    */
   get next(): Session | undefined {
     const { seed, design, calmAt } = this.#origin
-    const isTold = this.open && this.#run.ended && this.head >= calmAt
-    if (!isTold || !this.playing || this.#position !== undefined || this.#rerun !== undefined) return undefined
+    const hasEnded = this.open && this.#run.ended && this.head >= calmAt
+    if (!hasEnded || !this.playing || this.#position !== undefined || this.#rerun !== undefined) return undefined
     return new Session(this.scenario, { ...this.#options, seed: (seed + 1) >>> 0, design })
   }
 
@@ -639,20 +649,20 @@ export class Session {
     if (this.open && !this.#run.ended && calmAt < this.#run.input.calmAt) this.#run.settle(calmAt)
     while (!this.#run.ended) this.#run.advance(this.#run.input.until)
     const result = { ...this.#run.result(), input }
-    const broke = designRuns.findLast(({ verdict }) => verdict === "violated")
+    const violatedRun = designRuns.findLast(({ verdict }) => verdict === "violated")
     // The current design was labelled before its run finished, and the run may have ended in an error since.
     const labels = labelRuns(designRuns, this.scenario).map((label) =>
       endedInError(result) && label.current && label.verdict === "holds"
         ? { ...label, verdict: "unknown" as const }
         : label,
     )
-    if (result.verdict === "violated" || broke === undefined) return { result, designRuns: labels, otherwise: {} }
+    if (result.verdict === "violated" || violatedRun === undefined) return { result, designRuns: labels, otherwise: {} }
     const { design } = this
     return {
-      result: run(this.scenario, { ...input, design: broke.chosen }),
+      result: run(this.scenario, { ...input, design: violatedRun.chosen }),
       designRuns: labels,
       otherwise: Object.fromEntries(
-        differingChoices([design, broke.design]).map((choice) => [choice, design[choice] ?? ""]),
+        differingChoices([design, violatedRun.design]).map((choice) => [choice, design[choice] ?? ""]),
       ),
     }
   }

@@ -143,10 +143,10 @@ export class Snapshots {
   at(index: number, instant: number): View {
     const { from: oldest, trace } = this
     if (index < oldest.index) return this.#history.after(index).at(index, instant)
-    const glance = this.#lastView
+    const lastView = this.#lastView
     const near =
-      glance !== undefined && glance.index <= index && index - glance.index < interval && glance.at <= instant
-    const from = near ? glance : (this.#kept[Math.floor((index - oldest.index) / interval)] as View).copy()
+      lastView !== undefined && lastView.index <= index && index - lastView.index < interval && lastView.at <= instant
+    const from = near ? lastView : (this.#kept[Math.floor((index - oldest.index) / interval)] as View).copy()
     while (from.index < index) from.see(trace.entry(from.index))
     from.reach(instant)
     this.#lastView = from

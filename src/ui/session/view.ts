@@ -105,7 +105,13 @@ export class View {
     this.#pictures = pictures
     this.#messages = messages
     this.#changed = new Set(cast.map(({ part }) => part))
-    this.#states = cast.map(() => ({ health: "down", since: 0, asks: undefined, askedAt: 0, told: undefined }))
+    this.#states = cast.map(() => ({
+      health: "down",
+      since: 0,
+      pendingCall: undefined,
+      calledAt: 0,
+      lastReturn: undefined,
+    }))
   }
 
   copy(): View {
@@ -265,7 +271,7 @@ export class View {
         return
       }
       case Kind.heal:
-        this.#activeFaults = this.#activeFaults.filter((trouble) => trouble.entry !== entry.cause)
+        this.#activeFaults = this.#activeFaults.filter((active) => active.entry !== entry.cause)
         return
       case Kind.calm:
         this.#faultsStopped = true
@@ -297,9 +303,9 @@ export class View {
   }
 
   #lag(at: number): number {
-    let most = 0
-    for (const { own } of this.#pictures.values()) most = Math.max(most, own?.lag(at) ?? 0)
-    return most
+    let max = 0
+    for (const { own } of this.#pictures.values()) max = Math.max(max, own?.lag(at) ?? 0)
+    return max
   }
 
   #setHealth({ node, at }: Entry, to: Health): void {
@@ -319,7 +325,7 @@ export class View {
 
   #returned({ node, n, at, value, index }: Entry): void {
     const state = this.#states[node]
-    if (state !== undefined) Object.assign(state, { asks: undefined, told: index })
+    if (state !== undefined) Object.assign(state, { pendingCall: undefined, lastReturn: index })
     const calledAt = this.#calls.get(n) ?? at
     this.#calls.delete(n)
     const { outcome } = value as Called & Returned
@@ -334,7 +340,7 @@ export class View {
 }
 
 /** Combines a part's two pictures: the generic one of its nodes' state, and its system-specific one. */
-export class PartPicture {
+class PartPicture {
   readonly own: Picture | undefined
   readonly #state: Picture | undefined
 

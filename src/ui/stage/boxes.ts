@@ -18,13 +18,13 @@ export interface BoxContext {
   readonly rate: number
   /** The index of the selected node. */
   readonly selected: number
-  readonly isAiry: boolean
+  readonly isSpacious: boolean
   /** The nodes of the previous run. */
   readonly before: readonly NodeView[] | undefined
   /** The operations and items that the current playback follows. */
   readonly subject: ReadonlySet<string> | undefined
   /** Returns an operation's name, description and success, given its `call` or `return` entry. */
-  readonly operation: (entry: number) => { readonly id: string; readonly words: string; readonly isWell: boolean }
+  readonly operation: (entry: number) => { readonly id: string; readonly words: string; readonly isOk: boolean }
 }
 
 /** How long new data is highlighted, in wall seconds. */
@@ -85,7 +85,7 @@ export class StateComparison {
       .find((each) => each !== undefined)
   }
 
-  contextFor(node: NodeView, name: string, { view: { at }, rate, isAiry: isSpacious, subject }: BoxContext): ItemContext {
+  contextFor(node: NodeView, name: string, { view: { at }, rate, isSpacious, subject }: BoxContext): ItemContext {
     const { part, role, health } = node
     let others: readonly (readonly ShownThing[])[] | undefined
     return {
@@ -156,14 +156,20 @@ const frameOf = (
 /** Whether a state has anything to show. Idle counters ("0 of …") are hidden. */
 const hasContent = ({ things }: ShownState): boolean => things.some(({ words }) => !words.startsWith("0 of "))
 
-const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: StateComparison, moment: BoxContext): void => {
+const paintNode = (
+  canvas: Canvas,
+  { rect }: Box,
+  node: NodeView,
+  comparison: StateComparison,
+  moment: BoxContext,
+): void => {
   const { line, title, look, badge } = frameOf(node, rect.width)
   const leads = node.picture?.isLeader === true && node.health === "up"
   const isSelected = moment.selected === node.index
-  const isApart = differs(node, moment.before?.[node.index])
+  const isDifferent = differs(node, moment.before?.[node.index])
   canvas.clear(rect)
   const inside = canvas.box(rect, {
-    title: `${isSelected ? `${glyphs.cursor} ` : ""}${isApart ? glyphs.differs : ""}${title}`,
+    title: `${isSelected ? `${glyphs.cursor} ` : ""}${isDifferent ? glyphs.differs : ""}${title}`,
     titleStyle: isSelected && node.health === "up" ? style("mark", "bold") : look,
     badge,
     badgeStyle: node.health === "up" ? (leads ? "leader" : "dim") : "bad",
@@ -171,9 +177,9 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Stat
   })
   if (leads) emphasize(canvas, rect, style("leader", "bold"))
   // Omit the faults of a node that is down, and partitions, which are drawn as a line.
-  const troubles = faultsOnNode(node, moment.view).filter(({ kind }) => node.health !== "down" && kind !== "partition")
-  canvas.text(rect.x + 2, rect.y + rect.height - 1, firstThatFits(faultLabels(troubles), rect.width - 4), "bad")
-  const edge = moment.isAiry ? 1 : 0
+  const faults = faultsOnNode(node, moment.view).filter(({ kind }) => node.health !== "down" && kind !== "partition")
+  canvas.text(rect.x + 2, rect.y + rect.height - 1, firstThatFits(faultLabels(faults), rect.width - 4), "bad")
+  const edge = moment.isSpacious ? 1 : 0
   const area = inside.within({ x: 1 + edge, y: edge, width: inside.width - 2 - 2 * edge, height: inside.height - edge })
   const holds = (node.picture?.holds ?? []).filter(hasContent)
   let y = 0
@@ -184,7 +190,7 @@ const paintNode = (canvas: Canvas, { rect }: Box, node: NodeView, holdings: Stat
     y += paintState(
       area.within({ x: 0, y, width: area.width, height }),
       state,
-      holdings.contextFor(node, state.name, moment),
+      comparison.contextFor(node, state.name, moment),
     )
   }
 }
@@ -203,15 +209,15 @@ const paintClient = (
     if (taken + columnsOf(since) < canvas.width)
       canvas.right(canvas.width, 0, since === "" ? glyphs.unknown : since, since === "" ? "dim" : "warn")
   } else if (lastReturn !== undefined) {
-    const { id, words, isWell } = operation(lastReturn)
-    const own = isWell ? "ok" : "warn"
+    const { id, words, isOk } = operation(lastReturn)
+    const tone = isOk ? "ok" : "warn"
     // Show the result only if all of it fits.
     const line = columnsOf(id) + columnsOf(words) + 5 > canvas.width ? id : `${id} ${glyphs.sent} ${words}`
     canvas.text(
       0,
       0,
-      `${isWell ? glyphs.holds : glyphs.unknown} ${line}`,
-      at - calledAt < rate * highlightSeconds * 2 ? style(own, "bold") : "dim",
+      `${isOk ? glyphs.holds : glyphs.unknown} ${line}`,
+      at - calledAt < rate * highlightSeconds * 2 ? style(tone, "bold") : "dim",
     )
   }
 }
@@ -224,7 +230,7 @@ const paintRow = (
   canvas: Canvas,
   members: readonly NodeView[],
   isRole: boolean,
-  holdings: StateComparison,
+  comparison: StateComparison,
   moment: BoxContext,
 ): void => {
   const [first] = members
@@ -262,33 +268,45 @@ const paintRow = (
     return
   }
   // A role's row shows the data of its leader, or else of the node with the most items.
-  const chief =
+  const representative =
     members.find(({ picture }) => picture?.isLeader) ?? members.toSorted((a, b) => sizeOf(b) - sizeOf(a))[0] ?? first
-  const state = chief.picture?.holds?.find(hasContent)
+  const state = representative.picture?.holds?.find(hasContent)
   if (state === undefined) return
-  if (isRole || state.as === "cells") rest.right(rest.width, 0, firstThatFits([formatCount(state), ""], rest.width), "dim")
+  if (isRole || state.as === "cells")
+    rest.right(rest.width, 0, firstThatFits([formatCount(state), ""], rest.width), "dim")
   // Skip a list if none of its values fits, because a truncated value is useless.
   else if (state.as !== "list" || state.things.some(({ words }) => columnsOf(words) <= rest.width))
-    paintState(rest, state, holdings.contextFor(chief, state.name, { ...moment, isAiry: false }))
+    paintState(rest, state, comparison.contextFor(representative, state.name, { ...moment, isSpacious: false }))
 }
 
-const paintRows = (canvas: Canvas, { title, nodes, kind, rect }: Box, holdings: StateComparison, moment: BoxContext): void => {
+const paintRows = (
+  canvas: Canvas,
+  { title, nodes, kind, rect }: Box,
+  comparison: StateComparison,
+  moment: BoxContext,
+): void => {
   const members = nodes.flatMap((node) => moment.view.nodes[node] ?? [])
   canvas.clear(rect)
   const inside = canvas.box(rect, { title, badge: kind === "rows" ? String(nodes.length) : "" })
   const rows = kind === "rows" ? members.map((node) => [node]) : [...Map.groupBy(members, ({ role }) => role).values()]
   for (const [nth, row] of rows.entries()) {
-    const y = moment.isAiry ? 2 * nth + 1 : nth
+    const y = moment.isSpacious ? 2 * nth + 1 : nth
     if (y < inside.height)
-      paintRow(inside.within({ x: 1, y, width: inside.width - 2, height: 1 }), row, kind === "roles", holdings, moment)
+      paintRow(
+        inside.within({ x: 1, y, width: inside.width - 2, height: 1 }),
+        row,
+        kind === "roles",
+        comparison,
+        moment,
+      )
   }
 }
 
-export const paintBox = (canvas: Canvas, box: Box, holdings: StateComparison, moment: BoxContext): void => {
+export const paintBox = (canvas: Canvas, box: Box, comparison: StateComparison, moment: BoxContext): void => {
   const node = moment.view.nodes[box.nodes[0] ?? -1]
   if (node === undefined) return
-  if (box.kind === "node") paintNode(canvas, box, node, holdings, moment)
-  else if (box.kind !== "client") paintRows(canvas, box, holdings, moment)
+  if (box.kind === "node") paintNode(canvas, box, node, comparison, moment)
+  else if (box.kind !== "client") paintRows(canvas, box, comparison, moment)
   else {
     canvas.clear(box.rect)
     const isSelected = moment.selected === node.index

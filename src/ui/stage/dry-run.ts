@@ -38,12 +38,12 @@ export interface DryRun {
 
 /** Packs two node indexes into one key. */
 export const linkKey = (from: number, to: number): number => from * 10_000 + to
-export const endsOf = (way: number): readonly [from: number, to: number] => [Math.floor(way / 10_000), way % 10_000]
+export const endsOf = (link: number): readonly [from: number, to: number] => [Math.floor(link / 10_000), link % 10_000]
 
 /** Computes each node's distance from the clients, by breadth-first search over the request links. */
-const depthsOf = (cast: readonly NodeInfo[], ways: Iterable<number>): ReadonlyMap<number, number> => {
+const depthsOf = (cast: readonly NodeInfo[], links: Iterable<number>): ReadonlyMap<number, number> => {
   const depths = new Map(cast.flatMap(({ client, role }, index) => (client && role !== "proxy" ? [[index, 0]] : [])))
-  const all = [...ways].map(endsOf)
+  const all = [...links].map(endsOf)
   for (let before = -1; before !== depths.size; ) {
     before = depths.size
     const known = new Map(depths)
@@ -58,18 +58,18 @@ const depthsOf = (cast: readonly NodeInfo[], ways: Iterable<number>): ReadonlyMa
 export const runDry = (scenario: Scenario, input: Input): DryRun => {
   const run = new Run(scenario, input)
   const { cast, trace } = run
-  const sayable: Describable = { scenario, input, world: { nodes: cast }, trace }
-  const tokens = new MessageLabels(run, sayable)
+  const describable: Describable = { scenario, input, world: { nodes: cast }, trace }
+  const tokens = new MessageLabels(run, describable)
   const snapshots = new Snapshots(run)
-  const needs = new Map<number, Map<string, PeakSize>>()
+  const peakSizes = new Map<number, Map<string, PeakSize>>()
   while (!run.ended && trace.length < maxEntries && run.now < input.calmAt) {
     run.advance(input.calmAt, sampleEvents)
     snapshots.follow()
     for (const { index, picture } of snapshots.head.nodes) {
-      const known = needs.get(index) ?? new Map()
+      const known = peakSizes.get(index) ?? new Map()
       for (const { name, as, things } of picture?.holds ?? [])
-        if (things.length > (known.get(name)?.most ?? 0)) known.set(name, { name, as, most: things.length })
-      needs.set(index, known)
+        if (things.length > (known.get(name)?.size ?? 0)) known.set(name, { name, as, size: things.length })
+      peakSizes.set(index, known)
     }
   }
   const hosts = new Map<number, number>()
@@ -77,22 +77,22 @@ export const runDry = (scenario: Scenario, input: Input): DryRun => {
     if (kind === Kind.send && cast[peer]?.role === "proxy" && !hosts.has(peer)) hosts.set(peer, node)
   const standsAt = (node: number) => hosts.get(node) ?? node
   const links = new Map<number, number>()
-  const asked = new Set<number>()
+  const requested = new Set<number>()
   for (const { kind, n, index, node, peer, detail } of trace) {
     if (kind !== Kind.send || peer < 0 || tokens.of({ number: n, entry: index }) === undefined) continue
     const [from, to] = [standsAt(node), standsAt(peer)]
     if (from === to) continue
-    const way = linkKey(from, to)
-    links.set(way, (links.get(way) ?? 0) + 1)
-    if (detail !== MessageKind.answer) asked.add(way)
+    const link = linkKey(from, to)
+    links.set(link, (links.get(link) ?? 0) + 1)
+    if (detail !== MessageKind.answer) requested.add(link)
   }
-  const holding = [...needs].flatMap(([index, some]) => (some.size > 0 ? index : []))
+  const withData = [...peakSizes].flatMap(([index, some]) => (some.size > 0 ? index : []))
   return {
     cast,
-    activeNodes: new Set([...[...links.keys()].flatMap(endsOf), ...holding]),
+    activeNodes: new Set([...[...links.keys()].flatMap(endsOf), ...withData]),
     links,
-    depth: depthsOf(cast, asked),
-    peakSizes: new Map([...needs].map(([index, some]) => [index, [...some.values()]])),
+    depth: depthsOf(cast, requested),
+    peakSizes: new Map([...peakSizes].map(([index, some]) => [index, [...some.values()]])),
     hosts,
     places: run.parts.length === 1 ? run.parts[0]?.topology.earth?.places : undefined,
   }

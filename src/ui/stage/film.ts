@@ -10,7 +10,7 @@ import type { Canvas } from "../terminal/canvas.ts"
 import { Playback } from "./playback.ts"
 import { sequenceOfBreak } from "./sequences.ts"
 import { SlowMotion } from "./slow-motion.ts"
-import { type StageFrame, Stage } from "./stage.ts"
+import { Stage, type StageFrame } from "./stage.ts"
 
 /** The duration of a frame, in milliseconds. */
 export const frameMillis = 1000 / 30
@@ -73,7 +73,9 @@ export class Film {
     this.#about = about
     this.stage = Stage.of({ run, describable, scenario, dryRunInput: input }, after?.stage)
     this.stage.leavesRoom = true
-    this.#slowMotion = new SlowMotion(run.world.transport, this.stage, () => (this.broken === undefined ? "break" : "next"))
+    this.#slowMotion = new SlowMotion(run.world.transport, this.stage, () =>
+      this.broken === undefined ? "break" : "next",
+    )
   }
 
   /** Simulates a whole run and returns its film. */
@@ -122,7 +124,9 @@ export class Film {
     const [first] = violationsOf(broken, this.#run.trace, faultEntries)
     if (first === undefined) return
     this.broken = first
-    this.playback = new Playback(sequenceOfBreak({ run: this.#run, tokens: this.stage.tokens, view, befell: faultEntries }, first))
+    this.playback = new Playback(
+      sequenceOfBreak({ run: this.#run, tokens: this.stage.tokens, view, faultEntries }, first),
+    )
   }
 
   /** The start time in microseconds: shortly before the playback's first event, or else before the first fault. */
@@ -187,9 +191,9 @@ export class Film {
   }
 
   /** Returns the height needed for all boxes and captions, up to the given maximum. */
-  rowsIn(width: number, most: number): number {
-    const wanted = this.stage.heightIn({ width, height: most }) + rowsOfCaptions
-    return Math.min(most, Math.max(minRows, wanted))
+  rowsIn(width: number, maxRows: number): number {
+    const wanted = this.stage.heightIn({ width, height: maxRows }) + rowsOfCaptions
+    return Math.min(maxRows, Math.max(minRows, wanted))
   }
 
   /** Returns the first frame at or after a time, not counting the playback. */

@@ -4,15 +4,15 @@
  */
 import type { NodeInfo } from "#run"
 import { shortName } from "../node-names.ts"
-import { endsOf, type PeakSize, type DryRun } from "./dry-run.ts"
+import { type DryRun, endsOf, type PeakSize } from "./dry-run.ts"
 import type { Box, StageLayout } from "./geometry.ts"
 import { layOutOnMap } from "./map-layout.ts"
 
 type Unplaced = Omit<Box, "rect">
 type Layer = readonly Unplaced[]
 
-const clientWidth = { least: 11, most: 20 }
-const boxWidth = { least: 18, most: 54 }
+const clientWidth = { min: 11, most: 20 }
+const boxWidth = { min: 18, most: 54 }
 const minGap = 10
 /** A role with more nodes than this is shown as rows in one box. */
 const maxSeparateBoxes = 8
@@ -23,8 +23,8 @@ const isClients = (layer: Layer): boolean => layer.every(({ kind }) => kind === 
 class LayerBuilder {
   readonly #dryRun: DryRun
 
-  constructor(rehearsal: DryRun) {
-    this.#dryRun = rehearsal
+  constructor(dryRun: DryRun) {
+    this.#dryRun = dryRun
   }
 
   #info(node: number): NodeInfo {
@@ -53,9 +53,9 @@ class LayerBuilder {
       (node) => this.#info(node).role,
     )
     const farOf = (members: readonly number[]) => Math.min(...members.map((node) => depth.get(node) ?? 99))
-    const askedOf = (members: readonly number[]) =>
-      [...links].reduce((sum, [way, many]) => (members.includes(endsOf(way)[1]) ? sum + many : sum), 0)
-    const sorted = [...roles].sort(([, a], [, b]) => farOf(a) - farOf(b) || askedOf(b) - askedOf(a))
+    const messagesTo = (members: readonly number[]) =>
+      [...links].reduce((sum, [link, many]) => (members.includes(endsOf(link)[1]) ? sum + many : sum), 0)
+    const sorted = [...roles].sort(([, a], [, b]) => farOf(a) - farOf(b) || messagesTo(b) - messagesTo(a))
     return [
       isAlone && clients.length * 4 <= rows
         ? clients.map((node) => this.#single("client", node))
@@ -86,9 +86,9 @@ class LayerBuilder {
   }
 
   /** Returns the height that a box needs for its largest contents, including the border. */
-  rowsOf({ kind, nodes }: Unplaced, width: number, isAiry: boolean): number {
+  rowsOf({ kind, nodes }: Unplaced, width: number, isSpacious: boolean): number {
     if (kind === "client") return 3
-    const framed = (rows: number) => (isAiry ? 2 * rows + 3 : rows + 2)
+    const framed = (rows: number) => (isSpacious ? 2 * rows + 3 : rows + 2)
     if (kind === "rows") return framed(nodes.length)
     if (kind === "roles") return framed(new Set(nodes.map((node) => this.#info(node).role)).size)
     const { role, part } = this.#info(nodes[0] as number)
@@ -100,27 +100,27 @@ class LayerBuilder {
       for (const need of some) if (need.size > (needs.get(need.name)?.size ?? 0)) needs.set(need.name, need)
     }
     const inside = Math.max(4, width - 4)
-    const wanted = [...needs.values()].reduce((sum, need) => sum + rowsFor(need, inside, isAiry), 0)
-    return Math.max(4, (isAiry ? 3 : 2) + wanted)
+    const wanted = [...needs.values()].reduce((sum, need) => sum + rowsFor(need, inside, isSpacious), 0)
+    return Math.max(4, (isSpacious ? 3 : 2) + wanted)
   }
 }
 
-const rowsFor = ({ as, size }: PeakSize, width: number, isAiry: boolean): number => {
-  const spaced = (rows: number) => (isAiry ? 2 * rows : rows)
-  if (as === "cells") return spaced(Math.min(isAiry ? 4 : 5, Math.ceil((size * (isAiry ? 6 : 5)) / width)))
-  if (as === "pile") return (isAiry ? 3 : 1) + Math.ceil(size / (isAiry ? Math.floor(width / 2) : width))
+const rowsFor = ({ as, size }: PeakSize, width: number, isSpacious: boolean): number => {
+  const spaced = (rows: number) => (isSpacious ? 2 * rows : rows)
+  if (as === "cells") return spaced(Math.min(isSpacious ? 4 : 5, Math.ceil((size * (isSpacious ? 6 : 5)) / width)))
+  if (as === "pile") return (isSpacious ? 3 : 1) + Math.ceil(size / (isSpacious ? Math.floor(width / 2) : width))
   // Leave room for drawing a deadlock as a cycle.
   if (as === "waits") return Math.max(9, spaced(Math.min(8, size)))
   return spaced(Math.min(8, size))
 }
 
 /** Merges the smallest adjacent layers until all layers fit. */
-const mergeLayers = (layers: readonly Layer[], room: number, isUpright: boolean): readonly Layer[] => {
-  const least = (layer: Layer) =>
-    isUpright ? (isClients(layer) ? 3 : 5) : isClients(layer) ? clientWidth.least : boxWidth.least
-  const gap = isUpright ? 2 : minGap
+const mergeLayers = (layers: readonly Layer[], room: number, isVertical: boolean): readonly Layer[] => {
+  const min = (layer: Layer) =>
+    isVertical ? (isClients(layer) ? 3 : 5) : isClients(layer) ? clientWidth.min : boxWidth.min
+  const gap = isVertical ? 2 : minGap
   const all = [...layers]
-  while (all.length > 2 && all.reduce((sum, layer) => sum + least(layer) + gap, -gap) > room) {
+  while (all.length > 2 && all.reduce((sum, layer) => sum + min(layer) + gap, -gap) > room) {
     const weight = (at: number) => (all[at]?.length ?? 0) + (all[at + 1]?.length ?? 0)
     let best = 1
     for (let nth = 1; nth + 1 < all.length; nth++) if (weight(nth) <= weight(best)) best = nth
@@ -130,8 +130,8 @@ const mergeLayers = (layers: readonly Layer[], room: number, isUpright: boolean)
 }
 
 /** Divides space by max-min fairness: small requests are met first, and no request gets more than it asked for. */
-const shareFairly = (wants: readonly number[], room: number, least: number): readonly number[] => {
-  const given = wants.map((want) => Math.min(want, least))
+const shareFairly = (wants: readonly number[], room: number, min: number): readonly number[] => {
+  const given = wants.map((want) => Math.min(want, min))
   for (let left = room - given.reduce((sum, each) => sum + each, 0); left > 0; left--) {
     const open = given.map((each, nth) => (each < (wants[nth] ?? 0) ? each : Number.POSITIVE_INFINITY))
     const smallest = Math.min(...open)
@@ -161,28 +161,28 @@ interface PlacementInput {
 /** Places the layers from left to right. */
 const placeHorizontally = ({ builder, layers, width, height, isSpacious }: PlacementInput): Placed => {
   const many = layers.filter((layer) => !isClients(layer)).length
-  const narrow = Math.max(clientWidth.least, Math.min(clientWidth.most, Math.round(width * 0.12)))
+  const narrow = Math.max(clientWidth.min, Math.min(clientWidth.most, Math.round(width * 0.12)))
   const fixed = (layers.length - many) * narrow
   const gaps = Math.max(1, layers.length - 1)
   const gap = Math.max(minGap, Math.min(32, Math.round(((width - fixed) * 0.36) / gaps)))
   const most = many === 1 ? 64 : boxWidth.most
-  const own = Math.min(most, Math.floor((width - fixed - gap * (layers.length - 1)) / Math.max(1, many)))
-  const between = Math.min(48, (width - fixed - many * own) / gaps)
+  const layerWidth = Math.min(most, Math.floor((width - fixed - gap * (layers.length - 1)) / Math.max(1, many)))
+  const between = Math.min(48, (width - fixed - many * layerWidth) / gaps)
   let fits = true
-  let x = (width - fixed - many * own - between * (layers.length - 1)) / 2
+  let x = (width - fixed - many * layerWidth - between * (layers.length - 1)) / 2
   const boxes = layers.flatMap((layer) => {
-    const wide = isClients(layer) ? narrow : own
-    const least = layer.length > 5 ? 0 : 1
+    const wide = isClients(layer) ? narrow : layerWidth
+    const min = layer.length > 5 ? 0 : 1
     const wants = layer.map((box) => builder.rowsOf(box, wide, isSpacious))
-    const heights = shareFairly(wants, height - least * (layer.length - 1), 3)
+    const heights = shareFairly(wants, height - min * (layer.length - 1), 3)
     if (heights.some((given, nth) => given < (wants[nth] ?? 0))) fits = false
     const free = height - sum(heights)
     // Clients stay close together in the middle. Other boxes spread out further.
-    const apart = layer.length === 1 ? 0 : Math.min(isClients(layer) ? 2 : 6, free / (layer.length - 1))
-    let y = (free - apart * (layer.length - 1)) / 2
+    const spacing = layer.length === 1 ? 0 : Math.min(isClients(layer) ? 2 : 6, free / (layer.length - 1))
+    let y = (free - spacing * (layer.length - 1)) / 2
     const placed = layer.map((box, nth): Box => {
       const rect = { x: Math.round(x), y: Math.round(y), width: wide, height: heights[nth] ?? 3 }
-      y += rect.height + apart
+      y += rect.height + spacing
       return { ...box, rect }
     })
     x += wide + between
@@ -206,11 +206,11 @@ const placeVertically = ({ builder, layers, width, height, isSpacious }: Placeme
   let y = (free - between * (layers.length - 1)) / 2
   const boxes = layers.flatMap((layer, nth) => {
     const wide = widths[nth] ?? 10
-    const apart = layer.length === 1 ? 0 : isClients(layer) ? 2 : (width - wide * layer.length) / (layer.length - 1)
-    let x = (width - wide * layer.length - apart * (layer.length - 1)) / 2
+    const spacing = layer.length === 1 ? 0 : isClients(layer) ? 2 : (width - wide * layer.length) / (layer.length - 1)
+    let x = (width - wide * layer.length - spacing * (layer.length - 1)) / 2
     const placed = layer.map((box): Box => {
       const rect = { x: Math.round(x), y: Math.round(y), width: wide, height: heights[nth] ?? 3 }
-      x += wide + apart
+      x += wide + spacing
       return { ...box, rect }
     })
     y += (heights[nth] ?? 3) + between
@@ -219,25 +219,29 @@ const placeVertically = ({ builder, layers, width, height, isSpacious }: Placeme
   return { boxes, fits: heights.every((given, nth) => given >= (wants[nth] ?? 0)) }
 }
 
-export const layOutStage = (rehearsal: DryRun, width: number, whole: number): StageLayout => {
-  const { cast, activeNodes, hosts, places } = rehearsal
-  if (places !== undefined) return layOutOnMap(rehearsal, places, { width, height: whole })
+export const layOutStage = (dryRun: DryRun, width: number, whole: number): StageLayout => {
+  const { cast, activeNodes, hosts, places } = dryRun
+  if (places !== undefined) return layOutOnMap(dryRun, places, { width, height: whole })
   const everybody = cast.flatMap((_, node) => (hosts.has(node) || cast[node]?.role === "proxy" ? [] : node))
   // If the dry run found no active nodes, show all nodes.
   const seen = activeNodes.size === 0 ? everybody : everybody.filter((node) => activeNodes.has(node))
   const others = everybody.filter((node) => !seen.includes(node) && cast[node]?.client === false)
   const height = whole - (others.length > 0 ? 1 : 0)
   const isVertical = width < 2.6 * height
-  const builder = new LayerBuilder(rehearsal)
-  const layers = mergeLayers(builder.layers(seen, isVertical ? width / 4 : height), isVertical ? height : width, isVertical)
+  const builder = new LayerBuilder(dryRun)
+  const layers = mergeLayers(
+    builder.layers(seen, isVertical ? width / 4 : height),
+    isVertical ? height : width,
+    isVertical,
+  )
   const place = isVertical ? placeVertically : placeHorizontally
-  const airy = width >= 100 ? place({ builder, layers, width, height, isSpacious: true }) : undefined
-  const isAiry = airy?.fits === true
-  const { boxes } = isAiry ? airy : place({ builder, layers, width, height, isSpacious: false })
+  const spacious = width >= 100 ? place({ builder, layers, width, height, isSpacious: true }) : undefined
+  const isSpacious = spacious?.fits === true
+  const { boxes } = isSpacious ? spacious : place({ builder, layers, width, height, isSpacious: false })
   const boxOf = new Map(boxes.flatMap((box) => box.nodes.map((node) => [node, box] as const)))
   for (const [proxy, host] of hosts) {
     const box = boxOf.get(host)
     if (box !== undefined) boxOf.set(proxy, box)
   }
-  return { boxes, boxOf, isVertical, isSpacious: isAiry, others }
+  return { boxes, boxOf, isVertical, isSpacious, others }
 }

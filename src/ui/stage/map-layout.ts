@@ -2,7 +2,7 @@
 import type { Earth } from "#world"
 import { shortName } from "../node-names.ts"
 import { dotsPerColumn, dotsPerRow } from "../panels/braille.ts"
-import { project, type Extent } from "../panels/earth/map.ts"
+import { type Extent, project } from "../panels/earth/map.ts"
 import type { DryRun } from "./dry-run.ts"
 import { type Box, overlap, type StageLayout } from "./geometry.ts"
 

@@ -40,9 +40,9 @@ export class MessageLabels {
   readonly #operations: ReadonlySet<string>
   readonly #cache = new Map<number, MessageLabel | undefined>()
 
-  constructor(run: Run, sayable: Describable) {
+  constructor(run: Run, describable: Describable) {
     this.#run = run
-    this.#describe = entryDescriber(sayable)
+    this.#describe = entryDescriber(describable)
     this.#operations = new Set(run.input.operations.map(({ id }) => id))
   }
 

@@ -1,11 +1,11 @@
 /** Paints messages and links in the cluster view. A dropped message turns red, shatters, and briefly shows the reason. */
 import type { Reason } from "#sim"
-import { dotsPerColumn, Dots, dotsPerRow } from "../panels/braille.ts"
+import { Dots, dotsPerColumn, dotsPerRow } from "../panels/braille.ts"
 import type { Flight, LostMessage } from "../session/view.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { has, type Style, style, styleId } from "../terminal/theme.ts"
-import type { StageLayout, Point } from "./geometry.ts"
+import type { Point, StageLayout } from "./geometry.ts"
 import type { MessageLabel, MessageLabels } from "./message-labels.ts"
 import { along, type Path, type Paths } from "./paths.ts"
 import type { Leg } from "./playback.ts"
@@ -80,9 +80,9 @@ class LabelPlacer {
   readonly #isSpacious: boolean
   readonly #taken: { readonly x: number; readonly y: number; readonly width: number }[] = []
 
-  constructor(canvas: Canvas, isAiry: boolean) {
+  constructor(canvas: Canvas, isSpacious: boolean) {
     this.#canvas = canvas
-    this.#isSpacious = isAiry
+    this.#isSpacious = isSpacious
   }
 
   #isFree(x: number, y: number, width: number): boolean {
@@ -91,8 +91,8 @@ class LabelPlacer {
   }
 
   /** Paints the first alternative that fits at the point or in a nearby row. */
-  put({ x, y }: Point, ways: readonly (readonly [words: string, look: Style])[]): void {
-    for (const [words, look] of ways) {
+  put({ x, y }: Point, options: readonly (readonly [words: string, look: Style])[]): void {
+    for (const [words, look] of options) {
       const width = columnsOf(words)
       const start = Math.max(0, Math.min(this.#canvas.width - width, x - (width - 1) / 2))
       const left = Math.round(start)
@@ -110,7 +110,11 @@ class LabelPlacer {
 }
 
 const trail = (dots: Dots, path: Path, from: number, to: number, look: Style): void => {
-  const length = Math.max(dotsPerColumn * Math.abs(path.to.x - path.from.x), dotsPerRow * Math.abs(path.to.y - path.from.y), 8)
+  const length = Math.max(
+    dotsPerColumn * Math.abs(path.to.x - path.from.x),
+    dotsPerRow * Math.abs(path.to.y - path.from.y),
+    8,
+  )
   const steps = Math.ceil(length * 1.2)
   for (let step = Math.ceil((from * steps) / 2) * 2; step <= to * steps; step += 2) {
     const { x, y } = along(path, step / steps)
@@ -145,11 +149,11 @@ const maxLinks = 12
 export const paintLinks = (
   canvas: Canvas,
   traffic: Traffic,
-  ways: readonly (readonly [from: number, to: number])[],
+  options: readonly (readonly [from: number, to: number])[],
   selected: { readonly from: number; readonly to: number } | undefined,
 ): void => {
   const lines = new Dots()
-  for (const [from, to] of ways.length > maxLinks ? [] : ways) {
+  for (const [from, to] of options.length > maxLinks ? [] : options) {
     const path = traffic.paths.of(from, to)
     if (path !== undefined && path.detour < 0.2) trail(lines, path, 0, 1, "faint")
   }
@@ -173,7 +177,7 @@ export const paintLegs = (canvas: Canvas, paths: Paths, legs: readonly Leg[], at
 
 export const paintMessages = (canvas: Canvas, traffic: Traffic, { isSpacious, boxes }: StageLayout): void => {
   const { subject } = traffic
-  const air = new LabelPlacer(canvas, isSpacious)
+  const placer = new LabelPlacer(canvas, isSpacious)
   const order = ({ dropped, token }: Spot) => (dropped !== undefined ? 0 : token?.look === "accent" ? 2 : 1)
   const spots = spotsOf(traffic).toSorted((a, b) => order(a) - order(b))
   for (const { token, path, share, dropped, held } of spots) {
@@ -184,16 +188,16 @@ export const paintMessages = (canvas: Canvas, traffic: Traffic, { isSpacious, bo
     if (subject !== undefined && !isSubject) continue
     const point = labelCentre(path, along(path, share), columnsOf(label) + 2, isSpacious ? 3 : 1)
     if (dropped === undefined) {
-      const own = held ? "warn" : look
+      const colour = held ? "warn" : look
       const words = held ? ` ${glyphs.paused} ${label} ` : ` ${label} `
-      air.put(point, [
-        [words, style(own, "inverse", "bold")],
-        [held ? glyphs.paused : glyphs.alive, style(own, "bold")],
+      placer.put(point, [
+        [words, style(colour, "inverse", "bold")],
+        [held ? glyphs.paused : glyphs.alive, style(colour, "bold")],
       ])
-    } else if (dropped.since < 0.15) air.put(point, [[` ${label} `, style("bad", "inverse", "bold")]])
+    } else if (dropped.since < 0.15) placer.put(point, [[` ${label} `, style("bad", "inverse", "bold")]])
     else if (dropped.since < 0.45) shatter(canvas, label, point, 1 + (dropped.since - 0.15) * 8)
     else
-      air.put(point, [
+      placer.put(point, [
         [`${glyphs.down} ${reasons[dropped.reason] ?? dropped.reason}`, "bad"],
         [glyphs.down, "bad"],
       ])
@@ -205,6 +209,8 @@ export const paintMessages = (canvas: Canvas, traffic: Traffic, { isSpacious, bo
   for (const { token, path, share, dropped } of spots) {
     const point = along(path, share)
     if (token === undefined && !isCovered(point))
-      air.put(point, [[dropped === undefined ? glyphs.between : glyphs.down, dropped === undefined ? "dim" : "border"]])
+      placer.put(point, [
+        [dropped === undefined ? glyphs.between : glyphs.down, dropped === undefined ? "dim" : "border"],
+      ])
   }
 }

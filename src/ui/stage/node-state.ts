@@ -34,22 +34,22 @@ const looks: Readonly<Record<Look, { readonly glyph: string; readonly colour: To
   wrong: { glyph: glyphs.down, colour: "bad" },
 }
 
-const lookOf = (thing: ShownThing, known: ItemContext) =>
-  looks[thing.is === "kept" && known.isUnreplicated(thing) ? "alone" : thing.is]
+const lookOf = (thing: ShownThing, context: ItemContext) =>
+  looks[thing.is === "kept" && context.isUnreplicated(thing) ? "alone" : thing.is]
 
 /** Whether an item is in the playback's subject, or ends in an id that is: `w13`, `pay p2`. */
 const isAbout = ({ key, words }: ShownThing, subject: ReadonlySet<string>): boolean =>
   subject.has(key) || subject.has(words) || subject.has(/ ([a-z]\d+)$/.exec(words)?.[1] ?? "")
 
 /** Returns an item's style. New items and items at risk are highlighted. On a node that is down, only items at risk stand out. */
-const styleOf = (thing: ShownThing, known: ItemContext, own: Style): Style => {
-  const { subject } = known
+const styleOf = (thing: ShownThing, context: ItemContext, base: Style): Style => {
+  const { subject } = context
   if (subject !== undefined) return isAbout(thing, subject) ? style("warn", "inverse", "bold") : "faint"
-  const atRisk = own === "warn" && thing.is !== "held"
-  if (known.isDown) return atRisk ? style("bad", "bold") : "faint"
+  const atRisk = base === "warn" && thing.is !== "held"
+  if (context.isDown) return atRisk ? style("bad", "bold") : "faint"
   if (atRisk) return style("warn", "inverse")
-  if (thing.since <= known.freshSince) return own
-  return own === "plain" ? style("strong", "bold") : style(tokenOf(styleId(own)), "inverse")
+  if (thing.since <= context.freshSince) return base
+  return base === "plain" ? style("strong", "bold") : style(tokenOf(styleId(base)), "inverse")
 }
 
 /** The maximum width of a name, and its minimum width next to a value. */
@@ -60,23 +60,23 @@ const widthOf = (names: readonly string[]): number =>
   Math.min(maxNameWidth, Math.max(0, ...names.map((name) => columnsOf(name))))
 
 /** Paints ordered items, newest last. It scrolls by whole rows, so that items stay in place until a row is full. */
-const paintCells = (canvas: Canvas, { things: held }: ShownState, known: ItemContext): number => {
-  const { missing } = known
+const paintCells = (canvas: Canvas, { things: held }: ShownState, context: ItemContext): number => {
+  const { missing } = context
   const gone = missing === undefined ? undefined : ({ key: "", words: missing, is: "wrong", since: 0 } as const)
   const things = gone === undefined ? held : [...held, gone]
-  const step = known.isSpacious ? 2 : 1
+  const step = context.isSpacious ? 2 : 1
   const wide = widthOf(things.slice(-30).map(({ words }) => words)) + step + 1
   const columns = Math.max(1, Math.floor((canvas.width + 1) / wide))
   const rows = Math.min(Math.ceil(canvas.height / step), Math.ceil(things.length / columns))
   const first = Math.max(0, Math.ceil(things.length / columns) - rows) * columns
   for (const [nth, thing] of things.slice(first).entries()) {
-    const { glyph, colour } = lookOf(thing, known)
+    const { glyph, colour } = lookOf(thing, context)
     const x = (nth % columns) * wide
     canvas.text(
       x,
       Math.floor(nth / columns) * step,
       `${glyph}${thing.words}`,
-      thing === gone ? style("bad", "inverse", "bold") : styleOf(thing, known, colour),
+      thing === gone ? style("bad", "inverse", "bold") : styleOf(thing, context, colour),
       wide - 1,
     )
   }
@@ -88,27 +88,28 @@ export const formatCount = ({ name, things: { length } }: ShownState): string =>
   `${length} ${length === 1 ? name.replace(/(?<!s)s$/, "") : name}`
 
 /** Paints unordered items and their count: by name if all fit, otherwise as one square each. */
-const paintPile = (canvas: Canvas, state: ShownState, known: ItemContext): number => {
+const paintPile = (canvas: Canvas, state: ShownState, context: ItemContext): number => {
   const { things } = state
   const { width, height } = canvas
-  const old = things.filter(known.isStale).length
+  const old = things.filter(context.isStale).length
   const isWrong = old > 0 || things.some(({ is }) => is === "wrong")
   canvas.text(0, 0, `${formatCount(state)}${old > 0 ? `, ${old} ${glyphs.differs}` : ""}`, isWrong ? "bad" : "dim")
   if (height < 2) return 1
-  const wide = widthOf(things.map((thing) => (known.isStale(thing) ? `${glyphs.differs}${thing.key}` : thing.key))) + 1
+  const wide =
+    widthOf(things.map((thing) => (context.isStale(thing) ? `${glyphs.differs}${thing.key}` : thing.key))) + 1
   const named = Math.floor((width + 1) / wide) * (height - 1) >= things.length
   const step = named ? wide : 1
   const columns = Math.max(1, Math.floor((width + 1) / step))
   const seen = things.slice(0, columns * (height - 1))
   for (const [nth, thing] of seen.entries()) {
-    const home = known.homeOf(thing)
-    const isOld = known.isStale(thing)
+    const home = context.homeOf(thing)
+    const isOld = context.isStale(thing)
     const { glyph, colour } = isOld ? { glyph: glyphs.differs, colour: "bad" as const } : looks[thing.is]
-    const isWell = thing.is === "kept" && !isOld
-    const ink = styleOf(thing, known, isWell && home !== undefined ? hue(home.index) : colour)
+    const isOk = thing.is === "kept" && !isOld
+    const ink = styleOf(thing, context, isOk && home !== undefined ? hue(home.index) : colour)
     const [x, y] = [(nth % columns) * step, 1 + Math.floor(nth / columns)]
     if (named) canvas.text(x, y, `${isOld ? glyph : ""}${thing.key}`, ink, wide - 1)
-    else canvas.put(x, y, !isWell ? glyph : canvas.isColourless ? (home?.id.slice(-1) ?? "") : glyphs.square, ink)
+    else canvas.put(x, y, !isOk ? glyph : canvas.isColourless ? (home?.id.slice(-1) ?? "") : glyphs.square, ink)
   }
   if (things.length > seen.length) canvas.right(width, height - 1, ` +${things.length - seen.length}`, "dim")
   return 1 + Math.ceil(seen.length / columns)
@@ -123,16 +124,16 @@ const keyWidth = (value: string, width: number): number => {
 }
 
 /** Paints one key and value per row, with a bar for values that have a fill level. */
-const paintList = (canvas: Canvas, { things }: ShownState, known: ItemContext): number => {
-  const step = known.isSpacious ? 2 : 1
+const paintList = (canvas: Canvas, { things }: ShownState, context: ItemContext): number => {
+  const step = context.isSpacious ? 2 : 1
   const rows = Math.min(Math.ceil(canvas.height / step), things.length)
   for (const [nth, thing] of things.slice(-rows).entries()) {
     const { key, words, is, share } = thing
     const y = nth * step
-    const isOld = known.isStale(thing)
+    const isOld = context.isStale(thing)
     const isOver = share !== undefined && share > 1
-    const own = isOld ? "bad" : isOver ? "warn" : is === "kept" ? "plain" : looks[is].colour
-    const ink = styleOf(thing, known, own)
+    const base = isOld ? "bad" : isOver ? "warn" : is === "kept" ? "plain" : looks[is].colour
+    const ink = styleOf(thing, context, base)
     const value = `${isOld ? `${glyphs.differs} ` : ""}${words}`
     const mark = is === "kept" ? "" : `${looks[is].glyph} `
     const taken = canvas.text(0, y, `${mark}${key}`, ink, keyWidth(value, canvas.width))
@@ -161,7 +162,7 @@ const findCycle = (things: readonly ShownThing[]): readonly ShownThing[] => {
 }
 
 /** Paints lock waits. A deadlock between two transactions is drawn as a cycle of arrows. */
-const paintWaits = (canvas: Canvas, { things }: ShownState, known: ItemContext): number => {
+const paintWaits = (canvas: Canvas, { things }: ShownState, context: ItemContext): number => {
   const { width, height } = canvas
   const [first, second, ...others] = findCycle(things)
   if (first === undefined || second === undefined || others.length > 0 || height < 7 || width < 30) {
@@ -170,7 +171,7 @@ const paintWaits = (canvas: Canvas, { things }: ShownState, known: ItemContext):
       canvas.text(0, y, `${key} waits for ${words}, held by ${holder}`, first === undefined ? "warn" : "bad")
     return rows.length
   }
-  const bottom = Math.min(height, known.isSpacious ? 13 : 9) - 1
+  const bottom = Math.min(height, context.isSpacious ? 13 : 9) - 1
   const line = style("bad", "bold")
   const [who, what] = [style("warn", "inverse", "bold"), style("strong", "inverse")]
   for (const [y, one, other] of [
@@ -197,5 +198,5 @@ const paintWaits = (canvas: Canvas, { things }: ShownState, known: ItemContext):
 const painters = { cells: paintCells, pile: paintPile, list: paintList, bars: paintList, waits: paintWaits } as const
 
 /** Paints one state of a node. Returns the number of rows used. */
-export const paintState = (canvas: Canvas, state: ShownState, known: ItemContext): number =>
-  state.things.length === 0 ? 0 : painters[state.as](canvas, state, known)
+export const paintState = (canvas: Canvas, state: ShownState, context: ItemContext): number =>
+  state.things.length === 0 ? 0 : painters[state.as](canvas, state, context)

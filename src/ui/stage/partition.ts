@@ -1,6 +1,6 @@
 /** Draws a network partition as a jagged line, equidistant from the boxes on its two sides. */
 import type { Fault } from "#world"
-import { dotsPerColumn, Dots, dotsPerRow } from "../panels/braille.ts"
+import { Dots, dotsPerColumn, dotsPerRow } from "../panels/braille.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
 import { style } from "../terminal/theme.ts"
 import type { StageLayout } from "./geometry.ts"

@@ -1,7 +1,7 @@
 /** The paths of messages: curves between the edges of boxes, with a separate lane for each direction. */
 import type { Rect } from "../terminal/canvas.ts"
 import { linkKey } from "./dry-run.ts"
-import type { StageLayout, Point } from "./geometry.ts"
+import type { Point, StageLayout } from "./geometry.ts"
 
 /** A quadratic Bézier curve. */
 export interface Path {
@@ -47,7 +47,11 @@ const anchorOf = ({ boxOf, isSpacious }: StageLayout, node: number, roleOf: (nod
 }
 
 /** Returns the endpoints of a path, on the facing sides of two boxes. */
-const endsOf = (plan: StageLayout, a: { readonly rect: Rect; readonly y: number }, b: typeof a): readonly [Point, Point] => {
+const endsOf = (
+  plan: StageLayout,
+  a: { readonly rect: Rect; readonly y: number },
+  b: typeof a,
+): readonly [Point, Point] => {
   const [here, there] = [middleOf(a.rect), middleOf(b.rect)]
   const [right, down] = [there.x > here.x, there.y > here.y]
   const apartX = right ? b.rect.x - (a.rect.x + a.rect.width) : a.rect.x - (b.rect.x + b.rect.width)

@@ -21,7 +21,7 @@ export interface Past {
   readonly tokens: MessageLabels
   readonly view: View
   /** The trace indexes of all faults so far, and of their effects. */
-  readonly befell: readonly number[]
+  readonly faultEntries: readonly number[]
 }
 
 /** Returns the operations and items that a checker's explanation mentions. */
@@ -80,8 +80,8 @@ const captionOf = ({ cast }: Run, { at, value }: Entry): Caption => {
 }
 
 /** Returns captions for the faults that were active between the time `from` and the entry `end`. */
-const faultsSince = ({ run, befell }: Past, from: number, end: number): readonly Caption[] =>
-  befell.flatMap((index) => {
+const faultsSince = ({ run, faultEntries }: Past, from: number, end: number): readonly Caption[] =>
+  faultEntries.flatMap((index) => {
     const entry = index <= end ? run.trace.entry(index) : undefined
     if (entry?.kind !== Kind.fault) return []
     const { for: lasts } = entry.value as Fault

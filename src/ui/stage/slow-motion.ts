@@ -46,10 +46,10 @@ export class SlowMotion {
   /** The current speed, in virtual microseconds per wall second. */
   rate = fastForwardRate / 10
 
-  constructor(transport: Pick<Transport, "arrivalOf">, stage: Stage, aim: () => FastForwardTarget) {
+  constructor(transport: Pick<Transport, "arrivalOf">, stage: Stage, target: () => FastForwardTarget) {
     this.#transport = transport
     this.#stage = stage
-    this.#target = aim
+    this.#target = target
   }
 
   /** Processes an entry. Returns true if the current frame should end at it. */
@@ -60,13 +60,13 @@ export class SlowMotion {
       return true
     }
     if (kind !== Kind.send && kind !== Kind.drop) return false
-    const talk = this.#stage.linkKind(node, peer)
-    if (talk === undefined) return false
+    const link = this.#stage.linkKind(node, peer)
+    if (link === undefined) return false
     const { tokens, run } = this.#stage
     const look = tokens.lookOf(kind === Kind.send ? entry : run.trace.entry(cause))
     const { _tag: tag } = (value ?? {}) as { readonly _tag?: string }
     // Messages of a collapsed part all count as one kind.
-    const what = `${kind} ${detail} ${talk.roles} ${look} ${talk.isClose ? tag : ""}`
+    const what = `${kind} ${detail} ${link.roles} ${look} ${link.isClose ? tag : ""}`
     const times = this.#seen.get(what) ?? 0
     if (times >= maxRepeats || tokens.of({ number: n, entry: kind === Kind.send ? index : cause }) === undefined)
       return false
@@ -97,18 +97,18 @@ export class SlowMotion {
   after(at: number, millis: number): number {
     const seconds = millis / 1000
     this.#inFlight = this.#inFlight.filter((each) => this.#arrivalOf(each) > at)
-    const aim = this.#target()
-    this.#idleFor = this.#pauseLeft > 0 || this.#inFlight.length > 0 || aim !== "break" ? 0 : this.#idleFor + seconds
+    const target = this.#target()
+    this.#idleFor = this.#pauseLeft > 0 || this.#inFlight.length > 0 || target !== "break" ? 0 : this.#idleFor + seconds
     if (this.#pauseLeft > 0) {
       this.#pauseLeft -= seconds
       this.rate = minRate
     } else {
       const wanted = this.#inFlight.reduce(
-        (least, each) => {
+        (min, each) => {
           const takes = Math.max(minTravelMicros, this.#arrivalOf(each) - each.since)
-          return Math.min(least, (takes / crossingSeconds) * repeatSpeedUp ** each.times)
+          return Math.min(min, (takes / crossingSeconds) * repeatSpeedUp ** each.times)
         },
-        aim === "nowhere" ? realTimeRate : fastForwardRate * idleSpeedUp ** Math.max(0, this.#idleFor - idleSeconds),
+        target === "nowhere" ? realTimeRate : fastForwardRate * idleSpeedUp ** Math.max(0, this.#idleFor - idleSeconds),
       )
       this.rate = Math.max(minRate, Math.min(wanted, this.rate * maxAcceleration ** seconds))
     }

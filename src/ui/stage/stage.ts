@@ -12,13 +12,13 @@ import type { Link, NodeView, View } from "../session/view.ts"
 import type { Canvas, Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { styleId, tokenOf } from "../terminal/theme.ts"
-import { StateComparison, type BoxContext, paintBox } from "./boxes.ts"
+import { type BoxContext, paintBox, StateComparison } from "./boxes.ts"
 import { paintCaptions, rowsBelow } from "./captions.ts"
-import { endsOf, type DryRun, runDry, linkKey } from "./dry-run.ts"
-import { type Direction, nearest, type StageLayout, type Point } from "./geometry.ts"
+import { type DryRun, endsOf, linkKey, runDry } from "./dry-run.ts"
+import { type Direction, nearest, type Point, type StageLayout } from "./geometry.ts"
 import { layOutStage } from "./layout.ts"
 import { MessageLabels } from "./message-labels.ts"
-import { paintLegs, paintMessages, paintLinks, type Traffic } from "./messages.ts"
+import { paintLegs, paintLinks, paintMessages, type Traffic } from "./messages.ts"
 import { PartitionLines } from "./partition.ts"
 import { distance, Paths } from "./paths.ts"
 import type { Playback } from "./playback.ts"
@@ -77,22 +77,22 @@ export class Stage {
   /** Whether a small layout reserves its bottom rows for the latest caption. */
   leavesRoom = false
 
-  constructor(run: Run, sayable: Describable, rehearsal: DryRun) {
+  constructor(run: Run, describable: Describable, dryRun: DryRun) {
     this.run = run
-    this.#describe = entryDescriber(sayable)
-    this.#dryRun = rehearsal
-    this.#links = [...rehearsal.links.keys()].map(endsOf)
-    this.tokens = new MessageLabels(run, sayable)
+    this.#describe = entryDescriber(describable)
+    this.#dryRun = dryRun
+    this.#links = [...dryRun.links.keys()].map(endsOf)
+    this.tokens = new MessageLabels(run, describable)
     this.successes = new SuccessfulOperations(run.trace)
   }
 
   /** Creates the stage for a session's current run. Reuses the layout of `before` if it has the same nodes. */
-  static of(session: Pick<Session, "run" | "sayable" | "scenario" | "rehearsed">, before?: Stage): Stage {
+  static of(session: Pick<Session, "run" | "describable" | "scenario" | "dryRunInput">, before?: Stage): Stage {
     const { run, describable, scenario } = session
     const names = (cast: DryRun["cast"]) => cast.map(({ id }) => id).join()
     const isSame = before !== undefined && names(before.#dryRun.cast) === names(run.cast)
-    const rehearsal = isSame ? before.#dryRun : runDry(scenario, session.dryRunInput)
-    return new Stage(run, describable, rehearsal)
+    const dryRun = isSame ? before.#dryRun : runDry(scenario, session.dryRunInput)
+    return new Stage(run, describable, dryRun)
   }
 
   shows(run: Run): boolean {
@@ -101,20 +101,20 @@ export class Stage {
 
   #layoutFor({ width, height }: Pick<Canvas, "width" | "height">): SizedLayout {
     const size = `${width} ${height}`
-    let scenery = this.#layouts.get(size)
-    if (scenery === undefined) {
+    let layout = this.#layouts.get(size)
+    if (layout === undefined) {
       const { cast } = this.run
       const plan = layOutStage(this.#dryRun, width, height - (this.leavesRoom ? rowsBelow({ width, height }) : 0))
-      scenery = {
+      layout = {
         plan,
         paths: new Paths(plan, (node) => cast[node]?.role ?? ""),
         partitions: new PartitionLines(plan, new Map(cast.map(({ id }, index) => [id, index]))),
         linkKinds: new Map(),
       }
-      this.#layouts.set(size, scenery)
+      this.#layouts.set(size, layout)
     }
-    this.#latest = scenery
-    return scenery
+    this.#latest = layout
+    return layout
   }
 
   /** Returns the number of rows from the top box to the bottom box. */
@@ -185,7 +185,7 @@ export class Stage {
       // Drop the part's prefix, as for node names.
       id: operationName(part !== "" && id.startsWith(`${part}-`) ? id.slice(part.length + 1) : id),
       words: this.#describe(entry).slice(operationName(id).length + 2),
-      isWell: entry.kind === Kind.call || outcome?._tag === "ok",
+      isOk: entry.kind === Kind.call || outcome?._tag === "ok",
     }
   }
 
@@ -204,7 +204,15 @@ export class Stage {
       paths,
       ...(subject !== undefined && { subject }),
     }
-    const moment: BoxContext = { view, rate, selected, isAiry: plan.isSpacious, subject, before, operation: this.#operation }
+    const moment: BoxContext = {
+      view,
+      rate,
+      selected,
+      isSpacious: plan.isSpacious,
+      subject,
+      before,
+      operation: this.#operation,
+    }
     if (plan.pins !== undefined) for (const dots of landOf(canvas)) dots.paint(canvas)
     if (playback !== undefined) paintLegs(canvas, paths, playback.sequence.legs, at)
     else paintLinks(canvas, traffic, this.#links, link)
@@ -249,7 +257,7 @@ export class Stage {
 }
 
 /** An incremental index of successful operations, which frames query repeatedly. */
-export class SuccessfulOperations {
+class SuccessfulOperations {
   readonly #trace: Trace
   readonly #known: { readonly entry: number; readonly id: string }[] = []
   #read = 0

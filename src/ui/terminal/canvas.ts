@@ -312,7 +312,7 @@ export class Canvas {
     max?: number,
   ): void {
     const shown = values.slice(-Math.max(0, width))
-    const tallest = max ?? shown.reduce<number>((most, value) => Math.max(most, value ?? 0), 0)
+    const tallest = max ?? shown.reduce<number>((largest, value) => Math.max(largest, value ?? 0), 0)
     for (const [column, value] of shown.entries()) {
       if (value === undefined) {
         this.put(x + column, y, glyphs.between, "faint")
@@ -331,7 +331,7 @@ export class Canvas {
   }
 
   /** Returns the rows with ANSI escape sequences. Each row ends by resetting the style. */
-  toAnsi(pen: AnsiEncoder): string {
+  toAnsi(encoder: AnsiEncoder): string {
     return this.#rows((row) => {
       let last = row.length
       while (last > 0 && row[last - 1]?.code === space && row[last - 1]?.style === 0) last--
@@ -339,12 +339,12 @@ export class Canvas {
       let style = 0
       for (const cell of row.slice(0, last)) {
         if (cell.code !== space || showsOnBlank(cell.style) || showsOnBlank(style)) {
-          line += pen.change(style, cell.style)
+          line += encoder.change(style, cell.style)
           style = cell.style
         }
-        line += pen.glyph(cell.code)
+        line += encoder.glyph(cell.code)
       }
-      return line + pen.change(style, 0)
+      return line + encoder.change(style, 0)
     })
   }
 
@@ -413,7 +413,7 @@ export interface Cells {
  * The paint cache keeps the cells of an area with the value that they show. Most of the screen is unchanged between frames, and
  * comparing values is much cheaper than painting them.
  */
-export class CachedPaint implements Cells {
+class CachedPaint implements Cells {
   readonly width: number
   readonly height: number
   readonly codes: Uint32Array

@@ -57,9 +57,9 @@ export const captureConsole = (): CapturedConsole => {
       return true
     },
   }
-  const own = { ...console }
+  const original = { ...console }
   // With `ignoreErrors: false`, a `Console` needs only the stream's `write` method.
   const stream = keep as unknown as NodeJS.WritableStream
   Object.assign(console, new console.Console({ stdout: stream, stderr: stream, ignoreErrors: false, colorMode: false }))
-  return { lines, restore: () => Object.assign(console, own) }
+  return { lines, restore: () => Object.assign(console, original) }
 }

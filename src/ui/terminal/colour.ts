@@ -68,11 +68,11 @@ const minBright = 0xc0
  */
 export const to16 = (rgb: number): number => {
   const [red, green, blue] = channels(rgb)
-  const most = Math.max(red, green, blue)
-  const chroma = most - Math.min(red, green, blue)
+  const max = Math.max(red, green, blue)
+  const chroma = max - Math.min(red, green, blue)
   if (chroma < minChroma) return 90
   const sixth =
-    most === red ? (green - blue) / chroma : most === green ? 2 + (blue - red) / chroma : 4 + (red - green) / chroma
+    max === red ? (green - blue) / chroma : max === green ? 2 + (blue - red) / chroma : 4 + (red - green) / chroma
   const colour = [1, 3, 2, 6, 4, 5][(Math.round(sixth) + 6) % 6] ?? 0
-  return (most < minBright ? 30 : 90) + colour
+  return (max < minBright ? 30 : 90) + colour
 }

@@ -79,7 +79,7 @@ const report = /\u001b\[<(\d+);(\d+);(\d+)([Mm])/g
 const kinds: Readonly<Record<number, MouseInput["what"]>> = { 0: "press", 32: "drag", 64: "wheel up", 65: "wheel down" }
 
 /** Wraps stdin, so that mouse reports go to the callback instead of the reader. */
-export const withoutMouse = (stdin: NodeJS.ReadStream, tell: (pointing: MouseInput) => void): NodeJS.ReadStream => {
+export const withoutMouse = (stdin: NodeJS.ReadStream, onMouse: (event: MouseInput) => void): NodeJS.ReadStream => {
   const read = (size?: number): unknown => {
     const chunk: unknown = stdin.read(size)
     if (typeof chunk !== "string" && !(chunk instanceof Uint8Array)) return chunk
@@ -87,7 +87,7 @@ export const withoutMouse = (stdin: NodeJS.ReadStream, tell: (pointing: MouseInp
     if (!text.includes("\u001b[<")) return chunk
     return text.replace(report, (_, button: string, x: string, y: string, end: string) => {
       const what = kinds[Number(button)]
-      if (what !== undefined && end === "M") tell({ what, x: Number(x) - 1, y: Number(y) - 1 })
+      if (what !== undefined && end === "M") onMouse({ what, x: Number(x) - 1, y: Number(y) - 1 })
       return ""
     })
   }

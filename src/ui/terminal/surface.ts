@@ -15,7 +15,7 @@ export interface Sink {
 
 export interface SurfaceOptions {
   readonly sink: Sink
-  readonly pen: AnsiEncoder
+  readonly encoder: AnsiEncoder
   /** The target frame rate. */
   readonly fps: number
   /** The wall clock, in milliseconds. */
@@ -28,13 +28,13 @@ export class Surface {
   readonly #options: SurfaceOptions
   readonly #diff = new ScreenDiff()
   readonly #frameRate: FrameRate
-  #pen: AnsiEncoder
+  #encoder: AnsiEncoder
   #draining = false
   #hasSkipped = false
 
   constructor(options: SurfaceOptions) {
     this.#options = options
-    this.#pen = options.pen
+    this.#encoder = options.encoder
     this.#frameRate = new FrameRate(options.fps)
   }
 
@@ -44,8 +44,8 @@ export class Surface {
   }
 
   /** Forgets the terminal's contents, so that the next frame writes every cell. */
-  reset(pen: AnsiEncoder = this.#pen): void {
-    this.#pen = pen
+  reset(encoder: AnsiEncoder = this.#encoder): void {
+    this.#encoder = encoder
     this.#diff.forget()
   }
 
@@ -56,7 +56,7 @@ export class Surface {
       this.#frameRate.busy()
       return 0
     }
-    const text = this.#diff.to(canvas, this.#pen)
+    const text = this.#diff.to(canvas, this.#encoder)
     if (text === "") return 0
     const { sink, now } = this.#options
     const start = now()
@@ -85,7 +85,7 @@ const bytesOf = (text: string): number => Buffer.byteLength(text)
  * The diff between the terminal's contents and a canvas, as a short escape sequence. Each diff starts with an absolute cursor
  * position, so foreign output damages only the cells that it overwrote.
  */
-export class ScreenDiff {
+class ScreenDiff {
   #width = 0
   #height = 0
   #codes = new Uint32Array()
@@ -98,7 +98,7 @@ export class ScreenDiff {
   }
 
   /** Returns the output that updates the terminal to this canvas, or "" if nothing changed. The caller must write it. */
-  to(canvas: Canvas, pen: AnsiEncoder): string {
+  to(canvas: Canvas, encoder: AnsiEncoder): string {
     const { width, height, codes, styles } = canvas
     let text = ""
     if (!this.#known || this.#width !== width || this.#height !== height) {
@@ -116,42 +116,42 @@ export class ScreenDiff {
       const code = codes[at] as number
       const wanted = styles[at] as number
       if (code === shownCodes[at] && wanted === shownStyles[at]) continue
-      if (at !== cursor || at % width === 0) text += this.#move(cursor, at, style, pen)
+      if (at !== cursor || at % width === 0) text += this.#move(cursor, at, style, encoder)
       if (code !== space || showsOnBlank(wanted) || showsOnBlank(style)) {
-        text += pen.change(style, wanted)
+        text += encoder.change(style, wanted)
         style = wanted
       }
-      text += pen.glyph(code)
+      text += encoder.glyph(code)
       cursor = at + 1
       shownCodes[at] = code
       shownStyles[at] = wanted
     }
-    return text === "" ? "" : `\u001b[?2026h${text}${pen.change(style, 0)}\u001b[?2026l`
+    return text === "" ? "" : `\u001b[?2026h${text}${encoder.change(style, 0)}\u001b[?2026l`
   }
 
   /** Returns the shortest cursor movement: absolute, relative, a newline, or rewriting the cells in between. */
-  #move(from: number, to: number, style: number, pen: AnsiEncoder): string {
+  #move(from: number, to: number, style: number, encoder: AnsiEncoder): string {
     const width = this.#width
     const column = to % width
     const row = (to - column) / width
-    const ways = [column === 0 ? `\u001b[${row + 1}H` : `\u001b[${row + 1};${column + 1}H`]
+    const moves = [column === 0 ? `\u001b[${row + 1}H` : `\u001b[${row + 1};${column + 1}H`]
     const gap = to - from
     if (from > to - column) {
-      ways.push(`\u001b[${gap === 1 ? "" : gap}C`)
-      if (gap <= maxRewriteGap) ways.push(...this.#rewrite(from, to, style, pen))
+      moves.push(`\u001b[${gap === 1 ? "" : gap}C`)
+      if (gap <= maxRewriteGap) moves.push(...this.#rewrite(from, to, style, encoder))
     }
-    if (from > 0 && column === 0 && row === Math.floor((from - 1) / width) + 1) ways.push("\r\n")
-    return ways.reduce((best, way) => (bytesOf(way) < bytesOf(best) ? way : best))
+    if (from > 0 && column === 0 && row === Math.floor((from - 1) / width) + 1) moves.push("\r\n")
+    return moves.reduce((best, move) => (bytesOf(move) < bytesOf(best) ? move : best))
   }
 
   /** Returns the text of a gap's unchanged cells, or nothing if writing them would need a style change. */
-  #rewrite(from: number, to: number, style: number, pen: AnsiEncoder): readonly string[] {
+  #rewrite(from: number, to: number, style: number, encoder: AnsiEncoder): readonly string[] {
     let text = ""
     for (let at = from; at < to; at++) {
       const code = this.#codes[at] ?? space
       const shown = this.#styles[at] ?? 0
       if (code === space ? showsOnBlank(shown) || showsOnBlank(style) : shown !== style) return []
-      text += pen.glyph(code)
+      text += encoder.glyph(code)
     }
     return [text]
   }
@@ -166,7 +166,7 @@ const maxDivisor = 4
  * The adaptive frame rate. A slow or skipped frame halves the rate, down to a quarter of the target. Two seconds of timely frames
  * double it again.
  */
-export class FrameRate {
+class FrameRate {
   readonly #wanted: number
   #divisor = 1
   #inTime = 0

@@ -50,14 +50,16 @@ export class Labels {
   put({ x, y, words, look }: Label): boolean {
     const width = columnsOf(words)
     const [right, left] = [x + 2, x - 1 - width]
-    const ways = [0, 1, -1, 2, -2].flatMap((row) => [right, left].map((column) => ({ x: column, y: y + row, width })))
-    const [best] = ways
-      .filter((way) => this.#isFree(way))
-      .map((way) => ({ way, covered: this.#covers(way) }))
+    const candidates = [0, 1, -1, 2, -2].flatMap((row) =>
+      [right, left].map((column) => ({ x: column, y: y + row, width })),
+    )
+    const [best] = candidates
+      .filter((candidate) => this.#isFree(candidate))
+      .map((candidate) => ({ candidate, covered: this.#covers(candidate) }))
       .sort((a, b) => a.covered - b.covered)
     if (best === undefined) return false
-    this.#taken.push(best.way)
-    this.#canvas.text(best.way.x, best.way.y, words, look)
+    this.#taken.push(best.candidate)
+    this.#canvas.text(best.candidate.x, best.candidate.y, words, look)
     return true
   }
 }

@@ -1,5 +1,5 @@
 /** A world map of any size, in braille dots: decoding the coastlines, projecting places, rasterizing land, and drawing arcs. */
-import { dotsPerColumn, Dots, dotsPerRow } from "../braille.ts"
+import { Dots, dotsPerColumn, dotsPerRow } from "../braille.ts"
 import { coast } from "./coast.ts"
 
 /** The latitude range of the map, in degrees. It omits the sparsely populated polar regions. */
@@ -130,4 +130,4 @@ const decodeRing = (ring: string): readonly Degrees[] => {
   return points
 }
 
-export const rings: readonly (readonly Degrees[])[] = coast.map(decodeRing)
+const rings: readonly (readonly Degrees[])[] = coast.map(decodeRing)
