@@ -169,10 +169,10 @@ export class Overlays {
       return { _tag: "page", ...this.#page(what), scroll: this.#chosen, hint: "↑↓ scroll · any key closes" }
     }
     const { target } = context
-    const whom =
+    const targetName =
       target === undefined ? "no selection" : target._tag === "link" ? `${target.from}→${target.to}` : target.id
     const titles: Readonly<Record<Menu, string>> = {
-      palette: `faults for ${whom}`,
+      palette: `faults for ${targetName}`,
       designs: "designs",
       picker: "scenarios",
       delivery: context.pendingDescription ?? "",

@@ -19,7 +19,7 @@ export interface Attempt {
 }
 export type PlanChange =
   | { readonly is: "built" | "taken back"; readonly remedy: Remedy }
-  | { readonly is: "struck"; readonly by: string; readonly moment: GameTime }
+  | { readonly is: "injected"; readonly by: string; readonly moment: GameTime }
   | { readonly is: "healed" }
 
 /** A day as it was when it first failed, and the remedy that fixed it. */
@@ -111,7 +111,7 @@ export class Game {
     if (this.step !== "choose" && this.step !== "end") return
     const { faults } = this.#input
     this.#input = { ...this.#input, faults: [...faults, faultAt(gameFault, moment, `x${faults.length}`)] }
-    this.#replay(this.built, { is: "struck", by: gameFault.name, moment })
+    this.#replay(this.built, { is: "injected", by: gameFault.name, moment })
   }
 
   /** Removes all faults that the player injected. */

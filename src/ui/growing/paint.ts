@@ -281,7 +281,7 @@ const paintStatus = (canvas: Canvas, layout: GameLayout, { game }: GameScene): v
 const formatChange = (change: PlanChange | undefined): string => {
   if (change === undefined) return "one server"
   if (change.is === "healed") return "all faults healed"
-  if (change.is === "struck") return `${glyphs.fault} day ${change.moment.day}: ${change.by}`
+  if (change.is === "injected") return `${glyphs.fault} day ${change.moment.day}: ${change.by}`
   return `${change.is === "built" ? "+" : "−"} ${remedyText[change.remedy].name}`
 }
 

@@ -143,7 +143,7 @@ export const header: Panel = (canvas, scene) => {
     scenario,
     seed,
     rate: rateOf(scene),
-    slow: reducedFps,
+    reducedFps,
     designRuns,
     cast: view.cast,
   })

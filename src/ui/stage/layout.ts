@@ -222,10 +222,10 @@ const placeVertically = ({ builder, layers, width, height, isSpacious }: Placeme
 export const layOutStage = (dryRun: DryRun, width: number, whole: number): StageLayout => {
   const { cast, activeNodes, hosts, places } = dryRun
   if (places !== undefined) return layOutOnMap(dryRun, places, { width, height: whole })
-  const everybody = cast.flatMap((_, node) => (hosts.has(node) || cast[node]?.role === "proxy" ? [] : node))
+  const candidates = cast.flatMap((_, node) => (hosts.has(node) || cast[node]?.role === "proxy" ? [] : node))
   // If the dry run found no active nodes, show all nodes.
-  const seen = activeNodes.size === 0 ? everybody : everybody.filter((node) => activeNodes.has(node))
-  const others = everybody.filter((node) => !seen.includes(node) && cast[node]?.client === false)
+  const seen = activeNodes.size === 0 ? candidates : candidates.filter((node) => activeNodes.has(node))
+  const others = candidates.filter((node) => !seen.includes(node) && cast[node]?.client === false)
   const height = whole - (others.length > 0 ? 1 : 0)
   const isVertical = width < 2.6 * height
   const builder = new LayerBuilder(dryRun)
