@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { formatReport, formatRun, reportOf } from "#report"
 import { firstViolated, inPart, run } from "#run"
 import { scenarios } from "#scenarios"
-import { effectiveWidth } from "../report/page.ts"
+import { effectiveWidth } from "../report/line-width.ts"
 import { isThorough } from "../thorough.ts"
 
 describe.runIf(isThorough)("thoroughly", () => {

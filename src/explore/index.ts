@@ -14,7 +14,7 @@ export {
 } from "./matrix.ts"
 export { formatOutside, loadOf, outliving, repeating, unrepeatable } from "./module-state.ts"
 export { lostRun, type Piece, Sum } from "./partial-result.ts"
-export { inputOfRun } from "./sample.ts"
+export { inputOfRun } from "./random-input.ts"
 export { concluded, type ShakeOptions, type ShakeResult, shake, shrinkFound, type ViolationFound } from "./shake.ts"
 export { type Breaking, type Shrunk, shrink } from "./shrink/shrink.ts"
 export {

@@ -3,9 +3,9 @@
 import { operationName, type Verdict } from "#consistency"
 import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } from "#run"
 import { printable, widthOf } from "#text"
-import type { Patience } from "./analysis/deadline.ts"
-import type { ReportRow } from "./analysis/rows.ts"
-import { circled, drawRows, lanesOf, legend, ordinaryWidth } from "./analysis/space-time.ts"
+import type { Patience } from "./analysis/reruns.ts"
+import type { ReportRow } from "./analysis/diagram-rows.ts"
+import { circled, drawRows, lanesOf, legend, ordinaryWidth } from "./analysis/space-time-diagram.ts"
 import type { Report } from "./report.ts"
 
 export interface ReportOptions {

@@ -5,7 +5,7 @@
 
 import { asciiOnly } from "#run"
 import { printable } from "#text"
-import { ordinaryWidth } from "./analysis/space-time.ts"
+import { ordinaryWidth } from "./analysis/space-time-diagram.ts"
 import { leastDetail, painted, type ReportOptions, Teller } from "./format.ts"
 import type { Report } from "./report.ts"
 

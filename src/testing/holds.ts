@@ -40,7 +40,7 @@ import {
 } from "#run"
 import { inBatch, outsidePromises, traced } from "#sim"
 import { writePage } from "./found-page.ts"
-import { assertElsewhere } from "./remote.ts"
+import { assertElsewhere } from "./subprocess.ts"
 
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /** What differs from the scenario's design. */

@@ -1,3 +1,3 @@
 /** Assertions for any test runner: `holds`, `breaks` and `matrix`. */
-export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./expect.ts"
+export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./designs.ts"
 export { type HoldsOptions, holds } from "./holds.ts"

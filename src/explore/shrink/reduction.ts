@@ -3,7 +3,7 @@
 import type { Input, InvariantResult, RunResult, Scenario } from "#run"
 import { builtInInvariants, inPart, normalise, type RunOptions, run } from "#run"
 import { traced } from "#sim"
-import { inputOfRun, variedIn } from "../sample.ts"
+import { inputOfRun, variedIn } from "../random-input.ts"
 import { reasonOf } from "../signature.ts"
 
 /** A candidate may take so many times the events of what it was made from, and then counts as passing. */

@@ -10,8 +10,8 @@ import { halve, nameMessages } from "./messages.ts"
 import { mergeOperations, simplifyCalls } from "./operations.ts"
 import { type Patience, Reduction } from "./reduction.ts"
 import { cutShort, giveTime, leaveOut, tellTimes } from "./removal.ts"
-import { oneFault } from "./single.ts"
-import { lowerSize, simplifyRest, trade } from "./size.ts"
+import { oneFault } from "./single-fault.ts"
+import { lowerSize, simplifyRest, trade } from "./parameters.ts"
 import { roundTimes, shiftEarlier } from "./times.ts"
 
 /** An input that breaks an invariant, and why it does, in a sentence. */

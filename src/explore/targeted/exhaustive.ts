@@ -7,7 +7,7 @@
 import type { Input, Scenario } from "#run"
 import { plural, resolve, run, sayTime, withinBudget } from "#run"
 import type { Fault } from "#world"
-import { type Step, stepsOf } from "./steps.ts"
+import { type Step, stepsOf } from "./trace-analysis.ts"
 
 export const everyKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
 

@@ -3,7 +3,7 @@
  * one has. As in patience diff (Bram Cohen), lines that occur once in each are matched, and the longest chain that both
  * have in order is kept; here every line occurs once, for meanings are counted.
  */
-import type { SharedEntry } from "./meaning.ts"
+import type { SharedEntry } from "./entry-identity.ts"
 
 /** A row of the two: what both have, or only one. */
 export interface Pair {

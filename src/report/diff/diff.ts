@@ -6,7 +6,7 @@
 import { firstViolated, inPart, type RunResult, tokenOfRun } from "#run"
 import { align, type Pair } from "./align.ts"
 import { inputDifferences } from "./inputs.ts"
-import { meaningsOf, type SharedEntry } from "./meaning.ts"
+import { meaningsOf, type SharedEntry } from "./entry-identity.ts"
 
 /** One of the two runs. */
 export interface Side {

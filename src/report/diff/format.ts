@@ -3,7 +3,7 @@
 import { asciiOnly, beside, cut, formatInstant, plural, sayReason } from "#run"
 import { cellsOf, padEnd, printable } from "#text"
 import type { Difference, Side } from "./diff.ts"
-import type { SharedEntry } from "./meaning.ts"
+import type { SharedEntry } from "./entry-identity.ts"
 import { type DiffRow, readable } from "./rows.ts"
 
 const width = 80

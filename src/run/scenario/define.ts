@@ -2,7 +2,7 @@
 import type { Design, System } from "#kit"
 import { callingFile, draw, hashText } from "#sim"
 import { ordinaryTopology, type Topology } from "#world"
-import { ordinaryStorm, type StormOptions } from "./arbitrary.ts"
+import { ordinaryStorm, type StormOptions } from "./storm.ts"
 import { drawValues } from "./draw-values.ts"
 import type { Scenario } from "./scenario.ts"
 import { defineStory, type Story } from "./story.ts"

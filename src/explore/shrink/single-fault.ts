@@ -10,7 +10,7 @@ import { type Fault, type FaultKind, faultShape } from "#world"
 import { clusterOf, struck } from "./faults.ts"
 import { callsOf } from "./operations.ts"
 import type { Reduction } from "./reduction.ts"
-import { atLeast, sluggish } from "./size.ts"
+import { atLeast, sluggish } from "./parameters.ts"
 
 /** How far apart the instants are at which a fault is tried, at least, in microseconds, and how many of them there are. */
 const apart = 10_000

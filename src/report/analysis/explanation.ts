@@ -9,7 +9,7 @@ import { Kind } from "#sim"
 import { type Broken, proofOf, trailOf } from "./evidence.ts"
 import { Strikes } from "./fault-attribution.ts"
 import type { Cone } from "./happened-before.ts"
-import { circled } from "./space-time.ts"
+import { circled } from "./space-time-diagram.ts"
 
 export interface Reason {
   /** The entry of the trace. */

@@ -8,7 +8,7 @@
 
 import { cut, formatInstant, sayReason } from "#run"
 import { padEnd, widthOf, writeCells } from "#text"
-import type { ReportRow } from "./rows.ts"
+import type { ReportRow } from "./diagram-rows.ts"
 
 /** Room for the instant, and for words to the right of the last lane. */
 const left = 11

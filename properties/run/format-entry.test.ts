@@ -6,7 +6,7 @@ import { always, answers, client, defineSystem, serve } from "#kit"
 import { type Finding, formatReport, formatRun, reportOf } from "#report"
 import { entryDescriber, type Input, parseFaults, run, scenarioOf } from "#run"
 import { epochMillis } from "#sim"
-import { legible } from "../../src/run/text/describe.ts"
+import { legible } from "../../src/run/text/format-entry.ts"
 
 /** One node that tells the time of day, and an invariant that it does not go back. */
 const Clocks = RpcGroup.make(Rpc.make("ask", { success: Schema.Finite }))

@@ -11,7 +11,7 @@ import { type Entry, Kind } from "#sim"
 import { holds } from "#testing"
 import type { Fault } from "#world"
 import { everyFault } from "../../../src/explore/targeted/exhaustive.ts"
-import { type Step, stepsOf } from "../../../src/explore/targeted/steps.ts"
+import { type Step, stepsOf } from "../../../src/explore/targeted/trace-analysis.ts"
 import { isThorough, runs } from "../../thorough.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
