@@ -6,8 +6,8 @@ import { type Difference, diff, formatDiff, readable } from "#report"
 import { type Input, parseFaults, run } from "#run"
 import { Kind } from "#sim"
 import type { Fault } from "#world"
-import { align } from "../../src/report/diff/align.ts"
-import { inputDifferences, type Pair, type SharedEntry } from "../../src/report/diff/index.ts"
+import { align, inputDifferences, type Pair } from "../../src/report/diff/diff.ts"
+import type { SharedEntry } from "../../src/report/diff/entry-identity.ts"
 import { scenarioOf, smallestOf, unsound } from "./findings.ts"
 
 const faults = (text: string, firstOrdinal = 1): readonly Fault[] => {

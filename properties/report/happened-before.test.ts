@@ -3,8 +3,7 @@ import { describe, expect, it } from "vitest"
 import type { Finding } from "#report"
 import { type Input, type RunResult, run } from "#run"
 import { Kind } from "#sim"
-import { type Broken, proofOf, trailOf } from "../../src/report/analysis/evidence.ts"
-import { type Cone, coneOf } from "../../src/report/analysis/happened-before.ts"
+import { type Broken, type Cone, coneOf, proofOf, trailOf } from "../../src/report/analysis/happened-before.ts"
 import { smallestOf, stormsOf, unsound } from "./findings.ts"
 
 const brokenIn = (result: RunResult, invariant: string): Broken =>

@@ -5,8 +5,8 @@ import { replayCommand, run } from "#run"
 import { reasons } from "#sim"
 import { faultKinds } from "#world"
 import { findingOf, scenarioOf, smallestOf, stormsOf, type Unsound, unsound } from "./findings.ts"
-import { lateLetters, lostLetter } from "./relay-system.ts"
 import { effectiveWidth, isToPaste } from "./line-width.ts"
+import { lateLetters, lostLetter } from "./relay-system.ts"
 
 const small = new Map(unsound.map((design) => [design, smallestOf(design)]))
 const reports = new Map([...small].map(([design, finding]) => [design, reportOf(finding)]))

@@ -4,8 +4,17 @@
  */
 import * as Schema from "effect/Schema"
 import type { Design } from "#kit"
-import type { RunResult, Scenario } from "#run"
-import { applyDesign, Input, nameOfFault, normalise, type RunOptions, resized, run } from "#run"
+import {
+  applyDesign,
+  Input,
+  nameOfFault,
+  normalise,
+  type RunOptions,
+  type RunResult,
+  resized,
+  run,
+  type Scenario,
+} from "#run"
 import { keptInputOfRun } from "./random-input.ts"
 import { type EveryKind, everyFault, everyKinds } from "./targeted/exhaustive.ts"
 import { aimedRun, type BatchRun } from "./targeted/targeted.ts"

@@ -2,11 +2,11 @@
  * A corpus: a folder of inputs that broke something once. They are small files that people can read, and are tried before
  * anything new: a mistake that comes back is found at once.
  */
+
 import { mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import type { Input } from "#run"
-import { named, quote, readSaved, type Scenario, saveInput, trouble, wrongInput } from "#run"
+import { type Input, named, quote, readSaved, type Scenario, saveInput, trouble, wrongInput } from "#run"
 
 /** What a file of a corpus is called: what broke, where, and which run it is. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>

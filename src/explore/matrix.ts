@@ -3,12 +3,12 @@
  * pair that breaks something only together), judged in what a shake of the system plays; what is observed is set against
  * what the design declares.
  */
+
 import { isDeepStrictEqual } from "node:util"
 import * as Result from "effect/Result"
 import type { Verdict } from "#consistency"
 import { type Design, declarationOf, type System } from "#kit"
-import type { Input, Scenario } from "#run"
-import { decodeToken, endedInError, firstViolated, wrongWith } from "#run"
+import { decodeToken, endedInError, firstViolated, type Input, type Scenario, wrongWith } from "#run"
 import { inBatch, traced } from "#sim"
 import { playOfBatch, runOfBatch, underBatch } from "./batch.ts"
 import { shrink } from "./shrink/shrink.ts"

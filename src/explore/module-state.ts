@@ -5,8 +5,7 @@
  */
 import { readFileSync } from "node:fs"
 import { basename, relative } from "node:path"
-import type { Input, Scenario } from "#run"
-import { run } from "#run"
+import { type Input, run, type Scenario } from "#run"
 
 export interface Outside {
   readonly name: string

@@ -3,8 +3,7 @@
  * of (seed, i) alone, so that any process can play any run, in any order.
  */
 
-import type { Input, Scenario } from "#run"
-import { drawValues } from "#run"
+import { drawValues, type Input, type Scenario } from "#run"
 import { draw, hashText } from "#sim"
 
 const stream = hashText("run")

@@ -5,8 +5,7 @@
  * failure that is reported is that of the lowest i.
  */
 import type { Verdict } from "#consistency"
-import type { Input, RunResult, Scenario } from "#run"
-import { run } from "#run"
+import { type Input, type RunResult, run, type Scenario } from "#run"
 import { inBatch, traced } from "#sim"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
 import { type Breaking, shrink } from "./shrink/shrink.ts"

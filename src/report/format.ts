@@ -3,8 +3,8 @@
 import { operationName, type Verdict } from "#consistency"
 import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } from "#run"
 import { printable, widthOf } from "#text"
-import type { Patience } from "./analysis/reruns.ts"
 import type { ReportRow } from "./analysis/diagram-rows.ts"
+import type { Patience } from "./analysis/reruns.ts"
 import { circled, drawRows, lanesOf, legend, ordinaryWidth } from "./analysis/space-time-diagram.ts"
 import type { Report } from "./report.ts"
 
@@ -329,4 +329,31 @@ export const formatReport = (report: Report, options: ReportOptions = {}): reado
   const plain = lines().map(printable)
   const drawn = options.ascii === true ? asciiOnly(plain) : plain
   return options.colour === true ? drawn.map(painted) : drawn
+}
+
+/**
+ * A report cut to what a slide can hold: the picture, the reasons, and what would have saved it. What had to hold, which design
+ * broke it and how it is repaired is said by whoever shows the slide.
+ */
+
+const slideHeight = 21
+/** The head of the picture, its legend, and the note on what is left out. */
+const diagramOverhead = 3
+
+/** Four reasons: in full if the picture has room beside them, else a line for each. */
+const slideDetailLevels = [2, 1].map((lines) => ({ ...leastDetail, reasons: 4, lines }))
+
+export const formatSlide = (report: Report, options: Omit<ReportOptions, "version"> = {}): readonly string[] => {
+  const { width = ordinaryWidth, height = slideHeight, ascii, colour } = options
+  const { nearest, diagram } = report
+  const slides = slideDetailLevels.map((detail) => {
+    const teller = new Teller(report, width, detail)
+    const passes = nearest === undefined ? [] : teller.section("NEAREST", `The run passes if ${nearest.change}.`, 1)
+    const below = ["", ...teller.why(), ...passes]
+    const room = height - diagramOverhead - below.length
+    return { room, lines: () => [...teller.diagram(room), ...below] }
+  })
+  const lines = (slides.find(({ room }) => room >= diagram.rows.length) ?? slides.at(-1))?.lines().map(printable) ?? []
+  const drawn = ascii === true ? asciiOnly(lines) : lines
+  return colour === true ? drawn.map(painted) : drawn
 }

@@ -5,8 +5,7 @@
 
 import type { Margin, Verdict } from "#consistency"
 import { claimOf, coveredBy, type EveryKind, rarelyChecked, requiredIn } from "#explore"
-import type { Scenario } from "#run"
-import { asciiOnly, beside, formatInstant, inPart, listed, nameOfFault, plural } from "#run"
+import { asciiOnly, beside, formatInstant, inPart, listed, nameOfFault, plural, type Scenario } from "#run"
 import { printable } from "#text"
 import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
 

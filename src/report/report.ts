@@ -3,13 +3,14 @@
  * nearest run in which it holds. It is made from the recorded trace alone, so the same finding always has the same report.
  */
 import { type InvariantKind, operationName, type Returned, type Verdict } from "#consistency"
-import type { Input, RunResult } from "#run"
 import {
   builtInInvariants,
   entryDescriber,
+  type Input,
   ifTimeAllows,
   inPart,
   legible,
+  type RunResult,
   replayCommand,
   resolve,
   run,
@@ -20,16 +21,13 @@ import {
 } from "#run"
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultKinds, faultShape, strikesOneMessage } from "#world"
-import { type Patience, patienceOf } from "./analysis/reruns.ts"
-import { partingOf } from "./analysis/divergence.ts"
-import { type Broken, proofOf, trailOf } from "./analysis/evidence.ts"
-import { effectsOf } from "./analysis/fault-effects.ts"
-import { type Cone, coneOf, wholePast, withMissing } from "./analysis/happened-before.ts"
-import { repaired, type Search, search } from "./analysis/nearest-passing.ts"
 import { type ReportRow, Rows } from "./analysis/diagram-rows.ts"
+import { effectsOf, type Reason, whyOf } from "./analysis/explanation.ts"
+import { type Broken, type Cone, coneOf, proofOf, trailOf, wholePast, withMissing } from "./analysis/happened-before.ts"
+import { repaired, type Search, search } from "./analysis/nearest-passing.ts"
+import { type Patience, partingOf, patienceOf } from "./analysis/reruns.ts"
 import { circled, mostLanes, ordinaryWidth } from "./analysis/space-time-diagram.ts"
-import { type Reason, whyOf } from "./analysis/explanation.ts"
-import { sayTold } from "./diff/index.ts"
+import { sayTold } from "./diff/format.ts"
 import type { Batch, Finding } from "./finding.ts"
 
 /** A choice of the design that is not the sound default. */

@@ -1,6 +1,5 @@
 /** A run told as text: what befell the world, what came of it, which invariants held, and what was measured. */
 
-import type { RunResult } from "#run"
 import {
   asciiOnly,
   entryDescriber,
@@ -11,6 +10,7 @@ import {
   legible,
   nameOfFault,
   plural,
+  type RunResult,
   replayLine,
   resolve,
   sayUntolerated,

@@ -2,8 +2,16 @@
 
 import { emptyTally, inputOfBatch, judgeVariant, loadOf, sweep, usualMatrixRuns, variantsOf } from "#explore"
 import { type Design, spellDesign } from "#kit"
-import type { AnySystem, DesignOf, Input, Scenario } from "#run"
-import { replayCommand, run, scenarioOf, withLoaded } from "#run"
+import {
+  type AnySystem,
+  type DesignOf,
+  type Input,
+  replayCommand,
+  run,
+  type Scenario,
+  scenarioOf,
+  withLoaded,
+} from "#run"
 import { assertedBy, expectDesign, simulate } from "./holds.ts"
 
 /** The line that plays what is wrong, below it. */

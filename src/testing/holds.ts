@@ -5,11 +5,11 @@
 
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
-import type { EveryKind } from "#explore"
 import {
   addTallies,
   aimedRun,
   type Break,
+  type EveryKind,
   emptyTally,
   formatOutside,
   keepInCorpus,
@@ -26,7 +26,6 @@ import {
 } from "#explore"
 import type { Design } from "#kit"
 import { type Finding, formatReport, loading, reportOf } from "#report"
-import type { Input, Scenario } from "#run"
 import {
   type AnySystem,
   applyDesign,
@@ -34,13 +33,14 @@ import {
   decodeToken,
   describeVersionChange,
   escapeMessages,
+  type Input,
   run,
+  type Scenario,
   scenarioOf,
   wrongInput,
 } from "#run"
 import { inBatch, outsidePromises, traced } from "#sim"
-import { writePage } from "./found-page.ts"
-import { assertElsewhere } from "./subprocess.ts"
+import { assertElsewhere, writePage } from "./subprocess.ts"
 
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /** What differs from the scenario's design. */

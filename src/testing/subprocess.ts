@@ -1,9 +1,11 @@
 /** `holds` on other machines: it runs `snowglobe shake`, which sends the runs to the workers of a queue. */
+
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
-import type { EveryKind } from "#explore"
-import { loadOf } from "#explore"
+import * as Result from "effect/Result"
+import { type EveryKind, keepInCorpus, loadOf } from "#explore"
 import type { Design } from "#kit"
+import type { Finding } from "#report"
 import type { Scenario } from "#run"
 
 const source = import.meta.url.endsWith(".ts")
@@ -43,4 +45,21 @@ export const assertElsewhere = (scenario: Scenario, queue: string, options: Opti
   if (status === 0 || (status === 2 && unknown === "allow")) return
   const [last = ""] = stderr.trimEnd().split("\n").slice(-1)
   throw new Error(status === 1 || status === 2 ? stdout.trimEnd() : last)
+}
+
+/** The page of a run, for a test that has found one. The command writes it: a test is over before a promise is kept. */
+
+/** Writes a run into a folder, as an input and as the page that plays it; says where that is, or why there is none. */
+export const writePage = (folder: string, { result, invariant }: Finding, load: readonly string[]): string => {
+  const kept = keepInCorpus(folder, result.input, invariant, result.digest)
+  if (Result.isFailure(kept)) return `no page: ${kept.failure}`
+  const input = kept.success
+  const page = input.replace(/json$/, "html")
+  const executable = fileURLToPath(new URL("../bin/snowglobe", import.meta.url))
+  const files = load.flatMap((file) => ["--load", file])
+  const { status, stderr } = spawnSync(process.execPath, [executable, "replay", input, "--save", page, ...files], {
+    encoding: "utf8",
+  })
+  // It ends in 1 where the run breaks something, as this one does.
+  return status === 1 ? `page    ${page}` : `no page: ${stderr.trim().split("\n").at(-1)}`
 }

@@ -17,7 +17,7 @@ import {
 } from "#run"
 import { scenarios } from "#scenarios"
 import { oneNode } from "../../../demos/register.ts"
-import { nameMessages } from "../../../src/explore/shrink/messages.ts"
+import { nameMessages } from "../../../src/explore/shrink/faults.ts"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
 import { shrink } from "../../../src/explore/shrink/shrink.ts"
 

@@ -1,7 +1,6 @@
 /** One operation in the place of two, and simpler calls. */
 import type * as fc from "fast-check"
-import type { Input, Operation } from "#run"
-import { drawValues, resolve } from "#run"
+import { drawValues, type Input, type Operation, resolve } from "#run"
 import type { Reduction } from "./reduction.ts"
 
 /** How many calls of each kind are tried in the place of others. */

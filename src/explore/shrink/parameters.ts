@@ -1,6 +1,5 @@
 /** Fewer nodes, clients and keys; the whole core; no forced yields. What a scenario never draws of its size stays as it is. */
-import type { Input } from "#run"
-import { inPart, resolve } from "#run"
+import { type Input, inPart, resolve } from "#run"
 import type { Reduction } from "./reduction.ts"
 
 /** The input with another size; what the scenario has by itself is left out. */

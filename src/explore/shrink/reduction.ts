@@ -1,10 +1,19 @@
 /** A reduction under way: the smallest input found so far that still breaks the same invariant, and what was tried. */
 
-import type { Input, InvariantResult, RunResult, Scenario } from "#run"
-import { builtInInvariants, inPart, normalise, type RunOptions, run } from "#run"
+import {
+  builtInInvariants,
+  type Input,
+  type InvariantResult,
+  inPart,
+  normalise,
+  type RunOptions,
+  type RunResult,
+  run,
+  type Scenario,
+} from "#run"
 import { traced } from "#sim"
 import { inputOfRun, variedIn } from "../random-input.ts"
-import { reasonOf } from "../signature.ts"
+import { reasonOf } from "../sweep.ts"
 
 /** A candidate may take so many times the events of what it was made from, and then counts as passing. */
 const patience = 4

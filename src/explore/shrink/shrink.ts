@@ -5,13 +5,12 @@
  * gets smaller. Dice are named by their causes, so what is left out re-rolls nothing else.
  */
 import type { Input, Scenario } from "#run"
-import { makeFamiliar, merge } from "./faults.ts"
-import { halve, nameMessages } from "./messages.ts"
+import { halve, makeFamiliar, merge, nameMessages } from "./faults.ts"
 import { mergeOperations, simplifyCalls } from "./operations.ts"
+import { lowerSize, simplifyRest, trade } from "./parameters.ts"
 import { type Patience, Reduction } from "./reduction.ts"
 import { cutShort, giveTime, leaveOut, tellTimes } from "./removal.ts"
 import { oneFault } from "./single-fault.ts"
-import { lowerSize, simplifyRest, trade } from "./parameters.ts"
 import { roundTimes, shiftEarlier } from "./times.ts"
 
 /** An input that breaks an invariant, and why it does, in a sentence. */

@@ -3,14 +3,13 @@
  * right instant, and no leaving out gets there: each of the four is needed by the other three.
  */
 
-import type { Input } from "#run"
-import { resolve } from "#run"
+import { type Input, resolve } from "#run"
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultShape } from "#world"
 import { clusterOf, struck } from "./faults.ts"
 import { callsOf } from "./operations.ts"
-import type { Reduction } from "./reduction.ts"
 import { atLeast, sluggish } from "./parameters.ts"
+import type { Reduction } from "./reduction.ts"
 
 /** How far apart the instants are at which a fault is tried, at least, in microseconds, and how many of them there are. */
 const apart = 10_000

@@ -5,8 +5,7 @@
 
 import type { Input, NodeInfo, ResolvedPart } from "#run"
 import type { Fault } from "#world"
-import { byClass } from "./classes.ts"
-import type { Dice } from "./random.ts"
+import { byClass, type Dice } from "./random.ts"
 
 /** Who can be struck, and who can be cut off with them. */
 export interface Cast {

@@ -4,8 +4,7 @@
  * faults as the design tolerates.
  */
 
-import type { Input, Scenario } from "#run"
-import { plural, resolve, run, sayTime, withinBudget } from "#run"
+import { type Input, plural, resolve, run, type Scenario, sayTime, withinBudget } from "#run"
 import type { Fault } from "#world"
 import { type Step, stepsOf } from "./trace-analysis.ts"
 

@@ -4,18 +4,14 @@
  * first failure is aimed at too. A few have no fault at all, or one long outage in the story.
  */
 
-import type { Input, Scenario } from "#run"
-import { inPart, normalise, Run, resolve, type StormMode, withinBudget } from "#run"
+import { type Input, inPart, normalise, Run, resolve, type Scenario, type StormMode, withinBudget } from "#run"
 import { hashText } from "#sim"
 import type { Fault } from "#world"
 import { inputOfRun, variedIn } from "../random-input.ts"
-import { byClass } from "./classes.ts"
 import { type Cast, castOf, leaveBehind, longAbsence, rolesOf, strikeTogether } from "./correlated.ts"
-import { isLed, pursue } from "./leader-chase.ts"
-import { type Support, supportsOf } from "./lineage.ts"
-import { longOutage } from "./outage.ts"
-import { Dice } from "./random.ts"
-import { type Step, stepsOf } from "./trace-analysis.ts"
+import { isLed, longOutage, pursue } from "./leader-chase.ts"
+import { byClass, Dice } from "./random.ts"
+import { type Step, type Support, stepsOf, supportsOf } from "./trace-analysis.ts"
 
 /** How long a workload is, in operations: an aimed run is to cost no more than a storm. */
 const mostOperations = 40

@@ -3,13 +3,11 @@
  * about. First what proves it, then what that was caused by, then what befell the nodes, then what became of the calls.
  */
 import type { Called } from "#consistency"
-import type { RunResult } from "#run"
-import { callOf, entryDescriber, isNotable, nameOfFault, names, sayFault } from "#run"
+import { callOf, entryDescriber, isNotable, nameOfFault, names, type RunResult, sayFault } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import type { Fault } from "#world"
-import { type Broken, proofOf, trailOf } from "./evidence.ts"
 import { Strikes } from "./fault-attribution.ts"
-import type { Cone } from "./happened-before.ts"
+import { type Broken, type Cone, proofOf, trailOf } from "./happened-before.ts"
 
 /** How a row is drawn. */
 export type Drawn =

@@ -7,11 +7,24 @@
  * is bounded, and nothing is drawn: one violation always has one neighbour.
  */
 import { operationName } from "#consistency"
-import type { Input, RunResult } from "#run"
-import { applyDesign, checkFault, formatTime, ifTimeAllows, inPart, isTimeUp, resolve, run, targetsOf } from "#run"
+import {
+  applyDesign,
+  checkFault,
+  formatTime,
+  type Input,
+  ifTimeAllows,
+  inPart,
+  isTimeUp,
+  type RunResult,
+  resolve,
+  run,
+  targetsOf,
+} from "#run"
 import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape } from "#world"
-import { type DiffRow, diff, firstThatMatters, readable, type SharedEntry } from "../diff/index.ts"
+import { diff } from "../diff/diff.ts"
+import type { SharedEntry } from "../diff/entry-identity.ts"
+import { type DiffRow, firstThatMatters, readable } from "../diff/rows.ts"
 import type { Finding } from "../finding.ts"
 import type { Cone } from "./happened-before.ts"
 

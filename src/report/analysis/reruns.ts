@@ -3,9 +3,12 @@
  * nobody knows whether it never comes true or takes longer, so the run goes on for a while.
  */
 
-import type { RunResult } from "#run"
-import { ifTimeAllows, inPart, run } from "#run"
-import type { Broken } from "./evidence.ts"
+import { formatOutside } from "#explore"
+import { formatInstant, ifTimeAllows, inPart, type RunResult, run } from "#run"
+import { diff } from "../diff/diff.ts"
+import { sayTold } from "../diff/format.ts"
+import { firstThatMatters, readable } from "../diff/rows.ts"
+import type { Broken } from "./happened-before.ts"
 
 export interface Patience {
   readonly ended: "deadline" | "silence" | "time"
@@ -29,4 +32,19 @@ export const patienceOf = (result: RunResult, { part, name, violation }: Broken,
   if (longerRun === undefined) return { ended: "time" }
   const { invariants, virtualMicros: at } = longerRun
   return { ended: "time", later: { at, isTrue: invariants.some(({ verdict }) => verdict === "holds") } }
+}
+
+/** Whether a run is what its input says: played once more, it leaves the same trace. */
+
+/** Where two runs of one input part, and why that may be; nothing where they are the same. */
+export const partingOf = (result: RunResult): string | undefined => {
+  const { scenario, input, digest } = result
+  if (run(scenario, input, { keep: "nothing" }).digest === digest) return undefined
+  const { a, b } = firstThatMatters(readable(diff(result, run(scenario, input))), () => false) ?? {}
+  const first = a ?? b
+  const where = first === undefined ? "" : ` at ${formatInstant(first.at)} ms, with ${sayTold(first)}`
+  const why =
+    formatOutside(scenario) ??
+    "some state outlives a run (such as a module-level variable), or something is not simulated"
+  return `two runs of this input diverge${where}: ${why}`
 }

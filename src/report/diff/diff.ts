@@ -3,9 +3,18 @@
  * them has after that. A pure function of the two traces; seen from the other side it says the same with sides exchanged.
  */
 
-import { firstViolated, inPart, type RunResult, tokenOfRun } from "#run"
-import { align, type Pair } from "./align.ts"
-import { inputDifferences } from "./inputs.ts"
+import { operationName } from "#consistency"
+import {
+  firstViolated,
+  formatFault,
+  formatTime,
+  type Input,
+  inPart,
+  type Operation,
+  plural,
+  type RunResult,
+  tokenOfRun,
+} from "#run"
 import { meaningsOf, type SharedEntry } from "./entry-identity.ts"
 
 /** One of the two runs. */
@@ -104,3 +113,115 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
   const first = { ...(one !== undefined && { a: one }), ...(other !== undefined && { b: other }) }
   return { same: false, ...sides, common, before, first, rows, counts }
 }
+
+/**
+ * Two traces beside each other: the most entries that mean the same, in the same order in both, and between them what only
+ * one has. As in patience diff (Bram Cohen), lines that occur once in each are matched, and the longest chain that both
+ * have in order is kept; here every line occurs once, for meanings are counted.
+ */
+
+/** A row of the two: what both have, or only one. */
+export interface Pair {
+  readonly a?: SharedEntry
+  readonly b?: SharedEntry
+}
+
+/** The longest run of numbers that grow, as positions in the list (Fredman, 1975). */
+const longestIncreasing = (numbers: readonly number[]): readonly number[] => {
+  const tails: number[] = []
+  const before: number[] = []
+  for (const [position, number] of numbers.entries()) {
+    let [low, high] = [0, tails.length]
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if ((numbers[tails[middle] as number] as number) < number) low = middle + 1
+      else high = middle
+    }
+    before[position] = low === 0 ? -1 : (tails[low - 1] as number)
+    tails[low] = position
+  }
+  const chain: number[] = []
+  for (let at = tails.at(-1) ?? -1; at >= 0; at = before[at] as number) chain.push(at)
+  return chain.reverse()
+}
+
+/** All entries of both, in an order that keeps each run's own; of what only one has, the earlier first. */
+export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): readonly Pair[] => {
+  const inB = new Map(b.map((each, position) => [each.meaning, position]))
+  const shared = a.flatMap((each, position) => {
+    const other = inB.get(each.meaning)
+    return other === undefined ? [] : [{ position, other }]
+  })
+  const kept = longestIncreasing(shared.map(({ other }) => other)).map((at) => shared[at] as (typeof shared)[number])
+  const rows: Pair[] = []
+  let [left, right] = [0, 0]
+  const between = (untilA: number, untilB: number) => {
+    while (left < untilA || right < untilB) {
+      const [one, other] = [a[left], b[right]]
+      const first = right >= untilB || (left < untilA && (one as SharedEntry).at <= (other as SharedEntry).at)
+      if (first) rows.push({ a: a[left++] as SharedEntry })
+      else rows.push({ b: b[right++] as SharedEntry })
+    }
+  }
+  for (const { position, other } of kept) {
+    between(position, other)
+    rows.push({ a: a[left++] as SharedEntry, b: b[right++] as SharedEntry })
+  }
+  between(a.length, b.length)
+  return rows
+}
+
+/** How one input differs from another, in a few words each: seed, design, size, operations, faults, times. */
+
+const records = (
+  noun: string,
+  a: Readonly<Record<string, string | number>>,
+  b: Readonly<Record<string, string | number>>,
+): readonly string[] =>
+  [...new Set([...Object.keys(a), ...Object.keys(b)])]
+    .sort()
+    .filter((key) => a[key] !== b[key])
+    .map((key) => `${noun} ${key}: ${a[key] ?? "default"} → ${b[key] ?? "default"}`)
+
+/** What differs between two lists of things that bear ids; told one by one while they are few. */
+const lists = <A extends { readonly id: string }>(
+  noun: string,
+  a: readonly A[],
+  b: readonly A[],
+  say: (thing: A) => string,
+): readonly string[] => {
+  const [inA, inB] = [a, b].map((all) => new Map(all.map((each) => [each.id, each])))
+  const gone = a.filter(({ id }) => inB?.has(id) !== true)
+  const come = b.filter(({ id }) => inA?.has(id) !== true)
+  const changed = a.flatMap((each) => {
+    const other = inB?.get(each.id)
+    return other === undefined || say(each) === say(other) ? [] : [`${noun} ${say(each)} → ${say(other)}`]
+  })
+  const some = (word: string, all: readonly A[]) => {
+    if (all.length === 0) return []
+    return all.length > 2 ? [`${word} ${plural(all.length, noun)}`] : all.map((each) => `${word} ${noun} ${say(each)}`)
+  }
+  return [
+    ...(changed.length > 2 ? [`${plural(changed.length, noun)} changed`] : changed),
+    ...some("without", gone),
+    ...some("with", come),
+  ]
+}
+
+const sayOperation = ({ id, client, at, call }: Operation): string =>
+  `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(call).replaceAll('"', "")})`
+
+/** One phrase for each thing that is otherwise in `b` than in `a`; none where they are the same. */
+export const inputDifferences = (a: Input, b: Input): readonly string[] => [
+  ...(a.scenario === b.scenario ? [] : [`scenario ${a.scenario} → ${b.scenario}`]),
+  ...(a.seed === b.seed ? [] : [`seed ${a.seed} → ${b.seed}`]),
+  ...records("design", a.design, b.design),
+  ...records("size", a.size, b.size),
+  ...(a.strategy === b.strategy ? [] : [`strategy ${a.strategy} → ${b.strategy}`]),
+  ...lists("operation", a.operations, b.operations, sayOperation),
+  // As they are typed: exact, where words are rounded.
+  ...lists("fault", a.faults, b.faults, formatFault),
+  ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
+  ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),
+  ...(a.until === b.until ? [] : [`end ${formatTime(a.until)} → ${formatTime(b.until)}`]),
+]

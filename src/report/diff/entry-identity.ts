@@ -6,8 +6,7 @@
  * the words for it. What means the same several times is counted.
  */
 import type { Returned } from "#consistency"
-import type { RunResult } from "#run"
-import { entryDescriber, formatFault, isNotable } from "#run"
+import { entryDescriber, formatFault, isNotable, type RunResult } from "#run"
 import { type Entry, Kind, kindName, reasons } from "#sim"
 import type { Fault } from "#world"
 

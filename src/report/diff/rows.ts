@@ -1,6 +1,5 @@
 /** Rows of a comparison as a person reads them: without what only repeats others, the two fates of one message as one row. */
-import type { Pair } from "./align.ts"
-import type { Difference } from "./diff.ts"
+import type { Difference, Pair } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
 
 /** What the row says by itself: a send shows where it arrives or dies, a write where it is durable or a node says so. */

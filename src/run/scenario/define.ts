@@ -2,9 +2,9 @@
 import type { Design, System } from "#kit"
 import { callingFile, draw, hashText } from "#sim"
 import { ordinaryTopology, type Topology } from "#world"
-import { ordinaryStorm, type StormOptions } from "./storm.ts"
 import { drawValues } from "./draw-values.ts"
 import type { Scenario } from "./scenario.ts"
+import { ordinaryStorm, type StormOptions } from "./storm.ts"
 import { defineStory, type Story } from "./story.ts"
 
 // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session

@@ -4,8 +4,8 @@ import type { Size } from "#kit"
 import { checkFault, formatFault, nearest, quote } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
 import { inPart, resolve, targetsOf } from "../resolve.ts"
-import { normalise, Storms } from "./storm.ts"
 import type { Scenario } from "./scenario.ts"
+import { normalise, Storms } from "./storm.ts"
 
 /** A parameter that can be set for a scenario. */
 export interface Settable {

@@ -5,8 +5,8 @@ import { ordinaryTopology, type Topology, toId } from "#world"
 import { parseFaults } from "../input/fault-syntax.ts"
 import { type Input, inputFormat, type Operation } from "../input/input.ts"
 import { inPart, resolve } from "../resolve.ts"
-import { type StormOptions, storm } from "./storm.ts"
 import type { Part, Scenario } from "./scenario.ts"
+import { type StormOptions, storm } from "./storm.ts"
 
 const thousand = 1000
 

@@ -3,7 +3,7 @@
 import { type Called, type Outcome, operationName, type Returned } from "#consistency"
 import type { Forward, Forwarded } from "#kit"
 import { type Entry, epochMillis, Kind, type Reason, reasons } from "#sim"
-import { cellsOf, printable } from "#text"
+import { cellsOf, escapeControls, printable } from "#text"
 import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
 import type { Input } from "../input/input.ts"
 import { resolve } from "../resolve.ts"
@@ -182,3 +182,49 @@ export const asciiOnly = (lines: readonly string[]): readonly string[] =>
         .join(""),
     ),
   )
+
+/** Errors that an assertion hands to a test runner, which prints them as they are. */
+
+/** Escapes the control characters in the message and stack of an error and of its causes. */
+export const escapeMessages = (error: unknown): void => {
+  const seen = new Set<Error>()
+  for (let each = error; each instanceof Error && !seen.has(each); each = each.cause) {
+    seen.add(each)
+    // `Reflect.set` does not throw if an error class has made these properties read-only.
+    Reflect.set(each, "message", escapeControls(String(each.message)))
+    if (each.stack !== undefined) Reflect.set(each, "stack", escapeControls(each.stack))
+  }
+}
+
+/** What happened in a run that is worth telling. */
+
+type Played = Pick<RunResult, "scenario" | "input" | "world">
+
+/** Whether what a node did is a turning point, as its system sees it. */
+export const turningPointsOf = ({ scenario, input, world }: Played): ((entry: Entry) => boolean) => {
+  const systems = new Map(resolve(scenario, input).map(({ as, system }) => [as, system]))
+  return ({ kind, node, value }) =>
+    kind === Kind.fact && systems.get(world.nodes[node]?.part ?? "")?.isTurningPoint?.(value) === true
+}
+
+/** Whether an entry is worth a line of its own in a story. */
+export const isNotable = (result: Played): ((entry: Entry) => boolean) => {
+  const isTurningPoint = turningPointsOf(result)
+  const notable = new Set<number>([
+    Kind.crash,
+    Kind.pause,
+    Kind.resume,
+    Kind.stop,
+    Kind.stopped,
+    Kind.damage,
+    Kind.fault,
+    Kind.heal,
+    Kind.calm,
+    Kind.log,
+  ])
+  return (entry) => {
+    if (notable.has(entry.kind)) return true
+    if (entry.kind === Kind.boot) return entry.n > 0
+    return isTurningPoint(entry)
+  }
+}
