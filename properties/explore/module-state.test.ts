@@ -4,12 +4,12 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { scenarioOf } from "#run"
 import { holds } from "#testing"
-import { outsideIn } from "../../src/explore/module-state.ts"
+import { moduleStateIn } from "../../src/explore/module-state.ts"
 import { ask, askJson } from "../cli/ask.ts"
 import { badge } from "../fixtures/badge.ts"
 
 const found = (...lines: readonly string[]) =>
-  outsideIn(lines.join("\n"), ["shop"]).map(({ name, line }) => `${name}:${line}`)
+  moduleStateIn(lines.join("\n"), ["shop"]).map(({ name, line }) => `${name}:${line}`)
 const shop = (uses: string) =>
   `export const shop = defineSystem({ name: "shop", nodes: { server: () => { ${uses} } } })`
 

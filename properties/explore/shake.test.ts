@@ -10,7 +10,7 @@ import { type Invariant, ok, type Returned } from "#consistency"
 import {
   distinct,
   inputOfBatch,
-  leastExercised,
+  minExercisedRuns,
   lostRun,
   type Piece,
   type ShakeResult,
@@ -222,13 +222,13 @@ describe("shaking a coin", () => {
     const tosses = { heads: 400, edge: 1 }
     const both = shake(tossing(tosses, [often, seldom]), { seed: 1, runs: 40 })
     expect(both.exercised.often).toBeGreaterThan(20)
-    expect(both.exercised.seldom).toBeLessThan(leastExercised(tossing(tosses, [seldom]), "seldom", 40))
+    expect(both.exercised.seldom).toBeLessThan(minExercisedRuns(tossing(tosses, [seldom]), "seldom", 40))
     expect(both.verdict).toBe("unknown")
     expect(shake({ ...tossing(tosses, [often, seldom]), about: ["often"] }, { seed: 1, runs: 40 }).verdict).toBe(
       "holds",
     )
     expect(shake(tossing(tosses, [often]), { seed: 1, runs: 2 }).verdict).toBe("unknown")
-    const needed = (name: string) => (runs: number) => leastExercised(tossing(tosses, [often, happens]), name, runs)
+    const needed = (name: string) => (runs: number) => minExercisedRuns(tossing(tosses, [often, happens]), name, runs)
     expect([1, 100, 300, 301, 20_000].map(needed("often"))).toEqual([3, 3, 3, 4, 200])
     expect([1, 20_000].map(needed("happens"))).toEqual([1, 1])
   })

@@ -6,7 +6,7 @@ import { agreement, atMostOnce, client, defineSystem, facts, leadsTo, record, se
 import { formatReport, reportOf } from "#report"
 import { firstViolated, run, scenarioOf } from "#run"
 import { breaks, matrix } from "#testing"
-import { partOf } from "../../src/report/diff/format.ts"
+import { differingPart } from "../../src/report/diff/format.ts"
 
 const Vote = RpcGroup.make(Rpc.make("vote", { payload: { candidate: Schema.String } }))
 const Ask = RpcGroup.make(Rpc.make("ask"))
@@ -100,7 +100,7 @@ it("a design that is not as it declares comes with a line that plays it", async 
 
 it("a text too long for a diff is told where it differs from the other", () => {
   const [one, other] = ["seen: o7v9du = 2026-01-01T00:00:00.027Z 1", "seen: o7v9du = 2026-01-01T00:00:00.027Z 2"]
-  expect(partOf(one, [other])).toBe("seen: o7v9du…27Z 1")
-  expect(partOf(one, ["nothing like it", one])).toBe(one)
-  expect(partOf("short", ["shore"])).toBe("short")
+  expect(differingPart(one, [other])).toBe("seen: o7v9du…27Z 1")
+  expect(differingPart(one, ["nothing like it", one])).toBe(one)
+  expect(differingPart("short", ["shore"])).toBe("short")
 })

@@ -27,9 +27,9 @@ const smallest = {
     "sg1.i1YycMlyS873s3Q0MVCCG4wSMqBQMSlWMLEARV6-cUaaqSkoVFACAOQ-3fzyPF1Uu1B8E6ujBMt6Wg7mpubahkbmOOLfGFtMI0WwjlIOyFojc1MdpdQcSDwrWRmZmoB8XZSalZ-ZB3ZUcWluKiStpxmVlaYaK8UCAASwqx",
 } as const
 
-export type Unsound = keyof typeof smallest
+export type FlawedDesign = keyof typeof smallest
 
-export const unsound = Object.keys(smallest) as Unsound[]
+export const unsound = Object.keys(smallest) as FlawedDesign[]
 
 export const scenarioOf = (name: string): Scenario => {
   const found = scenarios.find((each) => each.name === name)
@@ -46,7 +46,7 @@ export const findingOf = (result: RunResult): Finding => {
 }
 
 /** The smallest counterexample known; if it breaks nothing any more, shake the design for another. */
-export const smallestOf = (design: Unsound): Finding => {
+export const smallestOf = (design: FlawedDesign): Finding => {
   const decoded = decodeToken(smallest[design], scenarios)
   if (decoded._tag === "Failure") throw new Error(decoded.failure)
   const { input } = decoded.success
@@ -54,7 +54,7 @@ export const smallestOf = (design: Unsound): Finding => {
 }
 
 /** The first so many storms that break a design, as they were drawn. */
-export const stormsOf = (design: Unsound, many: number, seed: number): readonly Finding[] => {
+export const stormsOf = (design: FlawedDesign, many: number, seed: number): readonly Finding[] => {
   const scenario = scenarioOf("replication/storm")
   const found: Finding[] = []
   const [choice = "", value = ""] = design.split("=")

@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest"
 import type { Finding } from "#report"
 import { type Input, type RunResult, run } from "#run"
 import { Kind } from "#sim"
-import { type Broken, type Cone, coneOf, proofOf, trailOf } from "../../src/report/analysis/happened-before.ts"
+import { type ViolatedInvariant, type CausalPast, causalPastOf, proofOf, causalChainOf } from "../../src/report/analysis/happened-before.ts"
 import { smallestOf, stormsOf, unsound } from "./findings.ts"
 
-const brokenIn = (result: RunResult, invariant: string): Broken =>
-  result.invariants.find(({ name, verdict }) => name === invariant && verdict === "violated") as Broken
+const brokenIn = (result: RunResult, invariant: string): ViolatedInvariant =>
+  result.invariants.find(({ name, verdict }) => name === invariant && verdict === "violated") as ViolatedInvariant
 
 const small = unsound.map((design) => [design, smallestOf(design)] as const)
 const storms = (["ack=local", "read=any", "promote=latest", "apply=on-arrival"] as const).flatMap((design) =>
@@ -15,9 +15,9 @@ const storms = (["ack=local", "read=any", "promote=latest", "apply=on-arrival"] 
 )
 const all: readonly (readonly [string, Finding])[] = [...small, ...storms]
 
-const pastOf = ({ result, invariant }: Finding): { readonly cone: Cone; readonly tips: readonly number[] } => {
+const pastOf = ({ result, invariant }: Finding): { readonly cone: CausalPast; readonly tips: readonly number[] } => {
   const tips = proofOf(brokenIn(result, invariant))
-  return { cone: coneOf(result, tips), tips }
+  return { cone: causalPastOf(result, tips), tips }
 }
 
 /** What the network does with a message is not done by the node at which it is noted. */
@@ -58,7 +58,7 @@ describe("the cone of a violation", () => {
 
   it.each(all)("holds the trail of its proof, and ends with the violation: %s", (_, finding) => {
     const { cone, tips } = pastOf(finding)
-    for (const index of trailOf(finding.result.trace, tips)) expect(cone.has(index)).toBe(true)
+    for (const index of causalChainOf(finding.result.trace, tips)) expect(cone.has(index)).toBe(true)
     const { entry } = brokenIn(finding.result, finding.invariant).violation
     for (let index = entry + 1; index < finding.result.trace.length; index++) expect(cone.has(index)).toBe(false)
   })
@@ -73,7 +73,7 @@ describe("the cone of a violation", () => {
       )
       if (heard === undefined || heard.at !== at) continue
       told++
-      expect(trailOf(trace, [index])).toContain(heard.index)
+      expect(causalChainOf(trace, [index])).toContain(heard.index)
     }
     expect(told).toBe([...trace].filter(({ kind }) => kind === Kind.return).length)
   })

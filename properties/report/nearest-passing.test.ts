@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest"
 import { diff, type Finding, readable, reportOf } from "#report"
 import { decodeToken, inPart, run } from "#run"
 import { scenarios } from "#scenarios"
-import { type Broken, coneOf, proofOf, trailOf } from "../../src/report/analysis/happened-before.ts"
-import { search } from "../../src/report/analysis/nearest-passing.ts"
+import { type ViolatedInvariant, causalPastOf, proofOf, causalChainOf } from "../../src/report/analysis/happened-before.ts"
+import { findNearestPassing } from "../../src/report/analysis/nearest-passing.ts"
 import { findingOf, scenarioOf, smallestOf, unsound } from "./findings.ts"
 
 const ownWrite = scenarioOf("replication/read-your-writes")
@@ -14,11 +14,11 @@ const findings: readonly (readonly [string, Finding])[] = [
 ]
 
 const searched = findings.map(([design, finding]) => {
-  const broken = finding.result.invariants.find(({ name }) => name === finding.invariant) as Broken
-  const cone = coneOf(finding.result, proofOf(broken))
+  const broken = finding.result.invariants.find(({ name }) => name === finding.invariant) as ViolatedInvariant
+  const cone = causalPastOf(finding.result, proofOf(broken))
   return [
     design,
-    { finding, cone, found: search(finding, cone, trailOf(finding.result.trace, proofOf(broken))) },
+    { finding, cone, found: findNearestPassing(finding, cone, causalChainOf(finding.result.trace, proofOf(broken))) },
   ] as const
 })
 

@@ -4,14 +4,14 @@ import { type Finding, formatReport, formatSlide, type Report, reportOf } from "
 import { replayCommand, run } from "#run"
 import { reasons } from "#sim"
 import { faultKinds } from "#world"
-import { findingOf, scenarioOf, smallestOf, stormsOf, type Unsound, unsound } from "./findings.ts"
+import { findingOf, scenarioOf, smallestOf, stormsOf, type FlawedDesign, unsound } from "./findings.ts"
 import { effectiveWidth, isToPaste } from "./line-width.ts"
 import { lateLetters, lostLetter } from "./relay-system.ts"
 
 const small = new Map(unsound.map((design) => [design, smallestOf(design)]))
 const reports = new Map([...small].map(([design, finding]) => [design, reportOf(finding)]))
-const reportOn = (design: Unsound): Report => reports.get(design) as Report
-const finding = (design: Unsound): Finding => small.get(design) as Finding
+const reportOn = (design: FlawedDesign): Report => reports.get(design) as Report
+const finding = (design: FlawedDesign): Finding => small.get(design) as Finding
 
 const section = (lines: readonly string[], heading: string): string => {
   const start = lines.findIndex((line) => line.startsWith(` ${heading}`))

@@ -15,9 +15,9 @@ import {
   run,
   type Scenario,
 } from "#run"
-import { keptInputOfRun } from "./random-input.ts"
-import { type EveryKind, everyFault, everyKinds } from "./targeted/exhaustive.ts"
-import { aimedRun, type BatchRun } from "./targeted/targeted.ts"
+import { cachedInputOfRun } from "./random-input.ts"
+import { type EveryKind, exhaustiveFaults, everyKinds } from "./targeted/exhaustive.ts"
+import { targetedRun, type BatchRun } from "./targeted/targeted.ts"
 
 export const BatchOptions = Schema.Struct({
   seed: Schema.Int,
@@ -40,19 +40,19 @@ export const underBatch = (scenario: Scenario, drawn: Input, design: Design): In
 }
 
 /** The story of a batch without its own faults. */
-const calmStory = (scenario: Scenario, { seed, design = {} }: BatchOptions): Input => ({
+const faultFreeScript = (scenario: Scenario, { seed, design = {} }: BatchOptions): Input => ({
   ...underBatch(scenario, scenario.story(seed), design),
   faults: [],
 })
 
-const planned = new WeakMap<Scenario, { readonly name: string; readonly faults: ReturnType<typeof everyFault> }>()
+const planned = new WeakMap<Scenario, { readonly name: string; readonly faults: ReturnType<typeof exhaustiveFaults> }>()
 
 /** The faults that such a batch plays one by one; each process looks for them once. */
-const plannedFaults = (scenario: Scenario, options: BatchOptions, kind: EveryKind): ReturnType<typeof everyFault> => {
+const plannedFaults = (scenario: Scenario, options: BatchOptions, kind: EveryKind): ReturnType<typeof exhaustiveFaults> => {
   const name = JSON.stringify([kind, options.seed, options.design, options.after])
   const known = planned.get(scenario)
   if (known?.name === name) return known.faults
-  const faults = everyFault(scenario, calmStory(scenario, options), kind, options.after)
+  const faults = exhaustiveFaults(scenario, faultFreeScript(scenario, options), kind, options.after)
   planned.set(scenario, { name, faults })
   return faults
 }
@@ -64,12 +64,12 @@ export const sizeOfBatch = (scenario: Scenario, options: BatchOptions): number |
 /** So many aimed runs share a recording. */
 const perRecording = 10
 /** The first of them. */
-const firstAimed = 2
+const firstTargeted = 2
 
 /** The first run, from this one on, that shares no recording with those before it: where a batch is best cut. */
 export const nextRecording = (nth: number): number => {
   const runs = 2 * perRecording
-  return firstAimed + runs * Math.ceil((nth - firstAimed) / runs)
+  return firstTargeted + runs * Math.ceil((nth - firstTargeted) / runs)
 }
 
 /**
@@ -82,17 +82,17 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
   if (every !== undefined) {
     const faults = (nth === 0 ? undefined : plannedFaults(scenario, options, every)[nth - 1]?.()) ?? []
     const how = nth === 0 ? "the scenario without its scripted faults" : `every single ${nameOfFault(every)} in turn`
-    return { input: { ...calmStory(scenario, options), faults }, how }
+    return { input: { ...faultFreeScript(scenario, options), faults }, how }
   }
   if (nth < 0) {
     const saved = resized(scenario, corpus[corpus.length + nth] as Input)
     return { input: under({ ...saved, design: {} }), how: "a saved input from the corpus" }
   }
   if (nth === 0) return { input: under(scenario.story(seed)), how: "the scenario's scripted faults" }
-  if (nth % 2 === 1) return { input: under(keptInputOfRun(scenario, seed, nth)), how: "random faults" }
-  const aimed = (nth - firstAimed) / 2
+  if (nth % 2 === 1) return { input: under(cachedInputOfRun(scenario, seed, nth)), how: "random faults" }
+  const aimed = (nth - firstTargeted) / 2
   const name = JSON.stringify(design)
-  return aimedRun(scenario, under, name, seed, Math.floor(aimed / perRecording), aimed)
+  return targetedRun(scenario, under, name, seed, Math.floor(aimed / perRecording), aimed)
 }
 
 /** How runs of a batch are played: nobody reads their traces. */

@@ -12,7 +12,7 @@ import { type Input, named, quote, readSaved, type Scenario, saveInput, trouble,
 const nameOf = (input: Input, invariant: string, digest: string): string =>
   `${input.scenario.replaceAll("/", "-")}.${invariant}.${digest.slice(0, 8)}.json`
 
-export interface Kept {
+export interface CorpusEntry {
   readonly path: string
   /** Under the scenario's own design: it is to be played under others. */
   readonly input: Input
@@ -21,7 +21,7 @@ export interface Kept {
 }
 
 /** The inputs of a scenario in a corpus, in the order of their names; none where there is no such folder yet. */
-export const readCorpus = (folder: string, scenario: Scenario): Result.Result<readonly Kept[], string> => {
+export const readCorpus = (folder: string, scenario: Scenario): Result.Result<readonly CorpusEntry[], string> => {
   let names: readonly string[]
   try {
     names = readdirSync(folder)
@@ -29,7 +29,7 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return Result.succeed([])
     return Result.fail(`cannot read the corpus ${quote(folder)}: ${trouble(error)}`)
   }
-  const all: Kept[] = []
+  const all: CorpusEntry[] = []
   for (const name of [...names].filter((each) => each.endsWith(".json")).sort()) {
     const path = join(folder, name)
     const read = readSaved(path)

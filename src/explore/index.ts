@@ -12,20 +12,20 @@ export {
   variantOf,
   variantsOf,
 } from "./matrix.ts"
-export { formatOutside, loadOf, outliving, repeating, unrepeatable } from "./module-state.ts"
+export { formatOutside, filesToLoad, outliving, repeating, unrepeatable } from "./module-state.ts"
 export { lostRun, type Piece, Sum } from "./partial-result.ts"
 export { inputOfRun } from "./random-input.ts"
 export { concluded, type ShakeOptions, type ShakeResult, shake, shrinkFound, type ViolationFound } from "./shake.ts"
-export { type Breaking, type Shrunk, shrink } from "./shrink/shrink.ts"
+export { type Counterexample, type Shrunk, shrink } from "./shrink/shrink.ts"
 export {
   addTallies,
   type Break,
   type Discovery,
   distinct,
   emptyTally,
-  kindOf,
-  leastExercised,
-  playOne,
+  signatureOf,
+  minExercisedRuns,
+  checkOneRun,
   rarelyChecked,
   requiredIn,
   Swept,
@@ -35,4 +35,4 @@ export {
   whyInconclusive,
 } from "./sweep.ts"
 export { claimOf, coveredBy, type EveryKind, everyKinds } from "./targeted/exhaustive.ts"
-export { aimedRun } from "./targeted/targeted.ts"
+export { targetedRun } from "./targeted/targeted.ts"

@@ -12,7 +12,7 @@ import { decodeToken, endedInError, firstViolated, type Input, type Scenario, wr
 import { inBatch, traced } from "#sim"
 import { playOfBatch, runOfBatch, underBatch } from "./batch.ts"
 import { shrink } from "./shrink/shrink.ts"
-import { leastExercised } from "./sweep.ts"
+import { minExercisedRuns } from "./sweep.ts"
 
 // biome-ignore lint/suspicious/noExplicitAny: systems of any vocabulary
 type AnySystem = System<any, any>
@@ -84,7 +84,7 @@ export const replayCounterexample = (storm: Scenario, token: string, invariant: 
 /** In how many runs a design is judged, unless somebody asks for more. Half of them are aimed, and show more than 300 storms do. */
 export const usualMatrixRuns = 80
 /** So many times as many are played at most where something has not been broken that is to break, or was hardly tested. */
-const timesMore = 15
+const maxRunsFactor = 15
 
 /** The stories that are told of a system under exactly this design, as its storm plays them. */
 export const storiesOf = (scenarios: readonly Scenario[], storm: Scenario, { design }: Variant): readonly Input[] => {
@@ -101,20 +101,20 @@ export const storiesOf = (scenarios: readonly Scenario[], storm: Scenario, { des
 }
 
 /** A run that broke an invariant, and how often that had been put to the test by then. */
-interface Broken {
+interface ViolatingRun {
   readonly run: number
   readonly input: Input
   readonly exercised: number
 }
 
 /** How many candidates the token of a cell is worth: it is to be short, not the shortest, and nearly is after a few. */
-const mostCandidates = 20
+const maxCandidates = 20
 /** The token of so few calls and faults is short as it is; and where runs have few, they last longest. */
 const fewLines = 20
 
 const isLong = ({ operations, faults }: Input): boolean => operations.length + faults.length > fewLines
 
-export interface JudgeOptions {
+export interface VariantOptions {
   readonly seed: number
   readonly runs: number
   /** Stories that are told of this design: they are played first. */
@@ -133,16 +133,16 @@ export interface JudgeOptions {
 export const judgeVariant = (
   scenario: Scenario,
   { design, declared }: Variant,
-  { seed, runs, known = [], keepGoing = false, isTold = false, onRun }: JudgeOptions,
+  { seed, runs, known = [], keepGoing = false, isTold = false, onRun }: VariantOptions,
 ): Judged => {
   const part = scenario.parts[""]
   const system = part?.system.name ?? scenario.name
   const { canBreak, unspecified } = declarationOf(part?.system ?? { designs: {} }, design)
   const names = Object.keys(declared)
   const exercised = new Map<string, number>(names.map((name) => [name, 0]))
-  const brokenIn = new Map<string, Broken>()
+  const brokenIn = new Map<string, ViolatingRun>()
   const isUnsound = Object.values(declared).some((each) => each === "violated" || each === "can-break")
-  const least = Object.fromEntries(names.map((name) => [name, leastExercised(scenario, name, runs)]))
+  const least = Object.fromEntries(names.map((name) => [name, minExercisedRuns(scenario, name, runs)]))
   const isTested = (name: string) => (exercised.get(name) ?? 0) >= (least[name] ?? 0)
   const isSettled = (done: number) =>
     (done >= runs || (isUnsound && !keepGoing)) &&
@@ -150,10 +150,10 @@ export const judgeVariant = (
       (name) => brokenIn.has(name) || (declared[name] === "holds" ? isTested(name) : declared[name] !== "violated"),
     )
   /** Run 0 is the story, which a token names in a word. */
-  const shorter = ({ run, input }: Broken, invariant: string): Input =>
+  const shorter = ({ run, input }: ViolatingRun, invariant: string): Input =>
     run === 0 || (declared[invariant] === "violated" && !(isTold && isLong(input)))
       ? input
-      : shrink(scenario, input, invariant, { most: mostCandidates, onTry: () => onRun?.(run), anyReason: true }).input
+      : shrink(scenario, input, invariant, { most: maxCandidates, onTry: () => onRun?.(run), anyReason: true }).input
   return inBatch(() => {
     let done = 0
     const stories = isUnsound ? known : []
@@ -162,7 +162,7 @@ export const judgeVariant = (
       if (told !== undefined) return { input: underBatch(scenario, told, design) }
       return runOfBatch(scenario, { seed, design }, nth === 0 ? 0 : nth - stories.length)
     }
-    for (; done < runs * timesMore && !isSettled(done); done++) {
+    for (; done < runs * maxRunsFactor && !isSettled(done); done++) {
       onRun?.(done)
       const next = runOf(done)
       const { input } = next

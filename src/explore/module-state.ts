@@ -7,18 +7,18 @@ import { readFileSync } from "node:fs"
 import { basename, relative } from "node:path"
 import { type Input, run, type Scenario } from "#run"
 
-export interface Outside {
+export interface ModuleState {
   readonly name: string
   readonly file: string
   readonly line: number
 }
 
 /** Comments, texts and patterns, in which a name is no name and a bracket no bracket. */
-const quiet =
+const nonCode =
   /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\[\s\S]|[^`\\])*`|(?<=[(,=:[!&|?{;]\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//g
 
 /** What stands at the top of a file, from one line that begins at its left edge to the next. */
-interface Piece {
+interface Statement {
   readonly text: string
   /** The texts in it. */
   readonly quoted: ReadonlySet<string>
@@ -26,9 +26,9 @@ interface Piece {
   readonly declares: string | undefined
 }
 
-const piecesOf = (source: string): readonly Piece[] => {
-  const code = source.replace(quiet, (text) => text.replace(/[^\n]/g, " "))
-  const pieces: Piece[] = []
+const statementsOf = (source: string): readonly Statement[] => {
+  const code = source.replace(nonCode, (text) => text.replace(/[^\n]/g, " "))
+  const pieces: Statement[] = []
   let line = 1
   let from = 0
   for (const text of code.split(/^(?=[\w$])/m)) {
@@ -37,7 +37,7 @@ const piecesOf = (source: string): readonly Piece[] => {
     const quoted = new Set(
       source
         .slice(from, from + text.length)
-        .match(quiet)
+        .match(nonCode)
         ?.map((each) => each.slice(1, -1)),
     )
     pieces.push({ text, quoted, line, declares })
@@ -53,7 +53,7 @@ const named = (name: string): string => `(?<![\\w$.])${name.replaceAll("$", "\\$
 const mentions = (text: string, name: string): boolean => new RegExp(`${named(name)}(?![\\w$])`).test(text)
 
 /** What a system may use: all that is named where it is defined, and so on. */
-const reachedFrom = (roots: readonly Piece[], all: readonly Piece[]): ReadonlySet<Piece> => {
+const reachedFrom = (roots: readonly Statement[], all: readonly Statement[]): ReadonlySet<Statement> => {
   const reached = new Set(roots)
   for (const { text } of reached) {
     for (const each of all) if (each.declares !== undefined && mentions(text, each.declares)) reached.add(each)
@@ -69,7 +69,7 @@ const constant = String.raw`^(?:export\s+)?const\s+[\w$]+\s*(?::(?:=>|[^=;])*)?=
 const generics = String.raw`\s*(?:<(?:[^()]|\([^()]*\))*>)?`
 
 /** What can be changed, by how it is declared, and how that looks: `_` is its name. */
-const changeable = (
+const mutablePatterns = (
   [
     [String.raw`^(?:export\s+)?(?:let|var)\s`, String.raw`_${assigned}|(?:\+\+|--)_(?![\w$])`],
     [
@@ -88,36 +88,36 @@ const changeable = (
 ).map(([declared, changed]) => [new RegExp(declared), changed] as const)
 
 /** What only writes something down, as a test does that counts runs: whoever does not read it is not led by it. */
-const noted = String.raw`(?:^|[;{}]|\bvoid)\s*(?:_(?:\+\+|--|\s*[-+]=)|(?:\+\+|--)_|_\.(?:push|add|set|delete|clear)\()`
+const writeOnly = String.raw`(?:^|[;{}]|\bvoid)\s*(?:_(?:\+\+|--|\s*[-+]=)|(?:\+\+|--)_|_\.(?:push|add|set|delete|clear)\()`
 
 /** The state at the top of a source that a system changes and reads which is defined there under one of these names. */
-export const outsideIn = (source: string, names: readonly string[]): readonly Omit<Outside, "file">[] => {
-  const pieces = piecesOf(source)
+export const moduleStateIn = (source: string, names: readonly string[]): readonly Omit<ModuleState, "file">[] => {
+  const pieces = statementsOf(source)
   const roots = pieces.filter(
     ({ declares, quoted }) => declares !== undefined && names.some((name) => quoted.has(name)),
   )
   const reached = reachedFrom(roots, pieces)
   return [...reached].flatMap((piece) => {
     const { declares: name, text, line } = piece
-    const [, changed] = changeable.find(([declared]) => declared.test(text)) ?? []
+    const [, changed] = mutablePatterns.find(([declared]) => declared.test(text)) ?? []
     if (name === undefined || changed === undefined) return []
     const about = (pattern: string, flags?: string) => new RegExp(pattern.replaceAll("_", named(name)), flags)
     const used = [...reached].filter((each) => each !== piece).map((each) => each.text)
     const isChanged = used.some((each) => about(changed).test(each))
-    const isRead = used.some((each) => about("_(?![\\w$])").test(each.replace(about(noted, "gm"), "")))
+    const isRead = used.some((each) => about("_(?![\\w$])").test(each.replace(about(writeOnly, "gm"), "")))
     return isChanged && isRead ? [{ name, line }] : []
   })
 }
 
 /** The same of a scenario and its systems, if they say which files they are from. */
-export const outsideOf = ({ name: scenario, file, parts }: Scenario): readonly Outside[] => {
+export const moduleStateOf = ({ name: scenario, file, parts }: Scenario): readonly ModuleState[] => {
   const systems = Object.values(parts).map(({ system }) => system)
   const names = [scenario, ...systems.map(({ name }) => name)]
   const files = new Set([file, ...systems.map((system) => system.file)])
   return [...files].flatMap((each) => {
     if (each === undefined) return []
     try {
-      return outsideIn(readFileSync(each, "utf8"), names).map((state) => ({ ...state, file: each }))
+      return moduleStateIn(readFileSync(each, "utf8"), names).map((state) => ({ ...state, file: each }))
     } catch {
       // What is not there as a file, such as a bundle's source, cannot be looked at.
       return []
@@ -126,11 +126,11 @@ export const outsideOf = ({ name: scenario, file, parts }: Scenario): readonly O
 }
 
 /** A file that only its test runner can load. */
-const ofTests = /\.(?:test|spec)\.\w+$/
+const testFile = /\.(?:test|spec)\.\w+$/
 
 /** What `--load` needs to know a scenario that somebody brought along, as typed where this process runs. */
-export const loadOf = ({ file }: Scenario): readonly string[] =>
-  file === undefined || ofTests.test(file) ? [] : [relative("", file)]
+export const filesToLoad = ({ file }: Scenario): readonly string[] =>
+  file === undefined || testFile.test(file) ? [] : [relative("", file)]
 
 /** Plays an input, and says whenever it is asked whether it still goes as it did: after other runs, in the same process. */
 export const repeating = (scenario: Scenario, input: Input): (() => boolean) => {
@@ -153,7 +153,7 @@ export const unrepeatable = (scenario: Scenario): string =>
 
 /** One line of what is kept outside, and where it belongs; nothing where all is inside. */
 export const formatOutside = (scenario: Scenario): string | undefined => {
-  const outside = outsideOf(scenario)
+  const outside = moduleStateOf(scenario)
   if (outside.length === 0) return undefined
   const names = outside.map(({ name, file, line }) => `\`${name}\` (${basename(file)}:${line})`).join(", ")
   const [is, survives, leaks, it] =

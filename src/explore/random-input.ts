@@ -22,16 +22,16 @@ export const variedIn = ({ fixed = {} }: Scenario, { size }: Input): readonly st
   Object.keys(size).filter((name) => !Object.hasOwn(fixed, name))
 
 /** As many inputs of a batch are kept: those of every row of an ordinary matrix. */
-const mostKept = 300
-const kept = new WeakMap<Scenario, { readonly seed: number; readonly inputs: Input[] }>()
+const maxCached = 300
+const cache = new WeakMap<Scenario, { readonly seed: number; readonly inputs: Input[] }>()
 
 /** The same, for those who play a batch again and again, under other designs: it is drawn once. */
-export const keptInputOfRun = (scenario: Scenario, seed: number, run: number): Input => {
-  if (run >= mostKept) return inputOfRun(scenario, seed, run)
-  let batch = kept.get(scenario)
+export const cachedInputOfRun = (scenario: Scenario, seed: number, run: number): Input => {
+  if (run >= maxCached) return inputOfRun(scenario, seed, run)
+  let batch = cache.get(scenario)
   if (batch?.seed !== seed) {
     batch = { seed, inputs: [] }
-    kept.set(scenario, batch)
+    cache.set(scenario, batch)
   }
   batch.inputs[run] ??= inputOfRun(scenario, seed, run)
   return batch.inputs[run]

@@ -8,8 +8,8 @@ import type { Verdict } from "#consistency"
 import { type Input, type RunResult, run, type Scenario } from "#run"
 import { inBatch, traced } from "#sim"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
-import { type Breaking, shrink } from "./shrink/shrink.ts"
-import { type Break, type Discovery, distinct, kindOf, sweep, type Tally, toShrink, whyInconclusive } from "./sweep.ts"
+import { type Counterexample, shrink } from "./shrink/shrink.ts"
+import { type Break, type Discovery, distinct, signatureOf, sweep, type Tally, toShrink, whyInconclusive } from "./sweep.ts"
 import type { EveryKind } from "./targeted/exhaustive.ts"
 
 export interface ShakeOptions extends BatchOptions {
@@ -37,7 +37,7 @@ export interface ViolationFound {
   readonly shrinks: number
   readonly tried: number
   /** A small input that breaks the same invariant for another reason, where shrinking met one. */
-  readonly otherwise?: Breaking
+  readonly otherwise?: Counterexample
 }
 
 export interface ShakeResult extends Tally {
@@ -104,7 +104,7 @@ export const concluded = (
     ...(inconclusive !== undefined && { inconclusive }),
     violations: violations.map((each) => ({
       ...each,
-      seenIn: breaks.filter((other) => kindOf(other) === kindOf(each)).length,
+      seenIn: breaks.filter((other) => signatureOf(other) === signatureOf(each)).length,
     })),
     untold: distinct(breaks).length - toShrink(breaks).length,
     ...(options.every && { every: options.every }),

@@ -19,7 +19,7 @@ import {
 import { inBatch, traced } from "#sim"
 import { type BatchOptions, playOfBatch, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
 import { formatOutside } from "./module-state.ts"
-import type { Aim, BatchRun } from "./targeted/targeted.ts"
+import type { TargetedSteps, BatchRun } from "./targeted/targeted.ts"
 
 const Counts = Schema.Record(Schema.String, Schema.Int)
 
@@ -131,7 +131,7 @@ export const addTallies = (left: Tally, right: Tally): Tally => {
  * In how many of its runs a batch must put an invariant to the test before it can be said to hold. What is to happen sometimes
  * has happened once it did.
  */
-export const leastExercised = (scenario: Scenario, name: string, runs: number): number => {
+export const minExercisedRuns = (scenario: Scenario, name: string, runs: number): number => {
   const invariant = Object.entries(scenario.parts)
     .flatMap(([as, { system }]) => system.invariants.map((each) => ({ ...each, name: inPart(as, each.name) })))
     .find((each) => each.name === name)
@@ -161,7 +161,7 @@ export const rarelyChecked = (
   names: readonly string[],
 ): readonly RarelyChecked[] =>
   names
-    .map((name) => ({ name, runs: exercised[name] ?? 0, needs: leastExercised(scenario, name, runs) }))
+    .map((name) => ({ name, runs: exercised[name] ?? 0, needs: minExercisedRuns(scenario, name, runs) }))
     .filter((each) => each.runs < each.needs)
 
 /**
@@ -208,13 +208,13 @@ const tallyOf = (result: RunResult): Tally => {
 }
 
 /** The same with what its run was aimed at. */
-const aimedTally = (tally: Tally, { known, struck }: Aim): Tally => ({
+const withTargetCounts = (tally: Tally, { known, hit }: TargetedSteps): Tally => ({
   ...tally,
-  steps: Object.fromEntries(known.map((step) => [step, struck.filter((each) => each === step).length])),
+  steps: Object.fromEntries(known.map((step) => [step, hit.filter((each) => each === step).length])),
 })
 
 /** How a run ended, or what is wrong with who watched it. */
-const played = (play: () => RunResult): RunResult | Mistake => {
+const catchDefinitionError = (play: () => RunResult): RunResult | Mistake => {
   try {
     return play()
   } catch (error) {
@@ -224,7 +224,7 @@ const played = (play: () => RunResult): RunResult | Mistake => {
 }
 
 /** Plays an input as run `nth` of a batch. */
-export const playOne = (
+export const checkOneRun = (
   scenario: Scenario,
   one: Pick<BatchRun, "input" | "begun">,
   nth: number,
@@ -236,7 +236,7 @@ export const playOne = (
     stopAtViolation: true,
     ...(invariant !== undefined && { only: invariant }),
   }
-  const result = played(() => playOfBatch(scenario, one, options))
+  const result = catchDefinitionError(() => playOfBatch(scenario, one, options))
   if (result instanceof Mistake) {
     return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line: result.message, hung: false }] }
   }
@@ -276,8 +276,8 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
       if (planned !== undefined) tally = { ...tally, planned }
       if (nth >= (planned ?? to)) break
       const { aim, ...next } = runOfBatch(scenario, options, nth)
-      const one = playOne(scenario, next, nth, options.invariant)
-      tally = addTallies(tally, aim === undefined ? one.tally : aimedTally(one.tally, aim))
+      const one = checkOneRun(scenario, next, nth, options.invariant)
+      tally = addTallies(tally, aim === undefined ? one.tally : withTargetCounts(one.tally, aim))
       findings.push(...one.findings)
     }
   })
@@ -285,20 +285,20 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
 }
 
 /** What tells a violation from others: the invariant that broke, and why. */
-export const kindOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string => `${invariant}: ${reason}`
+export const signatureOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string => `${invariant}: ${reason}`
 
 /** The first finding of each kind, in the order of the runs; all mistakes are of one. */
 export const distinct = (findings: readonly Discovery[]): readonly Discovery[] => {
   const first = new Map<string, Discovery>()
   for (const finding of [...findings].sort((a, b) => a.run - b.run)) {
-    const kind = finding._tag === "defect" ? "" : kindOf(finding)
+    const kind = finding._tag === "defect" ? "" : signatureOf(finding)
     if (!first.has(kind)) first.set(kind, finding)
   }
   return [...first.values()]
 }
 
 /** Of so many reasons to break one invariant, at most, each is worth a story of its own: whoever mends those will mend others. */
-const mostReasons = 5
+const maxReasons = 5
 
 /** The findings that are worth to be shrunk: the first for each reason for which an invariant broke. */
 export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
@@ -307,7 +307,7 @@ export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
     if (each._tag === "defect") return false
     const before = reasons.get(each.invariant) ?? 0
     reasons.set(each.invariant, before + 1)
-    return before < mostReasons
+    return before < maxReasons
   })
 }
 
@@ -316,8 +316,8 @@ export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
  * the grammar that hangs on numbers are left out of the explanation; a place in a file stays, for a mistake in a program has one.
  */
 
-const words = /[\p{L}\p{N}_]+(?:[./:#-]+[\p{L}\p{N}_]+)*/gu
-const place = /:\d+:\d+$/
+const wordPattern = /[\p{L}\p{N}_]+(?:[./:#-]+[\p{L}\p{N}_]+)*/gu
+const sourceLocation = /:\d+:\d+$/
 const grammar = new Set(["and", "are", "had", "has", "have", "is", "was", "were"])
 
 /** Every text in plain data, but for the names of its fields and of its kind. */
@@ -330,10 +330,10 @@ const textsIn = (value: unknown): readonly string[] => {
 /** Empty where the invariant knows only one. */
 export const reasonOf = ({ input, world }: RunResult, { violation }: InvariantResult): string => {
   if (violation?.reason === undefined) return ""
-  const names = new Set(textsIn([world.nodes, input.operations]).flatMap((text) => text.match(words) ?? []))
+  const names = new Set(textsIn([world.nodes, input.operations]).flatMap((text) => text.match(wordPattern) ?? []))
   const isTold = (word: string) =>
-    place.test(word) || !(word.length === 1 || /\p{N}/u.test(word) || names.has(word) || grammar.has(word))
-  return (violation.reason.match(words) ?? [])
+    sourceLocation.test(word) || !(word.length === 1 || /\p{N}/u.test(word) || names.has(word) || grammar.has(word))
+  return (violation.reason.match(wordPattern) ?? [])
     .filter(isTold)
     .map((word) => word.replace(/s$/, ""))
     .join(" ")

@@ -1,6 +1,6 @@
 /** What a report is made of: one violated run with all it kept, and, where it comes from a batch, how it was found. */
 
-import type { Breaking } from "#explore"
+import type { Counterexample } from "#explore"
 import type { Input, RunResult, Scenario } from "#run"
 
 /** The batch in which a violation was found. */
@@ -25,7 +25,7 @@ export interface Batch {
   /** The input as it was drawn, before it was shrunk. */
   readonly drawnFrom?: Input
   /** A small input that breaks the same invariant for another reason. */
-  readonly otherwise?: Breaking
+  readonly otherwise?: Counterexample
 }
 
 export interface Finding {

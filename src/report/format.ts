@@ -4,8 +4,8 @@ import { operationName, type Verdict } from "#consistency"
 import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } from "#run"
 import { printable, widthOf } from "#text"
 import type { ReportRow } from "./analysis/diagram-rows.ts"
-import type { Patience } from "./analysis/reruns.ts"
-import { circled, drawRows, lanesOf, legend, ordinaryWidth } from "./analysis/space-time-diagram.ts"
+import type { LivenessCutoff } from "./analysis/reruns.ts"
+import { circled, drawRows, lanesOf, legend, defaultReportWidth } from "./analysis/space-time-diagram.ts"
 import type { Report } from "./report.ts"
 
 export interface ReportOptions {
@@ -18,18 +18,18 @@ export interface ReportOptions {
   readonly version?: string
 }
 
-const ordinaryHeight = 60
+const defaultHeight = 60
 const left = 10
 /** Less is said of everything else before the diagram has fewer rows than this. */
-const fewestRows = 12
+const minRows = 12
 
 /** What happened in fewer runs than this, and what never did, says nothing of the others. */
-const tellingRuns = 25
+const minRunsForCoverage = 25
 
 /** How much is said: the most of each kind, and the most lines for one of them. */
 export interface DetailLevel {
   readonly choices: number
-  readonly asked: number
+  readonly operations: number
   readonly faults: number
   readonly reasons: number
   readonly lines: number
@@ -37,12 +37,12 @@ export interface DetailLevel {
 
 /** From generous to scant; the last leaves room for the diagram whatever there is to say. */
 const detailLevels: readonly DetailLevel[] = [
-  { choices: 3, asked: 8, faults: 6, reasons: 8, lines: 3 },
-  { choices: 3, asked: 6, faults: 5, reasons: 8, lines: 2 },
-  { choices: 2, asked: 4, faults: 4, reasons: 6, lines: 2 },
-  { choices: 2, asked: 3, faults: 3, reasons: 5, lines: 1 },
+  { choices: 3, operations: 8, faults: 6, reasons: 8, lines: 3 },
+  { choices: 3, operations: 6, faults: 5, reasons: 8, lines: 2 },
+  { choices: 2, operations: 4, faults: 4, reasons: 6, lines: 2 },
+  { choices: 2, operations: 3, faults: 3, reasons: 5, lines: 1 },
 ]
-export const leastDetail = detailLevels.at(-1) as DetailLevel
+export const minDetail = detailLevels.at(-1) as DetailLevel
 
 const seconds = (millis: number): string =>
   millis < 1000 ? `${Math.round(millis)} ms` : `${(millis / 1000).toFixed(1)} s`
@@ -52,7 +52,7 @@ const ms = (micros: number): string => `${formatInstant(micros)} ms`
 type Lines = readonly string[]
 
 /** Tells a report section by section. */
-export class Teller {
+export class SectionFormatter {
   readonly #report: Report
   readonly #width: number
   readonly #detail: DetailLevel
@@ -112,7 +112,7 @@ export class Teller {
   workload(): Lines {
     const { workload, operations } = this.#report
     if (operations === 0) return this.section("WORKLOAD", "none: no client sends a request")
-    const told = workload.slice(-this.#detail.asked)
+    const told = workload.slice(-this.#detail.operations)
     const lines = told.flatMap(({ id, client, at, call, answer, returnedAt }, nth) => {
       const end = answer === undefined || returnedAt === undefined ? "no response yet" : `${answer} (${ms(returnedAt)})`
       return this.section(
@@ -142,7 +142,7 @@ export class Teller {
 
   diagram(most: number): Lines {
     const { cast, diagram } = this.#report
-    const rows = fewer(diagram.rows, most)
+    const rows = topRows(diagram.rows, most)
     const lanes = lanesOf(cast, rows)
     const quiet = cast.filter((id) => !lanes.includes(id))
     const out = diagram.past - rows.filter(({ drawn }) => drawn !== "broken").length
@@ -197,7 +197,7 @@ export class Teller {
     const repair =
       repaired === undefined
         ? []
-        : this.section("", `${underSound[repaired.verdict]} \`${formatDesign(repaired.design)}\`.`, 2)
+        : this.section("", `${defaultDesignText[repaired.verdict]} \`${formatDesign(repaired.design)}\`.`, 2)
     if (searched === 0) return []
     if (nearest === undefined) {
       const none = `No similar run that passes was found (${searched} tried${isGivenUp ? "; out of time" : ""}).`
@@ -229,7 +229,7 @@ export class Teller {
 
   coverage(): Lines {
     const { coverage } = this.#report
-    if (coverage === undefined || coverage.runs < tellingRuns) return []
+    if (coverage === undefined || coverage.runs < minRunsForCoverage) return []
     const { runs, exercised, fired, neverExercised, neverFired } = coverage
     const counted = (all: readonly (readonly [string, number])[]) =>
       all.map(([name, times]) => `${name} ${times}`).join(", ")
@@ -263,14 +263,14 @@ export class Teller {
 }
 
 /** When something had not come true. */
-const endings: Readonly<Record<Patience["ended"], string>> = {
+const endings: Readonly<Record<LivenessCutoff["ended"], string>> = {
   deadline: "at its deadline,",
   silence: "when no events were left, at",
   time: "when the run ended, at",
 }
 
 /** How to wait longer for what has not come true, and whether that helps. */
-const waiting = (calmAt: number, patience: Patience | undefined): string => {
+const waiting = (calmAt: number, patience: LivenessCutoff | undefined): string => {
   const { later } = patience ?? {}
   if (later === undefined) return ""
   return later.isTrue
@@ -279,7 +279,7 @@ const waiting = (calmAt: number, patience: Patience | undefined): string => {
 }
 
 /** What the sound design makes of the same input. */
-const underSound: Readonly<Record<Verdict, string>> = {
+const defaultDesignText: Readonly<Record<Verdict, string>> = {
   holds: "Fix: the same run passes with",
   violated: "The same run also fails with",
   unknown: "The same run gives no verdict with",
@@ -291,7 +291,7 @@ const formatDesign = (design: Readonly<Record<string, string>>): string =>
     .join(" ")
 
 /** The rows that matter most, no more than so many, in their order. */
-const fewer = (rows: readonly ReportRow[], most: number): readonly ReportRow[] => {
+const topRows = (rows: readonly ReportRow[], most: number): readonly ReportRow[] => {
   if (rows.length <= most) return rows
   const kept = new Set(rows.toSorted((a, b) => a.rank - b.rank || b.entry - a.entry).slice(0, most))
   return rows.filter((row) => kept.has(row))
@@ -300,15 +300,15 @@ const fewer = (rows: readonly ReportRow[], most: number): readonly ReportRow[] =
 const headings = /^ (VERDICT|DESIGN|FOUND|WORKLOAD|FAULTS|RULE|WHY|NEAREST|ALSO|COVERAGE)\b/
 
 /** Headings bold, what broke red: nothing that is not there without. */
-export const painted = (line: string): string =>
+export const colourise = (line: string): string =>
   line
     .replace(headings, (heading) => `\u001b[1m${heading}\u001b[22m`)
     .replace(/✗ .*$|^(replay|build) /, (words) => (words.startsWith("✗") ? `\u001b[31m${words}\u001b[39m` : words))
 
 export const formatReport = (report: Report, options: ReportOptions = {}): readonly string[] => {
-  const { width = ordinaryWidth, height = ordinaryHeight } = options
+  const { width = defaultReportWidth, height = defaultHeight } = options
   const page = (detail: DetailLevel) => {
-    const teller = new Teller(report, width, detail)
+    const teller = new SectionFormatter(report, width, detail)
     const above = [...teller.head(), ...teller.found(), "", ...teller.workload(), ...teller.faults(), ""]
     const below = [
       "",
@@ -322,13 +322,13 @@ export const formatReport = (report: Report, options: ReportOptions = {}): reado
     const end = teller.end(options.version)
     // The head of the diagram, the legend and the note below it.
     const room = height - above.length - below.length - end.length - 3
-    return { room, lines: () => [...above, ...teller.diagram(Math.max(fewestRows, room)), ...below, ...end] }
+    return { room, lines: () => [...above, ...teller.diagram(Math.max(minRows, room)), ...below, ...end] }
   }
-  const wanted = Math.min(fewestRows, report.diagram.rows.length)
-  const { lines } = detailLevels.map(page).find(({ room }) => room >= wanted) ?? page(leastDetail)
+  const wanted = Math.min(minRows, report.diagram.rows.length)
+  const { lines } = detailLevels.map(page).find(({ room }) => room >= wanted) ?? page(minDetail)
   const plain = lines().map(printable)
   const drawn = options.ascii === true ? asciiOnly(plain) : plain
-  return options.colour === true ? drawn.map(painted) : drawn
+  return options.colour === true ? drawn.map(colourise) : drawn
 }
 
 /**
@@ -341,13 +341,13 @@ const slideHeight = 21
 const diagramOverhead = 3
 
 /** Four reasons: in full if the picture has room beside them, else a line for each. */
-const slideDetailLevels = [2, 1].map((lines) => ({ ...leastDetail, reasons: 4, lines }))
+const slideDetailLevels = [2, 1].map((lines) => ({ ...minDetail, reasons: 4, lines }))
 
 export const formatSlide = (report: Report, options: Omit<ReportOptions, "version"> = {}): readonly string[] => {
-  const { width = ordinaryWidth, height = slideHeight, ascii, colour } = options
+  const { width = defaultReportWidth, height = slideHeight, ascii, colour } = options
   const { nearest, diagram } = report
   const slides = slideDetailLevels.map((detail) => {
-    const teller = new Teller(report, width, detail)
+    const teller = new SectionFormatter(report, width, detail)
     const passes = nearest === undefined ? [] : teller.section("NEAREST", `The run passes if ${nearest.change}.`, 1)
     const below = ["", ...teller.why(), ...passes]
     const room = height - diagramOverhead - below.length
@@ -355,5 +355,5 @@ export const formatSlide = (report: Report, options: Omit<ReportOptions, "versio
   })
   const lines = (slides.find(({ room }) => room >= diagram.rows.length) ?? slides.at(-1))?.lines().map(printable) ?? []
   const drawn = ascii === true ? asciiOnly(lines) : lines
-  return colour === true ? drawn.map(painted) : drawn
+  return colour === true ? drawn.map(colourise) : drawn
 }

@@ -84,7 +84,7 @@ const cautionOf = ({ runs, exercised }: Held, names: readonly string[]): string 
 }
 
 /** Which steps were struck, and which never. */
-const aimedAt = ({ steps = {} }: Held): readonly string[] => {
+const targetedLines = ({ steps = {} }: Held): readonly string[] => {
   const all = Object.entries(steps).sort(([, a], [, b]) => b - a)
   const never = all.filter(([, times]) => times === 0).map(([step]) => step)
   if (never.length === all.length) return []
@@ -147,7 +147,7 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     ...(every !== undefined || fired.length === 0 || never.length === 0 || invariant !== undefined
       ? []
       : section("", `never injected: ${never.map(nameOfFault).join(", ")}`)),
-    ...(invariant === undefined ? aimedAt(held) : []).flatMap((words, nth) =>
+    ...(invariant === undefined ? targetedLines(held) : []).flatMap((words, nth) =>
       section(nth === 0 ? "AIMED" : "", words, 4),
     ),
     ...Object.entries(closest)

@@ -21,17 +21,17 @@ import {
 } from "#run"
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultKinds, faultShape, strikesOneMessage } from "#world"
-import { type ReportRow, Rows } from "./analysis/diagram-rows.ts"
-import { effectsOf, type Reason, whyOf } from "./analysis/explanation.ts"
-import { type Broken, type Cone, coneOf, proofOf, trailOf, wholePast, withMissing } from "./analysis/happened-before.ts"
-import { repaired, type Search, search } from "./analysis/nearest-passing.ts"
-import { type Patience, partingOf, patienceOf } from "./analysis/reruns.ts"
-import { circled, mostLanes, ordinaryWidth } from "./analysis/space-time-diagram.ts"
-import { sayTold } from "./diff/format.ts"
+import { type ReportRow, RowSelector } from "./analysis/diagram-rows.ts"
+import { effectsOf, type ExplanationStep, explanationOf } from "./analysis/explanation.ts"
+import { type ViolatedInvariant, type CausalPast, causalPastOf, proofOf, causalChainOf, wholePast, withOmissionFaults } from "./analysis/happened-before.ts"
+import { checkWithDefaultDesign, type Search, findNearestPassing } from "./analysis/nearest-passing.ts"
+import { type LivenessCutoff, partingOf, livenessCutoffOf } from "./analysis/reruns.ts"
+import { circled, maxLanes, defaultReportWidth } from "./analysis/space-time-diagram.ts"
+import { formatSharedEntry } from "./diff/format.ts"
 import type { Batch, Finding } from "./finding.ts"
 
 /** A choice of the design that is not the sound default. */
-export interface Chosen {
+export interface DesignChoice {
   readonly choice: string
   readonly value: string
   readonly description: string
@@ -40,7 +40,7 @@ export interface Chosen {
   readonly soundSentence: string
 }
 
-export interface ToldOperation {
+export interface ReportedOperation {
   readonly id: string
   readonly client: string
   /** Microseconds: when it was called, or was to be, and when it returned. */
@@ -81,7 +81,7 @@ export interface Report {
   readonly because: string
   /** Set if the faults exceed what the design tolerates: a clause that says so, and names them. */
   readonly untolerated?: string
-  readonly design: readonly Chosen[]
+  readonly design: readonly DesignChoice[]
   /** What differs from the scenario's size. */
   readonly size: Readonly<Record<string, number>>
   readonly found?: Omit<Batch, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
@@ -91,7 +91,7 @@ export interface Report {
   /** Whether leaving out any operation or fault makes it pass; absent where that was not tried. */
   readonly minimal?: boolean
   /** The operations that matter, and how many there are in all. */
-  readonly workload: readonly ToldOperation[]
+  readonly workload: readonly ReportedOperation[]
   readonly operations: number
   readonly faults: readonly FaultEffect[]
   readonly cast: readonly string[]
@@ -110,9 +110,9 @@ export interface Report {
     readonly told: boolean
     /** When faults had stopped, where that is when it was judged, and how long it had from there. */
     readonly calmAt?: number
-    readonly patience?: Patience
+    readonly patience?: LivenessCutoff
   }
-  readonly why: readonly Reason[]
+  readonly why: readonly ExplanationStep[]
   readonly nearest?: {
     readonly change: string
     readonly first?: { readonly here?: { at: number; what: string }; readonly there?: { at: number; what: string } }
@@ -139,12 +139,12 @@ export interface Report {
 }
 
 /** The most operations that are listed, and rows that are drawn. */
-const mostAsked = 8
-const mostRows = 30
+const maxOperations = 8
+const maxRows = 30
 
-const chosenOf = ({ scenario, input }: Finding): readonly Chosen[] =>
+const designChoicesOf = ({ scenario, input }: Finding): readonly DesignChoice[] =>
   resolve(scenario, input).flatMap(({ as, system, design }) =>
-    Object.entries(design).flatMap(([choice, value]): readonly Chosen[] => {
+    Object.entries(design).flatMap(([choice, value]): readonly DesignChoice[] => {
       const about = system.designs[choice]
       const sound = about?.default
       if (about === undefined || sound === undefined || sound === value) return []
@@ -162,11 +162,11 @@ const chosenOf = ({ scenario, input }: Finding): readonly Chosen[] =>
   )
 
 /** What was asked, those first that the diagram shows, in the order of the input. */
-const askedOf = (
+const operationsOf = (
   { result, input, scenario }: Finding,
   rows: readonly ReportRow[],
   last: number,
-): readonly ToldOperation[] => {
+): readonly ReportedOperation[] => {
   const say = entryDescriber(result)
   const timed = legible(input)
   const parts = resolve(scenario, input)
@@ -184,17 +184,17 @@ const askedOf = (
     else calledAt.set(id, entry.at)
   }
   const { operations } = input
-  const shown = operations.length <= mostAsked ? operations : operations.filter(({ id }) => seen.has(id))
+  const shown = operations.length <= maxOperations ? operations : operations.filter(({ id }) => seen.has(id))
   const inTime = shown
     .map((operation) => ({ ...operation, at: calledAt.get(operation.id) ?? operation.at }))
     .toSorted((a, b) => a.at - b.at)
-  return inTime.slice(-mostAsked).map(({ id, client, at, call }) => {
+  return inTime.slice(-maxOperations).map(({ id, client, at, call }) => {
     const part = parts.find(({ clients }) => clients.some((each) => each.id === client))
     return { id, client, at, call: timed(part?.system.say(call, undefined, part.parameters) ?? ""), ...answers.get(id) }
   })
 }
 
-const faultEffectsOf = ({ input }: Finding, cone: Cone, effects: ReadonlyMap<string, string>): readonly FaultEffect[] =>
+const faultEffectsOf = ({ input }: Finding, cone: CausalPast, effects: ReadonlyMap<string, string>): readonly FaultEffect[] =>
   input.faults.map((fault: Fault, nth) => ({
     number: nth + 1,
     id: fault.id,
@@ -251,12 +251,12 @@ const otherwiseOf = ({ scenario, batch }: Finding): Pick<Report, "otherwise"> =>
 
 const nearestOf = (
   finding: Finding,
-  cone: Cone,
+  cone: CausalPast,
   trail: ReadonlySet<number>,
 ): Pick<Report, "nearest" | "minimal" | "searched" | "isGivenUp" | "repaired"> & Pick<Search, "needed"> => {
   // The search takes longest: it comes last, and has what time is left.
-  const repair = ifTimeAllows(() => repaired(finding))
-  const { neighbour, minimal, needed, runs, isGivenUp } = search(finding, cone, trail)
+  const repair = ifTimeAllows(() => checkWithDefaultDesign(finding))
+  const { neighbour, minimal, needed, runs, isGivenUp } = findNearestPassing(finding, cone, trail)
   const counted = {
     searched: runs + (repair === undefined ? 0 : 1),
     ...(minimal !== undefined && { minimal }),
@@ -268,7 +268,7 @@ const nearestOf = (
   const { change, result, first } = neighbour
   const told = (which: "a" | "b") => {
     const each = first?.[which]
-    return each === undefined ? undefined : { at: each.at, what: sayTold(each) }
+    return each === undefined ? undefined : { at: each.at, what: formatSharedEntry(each) }
   }
   const [here, there] = [told("a"), told("b")]
   const [ours, theirs] = [tokenOfRun(finding.result, finding.invariant), tokenOfRun(result)]
@@ -301,24 +301,24 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
   const { scenario, input, result, invariant } = finding
   const alone = options.alone === true || result.outcome === "stopped"
   const broken = result.invariants.find(
-    (each): each is Broken => inPart(each.part, each.name) === invariant && each.violation !== undefined,
+    (each): each is ViolatedInvariant => inPart(each.part, each.name) === invariant && each.violation !== undefined,
   )
   if (broken === undefined) throw new Error(`This run does not violate ${invariant}: there is nothing to report.`)
   const { violation } = broken
   const { trace } = result
   const timed = legible(input)
   const proof = proofOf(broken)
-  const past = proof.length === 0 ? wholePast(result, violation.entry) : coneOf(result, [...proof, violation.entry])
-  const played = alone ? {} : twice(result)
+  const past = proof.length === 0 ? wholePast(result, violation.entry) : causalPastOf(result, [...proof, violation.entry])
+  const played = alone ? {} : checkDeterminism(result)
   // Next to a run that lets no time pass there are others, and each takes a second.
   const isSearched = !alone && broken.name !== builtInInvariants.busy.name
-  const { needed, ...near } = isSearched ? nearestOf(finding, past, trailOf(trace, proof)) : { searched: 0 }
+  const { needed, ...near } = isSearched ? nearestOf(finding, past, causalChainOf(trace, proof)) : { searched: 0 }
   // What is left after shrinking matters. If nobody has tried, any fault may, where none shows in the past of the violation.
   const mayMatter = finding.batch !== undefined || past.faults.size === 0
-  const cone = withMissing(result, past, violation.entry, (fault) => needed?.has(fault) ?? mayMatter)
+  const cone = withOmissionFaults(result, past, violation.entry, (fault) => needed?.has(fault) ?? mayMatter)
   const numbers = new Map(input.faults.map(({ id }, nth) => [id, nth + 1]))
   const effects = effectsOf(result, cone, violation.entry)
-  const rows = new Rows(result, broken, cone, numbers).choose(mostRows, mostLanes(ordinaryWidth))
+  const rows = new RowSelector(result, broken, cone, numbers).choose(maxRows, maxLanes(defaultReportWidth))
   const replay = replayCommand(result, finding.invariant)
   return {
     scenario: scenario.name,
@@ -328,10 +328,10 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
     description: broken.description,
     because: timed(violation.because),
     ...(broken.untolerated !== undefined && { untolerated: sayUntolerated(broken.untolerated) }),
-    design: chosenOf(finding),
+    design: designChoicesOf(finding),
     size: input.size,
     ...foundOf(finding),
-    workload: askedOf(finding, rows, violation.entry),
+    workload: operationsOf(finding, rows, violation.entry),
     operations: input.operations.length,
     faults: faultEffectsOf(finding, cone, effects),
     cast: result.world.nodes.map(({ id }) => id),
@@ -342,9 +342,9 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
       at: violation.at,
       ...(violation.since !== undefined && { since: trace.entry(violation.since).at }),
       told: broken.kind === "always" && trace.entry(violation.entry).kind === Kind.return,
-      ...(broken.kind === "eventually" && { calmAt: input.calmAt, patience: patienceOf(result, broken, alone) }),
+      ...(broken.kind === "eventually" && { calmAt: input.calmAt, patience: livenessCutoffOf(result, broken, alone) }),
     },
-    why: whyOf(result, broken, cone, numbers, effects),
+    why: explanationOf(result, broken, cone, numbers, effects),
     ...near,
     ...otherwiseOf(finding),
     ...(replay !== undefined && { replay }),
@@ -353,7 +353,7 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
 }
 
 /** What a second run of the input says of the first: nothing where that takes too long. */
-const twice = (result: RunResult): Pick<Report["build"], "same" | "parting"> => {
+const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "parting"> => {
   const again = ifTimeAllows(() => ({ parting: partingOf(result) }))
   if (again === undefined) return {}
   const { parting } = again

@@ -20,7 +20,7 @@ const spanKind = { internal: 1, server: 2, client: 3, producer: 4 } as const
 type Span = ResourceSpan["scopeSpans"][number]["spans"][number]
 
 /** A span that goes on. */
-interface Open {
+interface OpenSpan {
   readonly node: string
   readonly name: string
   readonly kind: keyof typeof spanKind
@@ -62,10 +62,10 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const nanos = (micros: number): string => `${Math.round(endsAt * 1000 + micros - virtualMicros)}000`
   const hex = (index: number): string => (index + 1).toString(16).padStart(16, "0")
 
-  const spans: Open[] = []
+  const spans: OpenSpan[] = []
   /** The span in which an entry happened, and those that a request or a message has opened. */
-  const within: (Open | undefined)[] = []
-  const opened = new Map<number, Open>()
+  const within: (OpenSpan | undefined)[] = []
+  const opened = new Map<number, OpenSpan>()
   /** Requests that were received, and answers with the request that each is for. */
   const received = new Map<number, Entry>()
   const requests = new Map<number, number>()
@@ -92,7 +92,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
     changed.add(own)
   }
 
-  const open = (entry: Entry, kind: Open["kind"], name: string, parent: Open | undefined): Open => {
+  const open = (entry: Entry, kind: OpenSpan["kind"], name: string, parent: OpenSpan | undefined): OpenSpan => {
     const { index, node, at } = entry
     const attributes = { "snowglobe.says": say(entry) }
     const root = parent?.root ?? index
@@ -157,7 +157,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const scope = { name: "snowglobe" }
   const resource = (serviceName: string) =>
     resourceOf({ serviceName, attributes: { "snowglobe.scenario": scenario.name, "snowglobe.seed": input.seed } })
-  const spanOf = ({ name, kind, root, entry, parent, at, attributes, endsAt: end, error }: Open): Span => ({
+  const spanOf = ({ name, kind, root, entry, parent, at, attributes, endsAt: end, error }: OpenSpan): Span => ({
     traceId: `${digest}${hex(root)}`,
     spanId: hex(entry),
     parentSpanId: parent === undefined ? undefined : hex(parent),

@@ -41,7 +41,7 @@ const designOf = ({ scenario, input }: RunResult): readonly string[] =>
   )
 
 /** Whether somebody was answered who did not wait any more. */
-const isLateAnswer = ({ kind, detail }: Entry): boolean => kind === Kind.drop && reasons[detail] === "answer too late"
+const isLateResponse = ({ kind, detail }: Entry): boolean => kind === Kind.drop && reasons[detail] === "answer too late"
 
 /** What happened between two entries that are worth a line: how many calls were answered, and how. */
 class Tally {
@@ -52,7 +52,7 @@ class Tally {
   #lost = 0
 
   see(entry: Entry): void {
-    if (isLateAnswer(entry)) this.#late++
+    if (isLateResponse(entry)) this.#late++
     else if (entry.kind === Kind.drop) this.#lost++
     if (entry.kind !== Kind.return) return
     const { _tag } = (entry.value as { readonly outcome: { readonly _tag: "ok" | "refused" | "unknown" } }).outcome
@@ -130,7 +130,7 @@ const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): reado
 /** Each invariant with its verdict, how often it was put to the test, and what is not plain from that. */
 const invariantLines = ({ invariants, trace }: RunResult, reported: string | undefined): readonly string[] => {
   let late = 0
-  for (const entry of trace) if (isLateAnswer(entry)) late++
+  for (const entry of trace) if (isLateResponse(entry)) late++
   const untested = late === 0 ? "" : `: ${plural(late, "response")} arrived too late; give client() a longer timeout`
   return invariants.flatMap(
     ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {

@@ -8,11 +8,11 @@ import type { Operation } from "./input/input.ts"
 import { inPart, neighboursOf, type ResolvedPart } from "./resolve.ts"
 
 /** What clients check in the end is numbered from here on, however many operations there are. */
-const firstCheck = 0x3f00_0000
+const firstCheckOrdinal = 0x3f00_0000
 
 /** How long clients wait for nodes that do not serve yet, and how often they look, in microseconds. */
-const patience = 100_000
-const lookEvery = 1000
+const maxStartupWait = 100_000
+const pollInterval = 1000
 
 /** Something that a client does, with its number in the run. */
 interface ClientAction {
@@ -38,11 +38,11 @@ export class Clients {
   readonly #histories = new Map<string, Returned[]>()
   readonly #unchecked: Queue[] = []
   /** How many calls have not returned. */
-  open = 0
+  pendingCalls = 0
   /** Counts the operations of the input, without the checks at the end of the run. */
   readonly calls = { started: 0, succeeded: 0 }
   /** Whoever has not been served when faults have stopped does not ask any more. */
-  isCalm = false
+  isRecovering = false
 
   constructor(world: World, parts: readonly ResolvedPart[], operations: readonly Operation[]) {
     this.#world = world
@@ -84,10 +84,10 @@ export class Clients {
 
   #call(queue: Queue, operation: Operation, ordinal: number): void {
     const { simulation } = this.#world
-    if (this.isCalm) return
+    if (this.isRecovering) return
     const { part, session } = queue
-    if (part.system.isAwaited === true && simulation.now < patience && !this.#serves(part)) {
-      simulation.at(simulation.now + lookEvery, () => this.#call(queue, operation, ordinal))
+    if (part.system.isAwaited === true && simulation.now < maxStartupWait && !this.#serves(part)) {
+      simulation.at(simulation.now + pollInterval, () => this.#call(queue, operation, ordinal))
       return
     }
     const { id, call } = operation
@@ -110,11 +110,11 @@ export class Clients {
     const { trace } = simulation
     const node = this.#world.nodes[queue.node]
     if (node === undefined) return
-    this.open++
+    this.pendingCalls++
     const entry = trace.append(simulation.now, Kind.call, 0, queue.node, -1, ordinal, -1, { id, call })
     const cause = new Cause(join(hashText("operation"), hashText(id)), entry, id)
     this.#world.run(node, program, cause)?.addObserver((exit) => {
-      this.open--
+      this.pendingCalls--
       if (exit._tag === "Failure") {
         this.#world.failed(node, exit.cause)
         return
@@ -127,13 +127,13 @@ export class Clients {
 
   /** Once every operation has ended, has clients check what can only be asked in the end; says whether any begins. */
   check(): boolean {
-    if (!this.isCalm || this.open > 0 || this.#unchecked.length === 0) return false
+    if (!this.isRecovering || this.pendingCalls > 0 || this.#unchecked.length === 0) return false
     for (const [nth, queue] of this.#unchecked.splice(0).entries()) {
       const { part, session } = queue
       const program = part.system.check?.(session, this.#histories.get(part.as) ?? [])
       const id = inPart(part.as, "check")
       if (program !== undefined)
-        this.#do(queue, { id, call: { _tag: "check" }, ordinal: firstCheck + nth, program }, () => {})
+        this.#do(queue, { id, call: { _tag: "check" }, ordinal: firstCheckOrdinal + nth, program }, () => {})
     }
     return true
   }

@@ -11,7 +11,7 @@ import { neighboursOf, type ResolvedPart } from "./resolve.ts"
 type Program = ReturnType<ResolvedPart["system"]["boot"]>
 
 /** A node's program, and beside it what other parts run there. */
-const monitored = (parts: readonly ResolvedPart[], part: ResolvedPart, id: string, program: Program): Program =>
+const withAgents = (parts: readonly ResolvedPart[], part: ResolvedPart, id: string, program: Program): Program =>
   parts.reduce((whole, { as, system, nodes, parameters, design }) => {
     if (system.agent === undefined || as === part.as) return whole
     const peers = nodes.map((node) => node.id)
@@ -40,7 +40,7 @@ export const nodesOf = (
       part: as,
       program: (bootstrap: boolean, replaced: boolean) => {
         const place = { id, peers, bootstrap, replaced, parameters, design, neighbours, others }
-        return monitored(parts, part, id, system.boot(place))
+        return withAgents(parts, part, id, system.boot(place))
       },
     })),
     ...part.clients.map(({ id, region }) => ({
@@ -68,12 +68,12 @@ export const nodesOf = (
 /** Takes a message through its part's Schema and back: a fresh object, deep down. */
 
 // What parts say to each other is in no part's own words.
-const Between = Schema.Union([Forward, Forwarded])
-const isBetween = Schema.is(Between)
-const encode = Schema.encodeUnknownSync(Between)
-const decode = Schema.decodeUnknownSync(Between)
+const ForwardMessage = Schema.Union([Forward, Forwarded])
+const isForwardMessage = Schema.is(ForwardMessage)
+const encode = Schema.encodeUnknownSync(ForwardMessage)
+const decode = Schema.decodeUnknownSync(ForwardMessage)
 
-export const copier = (parts: readonly ResolvedPart[]): ((part: string, message: unknown) => unknown) => {
+export const messageCopier = (parts: readonly ResolvedPart[]): ((part: string, message: unknown) => unknown) => {
   const codecs = new Map(
     parts.map(({ as, system }) => [
       as,
@@ -81,7 +81,7 @@ export const copier = (parts: readonly ResolvedPart[]): ((part: string, message:
     ]),
   )
   return (part, message) => {
-    if (isBetween(message)) return decode(encode(message))
+    if (isForwardMessage(message)) return decode(encode(message))
     const codec = codecs.get(part)
     return codec === undefined ? message : codec[1](codec[0](message))
   }

@@ -14,12 +14,12 @@ export interface ResolvedPart {
   readonly parameters: Size
   readonly topology: Topology
   readonly nodes: readonly NodeSpec[]
-  readonly clients: readonly ClientPlace[]
+  readonly clients: readonly ClientSpec[]
   /** The clients that ask on behalf of other parts' nodes. */
-  readonly proxies: readonly ClientPlace[]
+  readonly proxies: readonly ClientSpec[]
 }
 
-interface ClientPlace {
+interface ClientSpec {
   readonly id: string
   readonly region: string
 }

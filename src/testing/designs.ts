@@ -1,6 +1,6 @@
 /** What tests say of designs besides that they hold: that an unsound one breaks what it breaks, and that all are as declared. */
 
-import { emptyTally, inputOfBatch, judgeVariant, loadOf, sweep, usualMatrixRuns, variantsOf } from "#explore"
+import { emptyTally, inputOfBatch, judgeVariant, filesToLoad, sweep, usualMatrixRuns, variantsOf } from "#explore"
 import { type Design, spellDesign } from "#kit"
 import {
   type AnySystem,
@@ -15,13 +15,13 @@ import {
 import { assertedBy, expectDesign, simulate } from "./holds.ts"
 
 /** The line that plays what is wrong, below it. */
-const replayed = (scenario: Scenario, input: Input | undefined): string => {
+const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
   const command = input && replayCommand(run(scenario, input, { keep: "nothing" }))
-  return command === undefined ? "" : `\n  replay  ${withLoaded(command, loadOf(scenario))}`
+  return command === undefined ? "" : `\n  replay  ${withLoaded(command, filesToLoad(scenario))}`
 }
 
-const usualSeed = 1
-const usualRuns = 1000
+const defaultSeed = 1
+const defaultRuns = 1000
 
 export interface BreaksOptions<Chosen = Design> {
   readonly design: Chosen
@@ -46,14 +46,14 @@ export const breaks = <Subject extends Scenario | AnySystem>(
   assertedBy(breaks, () =>
     simulate(() => {
       const scenario = scenarioOf(subject)
-      const { design, invariant, seed = usualSeed, numRuns = usualRuns } = options as BreaksOptions
+      const { design, invariant, seed = defaultSeed, numRuns = defaultRuns } = options as BreaksOptions
       expectDesign(scenario, design)
       const batch = { seed, design, invariant }
       const { tally, findings } = sweep(scenario, batch, 0, numRuns)
       const [found] = findings
       if (found?._tag === "defect") {
         throw new Error(
-          `${scenario.name}: ${found.line}${replayed(scenario, inputOfBatch(scenario, batch, found.run))}`,
+          `${scenario.name}: ${found.line}${replaySuffix(scenario, inputOfBatch(scenario, batch, found.run))}`,
         )
       }
       if (found !== undefined) return
@@ -80,7 +80,7 @@ export interface MatrixOptions {
  */
 export const matrix = (
   system: AnySystem,
-  { seed = usualSeed, numRuns = usualMatrixRuns }: MatrixOptions = {},
+  { seed = defaultSeed, numRuns = usualMatrixRuns }: MatrixOptions = {},
 ): Promise<void> =>
   assertedBy(matrix, () =>
     simulate(() => {
@@ -88,14 +88,14 @@ export const matrix = (
       const wrong = variantsOf(system).flatMap((variant) => {
         const name = spellDesign(variant.design) || "the default"
         const { cells, defect } = judgeVariant(scenario, variant, { seed, runs: numRuns })
-        if (defect !== undefined) return [`${name}: ${defect.line}${replayed(scenario, defect.input)}`]
+        if (defect !== undefined) return [`${name}: ${defect.line}${replaySuffix(scenario, defect.input)}`]
         return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
           agrees
             ? []
             : declared === "can-break"
               ? [`${name}: the token in counterexamples no longer violates ${invariant}`]
               : [
-                  `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replayed(scenario, input)}`,
+                  `${name}: ${invariant} is declared as ${declared}, but the result is ${observed} in ${runs} runs, ${exercised} of which checked it${replaySuffix(scenario, input)}`,
                 ],
         )
       })

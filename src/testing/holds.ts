@@ -7,15 +7,15 @@ import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import {
   addTallies,
-  aimedRun,
+  targetedRun,
   type Break,
   type EveryKind,
   emptyTally,
   formatOutside,
   keepInCorpus,
-  kindOf,
-  loadOf,
-  playOne,
+  signatureOf,
+  filesToLoad,
+  checkOneRun,
   readCorpus,
   repeating,
   shake,
@@ -40,7 +40,7 @@ import {
   wrongInput,
 } from "#run"
 import { inBatch, outsidePromises, traced } from "#sim"
-import { assertElsewhere, writePage } from "./subprocess.ts"
+import { assertRemote, writePage } from "./subprocess.ts"
 
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /** What differs from the scenario's design. */
@@ -65,15 +65,15 @@ export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
 }
 
 /** How many smaller inputs fast-check may try before what we know of inputs takes over. */
-const mostDrawn = 40
+const maxFastCheckShrinks = 40
 
 /** The same story in every batch: what varies is drawn. */
-const storySeed = 1
+const scriptSeed = 1
 
 const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWith(result, (line) => new Error(line))
 
 /** An input that was spelled by hand, or before the system has changed. */
-const playable = (scenario: Scenario, input: Input): Input => {
+const validated = (scenario: Scenario, input: Input): Input => {
   const wrong = wrongInput(scenario, input)
   if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
   return input
@@ -84,21 +84,21 @@ const inputOfToken = (scenario: Scenario, token: string): Input => {
   const { input, versions } = orThrow(decodeToken(token, [scenario]))
   const change = describeVersionChange(versions)
   if (change !== undefined) console.warn(`snowglobe: ${scenario.name}: the token was ${change}`)
-  return playable(scenario, input)
+  return validated(scenario, input)
 }
 
 /** Plays inputs for a property, and remembers what they were good for. */
-class Judgement {
+class PropertyState {
   readonly #scenario: Scenario
   readonly #options: HoldsOptions
   readonly startedAt = performance.now()
   tally = emptyTally
   /** What broke first: what is tried afterwards must break the same, for the same reason. */
-  broken: Break | undefined = undefined
+  violation: Break | undefined = undefined
   /** The input that broke it, before anything was shrunk. */
   found: Input | undefined = undefined
   /** Why a run ended without a verdict. */
-  mistake: string | undefined = undefined
+  error: string | undefined = undefined
   #tried = 0
   /** Whether the story still goes as it did; where it does not, no verdict means anything. */
   readonly isRepeatable: () => boolean
@@ -106,34 +106,34 @@ class Judgement {
   constructor(scenario: Scenario, options: HoldsOptions) {
     this.#scenario = scenario
     this.#options = options
-    this.isRepeatable = repeating(scenario, this.under(scenario.story(storySeed)))
+    this.isRepeatable = repeating(scenario, this.withDesign(scenario.story(scriptSeed)))
   }
 
-  under(drawn: Input): Input {
+  withDesign(drawn: Input): Input {
     return underBatch(this.#scenario, drawn, this.#options.design ?? {})
   }
 
   /** Throws what is wrong with an input's run, if anything is. */
-  judge(drawn: Input): void {
-    if (this.broken !== undefined && this.#tried++ >= mostDrawn) return
-    const only = this.broken?.invariant ?? this.#options.invariant
-    const { tally, findings } = playOne(this.#scenario, { input: this.under(drawn) }, this.tally.runs, only)
+  check(drawn: Input): void {
+    if (this.violation !== undefined && this.#tried++ >= maxFastCheckShrinks) return
+    const only = this.violation?.invariant ?? this.#options.invariant
+    const { tally, findings } = checkOneRun(this.#scenario, { input: this.withDesign(drawn) }, this.tally.runs, only)
     const [finding] = findings
     if (finding?._tag === "defect") {
       // A mistake that only a smaller input meets must not hide what was found before it.
-      if (this.broken !== undefined) return
-      this.mistake ??= `${this.#scenario.name}: ${finding.line}`
-      throw new Error(this.mistake)
+      if (this.violation !== undefined) return
+      this.error ??= `${this.#scenario.name}: ${finding.line}`
+      throw new Error(this.error)
     }
-    if (this.broken === undefined) this.tally = addTallies(this.tally, tally)
-    if (finding === undefined || (this.broken !== undefined && kindOf(finding) !== kindOf(this.broken))) return
-    this.broken ??= finding
-    this.found ??= this.under(drawn)
+    if (this.violation === undefined) this.tally = addTallies(this.tally, tally)
+    if (finding === undefined || (this.violation !== undefined && signatureOf(finding) !== signatureOf(this.violation))) return
+    this.violation ??= finding
+    this.found ??= this.withDesign(drawn)
     throw new Error(`${this.#scenario.name} violates ${finding.invariant}`)
   }
 
   /** What a batch says in which nothing broke, if it did not prove enough. */
-  get thin(): string | undefined {
+  get inconclusive(): string | undefined {
     const { invariant, unknown } = this.#options
     const why = unknown === "allow" ? undefined : whyInconclusive(this.#scenario, this.tally, invariant)
     return why && `unknown after ${this.tally.runs} runs, because ${why}`
@@ -142,7 +142,7 @@ class Judgement {
 
 /** The report of a finding, with the page that was written of it. */
 const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] => {
-  const load = loadOf(finding.scenario)
+  const load = filesToLoad(finding.scenario)
   const report = formatReport(loading(reportOf(finding), load))
   return save === undefined ? report : [...report, writePage(save, finding, load)]
 }
@@ -156,23 +156,23 @@ interface Checked {
 }
 
 /** Throws the report of a violation, or an error if the runs exercised the invariants too rarely to count as a pass. */
-const report = (scenario: Scenario, options: HoldsOptions, judgement: Judgement, { details, error }: Checked): void => {
+const report = (scenario: Scenario, options: HoldsOptions, judgement: PropertyState, { details, error }: Checked): void => {
   // One of the user's plugins has thrown.
   if (details === undefined || (!details.failed && error !== undefined)) throw error
   if (!judgement.isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
   const replaysOne = options.token !== undefined || options.path !== undefined
   if (!details.failed) {
-    const { thin } = judgement
-    if (thin !== undefined && !replaysOne) throw new Error(`${scenario.name}: ${thin} (seed ${details.seed})`)
+    const { inconclusive } = judgement
+    if (inconclusive !== undefined && !replaysOne) throw new Error(`${scenario.name}: ${inconclusive} (seed ${details.seed})`)
     return
   }
   const again = `fast-check { seed: ${details.seed}, path: "${details.counterexamplePath}", endOnFailure: true }`
-  const { broken, found, mistake } = judgement
+  const { violation: broken, found, error: mistake } = judgement
   if (mistake !== undefined) throw new Error(`${mistake}\n${again}`)
   if (broken === undefined || found === undefined || details.counterexample === null) throw error
   // fast-check shrinks a size before the faults in it, and that may lead astray: the smaller of two ends counts.
   const { invariant } = broken
-  const { input, steps, otherwise } = [found, judgement.under(details.counterexample[0])]
+  const { input, steps, otherwise } = [found, judgement.withDesign(details.counterexample[0])]
     .map((from) => shrink(scenario, from, invariant))
     .reduce((left, right) => (linesOf(right.input) < linesOf(left.input) ? right : left))
   const only = options.invariant === undefined ? {} : { only: options.invariant }
@@ -222,7 +222,7 @@ export const assertedBy = async (
 
 /** Refuses a design that a scenario does not have. */
 export const expectDesign = (scenario: Scenario, design: Design | undefined): void => {
-  const applied = applyDesign(scenario, scenario.story(storySeed), design ?? {})
+  const applied = applyDesign(scenario, scenario.story(scriptSeed), design ?? {})
   if (applied._tag === "bad") throw new Error(`${scenario.name}: ${applied.line}`)
 }
 
@@ -241,12 +241,12 @@ export const holds = <Subject extends Scenario | AnySystem>(
 ): Promise<void> => assertedBy(holds, () => assertHolds(scenarioOf(subject), options as HoldsOptions))
 
 /** What says which inputs to play: single faults in one story are others. */
-const choosing = ["token", "corpus", "path", "examples", "numRuns"] as const
+const inputOptions = ["token", "corpus", "path", "examples", "numRuns"] as const
 
 /** Plays the story with each single fault of a kind, and throws the report of the first that breaks something. */
-const assertEvery = (scenario: Scenario, every: EveryKind, options: HoldsOptions): void => {
-  const { design = {}, invariant, unknown, seed = storySeed } = options
-  const other = choosing.find((name) => options[name] !== undefined)
+const assertExhaustive = (scenario: Scenario, every: EveryKind, options: HoldsOptions): void => {
+  const { design = {}, invariant, unknown, seed = scriptSeed } = options
+  const other = inputOptions.find((name) => options[name] !== undefined)
   if (other !== undefined) throw new Error(`every: "${every}" and ${other} cannot be combined; pass only one of them`)
   const isRepeatable = repeating(scenario, underBatch(scenario, scenario.story(seed), design))
   const startedAt = performance.now()
@@ -270,10 +270,10 @@ const assertEvery = (scenario: Scenario, every: EveryKind, options: HoldsOptions
 }
 
 /** So many recordings are aimed at in a batch. */
-const mostRecordings = 6
+const maxRecordings = 6
 
 /** What a scenario draws, and as often a run that is aimed: what that finds is shrunk by what we know of inputs. */
-class HalfAimed extends fc.Arbitrary<Input> {
+class HalfTargeted extends fc.Arbitrary<Input> {
   readonly #storms: fc.Arbitrary<Input>
   readonly #aimed: (recording: number, nth: number) => Input
 
@@ -286,7 +286,7 @@ class HalfAimed extends fc.Arbitrary<Input> {
   generate(random: fc.Random, bias: number | undefined): fc.Value<Input> {
     const die = random.nextInt(0, 0x7fff_ffff)
     if (die % 2 === 0) return this.#storms.generate(random, bias)
-    return new fc.Value(this.#aimed(random.nextInt(0, mostRecordings - 1), die >> 1), undefined)
+    return new fc.Value(this.#aimed(random.nextInt(0, maxRecordings - 1), die >> 1), undefined)
   }
 
   canShrinkWithoutContext(value: unknown): value is Input {
@@ -299,16 +299,16 @@ class HalfAimed extends fc.Arbitrary<Input> {
 }
 
 /** Runs the scenario's inputs as a fast-check property. */
-const check = async (scenario: Scenario, options: HoldsOptions, judgement: Judgement): Promise<Checked> => {
+const check = async (scenario: Scenario, options: HoldsOptions, judgement: PropertyState): Promise<Checked> => {
   const { design, invariant, unknown, token, corpus, save, every, queue, ...parameters } = options
   const { seed = fc.readConfigureGlobal().seed ?? Math.floor(Math.random() * 0x7fff_ffff) } = options
-  const under = (drawn: Input) => judgement.under(drawn)
+  const under = (drawn: Input) => judgement.withDesign(drawn)
   const aimed = (recording: number, nth: number): Input =>
-    aimedRun(scenario, under, JSON.stringify(design), seed, recording, nth).input
+    targetedRun(scenario, under, JSON.stringify(design), seed, recording, nth).input
   const recorded = corpus === undefined ? [] : orThrow(readCorpus(corpus, scenario))
   const first: Input[] =
     token === undefined
-      ? [...recorded.flatMap(({ input, wrong }) => (wrong === undefined ? input : [])), scenario.story(storySeed)]
+      ? [...recorded.flatMap(({ input, wrong }) => (wrong === undefined ? input : [])), scenario.story(scriptSeed)]
       : [inputOfToken(scenario, token)]
   let details: Checked["details"]
   const keepDetails: fc.Plugin<[Input]> = () => ({
@@ -318,7 +318,7 @@ const check = async (scenario: Scenario, options: HoldsOptions, judgement: Judge
   })
   const error = await fc
     .assert(
-      fc.property(new HalfAimed(scenario.inputs, aimed), (input) => judgement.judge(input)),
+      fc.property(new HalfTargeted(scenario.inputs, aimed), (input) => judgement.check(input)),
       {
         ...parameters,
         seed,
@@ -334,9 +334,9 @@ const check = async (scenario: Scenario, options: HoldsOptions, judgement: Judge
 const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<void> => {
   const { design, token, every, queue } = options
   expectDesign(scenario, design)
-  if (queue !== undefined && token === undefined) return assertElsewhere(scenario, queue, options)
-  if (every !== undefined) return simulate(() => assertEvery(scenario, every, options))
-  const judgement = await simulate(() => new Judgement(scenario, options))
+  if (queue !== undefined && token === undefined) return assertRemote(scenario, queue, options)
+  if (every !== undefined) return simulate(() => assertExhaustive(scenario, every, options))
+  const judgement = await simulate(() => new PropertyState(scenario, options))
   const checked = await simulate(() => check(scenario, options, judgement))
   await simulate(() => report(scenario, options, judgement, checked))
 }

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
-import { type EveryKind, keepInCorpus, loadOf } from "#explore"
+import { type EveryKind, keepInCorpus, filesToLoad } from "#explore"
 import type { Design } from "#kit"
 import type { Finding } from "#report"
 import type { Scenario } from "#run"
@@ -23,9 +23,9 @@ interface Options {
 }
 
 /** Throws what `snowglobe shake` says, unless it holds. */
-export const assertElsewhere = (scenario: Scenario, queue: string, options: Options): void => {
+export const assertRemote = (scenario: Scenario, queue: string, options: Options): void => {
   const { design = {}, invariant, corpus, every, seed, numRuns, unknown } = options
-  const load = loadOf(scenario)
+  const load = filesToLoad(scenario)
   if (load.length === 0) {
     throw new Error(`${scenario.name}: remote workers cannot load a test file; define the system in a separate module`)
   }

@@ -17,7 +17,7 @@ import {
 } from "#run"
 import { scenarios } from "#scenarios"
 import { oneNode } from "../../../demos/register.ts"
-import { nameMessages } from "../../../src/explore/shrink/faults.ts"
+import { replaceRatesWithMessages } from "../../../src/explore/shrink/faults.ts"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
 import { shrink } from "../../../src/explore/shrink/shrink.ts"
 
@@ -128,14 +128,14 @@ describe("shrinking", () => {
     expect(found.length).toBeGreaterThan(2)
     for (const input of found.slice(0, 5)) {
       const reduction = new Reduction(storm, input, "acknowledged-writes-survive", { most: 500, onTry: () => {} })
-      nameMessages(reduction)
+      replaceRatesWithMessages(reduction)
       const { faults } = reduction.smallest
       expect(faults.filter(({ kind }) => kind === "loss")).toEqual([])
       const drops = faults.filter(({ kind }) => kind === "drop")
       expect(drops.length).toBeGreaterThan(0)
       for (const { target } of drops) expect(target).toMatch(/^n1->n[23]#[0-9a-f]+$/)
       for (const gone of drops) {
-        expect(reduction.take({ ...reduction.smallest, faults: faults.filter((each) => each !== gone) })).toBe(false)
+        expect(reduction.tryCandidate({ ...reduction.smallest, faults: faults.filter((each) => each !== gone) })).toBe(false)
       }
     }
   })

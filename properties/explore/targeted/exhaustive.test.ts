@@ -10,7 +10,7 @@ import { scenarios } from "#scenarios"
 import { type Entry, Kind } from "#sim"
 import { holds } from "#testing"
 import type { Fault } from "#world"
-import { everyFault } from "../../../src/explore/targeted/exhaustive.ts"
+import { exhaustiveFaults } from "../../../src/explore/targeted/exhaustive.ts"
 import { type Step, stepsOf } from "../../../src/explore/targeted/trace-analysis.ts"
 import { isThorough, runs } from "../../thorough.ts"
 
@@ -45,7 +45,7 @@ interface Gap {
 }
 
 const gapsOf = (steps: readonly Step[], calmAt: number): readonly Gap[] => {
-  const own = steps.filter(({ isClient, onlyHears }) => !isClient && !onlyHears)
+  const own = steps.filter(({ isClient, onlyReceives }) => !isClient && !onlyReceives)
   return own.map(({ node, at }, nth) => {
     const next = own.slice(nth + 1).find((each) => each.node === node)?.at ?? calmAt - 1
     return { node, after: at, until: Math.min(next, at + 400_000) }
@@ -79,12 +79,12 @@ describe("every single fault of a story", () => {
   const input = calm(name)
 
   it("crashes each node at every instant, and loses each message once", () => {
-    const crashes = everyFault(scenario(name), input, "crash").flatMap((faults) => faults())
+    const crashes = exhaustiveFaults(scenario(name), input, "crash").flatMap((faults) => faults())
     const { trace, world, keyOf } = run(scenario(name), input)
     const sent = [...trace].filter(({ kind, at, peer }) => kind === Kind.send && at < input.calmAt && peer >= 0)
     const targets = sent.map(({ node, peer, n }) => `${world.nodes[node]?.id}->${world.nodes[peer]?.id}#${keyOf(n)}`)
     expect(
-      everyFault(scenario(name), input, "drop")
+      exhaustiveFaults(scenario(name), input, "drop")
         .flatMap((faults) => faults())
         .map(({ target }) => target)
         .sort(),
@@ -97,15 +97,15 @@ describe("every single fault of a story", () => {
 
   it("strikes all at once in a blackout, and in a burst as many as a majority can spare", () => {
     const after = "sends Written"
-    const blackouts = everyFault(scenario(name), input, "blackout", after)
+    const blackouts = exhaustiveFaults(scenario(name), input, "blackout", after)
     expect(blackouts.length).toBeGreaterThan(0)
-    expect(blackouts.length).toBeLessThan(everyFault(scenario(name), input, "blackout").length / 4)
+    expect(blackouts.length).toBeLessThan(exhaustiveFaults(scenario(name), input, "blackout").length / 4)
     for (const faults of blackouts) expect(faults().map(({ target }) => target)).toHaveLength(3)
     for (const [nodes, most] of [
       [3, 1],
       [5, 2],
     ] as const) {
-      const [burst = () => []] = everyFault(scenario(name), { ...input, size: { nodes } }, "burst", after)
+      const [burst = () => []] = exhaustiveFaults(scenario(name), { ...input, size: { nodes } }, "burst", after)
       const away = burst().filter(({ kind }) => kind === "crash" || kind === "wipe")
       expect(new Set(away.map(({ target }) => target)).size).toBe(most)
       expect(burst().filter(({ kind }) => kind === "drift")).toHaveLength(nodes)

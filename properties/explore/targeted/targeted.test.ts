@@ -8,8 +8,8 @@ import { inputOfBatch, playOfBatch, runOfBatch, shake, sweep } from "#explore"
 import { firstViolated, type RunResult, run, type Scenario, scenarioOf } from "#run"
 import { scenarios } from "#scenarios"
 import { bank } from "../../../demos/bank/simulation.ts"
-import { pursue } from "../../../src/explore/targeted/leader-chase.ts"
-import { Dice } from "../../../src/explore/targeted/random.ts"
+import { runChase } from "../../../src/explore/targeted/leader-chase.ts"
+import { Prng } from "../../../src/explore/targeted/random.ts"
 import { isLong, isThorough, runs } from "../../thorough.ts"
 
 const usual = scenarios.find(({ name }) => name === "replication/storm") as Scenario
@@ -46,7 +46,7 @@ describe("aimed runs", () => {
     const calm = { ...scenario.story(3), faults: [] }
     const told = ({ trace }: RunResult) =>
       [...trace].filter(({ at }) => at < calm.calmAt).map(({ at, kind, node, peer, n }) => [at, kind, node, peer, n])
-    const pursued = pursue(scenario, calm, "any-outage", "everything", new Dice(5)).result()
+    const pursued = runChase(scenario, calm, "any-outage", "everything", new Prng(5)).result()
     expect(pursued.input.faults.length).toBeGreaterThan(1)
     expect(told(run(scenario, pursued.input))).toEqual(told(pursued))
   })

@@ -7,14 +7,14 @@ import { type RunResult, resolve } from "#run"
 import { Kind, reasons } from "#sim"
 import { endOf, type Fault, type FaultKind, faultShape, groupsOf, linkEnds, nodesOf } from "#world"
 import type { Reduction } from "./reduction.ts"
-import { leaveOut } from "./removal.ts"
+import { removeUnneeded } from "./removal.ts"
 
 /** From what everybody knows to what needs an explanation; what is not listed comes after. */
-export const familiar: readonly FaultKind[] = ["crash", "pause", "isolate", "cut", "partition"]
+export const simpleKinds: readonly FaultKind[] = ["crash", "pause", "isolate", "cut", "partition"]
 
-const unfamiliarity = (kind: FaultKind): number => {
-  const rank = familiar.indexOf(kind)
-  return rank < 0 ? familiar.length : rank
+const complexity = (kind: FaultKind): number => {
+  const rank = simpleKinds.indexOf(kind)
+  return rank < 0 ? simpleKinds.length : rank
 }
 
 interface Cluster {
@@ -23,7 +23,7 @@ interface Cluster {
 }
 
 /** The nodes that a fault is about. */
-export const struck = (fault: Fault, { nodes, regionOf }: Cluster): readonly string[] => {
+export const affectedNodes = (fault: Fault, { nodes, regionOf }: Cluster): readonly string[] => {
   switch (faultShape(fault.kind).aim) {
     case "node":
       return [fault.target]
@@ -43,7 +43,7 @@ export const struck = (fault: Fault, { nodes, regionOf }: Cluster): readonly str
 }
 
 /** A fault of another kind, at the same time. */
-const instead = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string): Fault => ({
+const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string): Fault => ({
   id,
   kind,
   target,
@@ -53,14 +53,14 @@ const instead = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string)
 
 /** What might do in a fault's place, the most familiar first. */
 export const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] => {
-  const rank = unfamiliarity(fault.kind)
-  const nodes = struck(fault, cluster)
+  const rank = complexity(fault.kind)
+  const nodes = affectedNodes(fault, cluster)
   const candidates: Fault[] = []
-  for (const kind of familiar.slice(0, rank)) {
-    if (faultShape(kind).aim === "node") for (const node of nodes) candidates.push(instead(fault, kind, node))
+  for (const kind of simpleKinds.slice(0, rank)) {
+    if (faultShape(kind).aim === "node") for (const node of nodes) candidates.push(withKind(fault, kind, node))
   }
-  if (rank > unfamiliarity("cut") && linkEnds(fault.target) !== undefined)
-    candidates.push(instead(fault, "cut", fault.target))
+  if (rank > complexity("cut") && linkEnds(fault.target) !== undefined)
+    candidates.push(withKind(fault, "cut", fault.target))
   // A narrower aim.
   const ends: readonly string[] | undefined = linkEnds(fault.target)
   if (ends?.some((end) => end === "*") === true) {
@@ -75,7 +75,7 @@ export const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] =>
     for (const node of nodes) candidates.push({ ...fault, target: node })
     for (const node of nodes) candidates.push({ ...fault, target: nodes.filter((each) => each !== node).join("+") })
   }
-  if (fault.kind === "upgrade") for (const node of nodes) candidates.push(instead(fault, "stop", node))
+  if (fault.kind === "upgrade") for (const node of nodes) candidates.push(withKind(fault, "stop", node))
   if (fault.mode !== undefined) {
     const { mode: _, ...plain } = fault
     candidates.push(plain)
@@ -92,18 +92,18 @@ export const clusterOf = ({ scenario, smallest }: Reduction): Cluster => {
 const replaceAt = (faults: readonly Fault[], i: number, fault: Fault): readonly Fault[] => faults.with(i, fault)
 
 /** Puts the most familiar fault that does in the place of each. */
-export const makeFamiliar = (reduction: Reduction): void => {
+export const simplifyFaults = (reduction: Reduction): void => {
   const cluster = clusterOf(reduction)
   for (let i = 0; i < reduction.smallest.faults.length; i++) {
     const fault = reduction.smallest.faults[i] as Fault
     simplerThan(fault, cluster).some((simpler) =>
-      reduction.take({ ...reduction.smallest, faults: replaceAt(reduction.smallest.faults, i, simpler) }),
+      reduction.tryCandidate({ ...reduction.smallest, faults: replaceAt(reduction.smallest.faults, i, simpler) }),
     )
   }
 }
 
 /** Puts one longer fault in the place of two. */
-export const merge = (reduction: Reduction): void => {
+export const mergeFaults = (reduction: Reduction): void => {
   const pairs = () => {
     const { faults } = reduction.smallest
     return faults.flatMap((kept, i) => faults.flatMap((gone, j) => (i === j ? [] : [{ kept, gone, i, j }])))
@@ -114,7 +114,7 @@ export const merge = (reduction: Reduction): void => {
       const longer = { ...forGood, at: Math.min(kept.at, gone.at) }
       const rest = (fault: Fault) => replaceAt(reduction.smallest.faults, i, fault).filter((_, at) => at !== j)
       return [{ ...forGood }, longer, { ...kept, at: gone.at }].some((fault) =>
-        reduction.take({ ...reduction.smallest, faults: rest(fault) }),
+        reduction.tryCandidate({ ...reduction.smallest, faults: rest(fault) }),
       )
     })
   while (reduction.smallest.faults.length > 1 && once());
@@ -126,7 +126,7 @@ export const merge = (reduction: Reduction): void => {
  */
 
 /** Above so many messages a rate is the shorter story. */
-const mostMessages = 40
+const maxMessages = 40
 
 interface Hit {
   readonly at: number
@@ -135,7 +135,7 @@ interface Hit {
   readonly key: string
 }
 
-const whole = 1000
+const fullRate = 1000
 
 const matches = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
 
@@ -168,33 +168,33 @@ const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readon
 }
 
 /** The faults that do to these messages, and to no other, what the rate did. */
-const single = (fault: Fault, hits: readonly Hit[]): readonly Fault[] =>
+const perMessageFaults = (fault: Fault, hits: readonly Hit[]): readonly Fault[] =>
   hits.map(({ at, from, to, key }, nth) => {
     const id = nth === 0 ? fault.id : `${fault.id}.${nth}`
     return fault.kind === "duplicate"
-      ? { id, kind: "duplicate", target: `${from}->${to}`, at, for: 1, value: whole }
+      ? { id, kind: "duplicate", target: `${from}->${to}`, at, for: 1, value: fullRate }
       : { id, kind: "drop", target: `${from}->${to}#${key}`, at }
   })
 
 const isRate = ({ kind, value, for: lasts }: Fault): boolean =>
-  faultShape(kind).unit === "permille" && !(value === whole && lasts === 1)
+  faultShape(kind).unit === "permille" && !(value === fullRate && lasts === 1)
 
 /** Puts single messages in the place of each rate, and leaves out those that do not matter. */
-export const nameMessages = (reduction: Reduction): void => {
+export const replaceRatesWithMessages = (reduction: Reduction): void => {
   for (const fault of reduction.smallest.faults.filter(isRate)) {
     const played = reduction.replay()
     const hits = hitsOf(fault, played)
     played.trace.release()
-    if (hits.length === 0 || hits.length > mostMessages) continue
+    if (hits.length === 0 || hits.length > maxMessages) continue
     const input = reduction.smallest
-    const faults = input.faults.flatMap((each) => (each.id === fault.id ? single(fault, hits) : [each]))
-    const taken = reduction.take({ ...input, faults })
-    if (taken) leaveOut(reduction, "faults")
+    const faults = input.faults.flatMap((each) => (each.id === fault.id ? perMessageFaults(fault, hits) : [each]))
+    const taken = reduction.tryCandidate({ ...input, faults })
+    if (taken) removeUnneeded(reduction, "faults")
   }
 }
 
 /** Lets what lasts strike for half as long, from its start or to its end, while that does. */
-export const halve = (reduction: Reduction): void => {
+export const halveDurations = (reduction: Reduction): void => {
   for (let i = 0; i < reduction.smallest.faults.length; i++) {
     for (let shorter = true; shorter; ) {
       const { faults, calmAt } = reduction.smallest
@@ -205,7 +205,7 @@ export const halve = (reduction: Reduction): void => {
       shorter = [
         { ...fault, for: half },
         { ...fault, at: fault.at + half, for: lasts - half },
-      ].some((each) => reduction.take({ ...reduction.smallest, faults: faults.with(i, each) }))
+      ].some((each) => reduction.tryCandidate({ ...reduction.smallest, faults: faults.with(i, each) }))
     }
   }
 }

@@ -4,7 +4,7 @@ import { drawValues, type Input, type Operation, resolve } from "#run"
 import type { Reduction } from "./reduction.ts"
 
 /** How many calls of each kind are tried in the place of others. */
-const callsOfAKind = 3
+const callsPerKind = 3
 
 /** A few calls of each kind that the system knows. */
 export const callsOf = (reduction: Reduction, input: Input): readonly Operation["call"][] => {
@@ -18,7 +18,7 @@ export const callsOf = (reduction: Reduction, input: Input): readonly Operation[
   for (const call of drawn) {
     const kind = (call as { readonly _tag?: string })._tag ?? ""
     const known = kinds.get(kind) ?? new Map()
-    if (known.size < callsOfAKind) kinds.set(kind, known.set(JSON.stringify(call), call))
+    if (known.size < callsPerKind) kinds.set(kind, known.set(JSON.stringify(call), call))
   }
   return [...kinds.values()].flatMap((known) => [...known.values()])
 }
@@ -45,7 +45,7 @@ export const mergeOperations = (reduction: Reduction): void => {
         (gone, j) =>
           i !== j &&
           others(kept, gone).some((other) =>
-            reduction.take({
+            reduction.tryCandidate({
               ...reduction.smallest,
               operations: operations.with(i, other).filter((_, nth) => nth !== j),
             }),
@@ -74,14 +74,14 @@ export const simplifyCalls = (reduction: Reduction): void => {
       if (arbitrary === undefined || !arbitrary.canShrinkWithoutContext(operation.call)) continue
       for (const { value } of arbitrary.shrink(operation.call, undefined)) {
         const call = value as Operation["call"]
-        simpler = reduction.take({ ...reduction.smallest, operations: operations.with(i, { ...operation, call }) })
+        simpler = reduction.tryCandidate({ ...reduction.smallest, operations: operations.with(i, { ...operation, call }) })
         if (simpler) break
       }
     }
     const { operations } = reduction.smallest
     const operation = operations[i] as Operation
     if (first !== undefined && operation.client !== first && parts.length === 1) {
-      reduction.take({ ...reduction.smallest, operations: operations.with(i, { ...operation, client: first }) })
+      reduction.tryCandidate({ ...reduction.smallest, operations: operations.with(i, { ...operation, client: first }) })
     }
   }
 }

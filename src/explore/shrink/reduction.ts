@@ -16,15 +16,15 @@ import { inputOfRun, variedIn } from "../random-input.ts"
 import { reasonOf } from "../sweep.ts"
 
 /** A candidate may take so many times the events of what it was made from, and then counts as passing. */
-const patience = 4
-const leastEvents = 200_000
+const eventBudgetFactor = 4
+const minEventBudget = 200_000
 
-interface Broken {
+interface Violated {
   readonly result: InvariantResult
   readonly reason: string
 }
 
-export interface Patience {
+export interface ShrinkBudget {
   /** How many candidates are played. */
   readonly most: number
   readonly onTry: () => void
@@ -44,14 +44,14 @@ export class Reduction {
   #faithful: Input
   readonly #isStrict: boolean
   #smallest: Input
-  #broken: Broken
+  #broken: Violated
   #events: number
   #most: number
   readonly #seen = new Set<string>()
   readonly #onTry: () => void
 
   /** The input must break the invariant; if `isStrict`, whatever takes its place must break it for the same reason. */
-  constructor(scenario: Scenario, input: Input, invariant: string, { most, onTry }: Patience, isStrict = false) {
+  constructor(scenario: Scenario, input: Input, invariant: string, { most, onTry }: ShrinkBudget, isStrict = false) {
     this.scenario = scenario
     this.invariant = invariant
     this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
@@ -70,7 +70,7 @@ export class Reduction {
   }
 
   /** The smallest input so far that breaks the invariant for the reason for which it broke at first. */
-  get faithful(): Input {
+  get smallestWithSameReason(): Input {
     return this.#faithful
   }
 
@@ -84,7 +84,7 @@ export class Reduction {
   }
 
   /** When the invariant breaks in the smallest input, in microseconds. */
-  get brokenAt(): number {
+  get violatedAt(): number {
     return this.#broken.result.violation?.at ?? this.#smallest.until
   }
 
@@ -97,14 +97,14 @@ export class Reduction {
    * Takes a candidate if it breaks the invariant too, and says whether it did. Without any effort, none is played twice, and none
    * once the patience is out.
    */
-  take(candidate: Input, effort?: "whatever it takes"): boolean {
+  tryCandidate(candidate: Input, effort?: "whatever it takes"): boolean {
     const input = normalise(this.scenario, candidate)
     const key = JSON.stringify(input)
-    if (effort === undefined && (this.#seen.has(key) || !this.hasPatience)) return false
+    if (effort === undefined && (this.#seen.has(key) || !this.hasBudget)) return false
     this.#seen.add(key)
     this.tried++
     this.#onTry()
-    const result = this.#play(input, { budget: Math.max(leastEvents, this.#events * patience) })
+    const result = this.#play(input, { budget: Math.max(minEventBudget, this.#events * eventBudgetFactor) })
     const broken = this.#brokenIn(result)
     if (broken === undefined || (this.#isStrict && broken.reason !== this.#reason)) return false
     if (broken.reason === this.#reason) this.#faithful = input
@@ -138,7 +138,7 @@ export class Reduction {
   }
 
   /** Whether another candidate may be played. */
-  get hasPatience(): boolean {
+  get hasBudget(): boolean {
     return this.tried < this.#most
   }
 
@@ -157,7 +157,7 @@ export class Reduction {
     return this.invariant.endsWith(builtInInvariants.defect.name) ? traced(play) : play()
   }
 
-  #brokenIn(result: RunResult): Broken | undefined {
+  #brokenIn(result: RunResult): Violated | undefined {
     if (result.outcome === "escape") return undefined
     const broken = result.invariants.find(
       ({ part, name, verdict }) => inPart(part, name) === this.invariant && verdict === "violated",

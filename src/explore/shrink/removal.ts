@@ -5,13 +5,13 @@ import { Kind } from "#sim"
 import type { Reduction } from "./reduction.ts"
 
 /** Leaves out faults or operations, until not one more can go. */
-export const leaveOut = (reduction: Reduction, list: "faults" | "operations", effort?: "whatever it takes"): void => {
+export const removeUnneeded = (reduction: Reduction, list: "faults" | "operations", effort?: "whatever it takes"): void => {
   for (let size = reduction.smallest[list].length; size >= 1; ) {
     let removed = false
     for (let end = reduction.smallest[list].length; end > 0; end -= size) {
       const from = Math.max(0, end - size)
       const input = reduction.smallest
-      if (reduction.take({ ...input, [list]: input[list].filter((_, i) => i < from || i >= end) }, effort))
+      if (reduction.tryCandidate({ ...input, [list]: input[list].filter((_, i) => i < from || i >= end) }, effort))
         removed = true
     }
     if (size === 1 && !removed) return
@@ -21,12 +21,12 @@ export const leaveOut = (reduction: Reduction, list: "faults" | "operations", ef
 }
 
 /** Ends the run where the invariant breaks, and leaves out what comes after. */
-export const cutShort = (reduction: Reduction): void => {
+export const truncateAtViolation = (reduction: Reduction): void => {
   if (reduction.isEventual) return
   const input = reduction.smallest
-  const until = reduction.brokenAt + 1
+  const until = reduction.violatedAt + 1
   if (until >= input.until) return
-  reduction.take({
+  reduction.tryCandidate({
     ...input,
     until,
     calmAt: Math.min(input.calmAt, until),
@@ -42,18 +42,18 @@ const grain = 100_000
  * Gives a run that was cut short its calm back, and as long to settle as it had before: under another design, the same input
  * is to be judged in full.
  */
-export const giveTime = (reduction: Reduction, { calmAt, until }: Input): void => {
+export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input): void => {
   if (reduction.isEventual) return
-  const { smallest, brokenAt } = reduction
+  const { smallest, violatedAt } = reduction
   // What broke after the calm would break at another instant, if at all, were the calm moved.
-  const over = brokenAt >= smallest.calmAt ? smallest.calmAt : Math.ceil((brokenAt + 1) / grain) * grain
-  reduction.take({ ...smallest, calmAt: over, until: over + until - calmAt }, "whatever it takes")
+  const over = violatedAt >= smallest.calmAt ? smallest.calmAt : Math.ceil((violatedAt + 1) / grain) * grain
+  reduction.tryCandidate({ ...smallest, calmAt: over, until: over + until - calmAt }, "whatever it takes")
   // What was needed while the run was short may be needless now that it is long.
-  for (const list of ["faults", "operations"] as const) leaveOut(reduction, list, "whatever it takes")
+  for (const list of ["faults", "operations"] as const) removeUnneeded(reduction, list, "whatever it takes")
 }
 
 /** Lets each operation say when it was really asked: a client is sequential, and what it waited for may then be left out. */
-export const tellTimes = (reduction: Reduction): void => {
+export const useActualCallTimes = (reduction: Reduction): void => {
   const { trace } = reduction.replay()
   const asked = new Map<string, number>()
   for (const { kind, at, value } of trace) {
@@ -65,5 +65,5 @@ export const tellTimes = (reduction: Reduction): void => {
     const at = asked.get(operation.id)
     return at === undefined ? [] : [{ ...operation, at }]
   })
-  reduction.take({ ...input, operations })
+  reduction.tryCandidate({ ...input, operations })
 }

@@ -34,7 +34,7 @@ export const shiftEarlier = (reduction: Reduction): void => {
     const by = first - start
     if (by <= 0) return
     const sooner = <A extends { readonly at: number }>(each: A): A => ({ ...each, at: each.at - by })
-    const taken = reduction.take({
+    const taken = reduction.tryCandidate({
       ...input,
       faults: input.faults.map(sooner),
       operations: input.operations.map(sooner),
@@ -49,18 +49,18 @@ export const roundTimes = (reduction: Reduction): void => {
   for (let i = 0; i < reduction.smallest.operations.length; i++) {
     const at = reduction.smallest.operations[i]?.at ?? 0
     for (const other of at === 0 ? [] : [0, ...rounder(at)]) {
-      if (reduction.take(withOperation(reduction.smallest, i, other))) break
+      if (reduction.tryCandidate(withOperation(reduction.smallest, i, other))) break
     }
   }
   for (let i = 0; i < reduction.smallest.faults.length; i++) {
     const { at, for: lasts } = reduction.smallest.faults[i] ?? { at: 0 }
-    for (const other of rounder(at)) if (reduction.take(withFault(reduction.smallest, i, { at: other }))) break
+    for (const other of rounder(at)) if (reduction.tryCandidate(withFault(reduction.smallest, i, { at: other }))) break
     if (lasts === undefined) continue
     const { for: _, ...forGood } = reduction.smallest.faults[i] as Input["faults"][number]
     const input = reduction.smallest
-    if (reduction.take({ ...input, faults: input.faults.with(i, forGood) })) continue
+    if (reduction.tryCandidate({ ...input, faults: input.faults.with(i, forGood) })) continue
     for (const other of rounder(lasts)) {
-      if (other > 0 && reduction.take(withFault(reduction.smallest, i, { for: other }))) break
+      if (other > 0 && reduction.tryCandidate(withFault(reduction.smallest, i, { for: other }))) break
     }
   }
 }

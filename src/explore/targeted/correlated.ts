@@ -5,22 +5,22 @@
 
 import type { Input, NodeInfo, ResolvedPart } from "#run"
 import type { Fault } from "#world"
-import { byClass, type Dice } from "./random.ts"
+import { byClass, type Prng } from "./random.ts"
 
 /** Who can be struck, and who can be cut off with them. */
-export interface Cast {
+export interface Participants {
   readonly nodes: readonly string[]
   readonly clients: readonly string[]
   /** How much slower than in most systems everything goes here: some take days for what others do in seconds. */
   readonly pace: number
 }
 
-const usualStorm = 4_000_000
+const defaultStormMicros = 4_000_000
 
-export const castOf = (all: readonly NodeInfo[], { calmAt }: Pick<Input, "calmAt">): Cast => ({
+export const participantsOf = (all: readonly NodeInfo[], { calmAt }: Pick<Input, "calmAt">): Participants => ({
   nodes: all.filter(({ client }) => !client).map(({ id }) => id),
   clients: all.filter(({ client }) => client).map(({ id }) => id),
-  pace: Math.max(1, Math.floor(calmAt / usualStorm)),
+  pace: Math.max(1, Math.floor(calmAt / defaultStormMicros)),
 })
 
 /** The nodes of each role of each part. */
@@ -32,10 +32,10 @@ const lengths = [30, 100, 400, 1000, 2000]
 /** How long somebody is away whom the others are to replace. */
 const absences = [600, 800, 1000, 1200]
 
-type Blow = "bounce" | "crash" | "pause" | "isolate" | "wipe" | "cut off with clients" | "cut off from one"
+type Disruption = "bounce" | "crash" | "pause" | "isolate" | "wipe" | "cut off with clients" | "cut off from one"
 
 /** What befalls a node, and what takes it away from the others. */
-const any: readonly Blow[] = [
+const allDisruptions: readonly Disruption[] = [
   "bounce",
   "bounce",
   "bounce",
@@ -46,19 +46,19 @@ const any: readonly Blow[] = [
   "cut off with clients",
   "cut off from one",
 ]
-const away: readonly Blow[] = [
+const absenceDisruptions: readonly Disruption[] = [
   "crash",
   "isolate",
   "pause",
   ...Array.from({ length: 4 }, () => "cut off with clients" as const),
 ]
 
-const strike = (
+const faultsFor = (
   base: Pick<Fault, "id" | "target" | "at">,
-  blow: Blow,
+  blow: Disruption,
   millis: number,
-  { nodes, clients, pace }: Cast,
-  dice: Dice,
+  { nodes, clients, pace }: Participants,
+  dice: Prng,
 ): readonly Fault[] => {
   const lasts = { for: millis * 1000 * pace }
   const { target } = base
@@ -91,51 +91,51 @@ const strike = (
 }
 
 /** How a node is taken away for so long that the others replace it. */
-export const drawAbsence = (dice: Dice, millis = dice.pick(absences)) => ({ blow: dice.pick(away), millis })
+export const drawAbsence = (dice: Prng, millis = dice.pick(absences)) => ({ blow: dice.pick(absenceDisruptions), millis })
 /** The same where disks are slow, and an election takes long. */
 export const longAbsence = 2000
 
-export const takeAway = (
+export const makeUnavailable = (
   base: Pick<Fault, "id" | "target" | "at">,
   { blow, millis }: ReturnType<typeof drawAbsence>,
-  cast: Cast,
-  dice: Dice,
-): readonly Fault[] => strike(base, blow, millis, cast, dice)
+  cast: Participants,
+  dice: Prng,
+): readonly Fault[] => faultsFor(base, blow, millis, cast, dice)
 
 /** Some go away, and the others restart with what they have synced. */
-export const leaveBehind = (
+export const removeAndRestartOthers = (
   gone: readonly string[],
   nodes: readonly string[],
   start: number,
   name: string,
-  cast: Cast,
-  dice: Dice,
+  cast: Participants,
+  dice: Prng,
   absence?: number,
 ): readonly Fault[] =>
   nodes.flatMap((target, nth) => {
     const base = { id: `${name}${nth}`, target, at: start + nth }
     return gone.includes(target)
-      ? takeAway(base, drawAbsence(dice, absence), cast, dice)
-      : strike(base, "bounce", 0, cast, dice)
+      ? makeUnavailable(base, drawAbsence(dice, absence), cast, dice)
+      : faultsFor(base, "bounce", 0, cast, dice)
   })
 
 /**
  * Strikes some nodes, a microsecond apart: each in a way of its own, or one goes away and the others restart with what they have synced, or
  * only one is struck.
  */
-export const strikeTogether = (
+export const correlatedFaults = (
   nodes: readonly string[],
   start: number,
   name: string,
-  cast: Cast,
-  dice: Dice,
+  cast: Participants,
+  dice: Prng,
 ): readonly Fault[] => {
   const manner = dice.pick(["each", "one away", "one away", "one"] as const)
   const one = dice.pick(nodes)
-  if (manner === "one away") return leaveBehind([one], nodes, start, name, cast, dice)
+  if (manner === "one away") return removeAndRestartOthers([one], nodes, start, name, cast, dice)
   return nodes.flatMap((target, nth) => {
     const base = { id: `${name}${nth}`, target, at: start + nth }
     const isSpared = manner === "one" ? target !== one : dice.below(6) === 0
-    return isSpared ? [] : strike(base, dice.pick(any), dice.pick(lengths), cast, dice)
+    return isSpared ? [] : faultsFor(base, dice.pick(allDisruptions), dice.pick(lengths), cast, dice)
   })
 }

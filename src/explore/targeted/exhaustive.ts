@@ -14,10 +14,10 @@ export const everyKinds = ["crash", "pause", "isolate", "drop", "blackout", "bur
 export type EveryKind = (typeof everyKinds)[number]
 
 /** How long each fault lasts, in microseconds. */
-const lasting = 500_000
+const faultDuration = 500_000
 
 /** Where something can strike, and the class of that place. */
-interface Place {
+interface InjectionPoint {
   readonly name: string
   /** What has just been done there; nothing where a node is idle. */
   readonly after: string
@@ -30,17 +30,17 @@ interface Place {
  * and so is one before or after a step in which the node only hears something. Where a node is idle for long, several are
  * needed to strike it at every instant.
  */
-const crashes = (steps: readonly Step[], calmAt: number): readonly Place[] => {
+const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoint[] => {
   const next = new Map<string, number>()
   return steps
-    .filter(({ onlyHears }) => !onlyHears)
+    .filter(({ onlyReceives }) => !onlyReceives)
     .toReversed()
     .flatMap(({ node, at, before, what }) => {
       const until = next.get(node) ?? calmAt - 1
       next.set(node, at)
-      const times = Math.ceil((until - at) / lasting)
-      return Array.from({ length: times }, (_, nth): Place => {
-        const fault = { id: "f1", kind: "crash", target: node, at: at + 1 + nth * lasting, for: lasting } as const
+      const times = Math.ceil((until - at) / faultDuration)
+      return Array.from({ length: times }, (_, nth): InjectionPoint => {
+        const fault = { id: "f1", kind: "crash", target: node, at: at + 1 + nth * faultDuration, for: faultDuration } as const
         const idle = nth > 0
         const name = `${node}: ${before} > ${what}${idle ? ", idle" : ""}`
         return { name, after: idle ? "" : what, faults: () => [fault] }
@@ -60,7 +60,7 @@ const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: nu
   const faults = nodes.flatMap((target, nth): readonly Fault[] => {
     const sign = nth % 2 === 0 ? 1 : -1
     return [
-      { id: `p${nth}`, kind: nth === 0 ? first : "crash", target, at, for: lasting },
+      { id: `p${nth}`, kind: nth === 0 ? first : "crash", target, at, for: faultDuration },
       { id: `d${nth}`, kind: "drift", target, at, value: sign * drift },
       { id: `j${nth}`, kind: "jump", target, at, value: sign * jump },
     ]
@@ -69,7 +69,7 @@ const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: nu
 }
 
 /** What strikes right after a step, in which a node does its `nth` thing. */
-const strike = (
+const faultsAfterStep = (
   scenario: Scenario,
   calm: Input,
   kind: Exclude<EveryKind, "crash" | "drop">,
@@ -83,11 +83,11 @@ const strike = (
     case "burst":
       return burst(scenario, calm, [node, ...others], at, nth % 2 === 0 ? "wipe" : "crash")
     default:
-      return [{ id: "f1", kind, target: node, at, for: lasting }]
+      return [{ id: "f1", kind, target: node, at, for: faultDuration }]
   }
 }
 
-const placesOf = (scenario: Scenario, calm: Input, kind: EveryKind, steps: readonly Step[]): readonly Place[] => {
+const injectionPointsOf = (scenario: Scenario, calm: Input, kind: EveryKind, steps: readonly Step[]): readonly InjectionPoint[] => {
   if (kind === "drop") {
     return steps.flatMap(({ at, sent }) =>
       sent.map(({ name, target }) => {
@@ -104,14 +104,14 @@ const placesOf = (scenario: Scenario, calm: Input, kind: EveryKind, steps: reado
     .map(({ node, at, before, what }, nth) => ({
       name: `${node}: ${before} > ${what}`,
       after: what,
-      faults: () => strike(scenario, calm, kind, [node, ...nodes.filter((each) => each !== node)], at + 1, nth),
+      faults: () => faultsAfterStep(scenario, calm, kind, [node, ...nodes.filter((each) => each !== node)], at + 1, nth),
     }))
 }
 
 /** One of each class comes first, then a second one of each: what is new is tried before what is more of the same. */
-const newestFirst = (places: readonly Place[]): readonly Place["faults"][] => {
+const roundRobinByClass = (places: readonly InjectionPoint[]): readonly InjectionPoint["faults"][] => {
   const seen = new Map<string, number>()
-  const rounds: Place["faults"][][] = []
+  const rounds: InjectionPoint["faults"][][] = []
   for (const { name, faults } of places) {
     const round = seen.get(name) ?? 0
     seen.set(name, round + 1)
@@ -125,19 +125,19 @@ const newestFirst = (places: readonly Place[]): readonly Place["faults"][] => {
  * Everything of a kind that makes a difference in an input without faults: what each run has of it. With `after`, only what follows a step
  * that reads so.
  */
-export const everyFault = (
+export const exhaustiveFaults = (
   scenario: Scenario,
   calm: Input,
   kind: EveryKind,
   after = "",
-): readonly Place["faults"][] => {
+): readonly InjectionPoint["faults"][] => {
   const recorded = run(scenario, calm, { digest: false, figures: false })
-  const places = placesOf(scenario, calm, kind, stepsOf(recorded))
+  const places = injectionPointsOf(scenario, calm, kind, stepsOf(recorded))
   recorded.trace.release()
-  return newestFirst(places.filter((place) => place.after.includes(after)))
+  return roundRobinByClass(places.filter((place) => place.after.includes(after)))
 }
 
-const length = sayTime(lasting)
+const length = sayTime(faultDuration)
 
 const afterAnyStep = "right after any step of a node"
 
@@ -157,7 +157,7 @@ export const claimOf = (kind: EveryKind, after?: string): string => {
   return `no ${what}, ${after === undefined ? where : `at a step that matches “${after}”`}, violates`
 }
 
-const struck: Readonly<Record<EveryKind, string>> = {
+const coverageText: Readonly<Record<EveryKind, string>> = {
   crash:
     `a node crashes between two of its steps, loses unsynced data, and restarts ${length} after the first step. ` +
     "Any other crash time between the two steps, with the same restart time, gives the same run",
@@ -175,4 +175,4 @@ const struck: Readonly<Record<EveryKind, string>> = {
 /** What was played, as exactly as it can be said. */
 export const coveredBy = (kind: EveryKind, runs: number, planned: number): string =>
   `the scenario without its scripted faults, and ${runs < planned ? `${runs - 1} of ` : ""}${plural(planned - 1, "run")} ` +
-  `in which ${struck[kind]}`
+  `in which ${coverageText[kind]}`

@@ -11,14 +11,14 @@
 import { type Input, Run, type Scenario, type StormMode, turningPointsOf, withinBudget } from "#run"
 import { type Entry, type Keep, Kind } from "#sim"
 import type { Fault } from "#world"
-import { castOf, drawAbsence, leaveBehind, rolesOf, takeAway } from "./correlated.ts"
-import type { Dice } from "./random.ts"
+import { participantsOf, drawAbsence, removeAndRestartOthers, rolesOf, makeUnavailable } from "./correlated.ts"
+import type { Prng } from "./random.ts"
 
 /** How long after it has come to lead a node is struck at most, in microseconds: before others know, or when all is well again. */
 const delays = [2000, 30_000, 300_000]
 
 /** Tells of each entry whether somebody leads by it; where nobody ever leads, any turning point counts. */
-const leadingIn = ({ scenario, input, cast, parts }: Run): ((entry: Entry) => boolean) => {
+const leaderDetector = ({ scenario, input, cast, parts }: Run): ((entry: Entry) => boolean) => {
   const isTurningPoint = turningPointsOf({ scenario, input, world: { nodes: cast } })
   const pictures = new Map(
     parts.map(({ as, system, parameters }) => [
@@ -38,14 +38,14 @@ const leadingIn = ({ scenario, input, cast, parts }: Run): ((entry: Entry) => bo
 }
 
 /** What a node does for whoever has asked it: something arrives, is durable, or leaves it. */
-const forOthers = new Set<number>([Kind.deliver, Kind.sync, Kind.send])
+const requestWork = new Set<number>([Kind.deliver, Kind.sync, Kind.send])
 
 /** A way to pursue. */
 export interface Chase {
   /** Whether it strikes after an entry. */
-  readonly awaits: (entry: Entry) => boolean
+  readonly isTrigger: (entry: Entry) => boolean
   /** What happens next, under this name. */
-  readonly strike: (id: string) => readonly Fault[]
+  readonly nextFaults: (id: string) => readonly Fault[]
 }
 
 /** Strikes when somebody has come to lead, within so many microseconds. */
@@ -54,37 +54,37 @@ const whenLeading = (
   within: () => number,
   blows: (leader: string, at: number, id: string) => readonly Fault[],
 ): Chase => {
-  const leads = leadingIn(run)
+  const leads = leaderDetector(run)
   let leader = ""
   let struckAt = 0
   return {
-    awaits: (entry) => {
+    isTrigger: (entry) => {
       // What follows from a strike comes before the next one.
       if (!leads(entry) || entry.at < struckAt) return false
       leader = run.cast[entry.node]?.id ?? ""
       return true
     },
-    strike: (id) => {
+    nextFaults: (id) => {
       struckAt = run.now + 1 + within()
       return blows(leader, struckAt, id)
     },
   }
 }
 
-const replaceLeaders = (run: Run, dice: Dice): Chase => {
-  const cast = castOf(run.cast, run.input)
+const replaceLeaders = (run: Run, dice: Prng): Chase => {
+  const cast = participantsOf(run.cast, run.input)
   // Swarm style: in half of the runs the same befalls each of them.
   const always = dice.below(2) === 0 ? drawAbsence(dice) : undefined
   return whenLeading(
     run,
     () => dice.below(dice.pick(delays)) * cast.pace,
-    (target, at, id) => takeAway({ id, target, at }, always ?? drawAbsence(dice), cast, dice),
+    (target, at, id) => makeUnavailable({ id, target, at }, always ?? drawAbsence(dice), cast, dice),
   )
 }
 
 /** Two nodes do not hear each other from the first strike on: who leads one of them may be unknown to the other. */
-const restartOthers = (run: Run, dice: Dice): Chase => {
-  const cast = castOf(run.cast, run.input)
+const restartOthers = (run: Run, dice: Prng): Chase => {
+  const cast = participantsOf(run.cast, run.input)
   const one = dice.pick(cast.nodes)
   const others = cast.nodes.filter((each) => each !== one)
   let deaf = others.length < 2 ? [] : [`${one}|${dice.pick(others)}`]
@@ -95,27 +95,27 @@ const restartOthers = (run: Run, dice: Dice): Chase => {
       const lasts = run.input.calmAt - at
       const cut = deaf.map((target): Fault => ({ id: "deaf", kind: "partition", target, at, for: lasts }))
       deaf = []
-      return [...cut, ...leaveBehind([leader], cast.nodes, at, `${id}n`, cast, dice)]
+      return [...cut, ...removeAndRestartOthers([leader], cast.nodes, at, `${id}n`, cast, dice)]
     },
   )
 }
 
 /** Cuts off whoever leads when it is asked for something, and brings back who was cut off before. */
-const forkHistories = (run: Run, dice: Dice): Chase => {
-  const { nodes, clients } = castOf(run.cast, run.input)
-  const leads = leadingIn(run)
+const forkHistories = (run: Run, dice: Prng): Chase => {
+  const { nodes, clients } = participantsOf(run.cast, run.input)
+  const leads = leaderDetector(run)
   let leader = -1
   let asker = ""
   let last: string | undefined
   return {
-    awaits: (entry) => {
+    isTrigger: (entry) => {
       if (leads(entry)) leader = entry.node
       const from = run.cast[entry.node]
       if (leader < 0 || entry.kind !== Kind.send || entry.peer !== leader || from?.client !== true) return false
       asker = from.id
       return true
     },
-    strike: (id) => {
+    nextFaults: (id) => {
       if (last !== undefined) run.heal(last)
       last = id
       const target = run.cast[leader]?.id ?? ""
@@ -135,55 +135,55 @@ const forkHistories = (run: Run, dice: Dice): Chase => {
 }
 
 /** So many steps for others at most are let pass before the first that is struck; twice as many before each further one. */
-const firstSpared = 12
+const maxInitialSkips = 12
 
 /** Strikes a node while it does something for somebody, until just after one of those who wait has had enough. */
-const outlastPatience = (run: Run, dice: Dice): Chase => {
-  const cast = castOf(run.cast, run.input)
+const outlastTimeout = (run: Run, dice: Prng): Chase => {
+  const cast = participantsOf(run.cast, run.input)
   let asked = -1
   let until = 0
-  let mostSpared = firstSpared
+  let mostSpared = maxInitialSkips
   let spared = dice.below(mostSpared)
   return {
-    awaits: ({ at, kind, node }) => {
-      if (at < until || !forOthers.has(kind) || run.cast[node]?.client !== false || spared-- > 0) return false
+    isTrigger: ({ at, kind, node }) => {
+      if (at < until || !requestWork.has(kind) || run.cast[node]?.client !== false || spared-- > 0) return false
       asked = node
       return true
     },
-    strike: (id) => {
+    nextFaults: (id) => {
       const at = run.now + 1
       const waits = run.world.simulation.waitsBeside(asked).filter((each) => each > at && each < run.input.calmAt)
       const end = waits.length === 0 ? at : dice.pick(waits)
       until = end + 1 + dice.below(Math.ceil((end - at) / 4) + 1000)
       mostSpared *= 2
       spared = dice.below(mostSpared)
-      const absence = takeAway({ id, target: run.cast[asked]?.id ?? "", at }, drawAbsence(dice), cast, dice)
+      const absence = makeUnavailable({ id, target: run.cast[asked]?.id ?? "", at }, drawAbsence(dice), cast, dice)
       return absence.map((fault) => ({ ...fault, for: until - at }))
     },
   }
 }
 
 /** Whether anything ever changes hands in a scenario, as its systems see it. */
-export const isLed = ({ parts }: Scenario): boolean =>
+export const hasLeader = ({ parts }: Scenario): boolean =>
   Object.values(parts).some(({ system }) => system.isTurningPoint !== undefined)
 
-const anyChase = (run: Run, dice: Dice): Chase =>
-  dice.pick(isLed(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastPatience])(run, dice)
+const anyChase = (run: Run, dice: Prng): Chase =>
+  dice.pick(hasLeader(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastTimeout])(run, dice)
 
 /** Plays an input up to its calm, and strikes as it goes; the faults are part of the input of the run that it returns. */
-export const pursue = (
+export const runChase = (
   scenario: Scenario,
   input: Input,
   mode: StormMode,
   keep: Keep,
-  dice: Dice,
+  dice: Prng,
   chase = anyChase,
 ): Run => {
   const run = new Run(scenario, input, { keep, digest: false, figures: false, toleratedOnly: true })
-  const { awaits, strike } = chase(run, dice)
+  const { isTrigger, nextFaults } = chase(run, dice)
   let isDue = false
   run.awaits = (entry) => {
-    if (entry.at >= input.calmAt || !awaits(entry)) return false
+    if (entry.at >= input.calmAt || !isTrigger(entry)) return false
     isDue = true
     return true
   }
@@ -191,7 +191,7 @@ export const pursue = (
     run.advance(input.calmAt)
     if (!isDue) continue
     isDue = false
-    const more = strike(`p${nth++}`).filter(({ at }) => at < input.calmAt)
+    const more = nextFaults(`p${nth++}`).filter(({ at }) => at < input.calmAt)
     const faults = withinBudget(run.parts, { ...run.input, faults: [...run.input.faults, ...more] }, mode)
     for (const fault of more.filter((each) => faults.includes(each))) run.inject(fault)
   }
@@ -204,25 +204,25 @@ export const pursue = (
  */
 
 /** It begins within this share of the time before the calm, and lasts until then. */
-const early = 1 / 4
+const outageStartShare = 1 / 4
 
 /**
  * Takes away a node of some role, each role as often as another. Any of them goes down; or, mostly, the one that has answered a client last is
  * cut off from the other nodes, who may replace it, while all clients reach it. Its clock is then set back as far as its design
  * tolerates, so that it sees no lease end by the time of day.
  */
-export const longOutage = (run: Run, dice: Dice): Chase => {
+export const longOutage = (run: Run, dice: Prng): Chase => {
   const { calmAt } = run.input
   const peers = dice.pick(rolesOf(run.parts))
-  let from = dice.below(Math.ceil(calmAt * early))
+  let from = dice.below(Math.ceil(calmAt * outageStartShare))
   let asked: (typeof peers)[number] | undefined
   return {
-    awaits: ({ at, kind, node, peer }) => {
+    isTrigger: ({ at, kind, node, peer }) => {
       if (kind === Kind.send && run.cast[peer]?.client)
         asked = peers.find(({ id }) => id === run.cast[node]?.id) ?? asked
       return at >= from
     },
-    strike: (id): readonly Fault[] => {
+    nextFaults: (id): readonly Fault[] => {
       from = calmAt
       const at = run.now + 1
       const base = { id, at, for: calmAt - at }
@@ -230,7 +230,7 @@ export const longOutage = (run: Run, dice: Dice): Chase => {
         return [{ ...base, kind: "crash", target: dice.pick(peers).id }]
       }
       const { id: target, part } = asked
-      const others = castOf(run.cast, run.input).nodes.filter((each) => each !== target)
+      const others = participantsOf(run.cast, run.input).nodes.filter((each) => each !== target)
       const cut: Fault = { ...base, kind: "partition", target: `${target}|${others.join("+")}` }
       const { jump } = part.system.tolerates(part.parameters, part.design)
       return jump === 0 ? [cut] : [cut, { id: `${id}j`, kind: "jump", target, at, value: -jump }]

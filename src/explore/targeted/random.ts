@@ -1,7 +1,7 @@
 import { below, join } from "#sim"
 
 /** A die that is thrown again and again: each throw is another draw of its key. */
-export class Dice {
+export class Prng {
   readonly #key: number
   #thrown = 0
 

@@ -8,27 +8,27 @@ import { type Input, inPart, normalise, Run, resolve, type Scenario, type StormM
 import { hashText } from "#sim"
 import type { Fault } from "#world"
 import { inputOfRun, variedIn } from "../random-input.ts"
-import { type Cast, castOf, leaveBehind, longAbsence, rolesOf, strikeTogether } from "./correlated.ts"
-import { isLed, longOutage, pursue } from "./leader-chase.ts"
-import { byClass, Dice } from "./random.ts"
-import { type Step, type Support, stepsOf, supportsOf } from "./trace-analysis.ts"
+import { type Participants, participantsOf, removeAndRestartOthers, longAbsence, rolesOf, correlatedFaults } from "./correlated.ts"
+import { hasLeader, longOutage, runChase } from "./leader-chase.ts"
+import { byClass, Prng } from "./random.ts"
+import { type Step, type ResponseLineage, stepsOf, lineagesOf } from "./trace-analysis.ts"
 
 /** How long a workload is, in operations: an aimed run is to cost no more than a storm. */
-const mostOperations = 40
+const maxOperations = 40
 
 interface Recording {
   readonly input: Input
-  readonly cast: Cast
+  readonly participants: Participants
   readonly steps: readonly Step[]
   /** Steps that somebody relies on, and answers, by class: what is rare is struck as often as a heartbeat. */
   readonly classes: ReadonlyMap<string, readonly Step[]>
-  readonly supports: ReadonlyMap<string, readonly Support[]>
+  readonly lineages: ReadonlyMap<string, readonly ResponseLineage[]>
 }
 
 /** What a run is aimed at. */
-export interface Aim {
+export interface TargetedSteps {
   /** The classes of steps at which it strikes, and all that it might have struck. */
-  readonly struck: readonly string[]
+  readonly hit: readonly string[]
   readonly known: readonly string[]
 }
 
@@ -37,13 +37,13 @@ export interface BatchRun {
   readonly input: Input
   /** Where its faults came from, as a noun phrase: "random faults". */
   readonly how: string
-  readonly aim?: Aim
+  readonly aim?: TargetedSteps
   /** Where it had to be played up to its calm to find its faults: that run, which keeps nothing. */
   readonly begun?: Run
 }
 
 /** How a workload becomes the input of a batch: under its design. */
-type Under = (drawn: Input) => Input
+type ApplyDesign = (drawn: Input) => Input
 
 /**
  * The calls of a storm without its faults, in a world of the usual size, or as large as it gets in one respect. Where there is but one, the
@@ -51,7 +51,7 @@ type Under = (drawn: Input) => Input
  */
 const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = false): Input => {
   const drawn = inputOfRun(scenario, seed, nth)
-  const dice = new Dice(seed, streams.size, nth)
+  const dice = new Prng(seed, streams.size, nth)
   const names = variedIn(scenario, drawn)
   const extreme = (dice.below(3) === 0 || isExtreme) && names.length > 0 ? dice.pick(names) : undefined
   const size = Object.fromEntries(
@@ -67,7 +67,7 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
     ...drawn,
     strategy: "fifo",
     size: { ...Object.fromEntries(names.map((name) => [name, size[name] ?? 0])), ...scenario.fixed },
-    operations: isExtreme ? drawn.operations : drawn.operations.slice(0, mostOperations),
+    operations: isExtreme ? drawn.operations : drawn.operations.slice(0, maxOperations),
     faults: [],
   }
 }
@@ -76,7 +76,7 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
  * Most workloads have slow disks: they widen every window between what a node has said and what it would still know. One node of each role
  * is fast, for a window is widest where somebody is ahead of the others.
  */
-const withSlowDisks = (scenario: Scenario, input: Input, dice: Dice): Input => {
+const withSlowDisks = (scenario: Scenario, input: Input, dice: Prng): Input => {
   if (dice.below(3) === 0) return input
   const slow = rolesOf(resolve(scenario, input)).flatMap((all) => {
     const fast = dice.pick(all)
@@ -88,25 +88,25 @@ const withSlowDisks = (scenario: Scenario, input: Input, dice: Dice): Input => {
   return normalise(scenario, { ...input, faults })
 }
 
-const playCalm = (scenario: Scenario, input: Input): Run => {
+const runUntilRecovery = (scenario: Scenario, input: Input): Run => {
   const run = new Run(scenario, input, { digest: false, figures: false, toleratedOnly: true })
   run.advance(input.calmAt)
   return run
 }
 
-const record = (scenario: Scenario, workload: Input, dice: Dice): Recording => {
+const record = (scenario: Scenario, workload: Input, dice: Prng): Recording => {
   const input = withSlowDisks(scenario, workload, dice)
   const played =
-    dice.below(4) > 0 ? playCalm(scenario, input) : pursue(scenario, input, "any-outage", "everything", dice)
+    dice.below(4) > 0 ? runUntilRecovery(scenario, input) : runChase(scenario, input, "any-outage", "everything", dice)
   const result = played.result()
   const steps = stepsOf(result)
-  const relied = steps.filter(({ isSaid, isClient }) => isSaid && !isClient)
+  const relied = steps.filter(({ isObservable, isClient }) => isObservable && !isClient)
   const recording = {
     input: result.input,
-    cast: castOf(result.world.nodes, input),
+    cast: participantsOf(result.world.nodes, input),
     steps,
     classes: byClass(relied.map((step) => [step.what, step])),
-    supports: supportsOf(result),
+    supports: lineagesOf(result),
   }
   result.trace.release()
   return recording
@@ -119,19 +119,19 @@ const stepsAfter = 4
 interface Failure {
   readonly faults: readonly Fault[]
   readonly words: string
-  readonly struck: readonly string[]
+  readonly hit: readonly string[]
 }
 
 /** Strikes the nodes that are active around a step. */
-const atStep = ({ steps, classes, cast }: Recording, dice: Dice, name: string): Failure => {
+const atStep = ({ steps, classes, participants }: Recording, dice: Prng, name: string): Failure => {
   const step = dice.pick(dice.pick([...classes.values()]))
   const place = steps.indexOf(step)
   const around = steps.slice(Math.max(0, place - stepsBefore), place + 1 + stepsAfter)
   const nodes = [...new Set(around.filter(({ isClient }) => !isClient).map(({ node }) => node))]
   return {
-    faults: strikeTogether(nodes, step.at + 1, name, cast, dice),
+    faults: correlatedFaults(nodes, step.at + 1, name, participants, dice),
     words: `${step.node} (${step.what})`,
-    struck: [step.what],
+    hit: [step.what],
   }
 }
 
@@ -139,37 +139,37 @@ const atStep = ({ steps, classes, cast }: Recording, dice: Dice, name: string): 
  * Strikes the nodes that an answer rests on. Or, as soon as one is given that rests on the fewest disks, takes those away and restarts all
  * others: if they can go on without what it says, it was given too early.
  */
-const behindAnswer = ({ supports, cast }: Recording, dice: Dice, name: string): Failure => {
-  const classes = [...supports.values()]
-  const failure = ({ operation }: Support, faults: readonly Fault[]): Failure => ({
+const atResponse = ({ lineages, participants }: Recording, dice: Prng, name: string): Failure => {
+  const classes = [...lineages.values()]
+  const failure = ({ operation }: ResponseLineage, faults: readonly Fault[]): Failure => ({
     faults,
     words: `the response to ${operation}`,
-    struck: [],
+    hit: [],
   })
-  const disksOf = ([one]: readonly Support[]) => one?.synced.length ?? 0
+  const disksOf = ([one]: readonly ResponseLineage[]) => one?.synced.length ?? 0
   const fewest = Math.min(...classes.map(disksOf).filter((disks) => disks > 0))
-  if (dice.below(2) === 0 && fewest < cast.nodes.length) {
+  if (dice.below(2) === 0 && fewest < participants.nodes.length) {
     const weak = dice.pick(dice.pick(classes.filter((each) => disksOf(each) === fewest)))
-    return failure(weak, leaveBehind(weak.synced, cast.nodes, weak.answeredAt + 1, name, cast, dice, longAbsence))
+    return failure(weak, removeAndRestartOthers(weak.synced, participants.nodes, weak.respondedAt + 1, name, participants, dice, longAbsence))
   }
   const any = dice.pick(dice.pick(classes))
-  return failure(any, strikeTogether(any.nodes, dice.pick(any.instants) + 1, name, cast, dice))
+  return failure(any, correlatedFaults(any.nodes, dice.pick(any.instants) + 1, name, participants, dice))
 }
 
 /** What aimed runs are aimed at, in turn: whoever leads, the nodes behind an answer, or those around a step. */
-const ways = ["step", "pursuit", "answer", "pursuit", "answer"] as const
+const targetingModes = ["step", "pursuit", "answer", "pursuit", "answer"] as const
 
 /** Of so many, the first has no faults at all: some invariants speak only of the time in which nothing is broken. */
-const perCalm = 10
+const faultFreePeriod = 10
 /**
  * Of so many, the last is the story with one long outage: a story's calls go on throughout, as those of a short workload do not. Where
  * nobody leads, pursuits take any node away for long already.
  */
-const perOutage = 20
+const outagePeriod = 20
 
-const kept = new WeakMap<Scenario, Map<string, Recording>>()
+const cache = new WeakMap<Scenario, Map<string, Recording>>()
 /** So many recordings are kept for each scenario. */
-const mostKept = 8
+const maxCached = 8
 const streams = {
   recording: hashText("recording"),
   aimed: hashText("aimed"),
@@ -178,15 +178,15 @@ const streams = {
   size: hashText("size"),
 }
 
-const recordingOf = (scenario: Scenario, under: Under, batch: string, seed: number, nth: number): Recording => {
-  const all = kept.get(scenario) ?? new Map<string, Recording>()
-  kept.set(scenario, all)
+const recordingOf = (scenario: Scenario, under: ApplyDesign, batch: string, seed: number, nth: number): Recording => {
+  const all = cache.get(scenario) ?? new Map<string, Recording>()
+  cache.set(scenario, all)
   const name = `${batch} ${seed} ${nth}`
   const known = all.get(name)
   if (known !== undefined) return known
-  const workload = under(workloadOf(scenario, new Dice(seed, streams.recording).below(2 ** 32), nth + 1))
-  const recording = record(scenario, workload, new Dice(seed, streams.recording, nth))
-  if (all.size >= mostKept) all.delete(all.keys().next().value ?? "")
+  const workload = under(workloadOf(scenario, new Prng(seed, streams.recording).below(2 ** 32), nth + 1))
+  const recording = record(scenario, workload, new Prng(seed, streams.recording, nth))
+  if (all.size >= maxCached) all.delete(all.keys().next().value ?? "")
   all.set(name, recording)
   return recording
 }
@@ -195,38 +195,38 @@ const recordingOf = (scenario: Scenario, under: Under, batch: string, seed: numb
  * An aimed run of a batch, as a function of its seed and two numbers: which recording it is aimed at, and which of the runs it is. `batch`
  * names the design that `under` applies.
  */
-export const aimedRun = (
+export const targetedRun = (
   scenario: Scenario,
-  under: Under,
+  under: ApplyDesign,
   batch: string,
   seed: number,
   recorded: number,
   nth: number,
 ): BatchRun => {
-  if (nth % perCalm === 0) {
-    const input = under(workloadOf(scenario, new Dice(seed, streams.calm).below(2 ** 32), nth + 1, true))
+  if (nth % faultFreePeriod === 0) {
+    const input = under(workloadOf(scenario, new Prng(seed, streams.calm).below(2 ** 32), nth + 1, true))
     return { input, how: "no faults" }
   }
-  const dice = new Dice(seed, streams.aimed, nth)
-  if ((nth + 1) % perOutage === 0 && isLed(scenario)) {
+  const dice = new Prng(seed, streams.aimed, nth)
+  if ((nth + 1) % outagePeriod === 0 && hasLeader(scenario)) {
     const story = { ...under(scenario.story(dice.below(2 ** 32))), faults: [] }
-    const played = pursue(scenario, story, "any-outage", "nothing", dice, longOutage)
+    const played = runChase(scenario, story, "any-outage", "nothing", dice, longOutage)
     return { input: played.input, how: "the scenario's workload with one long outage", begun: played }
   }
-  const way = ways[nth % ways.length]
+  const way = targetingModes[nth % targetingModes.length]
   // Of several nodes that fail together, hardly any system survives as many as are struck.
   const mode: StormMode = dice.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "any-outage"
   if (way === "pursuit") {
-    const drawn = workloadOf(scenario, new Dice(seed, streams.pursuit).below(2 ** 32), nth + 1)
-    const played = pursue(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)
-    const how = `faults aimed at ${isLed(scenario) ? "the leader" : "nodes that receive requests"}`
+    const drawn = workloadOf(scenario, new Prng(seed, streams.pursuit).below(2 ** 32), nth + 1)
+    const played = runChase(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)
+    const how = `faults aimed at ${hasLeader(scenario) ? "the leader" : "nodes that receive requests"}`
     return { input: played.input, how, begun: played }
   }
   const recording = recordingOf(scenario, under, batch, seed, recorded)
-  const { input, classes, supports } = recording
+  const { input, classes, lineages } = recording
   const known = [...classes.keys()]
   if (known.length === 0) return { input, how: "no step to aim a fault at" }
-  const strike = way === "answer" && supports.size > 0 ? behindAnswer : atStep
+  const strike = way === "answer" && lineages.size > 0 ? atResponse : atStep
   const failures = ["a", "b"].slice(dice.below(2)).map((name) => strike(recording, dice, name))
   const whole = normalise(scenario, {
     ...input,
@@ -235,6 +235,6 @@ export const aimedRun = (
   return {
     input: { ...whole, faults: withinBudget(resolve(scenario, whole), whole, mode) },
     how: `faults aimed at ${[...new Set(failures.map(({ words }) => words))].join(" and ")}`,
-    aim: { struck: failures.flatMap(({ struck }) => struck), known },
+    aim: { hit: failures.flatMap(({ hit }) => hit), known },
   }
 }

@@ -3,14 +3,14 @@
  * about. First what proves it, then what that was caused by, then what befell the nodes, then what became of the calls.
  */
 import type { Called } from "#consistency"
-import { callOf, entryDescriber, isNotable, nameOfFault, names, type RunResult, sayFault } from "#run"
+import { callOf, entryDescriber, isNotable, nameOfFault, mentionsOperation, type RunResult, sayFault } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import type { Fault } from "#world"
-import { Strikes } from "./fault-attribution.ts"
-import { type Broken, type Cone, proofOf, trailOf } from "./happened-before.ts"
+import { FaultAttribution } from "./fault-attribution.ts"
+import { type ViolatedInvariant, type CausalPast, proofOf, causalChainOf } from "./happened-before.ts"
 
 /** How a row is drawn. */
-export type Drawn =
+export type RowKind =
   "arrives" | "leaves" | "dies" | "waits" | "called" | "returned" | "did" | "down" | "up" | "fault" | "broken"
 
 export interface ReportRow {
@@ -18,7 +18,7 @@ export interface ReportRow {
   readonly entry: number
   /** Microseconds. */
   readonly at: number
-  readonly drawn: Drawn
+  readonly drawn: RowKind
   /** Where it happened, or where a message goes to; empty for the whole world. */
   readonly node: string
   /** Where a message comes from. */
@@ -34,14 +34,14 @@ export interface ReportRow {
   readonly rank: number
 }
 
-interface Chosen {
+interface RankedEntry {
   readonly entry: Entry
   readonly rank: number
   readonly more?: number
 }
 
 /** Of what is alike and more often than this, only the first and the last are drawn. */
-const mostAlike = 3
+const maxRepeats = 3
 
 /** Why a message finds nobody, and may be sent again: of those on one way, the first stands for all. */
 const refusals = new Set<string | undefined>(["receiver down", "no handler"] satisfies Reason[])
@@ -50,9 +50,9 @@ const refusals = new Set<string | undefined>(["receiver down", "no handler"] sat
 const fewFaults = 3
 
 /** A message that was under way for longer is drawn where it leaves as well, in microseconds. */
-const longWay = 25_000
+const longTransit = 25_000
 
-const drawnAs = new Map<number, Drawn>([
+const drawnAs = new Map<number, RowKind>([
   [Kind.deliver, "arrives"],
   [Kind.drop, "dies"],
   [Kind.hold, "waits"],
@@ -74,20 +74,20 @@ const fate = new Set<number>([Kind.deliver, Kind.drop])
 /** What says nothing that another row does not say: a message is drawn where it arrives or dies. */
 const undrawn = new Set<number>([Kind.send, Kind.write, Kind.log, Kind.duplicate])
 
-export class Rows {
+export class RowSelector {
   readonly #result: RunResult
-  readonly #broken: Broken
-  readonly #cone: Cone
-  readonly #strikes: Strikes
+  readonly #broken: ViolatedInvariant
+  readonly #cone: CausalPast
+  readonly #strikes: FaultAttribution
   readonly #numbers: ReadonlyMap<string, number>
 
   /** `numbers` are those of the faults, by id. */
-  constructor(result: RunResult, broken: Broken, cone: Cone, numbers: ReadonlyMap<string, number>) {
+  constructor(result: RunResult, broken: ViolatedInvariant, cone: CausalPast, numbers: ReadonlyMap<string, number>) {
     this.#result = result
     this.#broken = broken
     this.#cone = cone
     this.#numbers = numbers
-    this.#strikes = new Strikes(result)
+    this.#strikes = new FaultAttribution(result)
   }
 
   /** The rows that matter most, in the order in which they happened; no more than so many, and of so many nodes. */
@@ -110,7 +110,7 @@ export class Rows {
   }
 
   /** Whether there is room for something after what came before it: a row, and lanes. What proves the violation always has lanes. */
-  #within(rows: number, lanes: number): (chosen: Chosen) => boolean {
+  #within(rows: number, lanes: number): (chosen: RankedEntry) => boolean {
     const drawn = new Set<number>()
     let left = rows
     return ({ entry, rank }) => {
@@ -123,7 +123,7 @@ export class Rows {
   }
 
   /** Everything that could be drawn, with how much it matters. */
-  #ranked(): Chosen[] {
+  #ranked(): RankedEntry[] {
     const { trace } = this.#result
     const last = this.#broken.violation.entry
     const fates = new Map<number, number>()
@@ -136,10 +136,10 @@ export class Rows {
     /** A message that was sent is drawn where it ends. */
     const shown = (index: number) => (trace.entry(index).kind === Kind.send ? (fates.get(index) ?? index) : index)
     const proof = new Set(proofOf(this.#broken).map(shown))
-    const trail = new Set([...trailOf(trace, [...proof])].map(shown))
+    const trail = new Set([...causalChainOf(trace, [...proof])].map(shown))
     const notable = isNotable(this.#result)
     const awaited = this.#awaited(last)
-    const chosen: Chosen[] = []
+    const chosen: RankedEntry[] = []
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
       if (undrawn.has(entry.kind) || !(this.#cone.has(index) || trail.has(index))) continue
@@ -155,7 +155,7 @@ export class Rows {
    * Once for each event: a fault that takes its node away is drawn as what becomes of the node, and a message that waits for one that is
    * paused as what becomes of the message.
    */
-  #once(all: readonly Chosen[]): readonly Chosen[] {
+  #once(all: readonly RankedEntry[]): readonly RankedEntry[] {
     const ofKind = (kinds: ReadonlySet<number>) => all.filter(({ entry }) => kinds.has(entry.kind))
     const absences = new Set(ofKind(absence).map(({ entry }) => entry.cause))
     const returns = new Set(ofKind(presence).map(({ entry }) => `${entry.node} ${entry.at}`))
@@ -178,22 +178,22 @@ export class Rows {
    * Where a node would have nothing to show, what it has stored or recorded last that came before what proves the violation, or that names
    * an operation which that is about.
    */
-  #ofSilent(kept: readonly Chosen[]): readonly Chosen[] {
+  #ofSilent(kept: readonly RankedEntry[]): readonly RankedEntry[] {
     const { trace, world } = this.#result
     const proof = proofOf(this.#broken)
     const ids = new Set(proof.map((index) => callOf(trace, index)).filter((call) => call >= 0))
     const operations = [...ids].map((call) => (trace.entry(call).value as Called).id)
     const spoke = new Set(kept.flatMap(({ entry }) => this.#nodesOf(entry)))
     const more = new Map(
-      world.nodes.flatMap(({ client }, node) => (client || spoke.has(node) ? [] : [[node, [] as Chosen[]]])),
+      world.nodes.flatMap(({ client }, node) => (client || spoke.has(node) ? [] : [[node, [] as RankedEntry[]]])),
     )
     for (let index = this.#broken.violation.entry; index >= 0 && proof.length > 0; index--) {
       const entry = trace.entry(index)
       const own = entry.kind === Kind.fact ? more.get(entry.node) : undefined
-      if (own === undefined || own.length === mostAlike) continue
+      if (own === undefined || own.length === maxRepeats) continue
       // What has not come true has all of the past before it.
       const isPast = this.#broken.kind !== "eventually" && this.#cone.has(index)
-      if (isPast || operations.some((id) => names(entry.value, id))) own.push({ entry, rank: 6 })
+      if (isPast || operations.some((id) => mentionsOperation(entry.value, id))) own.push({ entry, rank: 6 })
     }
     return [...more.values()].flat()
   }
@@ -238,7 +238,7 @@ export class Rows {
   }
 
   /** Leaves out what only repeats, and remembers how often. What proves the violation is never left out. */
-  #condensed(all: readonly Chosen[]): Chosen[] {
+  #condensed(all: readonly RankedEntry[]): RankedEntry[] {
     const { trace } = this.#result
     const say = entryDescriber(this.#result)
     const alike = Map.groupBy(all, ({ entry, rank }) => {
@@ -248,12 +248,12 @@ export class Rows {
       if (kind === Kind.drop) return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
       return `${kind} ${node} ${peer} ${detail} ${say(entry)}`
     })
-    const kept: Chosen[] = []
+    const kept: RankedEntry[] = []
     for (const group of alike.values()) {
       const [first, last] = [group[0], group.at(-1)]
       if (first === undefined || last === undefined) continue
       const isRefused = first.entry.kind === Kind.drop && refusals.has(reasons[first.entry.detail])
-      if (group.length <= (isRefused ? 1 : mostAlike)) kept.push(...group)
+      if (group.length <= (isRefused ? 1 : maxRepeats)) kept.push(...group)
       else if (first.entry.kind === Kind.drop) kept.push({ ...first, more: group.length - 1 })
       else kept.push({ ...first, more: group.length - 2 }, { ...last, rank: last.rank + 1 })
     }
@@ -264,7 +264,7 @@ export class Rows {
     return this.#result.world.nodes[node]?.id ?? ""
   }
 
-  #row({ entry, rank, more }: Chosen): ReportRow {
+  #row({ entry, rank, more }: RankedEntry): ReportRow {
     const { trace } = this.#result
     const { index, at, kind, node, detail, cause } = entry
     const drawn = drawnAs.get(kind) ?? "did"
@@ -305,13 +305,13 @@ export class Rows {
   }
 
   /** Where messages leave that are under way for long, while something else happens. */
-  #departures(kept: readonly Chosen[]): readonly ReportRow[] {
+  #departures(kept: readonly RankedEntry[]): readonly ReportRow[] {
     const { trace } = this.#result
     return kept.flatMap(({ entry, rank }): readonly ReportRow[] => {
       if (!fate.has(entry.kind)) return []
       const sent = trace.entry(entry.cause)
       const meanwhile = kept.some(({ entry: { index } }) => sent.index < index && index < entry.index)
-      if (entry.at - sent.at < longWay || !meanwhile) return []
+      if (entry.at - sent.at < longTransit || !meanwhile) return []
       return [
         {
           entry: sent.index,

@@ -5,11 +5,11 @@
 
 import { entryDescriber, isNotable, legible, type RunResult, sayFault } from "#run"
 import { type Entry, Kind } from "#sim"
-import { Strikes } from "./fault-attribution.ts"
-import { type Broken, type Cone, proofOf, trailOf } from "./happened-before.ts"
+import { FaultAttribution } from "./fault-attribution.ts"
+import { type ViolatedInvariant, type CausalPast, proofOf, causalChainOf } from "./happened-before.ts"
 import { circled } from "./space-time-diagram.ts"
 
-export interface Reason {
+export interface ExplanationStep {
   /** The entry of the trace. */
   readonly entry: number
   /** Microseconds. */
@@ -18,29 +18,29 @@ export interface Reason {
 }
 
 /** More sentences than this are a tale, not a reason. */
-const mostReasons = 8
+const maxSteps = 8
 
 /** The decisive steps, in the order in which they happened. Of the faults, by id: their numbers, and what they did. */
-export const whyOf = (
+export const explanationOf = (
   result: RunResult,
-  broken: Broken,
-  cone: Cone,
+  broken: ViolatedInvariant,
+  cone: CausalPast,
   numbers: ReadonlyMap<string, number>,
   effects: ReadonlyMap<string, string>,
-): readonly Reason[] => {
+): readonly ExplanationStep[] => {
   const { trace, world } = result
   const say = entryDescriber(result)
-  const strikes = new Strikes(result)
+  const strikes = new FaultAttribution(result)
   const { steps = [], entry: last, because } = broken.violation
   const named = new Map(steps.map(({ entry, what }) => [entry, what]))
-  const reasons: { readonly reason: Reason; readonly rank: number }[] = []
+  const reasons: { readonly reason: ExplanationStep; readonly rank: number }[] = []
   const add = (entry: number, what: string, rank: number) =>
     reasons.push({ reason: { entry, at: trace.entry(entry).at, what }, rank })
   const timed = legible(result.input)
   for (const { entry, what } of steps) add(entry, timed(what), 0)
   const notable = isNotable(result)
   const proof = proofOf(broken)
-  const trail = trailOf(trace, proof)
+  const trail = causalChainOf(trace, proof)
   for (let index = 0; index <= last; index++) {
     if (named.has(index) || !(cone.has(index) || trail.has(index))) continue
     const entry = trace.entry(index)
@@ -63,7 +63,7 @@ export const whyOf = (
   return reasons
     .filter(({ rank, reason }) => rank < 2 || reason.entry > begins)
     .sort((a, b) => a.rank - b.rank || b.reason.entry - a.reason.entry)
-    .slice(0, mostReasons)
+    .slice(0, maxSteps)
     .map(({ reason }) => reason)
     .sort((a, b) => a.entry - b.entry)
 }
@@ -97,9 +97,9 @@ const actionOf = (entry: Entry, who: string, say: (entry: Entry) => string): str
 }
 
 /** By the fault's id; only its dice know of what is not there. */
-export const effectsOf = (result: RunResult, cone: Cone, last: number): ReadonlyMap<string, string> => {
+export const effectsOf = (result: RunResult, cone: CausalPast, last: number): ReadonlyMap<string, string> => {
   const { trace, world } = result
-  const strikes = new Strikes(result)
+  const strikes = new FaultAttribution(result)
   const say = entryDescriber(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
   const effects = new Map<string, Effect>()

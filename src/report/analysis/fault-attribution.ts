@@ -28,7 +28,7 @@ export interface Message {
   readonly ended: number
 }
 
-export class Strikes {
+export class FaultAttribution {
   readonly #result: RunResult
   readonly #places: readonly { readonly id: string; readonly region: string; readonly name: number }[]
   readonly #byId: ReadonlyMap<string, Fault>

@@ -9,9 +9,9 @@
 import type { InvariantResult, RunResult } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { type Fault, nodesOf } from "#world"
-import { Strikes } from "./fault-attribution.ts"
+import { FaultAttribution } from "./fault-attribution.ts"
 
-export interface Cone {
+export interface CausalPast {
   has(entry: number): boolean
   readonly size: number
   /** The faults that touched it, and the operations that were called in it, by id. */
@@ -34,10 +34,10 @@ const disruptions = new Set<number>([
 ])
 
 /** What the network does with a message is not done by the node at which it is noted. */
-const networks = new Set<number>([Kind.drop, Kind.hold, Kind.duplicate])
+const networkEvents = new Set<number>([Kind.drop, Kind.hold, Kind.duplicate])
 
 /** The cone of some entries of a run. */
-export const coneOf = (result: RunResult, tips: readonly number[]): Cone => {
+export const causalPastOf = (result: RunResult, tips: readonly number[]): CausalPast => {
   const { trace } = result
   const members = new Set<number>()
   const last = Math.max(-1, ...tips)
@@ -48,7 +48,7 @@ export const coneOf = (result: RunResult, tips: readonly number[]): Cone => {
   const befell = new Map<number, number>()
   for (let index = 0; index <= last; index++) {
     const { kind, node, cause } = trace.entry(index)
-    if (networks.has(kind)) {
+    if (networkEvents.has(kind)) {
       const to = trace.entry(cause).peer
       const notes = noted.get(to) ?? { entries: [], next: 0 }
       noted.set(to, notes)
@@ -67,7 +67,7 @@ export const coneOf = (result: RunResult, tips: readonly number[]): Cone => {
     members.add(index)
     const { kind, node, cause } = trace.entry(index)
     open.push(cause, previous[index] ?? -1)
-    if (networks.has(kind)) continue
+    if (networkEvents.has(kind)) continue
     // The last disruption stands for all: those before it lie in the node's own past.
     open.push(befell.get(node) ?? -1)
     const notes = noted.get(node)
@@ -92,7 +92,7 @@ export const coneOf = (result: RunResult, tips: readonly number[]): Cone => {
 }
 
 /** All that happened up to an entry: where nothing proves a violation, any of it may have had a part. */
-export const wholePast = ({ trace, input }: RunResult, last: number): Cone => {
+export const wholePast = ({ trace, input }: RunResult, last: number): CausalPast => {
   const until = trace.entry(last).at
   const before = (all: readonly { readonly id: string; readonly at: number }[]) =>
     new Set(all.flatMap(({ id, at }) => (at <= until ? [id] : [])))
@@ -108,19 +108,19 @@ export const wholePast = ({ trace, input }: RunResult, last: number): Cone => {
  * The cone with all that befell the world by faults which it knows nothing of. Where they cannot be left out, they matter by what
  * did not happen: a request that nobody answers leaves no mark in the past of whoever waits.
  */
-export const withMissing = (
+export const withOmissionFaults = (
   result: RunResult,
-  cone: Cone,
+  cone: CausalPast,
   last: number,
   isNeeded: (fault: string) => boolean,
-): Cone => {
+): CausalPast => {
   const { trace, input } = result
   const until = trace.entry(last).at
   const missing = new Set(
     input.faults.filter(({ id, at }) => at <= until && !cone.faults.has(id) && isNeeded(id)).map(({ id }) => id),
   )
   if (missing.size === 0) return cone
-  const strikes = new Strikes(result)
+  const strikes = new FaultAttribution(result)
   const more = new Set<number>()
   for (let index = 0; index <= last; index++) {
     const isStruck = strikes.behind(trace.entry(index)).some(({ id }) => missing.has(id))
@@ -137,7 +137,7 @@ export const withMissing = (
 /** The faults that struck a member, its node, or a message between members on its way; until an instant. */
 const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number): ReadonlySet<string> => {
   const { trace, input } = result
-  const strikes = new Strikes(result)
+  const strikes = new FaultAttribution(result)
   const found = new Set<string>()
   const ended = new Map<number, number>()
   const nodes = new Set<number>()
@@ -145,7 +145,7 @@ const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number
     const entry: Entry = trace.entry(index)
     nodes.add(entry.node)
     for (const { id } of strikes.behind(entry)) found.add(id)
-    if (networks.has(entry.kind) || entry.kind === Kind.deliver) {
+    if (networkEvents.has(entry.kind) || entry.kind === Kind.deliver) {
       ended.set(entry.cause, Math.max(ended.get(entry.cause) ?? 0, entry.at))
     }
   }
@@ -170,13 +170,13 @@ const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number
  * client is caused by what the client asked; what it says came with the message before it, so the trail goes on there too.
  */
 
-export type Broken = InvariantResult & { readonly violation: NonNullable<InvariantResult["violation"]> }
+export type ViolatedInvariant = InvariantResult & { readonly violation: NonNullable<InvariantResult["violation"]> }
 
 /**
  * The entries that prove a violation: what its judge relies on, and the entry that completed it. Nothing completes what has not
  * come true by the end, and its judge may not know what shows it: then there are none.
  */
-export const proofOf = ({ kind, violation }: Broken): readonly number[] => {
+export const proofOf = ({ kind, violation }: ViolatedInvariant): readonly number[] => {
   const { evidence, entry, steps = [], since } = violation
   const all = new Set([...evidence, ...steps.map((step) => step.entry), ...(since === undefined ? [] : [since])])
   if (kind !== "eventually") all.add(entry)
@@ -184,7 +184,7 @@ export const proofOf = ({ kind, violation }: Broken): readonly number[] => {
 }
 
 /** The delivery at a node that came last before an entry there, at the same instant. */
-const heardBefore = (trace: Trace, index: number): number => {
+const deliveryBefore = (trace: Trace, index: number): number => {
   const { node, at } = trace.entry(index)
   for (let before = index - 1; before >= 0; before--) {
     const entry = trace.entry(before)
@@ -195,7 +195,7 @@ const heardBefore = (trace: Trace, index: number): number => {
 }
 
 /** Some entries, and all that they were caused by. */
-export const trailOf = (trace: Trace, from: readonly number[]): ReadonlySet<number> => {
+export const causalChainOf = (trace: Trace, from: readonly number[]): ReadonlySet<number> => {
   const trail = new Set<number>()
   const open = [...from]
   for (let index = open.pop(); index !== undefined; index = open.pop()) {
@@ -203,7 +203,7 @@ export const trailOf = (trace: Trace, from: readonly number[]): ReadonlySet<numb
     trail.add(index)
     const { kind, cause } = trace.entry(index)
     open.push(cause)
-    if (kind === Kind.return) open.push(heardBefore(trace, index))
+    if (kind === Kind.return) open.push(deliveryBefore(trace, index))
   }
   return trail
 }

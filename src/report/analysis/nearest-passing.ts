@@ -24,18 +24,18 @@ import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape } from "#world"
 import { diff } from "../diff/diff.ts"
 import type { SharedEntry } from "../diff/entry-identity.ts"
-import { type DiffRow, firstThatMatters, readable } from "../diff/rows.ts"
+import { type DiffRow, firstSignificantRow, readable } from "../diff/rows.ts"
 import type { Finding } from "../finding.ts"
-import type { Cone } from "./happened-before.ts"
+import type { CausalPast } from "./happened-before.ts"
 
 const millisecond = 1000
 /** By how much things are moved, in milliseconds. */
 const strides = [1, 32, 1024]
 /** The most runs: to move things, before one passes that is brought nearer, and to leave things out. */
-const mostMoves = 24
-const mostRemovals = 20
+const maxMoves = 24
+const maxRemovals = 20
 /** So many faults and operations are moved: those that the proof leads back to, and those that come last. */
-const mostMoved = 2
+const maxMoved = 2
 
 export interface Neighbour {
   /** What was changed, and how: `lasts 432ms instead of 433ms`. */
@@ -66,10 +66,10 @@ interface Move {
 }
 
 /** A value moved, in words. */
-const instead = (verb: string, from: number, delta: number): string =>
+const formatMove = (verb: string, from: number, delta: number): string =>
   `${verb} ${formatTime(from + delta)} instead of ${formatTime(from)}`
 
-const movesOf = ({ scenario, input }: Finding, cone: Cone, asked: ReadonlySet<string>): readonly Move[] => {
+const movesOf = ({ scenario, input }: Finding, cone: CausalPast, asked: ReadonlySet<string>): readonly Move[] => {
   const targets = targetsOf(scenario, input)
   const within = (at: number) => at >= 0 && at < input.calmAt
   const changed = (old: Fault, fresh: Fault): Input | undefined =>
@@ -77,7 +77,7 @@ const movesOf = ({ scenario, input }: Finding, cone: Cone, asked: ReadonlySet<st
       ? { ...input, faults: input.faults.map((each) => (each === old ? fresh : each)) }
       : undefined
   const last = <A extends { readonly id: string; readonly at: number }>(all: readonly A[]) =>
-    all.toSorted((a, b) => Number(asked.has(b.id)) - Number(asked.has(a.id)) || b.at - a.at).slice(0, mostMoved)
+    all.toSorted((a, b) => Number(asked.has(b.id)) - Number(asked.has(a.id)) || b.at - a.at).slice(0, maxMoved)
   const faults = last(input.faults.filter(({ id }) => cone.faults.has(id))).flatMap((fault): readonly Move[] => {
     const { id, at } = fault
     const lasts = fault.for
@@ -85,14 +85,14 @@ const movesOf = ({ scenario, input }: Finding, cone: Cone, asked: ReadonlySet<st
       id,
       of: "fault",
       input: (delta) => changed(fault, { ...fault, at: at + delta }),
-      how: (delta) => instead("begins at", at, delta),
+      how: (delta) => formatMove("begins at", at, delta),
     }
     if (lasts === undefined || faultShape(fault.kind).instant) return [start]
     const length: Move = {
       id,
       of: "fault",
       input: (delta) => (lasts + delta >= millisecond ? changed(fault, { ...fault, for: lasts + delta }) : undefined),
-      how: (delta) => instead("lasts", lasts, delta),
+      how: (delta) => formatMove("lasts", lasts, delta),
     }
     return [start, length]
   })
@@ -109,7 +109,7 @@ const movesOf = ({ scenario, input }: Finding, cone: Cone, asked: ReadonlySet<st
               ),
             }
           : undefined,
-      how: (delta) => instead("is called at", operation.at, delta),
+      how: (delta) => formatMove("is called at", operation.at, delta),
     }),
   )
   return [...faults, ...operations]
@@ -120,7 +120,7 @@ interface Found {
   readonly delta: number
 }
 
-class Searching {
+class NeighbourSearch {
   readonly #finding: Finding
   readonly #only: string | undefined
   runs = 0
@@ -137,13 +137,13 @@ class Searching {
   }
 
   /** Whether nothing is broken, and the invariant in question was put to the test. */
-  keeps(input: Input): boolean {
+  passes(input: Input): boolean {
     const { verdict, outcome, invariants } = this.#play(input)
     const invariant = invariants.find(({ part, name }) => inPart(part, name) === this.#finding.invariant)
     return verdict !== "violated" && (outcome === "done" || outcome === "horizon") && invariant?.verdict === "holds"
   }
 
-  breaks(input: Input): boolean {
+  violates(input: Input): boolean {
     return this.#play(input).invariants.some(
       ({ part, name, verdict }) => inPart(part, name) === this.#finding.invariant && verdict === "violated",
     )
@@ -158,8 +158,8 @@ class Searching {
         for (const delta of [-stride * millisecond, stride * millisecond]) {
           const input = move.input(delta)
           if (input === undefined) continue
-          if (tried++ >= mostMoves) return undefined
-          if (this.keeps(input)) return this.#nearer({ move, delta }, Math.sign(delta) * (failed.get(move) ?? 0))
+          if (tried++ >= maxMoves) return undefined
+          if (this.passes(input)) return this.#nearer({ move, delta }, Math.sign(delta) * (failed.get(move) ?? 0))
         }
       }
       for (const move of moves) failed.set(move, stride * millisecond)
@@ -173,7 +173,7 @@ class Searching {
     while (Math.abs(good - bad) > millisecond) {
       const middle = Math.round((good + bad) / 2 / millisecond) * millisecond
       const input = move.input(middle)
-      if (input !== undefined && ifTimeAllows(() => this.keeps(input)) === true) good = middle
+      if (input !== undefined && ifTimeAllows(() => this.passes(input)) === true) good = middle
       else bad = middle
     }
     return { move, delta: good }
@@ -199,13 +199,13 @@ const idIn = ({ kind, value }: Entry): readonly string[] =>
   kind === Kind.call ? [(value as { readonly id: string }).id] : []
 
 /** Looks for the nearest passing run, and for what the violation does not need; `trail` is what its proof was caused by. */
-export const search = (finding: Finding, cone: Cone, trail: ReadonlySet<number>): Search => {
+export const findNearestPassing = (finding: Finding, cone: CausalPast, trail: ReadonlySet<number>): Search => {
   const { scenario, input, result } = finding
-  const searching = new Searching(finding)
+  const searching = new NeighbourSearch(finding)
   const asked = new Set([...trail].flatMap((index) => idIn(result.trace.entry(index))))
   const moved = ifTimeAllows(() => searching.move(movesOf(finding, cone, asked)))
-  const all = input.faults.length + input.operations.length <= mostRemovals ? removals(input) : undefined
-  const needless = all && ifTimeAllows(() => all.filter((each) => searching.breaks(each.input)))
+  const all = input.faults.length + input.operations.length <= maxRemovals ? removals(input) : undefined
+  const needless = all && ifTimeAllows(() => all.filter((each) => searching.violates(each.input)))
   const found = ((): (Pick<Neighbour, "change"> & { readonly input: Input }) | undefined => {
     if (moved !== undefined) {
       const { move, delta } = moved
@@ -229,7 +229,7 @@ export const search = (finding: Finding, cone: Cone, trail: ReadonlySet<number>)
   const passing = found && ifTimeAllows(() => run(scenario, found.input))
   if (found === undefined || passing === undefined) return isTimeUp() ? { ...counted, isGivenUp: true } : counted
   const rows = readable(diff(result, passing))
-  const first = firstThatMatters(rows, isWork(found.change))
+  const first = firstSignificantRow(rows, isDirectEffect(found.change))
   return {
     ...counted,
     runs: counted.runs + 1,
@@ -238,7 +238,7 @@ export const search = (finding: Finding, cone: Cone, trail: ReadonlySet<number>)
 }
 
 /** What is only the change itself: that a fault begins and what it does to its node, that a call is made and answered. */
-const isWork =
+const isDirectEffect =
   ({ id, of }: Neighbour["change"]) =>
   ({ kind, subject, words }: SharedEntry): boolean =>
     of === "fault"
@@ -256,7 +256,7 @@ export interface Repair {
 }
 
 /** The same input under the sound defaults, where the design is another. */
-export const repaired = ({ scenario, input, invariant }: Finding): Repair | undefined => {
+export const checkWithDefaultDesign = ({ scenario, input, invariant }: Finding): Repair | undefined => {
   const design = Object.fromEntries(
     resolve(scenario, input).flatMap(({ as, system, design: chosen }) =>
       Object.entries(chosen)

@@ -6,28 +6,28 @@
 import { formatOutside } from "#explore"
 import { formatInstant, ifTimeAllows, inPart, type RunResult, run } from "#run"
 import { diff } from "../diff/diff.ts"
-import { sayTold } from "../diff/format.ts"
-import { firstThatMatters, readable } from "../diff/rows.ts"
-import type { Broken } from "./happened-before.ts"
+import { formatSharedEntry } from "../diff/format.ts"
+import { firstSignificantRow, readable } from "../diff/rows.ts"
+import type { ViolatedInvariant } from "./happened-before.ts"
 
-export interface Patience {
+export interface LivenessCutoff {
   readonly ended: "deadline" | "silence" | "time"
   /** How much longer it was looked, as an instant, and whether it has come true by then, in microseconds. */
   readonly later?: { readonly at: number; readonly isTrue: boolean }
 }
 
 /** It may take so many times as long, as long as no more than so much happens: that is a second's work. */
-const longer = 10
-const mostEvents = 1_000_000
+const extensionFactor = 10
+const maxExtraEvents = 1_000_000
 
-export const patienceOf = (result: RunResult, { part, name, violation }: Broken, alone: boolean): Patience => {
+export const livenessCutoffOf = (result: RunResult, { part, name, violation }: ViolatedInvariant, alone: boolean): LivenessCutoff => {
   const { scenario, input, outcome, events } = result
   const invariant = scenario.parts[part]?.system.invariants.find((each) => each.name === name)
   if (invariant?.within !== undefined && violation.at >= input.calmAt + invariant.within) return { ended: "deadline" }
   if (outcome !== "horizon") return { ended: "silence" }
   if (alone) return { ended: "time" }
-  const until = input.calmAt + longer * (input.until - input.calmAt)
-  const options = { keep: "nothing", digest: false, only: inPart(part, name), budget: events + mostEvents } as const
+  const until = input.calmAt + extensionFactor * (input.until - input.calmAt)
+  const options = { keep: "nothing", digest: false, only: inPart(part, name), budget: events + maxExtraEvents } as const
   const longerRun = ifTimeAllows(() => run(scenario, { ...input, until }, options))
   if (longerRun === undefined) return { ended: "time" }
   const { invariants, virtualMicros: at } = longerRun
@@ -40,9 +40,9 @@ export const patienceOf = (result: RunResult, { part, name, violation }: Broken,
 export const partingOf = (result: RunResult): string | undefined => {
   const { scenario, input, digest } = result
   if (run(scenario, input, { keep: "nothing" }).digest === digest) return undefined
-  const { a, b } = firstThatMatters(readable(diff(result, run(scenario, input))), () => false) ?? {}
+  const { a, b } = firstSignificantRow(readable(diff(result, run(scenario, input))), () => false) ?? {}
   const first = a ?? b
-  const where = first === undefined ? "" : ` at ${formatInstant(first.at)} ms, with ${sayTold(first)}`
+  const where = first === undefined ? "" : ` at ${formatInstant(first.at)} ms, with ${formatSharedEntry(first)}`
   const why =
     formatOutside(scenario) ??
     "some state outlives a run (such as a module-level variable), or something is not simulated"

@@ -13,13 +13,13 @@ import type { ReportRow } from "./diagram-rows.ts"
 /** Room for the instant, and for words to the right of the last lane. */
 const left = 11
 const right = 19
-const narrowest = 5
+const minLaneWidth = 5
 
 /** Columns of a page, if nobody says otherwise. */
-export const ordinaryWidth = 80
+export const defaultReportWidth = 80
 
 /** So many nodes fit side by side on a page of so many columns. */
-export const mostLanes = (columns: number): number => 1 + Math.floor((columns - left - right) / narrowest)
+export const maxLanes = (columns: number): number => 1 + Math.floor((columns - left - right) / minLaneWidth)
 
 /** The sign of a fault with a number, as the list of faults and the diagram have it. */
 export const circled = (number: number): string =>
@@ -44,7 +44,7 @@ const glyphs: Partial<Record<ReportRow["drawn"], string>> = {
 /** What the glyphs mean. */
 export const legend = "● call  ◆ return  ■ event  ╳ lost  ✝ down  ↑ up  ! fault  ×n repeats"
 
-class Page {
+class Diagram {
   readonly #lanes: readonly string[]
   readonly #width: number
   readonly #columns: number
@@ -54,7 +54,7 @@ class Page {
     this.#lanes = lanes
     this.#columns = columns
     const between = Math.max(1, lanes.length - 1)
-    this.#width = Math.max(narrowest, Math.min(26, Math.floor((columns - left - right) / between)))
+    this.#width = Math.max(minLaneWidth, Math.min(26, Math.floor((columns - left - right) / between)))
   }
 
   at(id: string): number {
@@ -131,7 +131,7 @@ const write = (chars: string[], from: number, text: string): void => {
 
 /** The head of the diagram and a line for each row. */
 export const drawRows = (cast: readonly string[], rows: readonly ReportRow[], columns: number): readonly string[] => {
-  const page = new Page(lanesOf(cast, rows), columns)
+  const page = new Diagram(lanesOf(cast, rows), columns)
   return [
     page.head,
     ...rows.map((row) => {

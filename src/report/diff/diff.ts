@@ -15,7 +15,7 @@ import {
   type RunResult,
   tokenOfRun,
 } from "#run"
-import { meaningsOf, type SharedEntry } from "./entry-identity.ts"
+import { sharedEntriesOf, type SharedEntry } from "./entry-identity.ts"
 
 /** One of the two runs. */
 export interface Side {
@@ -72,20 +72,20 @@ const sideOf = (result: RunResult): Side => {
 const isSame = (a: SharedEntry, b: SharedEntry): boolean => a.meaning === b.meaning && a.at === b.at
 
 /** So much of what two runs share is told for context. */
-const shared = 12
+const contextEntries = 12
 
-const turned = ({ a, b }: Pair): Pair => ({ ...(b !== undefined && { a: b }), ...(a !== undefined && { b: a }) })
+const swapped = ({ a, b }: Pair): Pair => ({ ...(b !== undefined && { a: b }), ...(a !== undefined && { b: a }) })
 
 const compare = (a: RunResult, b: RunResult): Pick<Difference, "common" | "before" | "rows"> => {
   const keyed = a.input.seed === b.input.seed
-  const [ours, theirs] = [meaningsOf(a, keyed), meaningsOf(b, keyed)]
+  const [ours, theirs] = [sharedEntriesOf(a, keyed), sharedEntriesOf(b, keyed)]
   let common = 0
   for (;;) {
     const [one, other] = [ours[common], theirs[common]]
     if (one === undefined || other === undefined || !isSame(one, other)) break
     common++
   }
-  const before = ours.slice(Math.max(0, common - shared), common)
+  const before = ours.slice(Math.max(0, common - contextEntries), common)
   return { common, before, rows: align(ours.slice(common), theirs.slice(common)) }
 }
 
@@ -97,7 +97,7 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
   // Of several longest alignments one is found; which one must not depend on who comes first.
   const turn = a.digest > b.digest
   const { common, before, rows: found } = turn ? compare(b, a) : compare(a, b)
-  const rows = turn ? found.map(turned) : found
+  const rows = turn ? found.map(swapped) : found
   const alone = new Set(rows.flatMap(({ a: one, b: other }) => (one === undefined && other ? [other.meaning] : [])))
   for (const { a: one, b: other } of rows) {
     if (one === undefined) counts.onlyB++
@@ -173,7 +173,7 @@ export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): rea
 
 /** How one input differs from another, in a few words each: seed, design, size, operations, faults, times. */
 
-const records = (
+const diffRecords = (
   noun: string,
   a: Readonly<Record<string, string | number>>,
   b: Readonly<Record<string, string | number>>,
@@ -184,7 +184,7 @@ const records = (
     .map((key) => `${noun} ${key}: ${a[key] ?? "default"} → ${b[key] ?? "default"}`)
 
 /** What differs between two lists of things that bear ids; told one by one while they are few. */
-const lists = <A extends { readonly id: string }>(
+const diffLists = <A extends { readonly id: string }>(
   noun: string,
   a: readonly A[],
   b: readonly A[],
@@ -208,19 +208,19 @@ const lists = <A extends { readonly id: string }>(
   ]
 }
 
-const sayOperation = ({ id, client, at, call }: Operation): string =>
+const formatOperation = ({ id, client, at, call }: Operation): string =>
   `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(call).replaceAll('"', "")})`
 
 /** One phrase for each thing that is otherwise in `b` than in `a`; none where they are the same. */
 export const inputDifferences = (a: Input, b: Input): readonly string[] => [
   ...(a.scenario === b.scenario ? [] : [`scenario ${a.scenario} → ${b.scenario}`]),
   ...(a.seed === b.seed ? [] : [`seed ${a.seed} → ${b.seed}`]),
-  ...records("design", a.design, b.design),
-  ...records("size", a.size, b.size),
+  ...diffRecords("design", a.design, b.design),
+  ...diffRecords("size", a.size, b.size),
   ...(a.strategy === b.strategy ? [] : [`strategy ${a.strategy} → ${b.strategy}`]),
-  ...lists("operation", a.operations, b.operations, sayOperation),
+  ...diffLists("operation", a.operations, b.operations, formatOperation),
   // As they are typed: exact, where words are rounded.
-  ...lists("fault", a.faults, b.faults, formatFault),
+  ...diffLists("fault", a.faults, b.faults, formatFault),
   ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
   ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),
   ...(a.until === b.until ? [] : [`end ${formatTime(a.until)} → ${formatTime(b.until)}`]),

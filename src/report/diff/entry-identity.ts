@@ -40,7 +40,7 @@ const ends = (entry: Entry, result: RunResult): readonly [from: number, to: numb
 }
 
 /** Every entry of a run, in order. `keyed` where messages of the other run bear the same keys. */
-export const meaningsOf = (result: RunResult, keyed: boolean): readonly SharedEntry[] => {
+export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly SharedEntry[] => {
   const { trace, world } = result
   const say = entryDescriber(result)
   const notable = isNotable(result)

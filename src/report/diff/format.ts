@@ -16,7 +16,7 @@ const context = 2
 const rowsLater = 12
 
 /** What happened, in a few words: who, and what, or which message and what became of it. */
-export const sayTold = ({ kind, node, peer, words, reason }: SharedEntry): string => {
+export const formatSharedEntry = ({ kind, node, peer, words, reason }: SharedEntry): string => {
   if (kind === "deliver") return `${peer}→${node} ${words}`
   if (kind === "drop") return `${node}╳${peer} ${sayReason(reason)}: ${words}`
   if (kind === "hold") return `${node}→${peer} held, ${sayReason(reason)}: ${words}`
@@ -36,7 +36,7 @@ const commonPrefix = (one: readonly string[], other: readonly string[]): number 
 }
 
 /** A text that is told only in part: if another one begins like it, the part in which they differ. */
-export const partOf = (words: string, others: readonly string[]): string => {
+export const differingPart = (words: string, others: readonly string[]): string => {
   const cells = cellsOf(words)
   const from = Math.max(0, ...others.map((other) => (other === words ? 0 : commonPrefix(cells, cellsOf(other))))) - lead
   if (cells.length <= room || from < room - 2 * lead) return words
@@ -45,9 +45,9 @@ export const partOf = (words: string, others: readonly string[]): string => {
 
 const half = (told: SharedEntry | undefined, others: readonly (SharedEntry | undefined)[]): string => {
   if (told === undefined) return "".padEnd(cell)
-  const words = partOf(
-    sayTold(told),
-    others.flatMap((each) => (each === undefined ? [] : sayTold(each))),
+  const words = differingPart(
+    formatSharedEntry(told),
+    others.flatMap((each) => (each === undefined ? [] : formatSharedEntry(each))),
   )
   return padEnd(cut(`${formatInstant(told.at).padStart(8)} ${words}`, cell), cell)
 }

@@ -3,7 +3,7 @@ import type { Difference, Pair } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
 
 /** What the row says by itself: a send shows where it arrives or dies, a write where it is durable or a node says so. */
-const silent = new Set(["send", "write", "sync", "log"])
+const redundant = new Set(["send", "write", "sync", "log"])
 
 /** Both have it at one instant, both otherwise in time or order, one of them, or something else becomes of a message. */
 export type Mark = "=" | "~" | "<" | ">" | "≠"
@@ -48,7 +48,7 @@ const joined = (rows: readonly Pair[]): readonly Pair[] => {
 
 /** The rows after the two runs have parted. */
 export const readable = ({ rows }: Difference): readonly DiffRow[] => {
-  const isLoud = (each: SharedEntry | undefined) => each !== undefined && !silent.has(each.kind)
+  const isLoud = (each: SharedEntry | undefined) => each !== undefined && !redundant.has(each.kind)
   const inA = new Set(rows.map(({ a }) => a?.meaning))
   const both = new Set(rows.flatMap(({ b }) => (b !== undefined && inA.has(b.meaning) ? [b.meaning] : [])))
   return joined(rows.filter(({ a, b }) => isLoud(a) || isLoud(b))).map((row) => ({ ...row, mark: markOf(row, both) }))
@@ -56,7 +56,7 @@ export const readable = ({ rows }: Difference): readonly DiffRow[] => {
 
 /** What tells by itself that another story has begun, and what may only lead up to it. */
 const decisive = new Set(["return", "crash", "boot"])
-const weighty = new Set(["drop", "deliver", "fact"])
+const contributing = new Set(["drop", "deliver", "fact"])
 
 /** A row that only one run has, with what becomes of its message or call in the other, wherever that is. */
 const completed = (rows: readonly DiffRow[], row: DiffRow): DiffRow => {
@@ -71,7 +71,7 @@ const completed = (rows: readonly DiffRow[], row: DiffRow): DiffRow => {
  * The first row in which something else happens, and not only at another instant: what becomes of a message, a turning
  * point, what a client is told. What was changed by hand is not counted.
  */
-export const firstThatMatters = (
+export const firstSignificantRow = (
   rows: readonly DiffRow[],
   isChanged: (told: SharedEntry) => boolean,
 ): DiffRow | undefined => {
@@ -81,6 +81,6 @@ export const firstThatMatters = (
   })
   const first =
     differing.find(({ mark, a, b }) => mark === "≠" || (a ?? b)?.notable || decisive.has((a ?? b)?.kind ?? "")) ??
-    differing.find(({ a, b }) => weighty.has((a ?? b)?.kind ?? ""))
+    differing.find(({ a, b }) => contributing.has((a ?? b)?.kind ?? ""))
   return first && completed(rows, first)
 }

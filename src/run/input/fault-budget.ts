@@ -16,9 +16,9 @@ interface Absence {
 }
 
 /** From this share on a lossy link counts as a cut one, in thousandths. */
-const asGoodAsCut = 500
+const outageLossRate = 500
 /** From this delay on a link counts as a cut one, in microseconds. */
-const asGoodAsSilent = 200_000
+const outageDelay = 200_000
 
 const linkAbsence = (fault: Fault, ids: readonly string[]): readonly string[] => {
   const [from, to] = linkEnds(fault.target) ?? ["*", "*"]
@@ -30,7 +30,7 @@ const linkAbsence = (fault: Fault, ids: readonly string[]): readonly string[] =>
 }
 
 /** Which nodes of a part a fault takes away, as far as a majority can tell. */
-const takesAway = (fault: Fault, part: ResolvedPart): readonly string[] => {
+const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] => {
   const ids = part.nodes.map(({ id }) => id)
   const inRegion = part.nodes.filter(({ region }) => region === fault.target).map(({ id }) => id)
   switch (fault.kind) {
@@ -40,9 +40,9 @@ const takesAway = (fault: Fault, part: ResolvedPart): readonly string[] => {
     }
     case "loss":
     case "corrupt":
-      return (fault.value ?? 0) >= asGoodAsCut ? linkAbsence(fault, ids) : []
+      return (fault.value ?? 0) >= outageLossRate ? linkAbsence(fault, ids) : []
     case "latency":
-      return (fault.value ?? 0) >= asGoodAsSilent ? linkAbsence(fault, ids) : []
+      return (fault.value ?? 0) >= outageDelay ? linkAbsence(fault, ids) : []
     case "cut":
     case "clog":
       return linkAbsence(fault, ids)
@@ -52,7 +52,7 @@ const takesAway = (fault: Fault, part: ResolvedPart): readonly string[] => {
     case "sever":
       return inRegion
     case "degrade":
-      return (fault.value ?? 0) >= asGoodAsSilent ? inRegion : []
+      return (fault.value ?? 0) >= outageDelay ? inRegion : []
     case "isolate":
     case "crash":
     case "bounce":
@@ -85,7 +85,7 @@ const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number):
         until: fault.at + (i + 1) * slice,
       }))
     }
-    const nodes = takesAway(fault, part)
+    const nodes = unavailableNodes(fault, part)
     // A damaged node is as good as absent until it was rebuilt, which nobody can say beforehand.
     const until = isDamage(fault) ? Number.POSITIVE_INFINITY : endOf(fault, calmAt)
     return nodes.length === 0 ? [] : [{ fault, nodes, from: fault.at, until }]
@@ -103,7 +103,7 @@ const tooManyAbsent = (all: readonly Absence[], most: number): readonly Fault[] 
 }
 
 /** The kinds of damage that a node withstands. */
-const withstands = ({ damages }: Budget, as: string, node: string): readonly FaultKind[] =>
+const toleratedDamage = ({ damages }: Budget, as: string, node: string): readonly FaultKind[] =>
   isEverywhere(damages) ? damages : (damages[as === "" ? node : node.slice(as.length + 1)] ?? [])
 
 const isEverywhere = (damages: Budget["damages"]): damages is readonly FaultKind[] => Array.isArray(damages)
@@ -129,7 +129,7 @@ export const exceeded = (
       "damage",
       new Set(damages.map(({ target }) => target)).size > budget.damaged
         ? damages
-        : damages.filter(({ kind, target }) => !withstands(budget, part.as, target).includes(kind)),
+        : damages.filter(({ kind, target }) => !toleratedDamage(budget, part.as, target).includes(kind)),
     ],
     ["time", faults.filter(isWrongTime)],
     ["absence", tooManyAbsent(absences(faults, part, calmAt), budget.absent)],

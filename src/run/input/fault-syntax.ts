@@ -79,7 +79,7 @@ export const quote = (text: string): string => {
 }
 
 /** How many letters one must insert, delete, replace or swap to come from one word to the other. */
-const distance = (from: string, to: string): number => {
+const editDistance = (from: string, to: string): number => {
   let before: number[] = []
   let above = Array.from({ length: to.length + 1 }, (_, column) => column)
   for (let row = 1; row <= from.length; row++) {
@@ -106,23 +106,23 @@ const distance = (from: string, to: string): number => {
 export const nearest = (word: string, names: readonly string[]): string | undefined => {
   if (word.length === 0 || word.length > 100) return undefined
   const lower = word.toLowerCase()
-  const far = (name: string) => distance(lower, name.toLowerCase())
+  const far = (name: string) => editDistance(lower, name.toLowerCase())
   const begun = names.find((name) => name.toLowerCase().startsWith(lower))
   if (begun !== undefined) return begun
   const near = names
     .map((name) => [far(name), name] as const)
     .filter(([much, name]) => much <= Math.max(1, Math.floor(Math.max(word.length, name.length) / 3)))
     .sort(([left], [right]) => left - right)[0]
-  return near?.[1] ?? namesake(lower, names)
+  return near?.[1] ?? matchBySegment(lower, names)
 }
 
 /** `storm` may mean `replication/storm`. */
-const namesake = (word: string, names: readonly string[]): string | undefined =>
+const matchBySegment = (word: string, names: readonly string[]): string | undefined =>
   names.find((name) =>
     name
       .toLowerCase()
       .split(/[/.]/)
-      .some((half) => half.length > 1 && distance(word, half) <= Math.floor(half.length / 4)),
+      .some((half) => half.length > 1 && editDistance(word, half) <= Math.floor(half.length / 4)),
   )
 
 /** `unknown fault kind 'crsh' in 'crsh:n1@2s'; did you mean crash? there are latency, loss, …`. */
@@ -246,7 +246,7 @@ const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
 }
 
 /** What is wrong with a fault in any world, or undefined. */
-const malformed = (fault: Fault): string | undefined => {
+const shapeError = (fault: Fault): string | undefined => {
   const { aim, unit, modes, instant, optional } = faultShape(fault.kind)
   const wrong = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
   if (namesIn(fault.target, aim) === undefined)
@@ -271,7 +271,7 @@ const malformed = (fault: Fault): string | undefined => {
 
 /** What is wrong with a fault in a world that has these nodes, clients and regions, in one line, or undefined. */
 export const checkFault = (fault: Fault, world: Targets): string | undefined => {
-  const wrong = malformed(fault)
+  const wrong = shapeError(fault)
   if (wrong !== undefined) return wrong
   const { aim, family } = faultShape(fault.kind)
   const where = `in ${quote(formatFault(fault))}`
@@ -343,7 +343,7 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
     ...(value === undefined ? {} : { value }),
     ...(mode === undefined ? {} : { mode }),
   }
-  const wrong = malformed(fault)
+  const wrong = shapeError(fault)
   return wrong === undefined ? Result.succeed(fault) : Result.fail(wrong)
 }
 

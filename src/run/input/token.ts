@@ -44,14 +44,14 @@ const decodeOrigin = Schema.decodeUnknownResult(
 )
 
 const prefix = "sg1."
-const longestToken = 4000
+const maxTokenLength = 4000
 /** No story is held open for longer, in microseconds, or for more operations: a token of a stranger must not make us tell for ever. */
-const longestStory = 3_600_000_000
-const mostTold = 200_000
+const maxScriptMicros = 3_600_000_000
+const maxScriptOperations = 200_000
 /** Stands for the operations of the story. */
-const storyMark = "="
-const mostInflated = 64 * 1024
-const largestFile = 1024 * 1024
+const scriptMarker = "="
+const maxInflatedBytes = 64 * 1024
+const maxFileBytes = 1024 * 1024
 
 /**
  * Frozen with the format, except that text may be added at the start: references count from the end. What is likeliest stands last,
@@ -151,19 +151,19 @@ const stamp = (seed: number, digest: string): string => {
   return bytes.toString("base64url")
 }
 
-const orNothing = (record: Readonly<Record<string, unknown>>): unknown =>
+const orZero = (record: Readonly<Record<string, unknown>>): unknown =>
   Object.keys(record).length === 0 ? 0 : record
 
 /** The operations of a scenario's story, held open until the calm of an input. */
-const heldOpen = (scenario: Scenario | undefined, { seed, calmAt }: Input): Input["operations"] | undefined => {
-  if (scenario === undefined || calmAt > longestStory) return undefined
+const scriptOperations = (scenario: Scenario | undefined, { seed, calmAt }: Input): Input["operations"] | undefined => {
+  if (scenario === undefined || calmAt > maxScriptMicros) return undefined
   // How much there will be shows in a tenth of it.
   const tenth = scenario.story(seed, Math.ceil(calmAt / 10)).operations
-  return tenth.length > mostTold / 10 ? undefined : scenario.story(seed, calmAt).operations
+  return tenth.length > maxScriptOperations / 10 ? undefined : scenario.story(seed, calmAt).operations
 }
 
 const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: string): readonly unknown[] => {
-  const asTold = isDeepStrictEqual(heldOpen(scenario, input), input.operations)
+  const asTold = isDeepStrictEqual(scriptOperations(scenario, input), input.operations)
   const operations = asTold ? [] : input.operations
   const [faults, faultIds] = faultColumns(input.faults)
   const row = [
@@ -172,11 +172,11 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
     [input.until, input.calmAt, ...operations.map((operation) => operation.at)].map(shortTime).join(" "),
     column(operations.map((operation) => operation.id)),
     column(operations.map((operation) => operation.client)),
-    asTold ? storyMark : operations.map((operation) => operation.call),
+    asTold ? scriptMarker : operations.map((operation) => operation.call),
     faults,
     column(input.core),
-    orNothing(input.size),
-    orNothing(input.design),
+    orZero(input.size),
+    orZero(input.design),
     input.strategy === "fifo" ? 0 : input.strategy,
     faultIds,
     input.node ?? 0,
@@ -211,7 +211,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   if (Result.isFailure(origin)) return Result.fail("invalid version information")
   const names = fromColumn(opIds)
   const clients = fromColumn(opClients)
-  const asTold = opCalls === storyMark
+  const asTold = opCalls === scriptMarker
   const calls = asTold ? [] : (opCalls ?? [])
   if (bytes.length !== 8 || !Array.isArray(names) || !Array.isArray(clients) || !Array.isArray(calls)) {
     return Result.fail("invalid input")
@@ -233,7 +233,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   })
   return Result.flatMap(input, (whole) => {
     const known = named(scenarios, whole.scenario)
-    const operations = asTold ? heldOpen(known, whole) : whole.operations
+    const operations = asTold ? scriptOperations(known, whole) : whole.operations
     return operations === undefined
       ? Result.fail(
           `the script of ${quote(whole.scenario)} up to ${formatTime(whole.calmAt)} is unknown or too long; load your own scenario with --load FILE`,
@@ -247,7 +247,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
 }
 
 /** Four characters of the token's own alphabet that follow from all the others. */
-const check = (text: string): string => {
+const checksum = (text: string): string => {
   const bytes = Buffer.alloc(4)
   bytes.writeInt32BE(hashText(text))
   return bytes.subarray(0, 3).toString("base64url")
@@ -261,9 +261,9 @@ export const encodeToken = (
   invariant?: string,
 ): string | undefined => {
   const json = canonicalJson(columns(input, digest, scenario, invariant))
-  if (Buffer.byteLength(json) > mostInflated) return undefined
+  if (Buffer.byteLength(json) > maxInflatedBytes) return undefined
   const body = `${prefix}${deflateRawSync(json, { level: 9, dictionary }).toString("base64url")}`
-  return body.length + 4 > longestToken ? undefined : `${body}${check(body)}`
+  return body.length + 4 > maxTokenLength ? undefined : `${body}${checksum(body)}`
 }
 
 /** The first invariant that a run violated, as `part.name`. */
@@ -284,16 +284,16 @@ export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): 
   if (`${format}.` !== prefix) {
     return Result.fail(`the token has format ${format}, but this version reads ${prefix.slice(0, -1)}`)
   }
-  if (token.length > longestToken) {
-    return Result.fail(`the token has ${token.length} characters, but the limit is ${longestToken}`)
+  if (token.length > maxTokenLength) {
+    return Result.fail(`the token has ${token.length} characters, but the limit is ${maxTokenLength}`)
   }
   const body = token.slice(0, -4)
-  if (!body.startsWith(prefix) || check(body) !== token.slice(-4)) {
+  if (!body.startsWith(prefix) || checksum(body) !== token.slice(-4)) {
     return Result.fail("the token is corrupt or truncated (wrong checksum); copy the whole token again")
   }
   try {
     const bytes = Buffer.from(body.slice(prefix.length), "base64url")
-    const row: unknown = JSON.parse(inflateRawSync(bytes, { dictionary, maxOutputLength: mostInflated }).toString())
+    const row: unknown = JSON.parse(inflateRawSync(bytes, { dictionary, maxOutputLength: maxInflatedBytes }).toString())
     return Array.isArray(row)
       ? Result.mapError(fromColumns(row, scenarios), (line) => `cannot read the token: ${line}`)
       : Result.fail("cannot read the token: invalid input")
@@ -301,7 +301,7 @@ export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): 
     const large = (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE"
     return Result.fail(
       large
-        ? `cannot read the token: it expands to more than ${mostInflated / 1024} KB`
+        ? `cannot read the token: it expands to more than ${maxInflatedBytes / 1024} KB`
         : "cannot read the token: its data is corrupt",
     )
   }
@@ -309,7 +309,7 @@ export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): 
 
 const shorten = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text)
 
-const troubles: Readonly<Record<string, string>> = {
+const fileErrors: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
   EISDIR: "it is a directory",
   ENOENT: "there is no such file",
@@ -320,7 +320,7 @@ const troubles: Readonly<Record<string, string>> = {
 /** Why the file system refused, in a few words. */
 export const trouble = (error: unknown): string => {
   const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "unknown error"
-  return troubles[code] ?? code
+  return fileErrors[code] ?? code
 }
 
 /** Writes a file, or says in one line why it cannot. */
@@ -354,7 +354,7 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
     try {
       const stat = fstatSync(file)
       if (!stat.isFile()) return refuse(stat.isDirectory() ? "it is a directory" : "it is not a file")
-      if (stat.size > largestFile) return refuse(`it has ${stat.size} bytes, but the limit is ${largestFile}`)
+      if (stat.size > maxFileBytes) return refuse(`it has ${stat.size} bytes, but the limit is ${maxFileBytes}`)
       text = readFileSync(file, "utf8")
     } finally {
       closeSync(file)

@@ -8,14 +8,14 @@ import { checkFault, formatTime, instead, nextOrdinal, parseFaults, quote } from
 import { type Input, latest } from "./input.ts"
 
 /** What befalls a node is laid at the door of one of them: with more, that takes longer than the run. */
-const mostFaults = 400
+const maxFaults = 400
 
 /** Why such an input cannot be played, in one line, or undefined. */
 export const wrongInput = (scenario: Scenario, input: Input): string | undefined => {
   const wrong = wrongWith(scenario, input)
   if (wrong !== undefined) return wrong
-  if (input.faults.length > mostFaults)
-    return `the input has ${input.faults.length} faults, but the limit is ${mostFaults}`
+  if (input.faults.length > maxFaults)
+    return `the input has ${input.faults.length} faults, but the limit is ${maxFaults}`
   const targets = targetsOf(scenario, input)
   for (const fault of input.faults) {
     const line = checkFault(fault, targets)
@@ -42,7 +42,7 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
 /** An input with the faults that a person spells: each is refused in one line where it cannot be meant. */
 
 /** How long a fault lasts that is spelled without a duration after the story's calm, and makes that wait, in microseconds. */
-const lingering = 1_000_000
+const defaultLateFaultDuration = 1_000_000
 
 /**
  * The input with these faults besides its own, or with none at all where they are spelled `none`. The calm waits for what was
@@ -71,7 +71,7 @@ export const withFaults = (
     }
   }
   const late = faults.filter(({ at }) => at >= input.calmAt)
-  const calmAt = Math.max(input.calmAt, ...late.map((fault) => Math.min(fault.at + (fault.for ?? lingering), latest)))
+  const calmAt = Math.max(input.calmAt, ...late.map((fault) => Math.min(fault.at + (fault.for ?? defaultLateFaultDuration), latest)))
   const until = endIsGiven ? input.until : input.until + calmAt - input.calmAt
   return Result.succeed({ ...input, faults: [...input.faults, ...faults], calmAt: Math.min(calmAt, until), until })
 }

@@ -5,10 +5,10 @@ import { checkFault, formatFault, nearest, quote } from "../input/fault-syntax.t
 import type { Input } from "../input/input.ts"
 import { inPart, resolve, targetsOf } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
-import { normalise, Storms } from "./storm.ts"
+import { normalise, StormArbitrary } from "./storm.ts"
 
 /** A parameter that can be set for a scenario. */
-export interface Settable {
+export interface SettableParameter {
   /** `part.parameter` where there are several parts. */
   readonly name: string
   /** The scenario's own value. */
@@ -37,7 +37,7 @@ const missingAt = (scenario: Scenario, story: Input, size: Size): string | undef
 }
 
 /** The parameters of a scenario, with the ranges that its systems declare. */
-export const parametersOf = (scenario: Scenario): readonly Settable[] =>
+export const parametersOf = (scenario: Scenario): readonly SettableParameter[] =>
   resolve(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters }) =>
     Object.entries(system.parameters)
       .map(([name, { min, max }]) => ({ name: inPart(as, name), value: parameters[name] ?? min, min, max }))
@@ -91,7 +91,7 @@ export const withParameters = (scenario: Scenario, fixed: Size = {}): Result.Res
     ...scenario,
     fixed,
     story: (seed, heldUntil) => resized(scenario, scenario.story(seed, heldUntil), fixed),
-    inputs: (inputs instanceof Storms ? inputs.withFixed(fixed) : inputs).map((input: Input) =>
+    inputs: (inputs instanceof StormArbitrary ? inputs.withFixed(fixed) : inputs).map((input: Input) =>
       normalise(scenario, resized(scenario, input, fixed)),
     ),
   })

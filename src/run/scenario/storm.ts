@@ -53,7 +53,7 @@ const parameterArbitrary = ({ min, max, default: usual }: { min: number; max: nu
 const pick = <A>(all: readonly A[], ordinal: number): A => all[ordinal % all.length] as A
 
 /** Half of the faults on a node strike the same one: misfortunes that meet are the ones that matter. */
-const struck = (nodes: readonly string[], a: number, victim: number): string =>
+const targetNode = (nodes: readonly string[], a: number, victim: number): string =>
   pick(nodes, (a & 1) === 0 ? victim : a >> 1)
 
 /** What a kind is aimed at, as ordinals find it. */
@@ -61,7 +61,7 @@ const target = (kind: FaultKind, places: Targets, a: number, b: number, victim: 
   const { nodes, clients, regions } = places
   switch (faultShape(kind).aim) {
     case "node":
-      return struck(nodes, a, victim)
+      return targetNode(nodes, a, victim)
     case "region":
       return pick(regions, a)
     case "nodes":
@@ -111,11 +111,11 @@ const amountOf = (kind: FaultKind, draw: number): number | undefined => {
 const stormKinds = (Object.keys(faultKinds) as FaultKind[]).filter((kind) => !strikesOneMessage(kind))
 
 /** Faults after which another node leads, while the old leader does not know, are drawn more often than the rest. */
-const likelihood: Partial<Record<FaultKind, number>> = { partition: 6, crash: 4, pause: 2, isolate: 2 }
+const kindWeights: Partial<Record<FaultKind, number>> = { partition: 6, crash: 4, pause: 2, isolate: 2 }
 const weightedKinds = ({ workers }: Targets): readonly FaultKind[] =>
   stormKinds
     .filter((kind) => kind !== "slow-cpu" || workers.length > 0)
-    .flatMap((kind) => Array.from({ length: likelihood[kind] ?? 1 }, () => kind))
+    .flatMap((kind) => Array.from({ length: kindWeights[kind] ?? 1 }, () => kind))
 
 const families: readonly Family[] = [...new Set(stormKinds.map((kind) => faultShape(kind).family))]
 
@@ -205,9 +205,9 @@ export const normalise = (scenario: Scenario, input: Input): Input => {
 export const storm = (
   scenario: Pick<Scenario, "name" | "parts">,
   options: StormOptions = ordinaryStorm,
-): fc.Arbitrary<Input> => new Storms((fixed) => stormsOf(scenario, options, fixed))
+): fc.Arbitrary<Input> => new StormArbitrary((fixed) => stormsOf(scenario, options, fixed))
 
-export class Storms<A = Input> extends fc.Arbitrary<A> {
+export class StormArbitrary<A = Input> extends fc.Arbitrary<A> {
   readonly #make: (fixed: Size) => fc.Arbitrary<A>
   #made: fc.Arbitrary<A> | undefined = undefined
 
@@ -223,12 +223,12 @@ export class Storms<A = Input> extends fc.Arbitrary<A> {
 
   /** The same inputs with some parameters fixed: operations and faults are generated for that size. */
   withFixed(fixed: Size): fc.Arbitrary<A> {
-    return new Storms((more) => this.#make({ ...fixed, ...more }))
+    return new StormArbitrary((more) => this.#make({ ...fixed, ...more }))
   }
 
   /** Keeps `withFixed` available for a scenario that adapts its inputs. */
   override map<B>(mapper: (value: A) => B, unmapper?: (value: unknown) => A): fc.Arbitrary<B> {
-    return new Storms((fixed) => this.#make(fixed).map(mapper, unmapper))
+    return new StormArbitrary((fixed) => this.#make(fixed).map(mapper, unmapper))
   }
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<A> {

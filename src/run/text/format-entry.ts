@@ -11,17 +11,17 @@ import type { RunResult } from "../result.ts"
 import { nameOfFault, sayFault } from "./format-fault.ts"
 import { few, plural } from "./wrap.ts"
 
-const reasonWords: Readonly<Record<string, string>> = {
+const reasonLabels: Readonly<Record<string, string>> = {
   "answer too late": "response too late",
   clogged: "link stalled",
   "region cut": "region partitioned",
 } satisfies Partial<Record<Reason, string>>
 
 /** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
-export const sayReason = (reason = "none"): string => reasonWords[reason] ?? reason
+export const sayReason = (reason = "none"): string => reasonLabels[reason] ?? reason
 
 /** Why a message is late: it waits somewhere, or the connection that lost it sends it again. */
-const waits = (reason: Reason | undefined): string =>
+const formatHoldReason = (reason: Reason | undefined): string =>
   reason === "clogged" || reason === "receiver paused"
     ? `held, ${sayReason(reason)}`
     : `${sayReason(reason)}, will be retransmitted`
@@ -120,7 +120,7 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
       case Kind.drop:
         return `${say(result.trace.entry(entry.cause))}: ${sayReason(reasons[entry.detail])}`
       case Kind.hold:
-        return `${say(result.trace.entry(entry.cause))}: ${waits(reasons[entry.detail])}`
+        return `${say(result.trace.entry(entry.cause))}: ${formatHoldReason(reasons[entry.detail])}`
       case Kind.duplicate:
         return `${say(result.trace.entry(entry.cause))}: duplicated`
       case Kind.write: {
@@ -198,17 +198,17 @@ export const escapeMessages = (error: unknown): void => {
 
 /** What happened in a run that is worth telling. */
 
-type Played = Pick<RunResult, "scenario" | "input" | "world">
+type RunContext = Pick<RunResult, "scenario" | "input" | "world">
 
 /** Whether what a node did is a turning point, as its system sees it. */
-export const turningPointsOf = ({ scenario, input, world }: Played): ((entry: Entry) => boolean) => {
+export const turningPointsOf = ({ scenario, input, world }: RunContext): ((entry: Entry) => boolean) => {
   const systems = new Map(resolve(scenario, input).map(({ as, system }) => [as, system]))
   return ({ kind, node, value }) =>
     kind === Kind.fact && systems.get(world.nodes[node]?.part ?? "")?.isTurningPoint?.(value) === true
 }
 
 /** Whether an entry is worth a line of its own in a story. */
-export const isNotable = (result: Played): ((entry: Entry) => boolean) => {
+export const isNotable = (result: RunContext): ((entry: Entry) => boolean) => {
   const isTurningPoint = turningPointsOf(result)
   const notable = new Set<number>([
     Kind.crash,

@@ -2,7 +2,7 @@
 import { type Fault, type FaultKind, faultShape, groupsOf, messageAim, type Unit } from "#world"
 
 /** What a kind is called, where the word for it in the notation does not say enough. */
-const names: Readonly<Record<string, string>> = {
+const faultLabels: Readonly<Record<string, string>> = {
   duplicate: "duplicates",
   reorder: "reordering",
   corrupt: "corruption",
@@ -31,7 +31,7 @@ const names: Readonly<Record<string, string>> = {
   degrade: "slow region",
 } satisfies Partial<Record<FaultKind, string>>
 
-export const nameOfFault = (kind: string): string => names[kind] ?? kind
+export const nameOfFault = (kind: string): string => faultLabels[kind] ?? kind
 
 const decimal = (value: number, places: number): string => String(Number(value.toFixed(places)))
 
@@ -56,7 +56,7 @@ export const sayStrength = ({ kind, value }: Pick<Fault, "kind" | "value">): str
   return value === undefined || optional ? "" : strength[unit](value)
 }
 
-const sayTarget = ({ kind, target }: Pick<Fault, "kind" | "target">): string => {
+const formatTarget = ({ kind, target }: Pick<Fault, "kind" | "target">): string => {
   switch (faultShape(kind).aim) {
     case "link":
       return target === "*->*" ? "everywhere" : target.replace("->", "→").replace("*", "all")
@@ -74,16 +74,16 @@ const sayTarget = ({ kind, target }: Pick<Fault, "kind" | "target">): string => 
   }
 }
 
-type Struck = Pick<Fault, "kind" | "target" | "value" | "mode">
+type UntimedFault = Pick<Fault, "kind" | "target" | "value" | "mode">
 
 /** Whom a fault strikes, and how strongly: `n1→n2 +40 ms`. */
-export const sayAim = (fault: Struck): string =>
-  [sayTarget(fault), sayStrength(fault), fault.mode === undefined ? "" : `(${fault.mode})`]
+export const sayAim = (fault: UntimedFault): string =>
+  [formatTarget(fault), sayStrength(fault), fault.mode === undefined ? "" : `(${fault.mode})`]
     .filter((word) => word !== "")
     .join(" ")
 
 /** What a fault does to whom: `crash n1`, `latency n1→n2 +40 ms`. */
-export const sayFault = (fault: Struck): string => `${nameOfFault(fault.kind)} ${sayAim(fault)}`
+export const sayFault = (fault: UntimedFault): string => `${nameOfFault(fault.kind)} ${sayAim(fault)}`
 
 /** The same, with when: `crash n1 at 4.62 s for 300 ms`. */
 export const sayFaultAt = (fault: Fault): string =>

@@ -32,17 +32,17 @@ const wakes = new Set<number>([Kind.deliver, Kind.sync])
 const ends = new Set<number>([Kind.deliver, Kind.drop])
 
 /** What may name an operation. */
-const speaks = new Set<number>([Kind.send, Kind.fact])
+const mayMention = new Set<number>([Kind.send, Kind.fact])
 
 /** What says nothing that another step does not say. */
-const silent = new Set<number>([Kind.write, Kind.log, Kind.duplicate])
+const redundant = new Set<number>([Kind.write, Kind.log, Kind.duplicate])
 
 /** Whether something names an operation, however deep inside. */
-export const names = (value: unknown, id: string): boolean => {
+export const mentionsOperation = (value: unknown, id: string): boolean => {
   if (typeof value === "string") return value === id
   if (typeof value !== "object" || value === null) return false
   // No for-in: over so many shapes V8 compiles it again and again, for ever.
-  return Object.values(value).some((each) => names(each, id))
+  return Object.values(value).some((each) => mentionsOperation(each, id))
 }
 
 /** The call of a client's own that an entry goes back to, or -1. What a proxy calls, somebody asked it for. */
@@ -56,7 +56,7 @@ export const callOf = (trace: Trace, index: number): number => {
 }
 
 /** How an entry is tied to an operation. */
-interface Tie {
+interface Link {
   /** The step before it. */
   readonly before: number
   /** The call caused it, and nothing else came in between. */
@@ -68,7 +68,7 @@ interface Tie {
 
 /** All that goes back to a call, before an entry. */
 const descendants = (trace: Trace, call: number, id: string, end: number): ReadonlySet<number> => {
-  const ties = new Map<number, Tie>([[call, { before: -1, isCaused: true, isNamed: true, isEnd: false }]])
+  const ties = new Map<number, Link>([[call, { before: -1, isCaused: true, isNamed: true, isEnd: false }]])
   /** Whether an entry goes back to another call. */
   const foreign = new Map<number, boolean>()
   const isForeign = (index: number): boolean => {
@@ -88,18 +88,18 @@ const descendants = (trace: Trace, call: number, id: string, end: number): Reado
     const { kind, node, at, cause, value } = entry
     const parent = ties.get(cause)
     if (parent === undefined && (kind === Kind.call || isForeign(cause))) continue
-    const isNamed = speaks.has(kind) ? names(value, id) : kind === Kind.deliver && parent?.isNamed === true
+    const isNamed = mayMention.has(kind) ? mentionsOperation(value, id) : kind === Kind.deliver && parent?.isNamed === true
     const waker = woken.get(node)
     const before = parent !== undefined ? cause : waker?.at === at ? waker.index : -1
     if (before < 0 && !isNamed) continue
     ties.set(index, { before, isCaused: parent?.isCaused === true, isNamed, isEnd: ends.has(kind) })
     if (wakes.has(kind)) woken.set(node, entry)
   }
-  return leading(ties)
+  return relevantEntries(ties)
 }
 
 /** Of what is tied to an operation, what is its own, what answers that, and what led there. */
-const leading = (ties: ReadonlyMap<number, Tie>): ReadonlySet<number> => {
+const relevantEntries = (ties: ReadonlyMap<number, Link>): ReadonlySet<number> => {
   const kept = new Set<number>()
   for (const [index, { before, isCaused, isNamed, isEnd }] of ties) {
     if (!isCaused && !isNamed && ties.get(before)?.isNamed !== true && !(isEnd && kept.has(before))) continue
@@ -157,6 +157,6 @@ export const traceOperation = (trace: Trace, from: number, end: number = trace.l
     .sort((a, b) => a - b)
     .map((member) => ({ entry: trace.entry(member), awaited: awaited.has(member) }))
     // A message is told where it arrives or dies, or else where it left.
-    .filter(({ entry: { kind, index: member } }) => !silent.has(kind) && !(kind === Kind.send && ended.has(member)))
+    .filter(({ entry: { kind, index: member } }) => !redundant.has(kind) && !(kind === Kind.send && ended.has(member)))
   return { id, call, answer, steps }
 }
