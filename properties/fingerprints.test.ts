@@ -1,4 +1,4 @@
-/** Runs do what properties/fingerprints.tsv says, in any process, time zone and locale. */
+/** Tests that runs match the digests in properties/fingerprints.tsv, in any process, time zone and locale. */
 import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"

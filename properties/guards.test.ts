@@ -1,6 +1,6 @@
 /**
- * What keeps the ground firm: the runtime is the one that was installed, packages run no script that nobody allowed, their
- * versions are exact, tests read the sources and not a stale build, and the linters see what they are there to see.
+ * Tests the toolchain: the Node version, exact dependency versions, allowed install scripts, imports that resolve to
+ * the sources, and the lint rules.
  */
 import { execFileSync } from "node:child_process"
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
@@ -24,8 +24,8 @@ const own = read("package.json") as Package
 const lock = read("package-lock.json") as Lock
 const wanted = { ...own.dependencies, ...own.devDependencies }
 
-describe("the ground", () => {
-  it("lets no package run a script at installation of which package.json does not say whether it may", () => {
+describe("the toolchain", () => {
+  it("lists every package with an install script in allowScripts", () => {
     const scripted = Object.entries(lock.packages)
       .filter(([, { hasInstallScript }]) => hasInstallScript === true)
       .map(([path]) => path.slice(path.lastIndexOf("node_modules/") + "node_modules/".length))
@@ -33,11 +33,11 @@ describe("the ground", () => {
     expect(scripted.filter((name) => own.allowScripts[name] === undefined)).toEqual([])
   })
 
-  it("is the runtime that was installed", () => {
+  it("runs on the pinned version of Node", () => {
     expect(process.versions.node).toBe(own.devDependencies.node)
   })
 
-  it("has exact versions, and has them installed", () => {
+  it("pins exact versions, and has them installed", () => {
     expect(Object.entries(wanted).filter(([, version]) => !/^\d+\.\d+\.\d+$/.test(version))).toEqual([])
     for (const [name, version] of Object.entries(wanted)) {
       expect([name, lock.packages[`node_modules/${name}`]?.version]).toEqual([name, version])
@@ -45,7 +45,7 @@ describe("the ground", () => {
     }
   })
 
-  it("opens the doors on the sources", () => {
+  it("resolves subpath imports to the sources", () => {
     const { resolve } = import.meta
     for (const door of ["sim", "world", "invariants", "kit", "systems", "run", "scenarios"]) {
       expect(resolve(`#${door}`)).toMatch(new RegExp(`/src/${door}/index\\.ts$`))
@@ -59,11 +59,11 @@ describe("the linters", () => {
   mkdirSync(join(folder, "src/systems/planted"), { recursive: true })
   mkdirSync(join(folder, "node_modules"))
   symlinkSync(join(root, "node_modules/effect"), join(folder, "node_modules/effect"))
-  // Biome does not read types through a link.
+  // Biome does not read types through a symbolic link.
   cpSync(join(root, "node_modules/fast-check"), join(folder, "node_modules/fast-check"), { recursive: true })
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module", devDependencies: wanted }))
 
-  /** What a tool says and how it ends. */
+  /** Runs a tool, and returns its exit code and output. */
   const said = (tool: string, ...args: readonly string[]): { readonly status: number; readonly text: string } => {
     const options = { cwd: folder, encoding: "utf8", stdio: "pipe" } as const
     try {
@@ -76,7 +76,7 @@ describe("the linters", () => {
   const plant = (file: string, text: string) => writeFileSync(join(folder, "src/systems/planted", file), text)
   plant("harmless.ts", "export const now = (): number => 0\n")
 
-  it("Biome sees a node that reaches for the real world, and nothing where there is nothing", () => {
+  it("Biome rejects a node that uses a real global, and accepts a harmless file", () => {
     writeFileSync(join(folder, ".biome.json"), JSON.stringify({ ...(read(".biome.json") as object), vcs: {} }))
     expect(said("biome", "check", "src/systems/planted/harmless.ts")).toMatchObject({ status: 0 })
     plant("roles.ts", "export const now = (): number => performance.now()\n")
@@ -94,7 +94,7 @@ describe("the linters", () => {
     expect(status).not.toBe(0)
   })
 
-  it("the Effect diagnostics see a node that reads the real clock, and nothing where there is nothing", () => {
+  it("the Effect diagnostics reject a node that reads the real clock, and accept a harmless file", () => {
     const { compilerOptions } = read("tsconfig.json") as { readonly compilerOptions: object }
     const config = { compilerOptions: { ...compilerOptions, types: [] }, include: ["src"] }
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config))

@@ -27,7 +27,7 @@ const root = fileURLToPath(placeOf(""))
 const allPages = globSync(["*.md", "{.github,demos,properties,src}/**/*.md"], { cwd: root }).toSorted()
 const guide = allPages.filter((page) => page.startsWith("demos/guide/"))
 
-/** The headings of a page, as links spell them. */
+/** The link anchors of a page's headings. */
 const anchorsOf = (page: string): readonly string[] =>
   found(read(page).replace(/^```.*?^```/gms, ""), /^#+ (.+)$/gm).map((heading) =>
     heading

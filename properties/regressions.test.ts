@@ -1,6 +1,6 @@
 /**
- * Runs that are kept: counterexamples that storms found against the sound design, each as the line that plays it; and sessions
- * that somebody saved from the screen, with `--save properties/regressions/NAME.json`.
+ * Regression tests: tokens of counterexamples that were found in correct designs, and sessions that were saved from the
+ * terminal UI with `--save properties/regressions/NAME.json`.
  */
 import { readdirSync } from "node:fs"
 import { fileURLToPath } from "node:url"
@@ -10,7 +10,7 @@ import { declarationOf, violatedBy } from "#kit"
 import { decodeToken, inPart, type ResolvedPart, readSaved, resolve, run } from "#run"
 import { scenarios } from "#scenarios"
 
-/** By what must be so, the invariant that shows it and the run in which it was not. */
+/** Maps each test's title to the invariant that was violated, and the token of the run. */
 const found = {
   "a node whose disk never held a vote is not taken for one that lost its disk": [
     "converges",

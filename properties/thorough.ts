@@ -1,4 +1,6 @@
-/** How much a test does. `npm run thorough` (thorough/main.ts) passes its settings in an environment variable. */
+/**
+ * Scales the tests for `npm run thorough`, which passes its settings from thorough/main.ts in an environment variable.
+ */
 import * as fc from "fast-check"
 import { drawValues } from "../src/run/scenario/draw-values.ts"
 
@@ -6,7 +8,7 @@ export interface Settings {
   readonly seed: number
   /** No test starts after this time, in milliseconds since the Unix epoch. */
   readonly lastStart: number
-  /** A file starts no more tests after it has run for so many milliseconds. */
+  /** A file starts no more tests after it has run for this many milliseconds. */
   readonly millisPerFile: number
 }
 

@@ -11,7 +11,7 @@ const slowFiles = (): string[] =>
 
 export default defineConfig({
   root: import.meta.dirname,
-  ssr: { resolve: { conditions: ["snowglobe-source"] } }, // the doors open on src, here and in worker threads
+  ssr: { resolve: { conditions: ["snowglobe-source"] } }, // subpath imports resolve to src, here and in worker threads
   test: {
     include: ["**/*.test.{ts,tsx}", "../demos/*.test.ts", "../demos/{tutorial/final,property-based}/*.test.ts"],
     exclude: [...defaultExclude, ...(process.argv.includes("!slow") ? slowFiles() : [])],
@@ -19,15 +19,15 @@ export default defineConfig({
     globalSetup: "build.ts",
     setupFiles: "setup.ts",
     reporters: ["default", "./cpu-reporter.ts"],
-    // Commands that are tested as processes load what others have compiled.
+    // Child processes of the command-line tests share a compile cache.
     env: { TZ: "UTC", NODE_COMPILE_CACHE: join(tmpdir(), "node-compile-cache") },
-    // Node itself loads what is tested: that runs a third faster than what vite transforms.
-    // Runs allocate many short-lived objects, so a larger young generation saves collections.
+    // Node loads the sources directly, which runs a third faster than Vite's transformed code. Runs allocate many
+    // short-lived objects, so a larger young generation saves collections.
     execArgv: ["--conditions=snowglobe-source", "--min-semi-space-size=32"],
-    // Effect's own examples are TypeScript in a package: that Node does not load.
+    // Effect's examples are TypeScript inside a package, which Node refuses to load, so Vite inlines them.
     server: { deps: { external: [/\/src\/.*\.ts$/], inline: [/\/ai-docs\//] } },
     maxWorkers: "100%",
-    // A process goes on with the next file: what it has loaded and compiled is most of what a small file would cost.
+    // Workers are reused between files, because loading and compiling is most of the cost of a small file.
     isolate: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,

@@ -1,4 +1,6 @@
-/** The matrix tells what is declared from what is observed: a declaration that is wrong, either way, is a cell that disagrees. */
+/**
+ * Tests that the matrix compares declared with observed verdicts, and flags a wrong declaration in either direction.
+ */
 import { describe, expect, it } from "vitest"
 import { type Cell, judgeVariant, type Variant, variantsOf } from "#explore"
 import type { Choice, Declaration, DesignValue } from "#kit"
@@ -15,7 +17,7 @@ const judge = (variant: Variant, runs = 60, scenario: Scenario = storm): readonl
   judgeVariant(scenario, variant, { seed: 1, runs }).cells
 
 describe("the matrix", () => {
-  it("has the default, each choice moved away from it, and the pairs that break something together", () => {
+  it("has rows for the default, each changed choice, and each declared pair", () => {
     expect(variantsOf(system)).toEqual([
       { design: {}, declared: { linearizable: "holds" } },
       { design: { write: "in-memory" }, declared: { linearizable: "violated" } },
@@ -25,7 +27,7 @@ describe("the matrix", () => {
     expect(variantsOf(paired).at(-1)).toEqual({ design: values, declared: { linearizable: "unspecified" } })
   })
 
-  it("agrees where what is observed is what is declared", () => {
+  it("agrees if the observed verdict is the declared one", () => {
     for (const variant of variantsOf(system)) {
       const [cell] = judge(variant)
       expect(cell).toMatchObject({ agrees: true, observed: cell?.declared })
@@ -37,7 +39,7 @@ describe("the matrix", () => {
     }
   })
 
-  it("disagrees where a design breaks what it declares to hold, and where it keeps what it declares broken", {
+  it("disagrees on an undeclared violation, and on a declared violation that is not found", {
     tags: "slow",
   }, () => {
     const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
@@ -69,7 +71,7 @@ describe("the matrix", () => {
     expect(run(scenario, { ...storm.story(1), design: { write: "in-memory" } }).invariants).toEqual([])
   })
 
-  it("waits for no more tests of what has broken", () => {
+  it("needs no further checks of an invariant that was violated", () => {
     const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
     const [{ input } = { input: undefined }] = judge(boast)
     const brokenAtOnce = { ...storm, story: (seed: number) => input ?? storm.story(seed) }
@@ -78,7 +80,7 @@ describe("the matrix", () => {
     expect(played).toEqual([0, 1])
   })
 
-  it("plays all runs of an unsound design where it is to keep going: it may break something else", () => {
+  it("executes all runs of a flawed design with keepGoing, to find other violations", () => {
     const played = (keepGoing: boolean) => {
       let runs = 0
       const [, unsound] = variantsOf(system) as readonly [Variant, Variant]
@@ -96,7 +98,7 @@ describe("the matrix", () => {
     expect(played(false)).toBeLessThan(40)
   })
 
-  it("goes on until everything was put to the test, and does not take for kept what never was", () => {
+  it("continues until every invariant was checked often enough, and is unknown for one that never was", () => {
     const sound: Variant = { design: {}, declared: { linearizable: "holds" } }
     expect(judge(sound, 2)).toMatchObject([{ observed: "holds", exercised: 3 }])
     const idle = (input: Input): Input => ({ ...input, operations: [] })
@@ -104,7 +106,7 @@ describe("the matrix", () => {
     expect(judge(sound, 2, asksNothing)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
   })
 
-  it("is the same in any number of processes", { tags: "slow" }, async () => {
+  it("gives the same result with any number of processes", { tags: "slow" }, async () => {
     const load = new URL("../../demos/register.ts", import.meta.url).pathname
     const told = await Promise.all(
       ["1", "2"].map((jobs) => askJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** State at the top of a module outlives crashes and runs: it is found in the source, and what is none is left alone. */
+/** Tests that mutable module-level state is detected in a system's source, without false positives. */
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { scenarioOf } from "#run"
@@ -13,7 +13,7 @@ const found = (...lines: readonly string[]) =>
 const shop = (uses: string) =>
   `export const shop = defineSystem({ name: "shop", nodes: { server: () => { ${uses} } } })`
 
-describe("state outside of the nodes", () => {
+describe("module-level state", () => {
   it.each([
     ["a map", "const seen = new Map<string, { at: Date }>()", "if (!seen.has(id)) seen.set(id, 1)"],
     ["a set with a type", "const seen: Set<() => void> = new Set()", "remember(seen, id)"],
@@ -22,7 +22,7 @@ describe("state outside of the nodes", () => {
     ["a number", "let seen = 0", "const id = seen++"],
     ["a cell", "const seen = Ref.makeUnsafe(0)", "return Ref.get(seen)"],
     ["a cell that an effect made", "const seen = Effect.runSync(Ref.make<number>(0))", "return Ref.get(seen)"],
-  ])("is found: %s", (_, declared, uses) => {
+  ])("is detected: %s", (_, declared, uses) => {
     expect(found("/* let it = 0 */", declared, shop(uses))).toEqual(["seen:2"])
     expect(found(declared, `const use = () => { ${uses} }`, shop("use()"))).toEqual(["seen:1"])
   })
@@ -45,11 +45,11 @@ describe("state outside of the nodes", () => {
     ],
     ["a test that listens", "const known = []", `${shop("void known.push(1)")}\ntest("shop", () => expect(known))`],
     ["another system's", `let known = 0\nconst other = defineSystem({ name: "other", x: () => ++known })`, shop("")],
-  ])("is not: %s", (_, declared, uses) => {
+  ])("is not reported for: %s", (_, declared, uses) => {
     expect(found(declared, uses)).toEqual([])
   })
 
-  it("makes a pass unknown, though no run can tell", async () => {
+  it("turns a pass into unknown, even if no run differs", async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
     const told = /`badges` \(badge\.ts:10\) is defined outside the nodes: it survives crashes/
     const { code, out } = await ask("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)
@@ -59,7 +59,7 @@ describe("state outside of the nodes", () => {
     expect(scenarioOf(badge).file).toMatch(/badge\.ts$/)
   })
 
-  it("is no pass where the story gives a different result after others", async () => {
+  it("prevents a pass if the script gives a different result after other runs", async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
     const { code, json, err } = await askJson("shake", "visits/storm", "--runs", "20", "--jobs", "2", ...load)
     expect({ code, verdict: json.verdict }).toEqual({ code: 4, verdict: "unknown" })

@@ -1,6 +1,6 @@
 /**
- * Shaking finds what breaks and leaves nothing in it that is not needed. On a coin that clients toss, what is minimal is
- * plain; on the replicated log it has to be tried.
+ * Tests that `shake` finds violations and shrinks them to minimal inputs: on a coin-tossing system, whose minimal
+ * inputs are obvious, and on the replicated log.
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -27,7 +27,7 @@ import { ordinaryTopology } from "#world"
 const sides = ["heads", "tails", "edge", "fatal"] as const
 type Side = (typeof sides)[number]
 
-/** Broken when one side has come up so many times; put to the test whenever it comes up. */
+/** An invariant that is checked whenever `side` comes up, and violated if it comes up more than `times` times. */
 const atMost = (name: string, side: Side, times: number): Invariant => ({
   name,
   kind: "always",
@@ -45,7 +45,7 @@ const atMost = (name: string, side: Side, times: number): Invariant => ({
   },
 })
 
-/** A system of one idle node: its clients toss a coin, and a coin that is `fatal` is a mistake of ours. */
+/** A system with one idle node, whose clients toss a coin. The side `fatal` throws a defect. */
 const coin = (
   tosses: Readonly<Partial<Record<Side, number>>>,
   invariants: readonly Invariant[],
@@ -77,7 +77,7 @@ const coin = (
 
 const quick = { millis: 400, operations: 10, faults: 4, settleMillis: 1000, parameters: "all" } as const
 
-/** A scenario of the coin, whose story is these tosses. */
+/** A scenario of the coin system, with the given tosses as its script. */
 const tossing = (
   tosses: Readonly<Partial<Record<Side, number>>>,
   invariants: readonly Invariant[],
@@ -109,7 +109,7 @@ const tossing = (
 
 const tossed = ({ operations }: Pick<Input, "operations">) => operations.map(({ call }) => call)
 
-/** What a batch came to, but for how long it took and what only asks the run that it found. */
+/** The deterministic, comparable fields of a batch's result. */
 const told = ({ violation, ...rest }: ShakeResult) => {
   if (violation === undefined) return rest
   const { result, ...found } = violation
@@ -120,15 +120,15 @@ const told = ({ violation, ...rest }: ShakeResult) => {
 const fewHeads = atMost("few-heads", "heads", 2)
 const fewTails = atMost("few-tails", "tails", 1)
 
-describe("shaking a coin", () => {
-  it("is a function of the seed", () => {
+describe("shake on a coin", () => {
+  it("is deterministic for a seed", () => {
     const scenario = tossing({ heads: 1, tails: 4, edge: 20 }, [fewHeads, fewTails])
     const found = [1, 2, 3, 4].map((seed) => shake(scenario, { seed, runs: 40 }))
     expect([1, 2, 3, 4].map((seed) => told(shake(scenario, { seed, runs: 40 })))).toEqual(found.map(told))
     expect(new Set(found.map(({ violation }) => violation?.input.seed)).size).toBe(4)
   })
 
-  it("leaves exactly what breaks the invariant that broke first, and never slips to another", { tags: "slow" }, () => {
+  it("shrinks to a minimal input for the first violated invariant, and never slips to another", { tags: "slow" }, () => {
     const scenario = tossing({ heads: 2, tails: 1 }, [fewHeads, fewTails])
     const found = new Set<string>()
     for (let seed = 1; seed <= 12; seed++) {
@@ -141,7 +141,7 @@ describe("shaking a coin", () => {
     expect(found).toEqual(new Set(["few-heads", "few-tails"]))
   })
 
-  it("draws run i from the seed and i alone, whichever runs come before it", async () => {
+  it("generates run i from only the seed and i", async () => {
     const scenario = tossing({ heads: 1, tails: 4, edge: 20 }, [fewHeads])
     await fc.assert(
       fc.property(fc.nat(0xffff_ffff), fc.integer({ min: 1, max: 5000 }), (seed, nth) => {
@@ -154,7 +154,7 @@ describe("shaking a coin", () => {
     )
   })
 
-  it("says the same however it is cut into pieces, and in whichever order they come", { tags: "slow" }, async () => {
+  it("gives the same result for any split into chunks, in any order", { tags: "slow" }, async () => {
     const scenario = tossing({ heads: 4, tails: 2, edge: 20 }, [fewHeads, fewTails])
     const [from, to] = [-2, 60]
     for (const keepGoing of [true, false]) {
@@ -173,11 +173,11 @@ describe("shaking a coin", () => {
           const left = [...pieces]
           while (left.length > 0) {
             const [piece] = left.splice((order.next().value as number) % left.length, 1) as [Piece]
-            // Nobody knows whether a machine that is lost has played its piece: another one plays it again.
+            // A chunk can arrive twice, if a worker that was presumed lost had finished it.
             for (const each of [piece, piece]) sum.add(each)
           }
           expect(sum.isWhole).toBe(true)
-          // Byte for byte: the names of what was counted come in the same order.
+          // Compare the JSON, because the order of keys must match too.
           expect(JSON.stringify(sum.swept)).toBe(JSON.stringify(whole))
         }),
         { numRuns: 20 },
@@ -185,7 +185,7 @@ describe("shaking a coin", () => {
     }
   })
 
-  it("knows which run is missing, and what is known of the others", () => {
+  it("tracks the first missing run, and counts the other chunks", () => {
     const scenario = tossing({ edge: 20 }, [fewHeads])
     const piece = (from: number, to: number): Piece => ({ from, to, swept: sweep(scenario, { seed: 1 }, from, to) })
     const sum = new Sum({}, 0, 30)
@@ -195,7 +195,7 @@ describe("shaking a coin", () => {
     expect(sum).toMatchObject({ isWhole: true, swept: { tally: { runs: 10 }, findings: [{ run: 10, hung: true }] } })
   })
 
-  it("keeps going where it is told to, and tries a corpus first", () => {
+  it("continues with keepGoing, and runs the corpus first", () => {
     const scenario = tossing({ heads: 4, tails: 2, edge: 20 }, [fewHeads, fewTails])
     const all = shake(scenario, { seed: 4, runs: 60, keepGoing: true })
     expect(all.runs).toBe(60)
@@ -207,7 +207,7 @@ describe("shaking a coin", () => {
     expect(violation?.invariant).toBe(all.violations[0]?.invariant)
   })
 
-  it("tries the story first, and cuts it down too", () => {
+  it("runs the script first, and shrinks it too", () => {
     const story: readonly Side[] = ["edge", "tails", "heads", "edge", "tails", "tails"]
     const { violation, runs, verdict } = shake(tossing({ edge: 1 }, [fewHeads, fewTails], story), { seed: 9, runs: 40 })
     expect({ verdict, runs, run: violation?.run }).toEqual({ verdict: "violated", runs: 1, run: 0 })
@@ -215,7 +215,7 @@ describe("shaking a coin", () => {
     expect(tossed(violation?.input ?? { operations: [] })).toEqual(["tails", "tails"])
   })
 
-  it("holds only if everything it is about was put to the test often enough, and else is unknown", () => {
+  it("holds only if the scenario's invariants were checked often enough, and is otherwise unknown", () => {
     const often = atMost("often", "heads", 99)
     const seldom = atMost("seldom", "edge", 99)
     const happens: Invariant = { ...atMost("happens", "edge", 99), kind: "sometimes" }
@@ -233,7 +233,7 @@ describe("shaking a coin", () => {
     expect([1, 20_000].map(needed("happens"))).toEqual([1, 1])
   })
 
-  it("on one invariant alone finds nothing else, and knows nothing of it when it was not put to the test", () => {
+  it("with one selected invariant finds no other, and is unknown if that one was never checked", () => {
     const scenario = tossing({ heads: 1, tails: 1 }, [fewHeads, fewTails, atMost("no-edge", "edge", 0)])
     for (const invariant of ["few-heads", "few-tails"]) {
       const { violation, exercised } = shake(scenario, { seed: 3, runs: 30, invariant })
@@ -246,7 +246,7 @@ describe("shaking a coin", () => {
     expect(shake(other, { seed: 3, runs: 30, invariant: "no-edge" }).verdict).toBe("unknown")
   })
 
-  it("finds a mistake in a program as it finds a broken invariant, in the story or later", () => {
+  it("finds a defect like any other violation, in the script or in a later run", () => {
     const early = shake(tossing({ heads: 1 }, [fewHeads], ["heads", "fatal"]), { seed: 1, runs: 20 })
     expect(early).toMatchObject({ verdict: "violated", violation: { run: 0, invariant: "no-defects" } })
     expect(tossed(early.violation?.input ?? { operations: [] })).toEqual(["fatal"])
@@ -259,8 +259,8 @@ describe("shaking a coin", () => {
     expect(shake(scenario, { seed: 1, runs: 200 }).violation).toMatchObject({ run: first, drawnFrom: drawn[first] })
   })
 
-  it("is not led astray by a mistake that only a smaller input meets", () => {
-    // The coin is fatal long after the third heads has ended the run: whoever leaves one out meets it.
+  it("ignores a defect that only a shrinking candidate reaches", () => {
+    // The fatal toss comes after the third heads has ended the run, so only a candidate with fewer heads reaches it.
     const scenario = tossing({ edge: 1 }, [fewHeads], ["fatal", "heads", "heads", "heads"])
     const last = (input: Input): Input => ({
       ...input,
@@ -274,7 +274,7 @@ describe("shaking a coin", () => {
     expect(tossed(violation?.input ?? { operations: [] })).toEqual(["heads", "heads", "heads"])
   })
 
-  it("says how it goes on, and stops when its time is up", () => {
+  it("reports progress, and stops at the time limit", () => {
     const scenario = tossing({ heads: 1, edge: 3 }, [atMost("heads", "heads", 99)])
     const seen: number[] = []
     shake(scenario, { seed: 1, runs: 25, onProgress: ({ runs }) => seen.push(runs) })
@@ -283,7 +283,7 @@ describe("shaking a coin", () => {
   })
 })
 
-describe("shaking a log whose primary acknowledges on its own word", () => {
+describe("shake on a log with asynchronous replication", () => {
   const [usual] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]
   const small = {
     ...ordinaryStorm,
@@ -298,7 +298,7 @@ describe("shaking a log whose primary acknowledges on its own word", () => {
   const violation = found.violation as NonNullable<ShakeResult["violation"]>
   const { input, invariant } = violation
 
-  it("finds the smallest story: one call and one fault", () => {
+  it("finds a minimal counterexample: one call and one fault", () => {
     expect(found.verdict).toBe("violated")
     expect(invariant).toBe("acknowledged-writes-survive")
     expect(input.operations.length + input.faults.length).toBeLessThanOrEqual(2)
@@ -307,11 +307,11 @@ describe("shaking a log whose primary acknowledges on its own word", () => {
     expect(input.design).toEqual({ ack: "local" })
   })
 
-  it("finds the same under the same seed", { tags: "slow" }, () => {
+  it("finds the same counterexample with the same seed", { tags: "slow" }, () => {
     expect(told(shake(scenario, options))).toEqual(told(found))
   })
 
-  it("hands it on as a token that plays the same run", () => {
+  it("gives a token that replays the same run", () => {
     const token = encodeToken(input, violation.result.digest) ?? ""
     expect(token.length).toBeLessThan(200)
     const decoded = decodeToken(token)
@@ -323,7 +323,7 @@ describe("shaking a log whose primary acknowledges on its own word", () => {
     expect(again.invariants.find(({ name }) => name === invariant)?.verdict).toBe("violated")
   })
 
-  it("leaves nothing in it that is not needed", () => {
+  it("leaves no operation or fault that can be removed", () => {
     for (const list of ["operations", "faults"] as const) {
       for (const left of input[list]) {
         const without = run(scenario, {

@@ -1,4 +1,4 @@
-/** Two mistakes behind one invariant: each is found, shrunk and told as itself. */
+/** Tests that two bugs that violate the same invariant are found, shrunk and reported separately. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -10,7 +10,7 @@ import { holds } from "#testing"
 const Digit = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 9 }))
 const Desk = RpcGroup.make(Rpc.make("ask", { payload: { n: Digit }, success: Schema.String }))
 
-/** Common: nobody has thought of nought. Rare: who was asked for four numbers has forgotten the first. */
+/** A system with a common bug (a request for 0) and a rare one (a fourth distinct number). */
 const desk = defineSystem({
   name: "desk",
   description: "Clients ask for numbers.",
@@ -37,13 +37,13 @@ const desk = defineSystem({
 
 const asked = ({ operations }: Input) => operations.map(({ call }) => (call as { readonly n: number }).n)
 
-/** What is left of a run that was shrunk, and what it is told to be. */
+/** The signature of each bug, and the number of calls in its minimal input. */
 const stories = { nought: { reason: "told nought", asks: 1 }, many: { reason: "told too many since", asks: 4 } }
 
-describe("two mistakes behind one invariant", () => {
+describe("two bugs that violate one invariant", () => {
   const storm = scenarioOf(desk)
 
-  it("are told apart: a run is shrunk to the one that it began with, and tells of the other if it met it", {
+  it("stay distinct: shrinking keeps the original bug, and reports the other if it finds it", {
     tags: "slow",
   }, () => {
     const found = new Set<string>()
@@ -60,7 +60,7 @@ describe("two mistakes behind one invariant", () => {
     expect(found).toEqual(new Set([stories.many.reason, stories.nought.reason]))
   })
 
-  it("are findings of their own where it keeps going", () => {
+  it("are separate findings with keepGoing", () => {
     const { violations, untold, verdicts } = shake(storm, { seed: 1, runs: 40, keepGoing: true })
     const told = violations.map(({ reason, input }) => ({ reason, asks: input.operations.length }))
     expect(new Set(told)).toEqual(new Set([stories.many, stories.nought]))
@@ -75,8 +75,8 @@ describe("two mistakes behind one invariant", () => {
   })
 })
 
-describe("a mistake in a program", () => {
-  /** Both throw the same words, and are two mistakes all the same. */
+describe("a defect", () => {
+  /** Two bugs that throw the same message from different lines. */
   const clumsy = defineSystem({
     name: "clumsy",
     description: "Clients ask for numbers.",
@@ -95,7 +95,7 @@ describe("a mistake in a program", () => {
     invariants: {},
   })
 
-  it("is known by its place", () => {
+  it("is identified by its source location", () => {
     const { violations } = shake(scenarioOf(clumsy), { seed: 2, runs: 20, keepGoing: true })
     expect(violations.map(({ invariant, input }) => [invariant, asked(input)]).sort()).toEqual([
       ["no-defects", [0]],

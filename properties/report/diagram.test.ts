@@ -1,4 +1,4 @@
-/** What a reader looks for in a report is there: who voted twice, when something was asked, and a heading for what was not. */
+/** Tests details of a report's diagram and workload, of the matrix's errors, and of long text in a diff. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -68,15 +68,15 @@ const reported = (system: typeof election | typeof mute) => {
   return { result, report, lines: formatReport(report) }
 }
 
-describe("the picture of a report", () => {
-  it("shows what a node has stored that sent nothing which matters: it voted twice", () => {
+describe("the diagram of a report", () => {
+  it("shows the stored facts of a node without relevant messages, such as a double vote", () => {
     const { lines } = reported(election)
     const votes = lines.filter((line) => /■ votes: 1 = (first|second)/.test(line))
     expect(votes).toHaveLength(2)
     expect(lines.join()).not.toMatch(/no events shown for [^)]*voter/)
   })
 
-  it("has the same instant for a call as the list of what was asked", () => {
+  it("shows a call at the same time as the WORKLOAD section", () => {
     const { report } = reported(election)
     for (const { id, at } of report.workload) {
       const row = report.diagram.rows.find(({ drawn, words }) => drawn === "called" && words.startsWith(`${id}:`))
@@ -84,12 +84,12 @@ describe("the picture of a report", () => {
     }
   })
 
-  it("has a heading for operations of which it shows none", () => {
+  it("keeps the WORKLOAD heading if no operation is shown", () => {
     expect(reported(mute).lines.join("\n")).toMatch(/^ WORKLOAD 12 operations, none of them in the diagram$/m)
   })
 })
 
-it("a design that is not as it declares comes with a line that plays it", async () => {
+it("a design that contradicts its declaration is reported with a replay command", async () => {
   const replay =
     /one-leader is declared as holds, but the result is violated.*\n {2}replay {2}npx snowglobe (run|replay) /
   await expect(matrix(election, { numRuns: 5 })).rejects.toThrow(replay)
@@ -98,7 +98,7 @@ it("a design that is not as it declares comes with a line that plays it", async 
   )
 })
 
-it("a text too long for a diff is told where it differs from the other", () => {
+it("long text in a diff is shortened to the part that differs", () => {
   const [one, other] = ["seen: o7v9du = 2026-01-01T00:00:00.027Z 1", "seen: o7v9du = 2026-01-01T00:00:00.027Z 2"]
   expect(differingPart(one, [other])).toBe("seen: o7v9du…27Z 1")
   expect(differingPart(one, ["nothing like it", one])).toBe(one)

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Two runs compared: nothing where they are the same, the first thing where they are not, and the same from either side. */
+/** Tests the diff of two runs: it is empty for equal runs, finds the first difference, and is symmetric. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Difference, diff, formatDiff, readable } from "#report"
@@ -49,8 +49,8 @@ const planted: readonly (readonly [string, Partial<Input>])[] = [
   ["an earlier end", { until: story.until - 1, calmAt: story.calmAt - 1000 }],
 ]
 
-describe("a run and itself", () => {
-  it("are the same, with nothing in between", () => {
+describe("runs with equal traces", () => {
+  it("have an empty diff", () => {
     const same = diff(base, play())
     expect(same).toMatchObject({ same: true, inputs: [], common: base.trace.length, rows: [] })
     expect(same.first).toBeUndefined()
@@ -58,7 +58,7 @@ describe("a run and itself", () => {
     expect(formatDiff(same).join("\n")).toContain(`The runs are identical (${base.trace.length} events).`)
   })
 
-  it("are the same where the inputs differ in what changes nothing", () => {
+  it("are equal even if their inputs differ", () => {
     const late = play({ until: story.until + 1 })
     const same = diff(base, late)
     expect(same.same).toBe(true)
@@ -69,7 +69,7 @@ describe("a run and itself", () => {
 describe("two runs that differ", () => {
   const all = planted.map(([name, more]) => [name, play(more)] as const)
 
-  it.each(all)("part where their traces do: %s", (_, other) => {
+  it.each(all)("diverge at the first differing entry: %s", (_, other) => {
     const { common, first } = diff(base, other)
     const say = (result: typeof base, index: number) => {
       const { at, kind, node, value } = result.trace.entry(index)
@@ -85,7 +85,7 @@ describe("two runs that differ", () => {
     expect(one?.meaning === two?.meaning && one?.at === two?.at).toBe(false)
   })
 
-  it.each(all)("are told in full, each entry of either once and in its own order: %s", (_, other) => {
+  it.each(all)("have each entry in the diff once, in its original order: %s", (_, other) => {
     const { common, rows, counts } = diff(base, other)
     const indexes = (side: "a" | "b") => rows.flatMap((row) => row[side]?.index ?? [])
     const rest = (length: number) => Array.from({ length: length - common }, (_, nth) => common + nth)
@@ -97,12 +97,12 @@ describe("two runs that differ", () => {
     expect(together + moved + onlyB).toBe(other.trace.length - common)
   })
 
-  it.each(all)("are told the same from the other side: %s", (_, other) => {
+  it.each(all)("have a symmetric diff: %s", (_, other) => {
     const { inputs: _i, before: _b, ...back } = diff(other, base)
     expect(back).toEqual(mirrored(diff(base, other)))
   })
 
-  it.each(all)("are told in eighty columns, and no more than a screen or two: %s", (_, other) => {
+  it.each(all)("have a diff of at most 70 lines of 80 columns: %s", (_, other) => {
     const lines = formatDiff(diff(base, other))
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80)
     expect(lines.length).toBeLessThanOrEqual(70)
@@ -115,7 +115,7 @@ describe("two runs that differ", () => {
     expect(ascii.map((line) => line.length)).toEqual(lines.map((line) => line.length))
   })
 
-  it("shows both fates of one message in one row", () => {
+  it("show both outcomes of a message in one row", () => {
     const { scenario, input, result } = smallestOf("promote=latest")
     const shorter = run(scenario, {
       ...input,
@@ -127,7 +127,7 @@ describe("two runs that differ", () => {
     expect(fate?.a?.subject).toBe(fate?.b?.subject)
   })
 
-  it.each(unsound)("say of a sound design what it does instead: %s", (design) => {
+  it.each(unsound)("show how the correct design behaves instead: %s", (design) => {
     const { scenario, input, result } = smallestOf(design)
     const sound = run(scenario, { ...input, design: {} })
     const difference = diff(result, sound)
@@ -139,11 +139,11 @@ describe("two runs that differ", () => {
 })
 
 describe("inputs", () => {
-  it("that are the same do not differ", () => {
+  it("that are equal have no differences", () => {
     expect(inputDifferences(story, failover.story(1))).toEqual([])
   })
 
-  it.each(planted)("that differ say in what: %s", (_, more) => {
+  it.each(planted)("that differ have each difference named: %s", (_, more) => {
     const differences = inputDifferences(story, { ...story, ...more })
     expect(differences.length).toBeGreaterThan(0)
     expect(differences.length).toBeLessThanOrEqual(2)
@@ -170,7 +170,7 @@ describe("an alignment", () => {
     notable: false,
   })
   const sequence = fc.uniqueArray(fc.nat({ max: 12 }), { maxLength: 9 }).map((all) => all.map(told))
-  /** The longest common subsequence, the slow way. */
+  /** The length of the longest common subsequence, by brute force. */
   const longest = (a: readonly SharedEntry[], b: readonly SharedEntry[]): number => {
     const [one, other] = [a[0], b[0]]
     if (one === undefined || other === undefined) return 0
@@ -178,7 +178,7 @@ describe("an alignment", () => {
     return Math.max(longest(a.slice(1), b), longest(a, b.slice(1)))
   }
 
-  it("keeps as much in common as there is, and everything in its order", async () => {
+  it("is a longest common subsequence, and preserves the order of both sides", async () => {
     await fc.assert(
       fc.property(sequence, sequence, (a, b) => {
         const rows = align(a, b)

@@ -1,4 +1,6 @@
-/** Findings to report on: the smallest counterexample known of each unsound design, stories that break, and storms. */
+/**
+ * Findings for the tests of reports: the smallest known counterexample of each flawed design, and unshrunk random runs.
+ */
 
 import type { Finding } from "#report"
 import { applyDesign, decodeToken, drawValues, firstViolated, inPart, type RunResult, run, type Scenario } from "#run"
@@ -37,7 +39,7 @@ export const scenarioOf = (name: string): Scenario => {
   return found
 }
 
-/** The finding that a violated run is, about the invariant that broke first. */
+/** The finding for the first invariant that a run violated. */
 export const findingOf = (result: RunResult): Finding => {
   const broken = firstViolated(result)
   if (broken === undefined) throw new Error(`A run of ${result.scenario.name} violates nothing.`)
@@ -45,7 +47,7 @@ export const findingOf = (result: RunResult): Finding => {
   return { scenario, input, result, invariant: inPart(broken.part, broken.name) }
 }
 
-/** The smallest counterexample known; if it breaks nothing any more, shake the design for another. */
+/** The smallest known counterexample. If it no longer fails, run `shake` on the design to get a new token. */
 export const smallestOf = (design: FlawedDesign): Finding => {
   const decoded = decodeToken(smallest[design], scenarios)
   if (decoded._tag === "Failure") throw new Error(decoded.failure)
@@ -53,7 +55,7 @@ export const smallestOf = (design: FlawedDesign): Finding => {
   return findingOf(run(scenarioOf(input.scenario), input))
 }
 
-/** The first so many storms that break a design, as they were drawn. */
+/** The first `many` random runs in which a design fails, unshrunk. */
 export const stormsOf = (design: FlawedDesign, many: number, seed: number): readonly Finding[] => {
   const scenario = scenarioOf("replication/storm")
   const found: Finding[] = []

@@ -1,4 +1,4 @@
-/** The past of a violation: closed under whatever could have had a part in it, and nothing outside of it matters. */
+/** Tests that the causal past of a violation is closed under happened-before, and that nothing outside it matters. */
 import { describe, expect, it } from "vitest"
 import type { Finding } from "#report"
 import { type Input, type RunResult, run } from "#run"
@@ -20,11 +20,11 @@ const pastOf = ({ result, invariant }: Finding): { readonly cone: CausalPast; re
   return { cone: causalPastOf(result, tips), tips }
 }
 
-/** What the network does with a message is not done by the node at which it is noted. */
+/** The network causes these entries, not the node at which they are recorded. */
 const networks = new Set<number>([Kind.drop, Kind.hold, Kind.duplicate])
 
-describe("the cone of a violation", () => {
-  it.each(all)("is closed under causes, and under what came before at the same node: %s", (_, finding) => {
+describe("the causal past of a violation", () => {
+  it.each(all)("is closed under causes and earlier entries of the same node: %s", (_, finding) => {
     const { trace } = finding.result
     const { cone, tips } = pastOf(finding)
     for (const tip of tips) expect(cone.has(tip)).toBe(true)
@@ -42,7 +42,7 @@ describe("the cone of a violation", () => {
     expect(members).toBe(cone.size)
   })
 
-  it.each(all)("knows of every message that did not reach a node of it: %s", (_, finding) => {
+  it.each(all)("includes every dropped message to one of its nodes: %s", (_, finding) => {
     const { trace } = finding.result
     const { cone } = pastOf(finding)
     const last = new Map<number, number>()
@@ -56,14 +56,14 @@ describe("the cone of a violation", () => {
     if (finding.input.faults.some(({ kind }) => kind === "isolate")) expect(dead).toBeGreaterThan(0)
   })
 
-  it.each(all)("holds the trail of its proof, and ends with the violation: %s", (_, finding) => {
+  it.each(all)("includes the causal chain of the proof, and ends at the violation: %s", (_, finding) => {
     const { cone, tips } = pastOf(finding)
     for (const index of causalChainOf(finding.result.trace, tips)) expect(cone.has(index)).toBe(true)
     const { entry } = brokenIn(finding.result, finding.invariant).violation
     for (let index = entry + 1; index < finding.result.trace.length; index++) expect(cone.has(index)).toBe(false)
   })
 
-  it.each(small)("leads from what a client was told to the message that told it: %s", (_, { result }) => {
+  it.each(small)("links each return to the message that carried the response: %s", (_, { result }) => {
     const { trace } = result
     let told = 0
     for (const { index, at, kind, node } of trace) {
@@ -78,7 +78,7 @@ describe("the cone of a violation", () => {
     expect(told).toBe([...trace].filter(({ kind }) => kind === Kind.return).length)
   })
 
-  it.each(small)("touches every fault of an input of which nothing can be left out: %s", (design, finding) => {
+  it.each(small)("includes every fault of a minimal input: %s", (design, finding) => {
     const { cone } = pastOf(finding)
     expect([...cone.faults].sort()).toEqual(finding.input.faults.map(({ id }) => id).sort())
     if (design !== "backlog=unbounded") {
@@ -86,7 +86,7 @@ describe("the cone of a violation", () => {
     }
   })
 
-  it.each(storms)("loses nothing when the faults and operations outside of it are left out: %s", (_, finding) => {
+  it.each(storms)("is enough to reproduce the violation: %s", (_, finding) => {
     const { scenario, input, result, invariant } = finding
     const { cone } = pastOf(finding)
     const without = (input: Input): Input => ({
@@ -101,7 +101,7 @@ describe("the cone of a violation", () => {
     expect(again?.violation.because).toBe(because)
   })
 
-  it("is less than the whole storm", () => {
+  it("excludes some faults and operations of a random run", () => {
     const outside = storms.flatMap(([, finding]) => {
       const { cone } = pastOf(finding)
       const { faults, operations } = finding.input

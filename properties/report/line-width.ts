@@ -1,4 +1,4 @@
-/** A page as it is measured: lines that are there to be pasted into a shell may be as long as they must be. */
+/** Measures the width of a report. Lines with a command are exempt, because they must not be wrapped. */
 export const isToPaste = (line: string): boolean => /^(replay {2}| {10})npx snowglobe /.test(line)
 
 export const effectiveWidth = (lines: readonly string[]): number =>

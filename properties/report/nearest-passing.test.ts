@@ -1,4 +1,7 @@
-/** The nearest pass: it passes, one thing is different, and what is told as the first difference is the first. */
+/**
+ * Tests the nearest passing run: it passes, differs in one fault or operation, and is reported with its first
+ * difference.
+ */
 import { describe, expect, it } from "vitest"
 import { diff, type Finding, readable, reportOf } from "#report"
 import { decodeToken, inPart, run } from "#run"
@@ -22,9 +25,9 @@ const searched = findings.map(([design, finding]) => {
   ] as const
 })
 
-describe("the nearest pass", () => {
+describe("the nearest passing run", () => {
   it.each(searched)(
-    "is found in no more than 60 runs, and is a run that breaks nothing: %s",
+    "is found within 60 runs, and has no violation: %s",
     (_, { finding, found }) => {
       expect(found.runs).toBeLessThanOrEqual(58)
       const { neighbour } = found
@@ -37,7 +40,7 @@ describe("the nearest pass", () => {
     },
   )
 
-  it.each(searched)("differs in one fault or one operation, which is the one it names: %s", (_, { finding, found }) => {
+  it.each(searched)("differs only in the fault or operation that it names: %s", (_, { finding, found }) => {
     const { change, result } = found.neighbour ?? expect.fail("there is none")
     const { faults, operations, ...rest } = finding.input
     const { faults: theirs, operations: asked, ...same } = result.input
@@ -50,7 +53,7 @@ describe("the nearest pass", () => {
     expect(theirs.length + asked.length).toBe(faults.length + operations.length - (change.how === "is removed" ? 1 : 0))
   })
 
-  it.each(searched)("cannot be had a millisecond nearer, where it was moved: %s", (_, { finding, found }) => {
+  it.each(searched)("does not pass if the move is 1 ms shorter: %s", (_, { finding, found }) => {
     const { change, result } = found.neighbour ?? expect.fail("there is none")
     const moved = (all: readonly { readonly id: string; readonly at: number; readonly for?: number | undefined }[]) =>
       all.find(({ id }) => id === change.id)
@@ -72,7 +75,7 @@ describe("the nearest pass", () => {
     expect(invariant?.verdict).not.toBe("holds")
   })
 
-  it.each(searched)("is told with the first row in which something else happens: %s", (_, { finding, found }) => {
+  it.each(searched)("is reported with the first significant difference: %s", (_, { finding, found }) => {
     const { first, result } = found.neighbour ?? expect.fail("there is none")
     expect(first).toBeDefined()
     const changeItself = new Set(["fault", "heal", "call", "crash", "boot", "stop", "stopped", "pause", "resume"])
@@ -83,18 +86,18 @@ describe("the nearest pass", () => {
     for (const { mark, a, b } of rows.slice(0, position)) {
       const told = a ?? b
       if (mark !== "<" && mark !== ">") expect(["=", "~"]).toContain(mark)
-      // What comes before is the change itself, or nothing that decides anything.
+      // Earlier rows are the change itself, or are not significant.
       else if (told?.notable)
         expect(["fault", "heal", "damage", "crash", "boot", "stop", "stopped", "pause"]).toContain(told.kind)
     }
   })
 
-  it("is brought as near as it still passes, where the first that passes is far", () => {
+  it("is found by bisection if the first passing move is long", () => {
     const [, { found }] = searched.at(-1) ?? expect.fail("there is none")
     expect(found.neighbour?.change).toEqual({ id: "f1", of: "fault", how: "begins at 1006ms instead of 900ms" })
   })
 
-  it("is told with a command that plays the two runs", () => {
+  it("is reported with a command that compares the two runs", () => {
     const report = reportOf(smallestOf("promote=latest"))
     const [here = "", there = ""] = report.nearest?.replay?.match(/sg1\S+/g) ?? []
     const play = (token: string) => {

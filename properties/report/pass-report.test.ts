@@ -1,4 +1,4 @@
-/** The report of a pass: what it rests on, and no more than that. */
+/** Tests that the report of a pass shows its evidence, and claims no more than that. */
 import { describe, expect, it } from "vitest"
 import { formatPass, type Held } from "#report"
 import { faultKinds } from "#world"
@@ -25,7 +25,7 @@ const held: Held = {
 }
 
 describe("the report of a pass", () => {
-  it("says what held, in how many runs each invariant was put to the test, and what struck", () => {
+  it("shows the verdict, how many runs checked each invariant, and the injected faults", () => {
     const lines = formatPass(held)
     expect(lines[0]).toBe("✔ replication/storm holds in 400 runs, seed 7")
     for (const name of scenario.about) expect(lines).toContain(`    200 runs  ${name}`)
@@ -35,7 +35,7 @@ describe("the report of a pass", () => {
     expect(text).toContain("CLOSEST acknowledged-writes-survive: w3 was on 1 other disk when n1 crashed (1234 ms)")
   })
 
-  it("names every invariant that was put to the test too seldom, and claims nothing then", () => {
+  it("names each invariant that was checked too rarely, and is inconclusive", () => {
     const [thin = "", ...rest] = scenario.about
     const exercised = { ...held.exercised, [thin]: 3 }
     const lines = formatPass({ ...held, verdict: "unknown", inconclusive: "too few runs", exercised })
@@ -62,7 +62,7 @@ describe("the report of a pass", () => {
     },
   )
 
-  it("tells of one invariant alone, on a slide, and counts the others", () => {
+  it("shows one invariant for a slide, and counts the others", () => {
     const [invariant = "", ...others] = scenario.about
     const lines = formatPass(held, { invariant })
     expect(lines.length).toBeLessThanOrEqual(22)
@@ -71,14 +71,14 @@ describe("the report of a pass", () => {
     for (const name of others) expect(lines.join("\n")).not.toContain(name)
   })
 
-  it("leaves out what it does not know", () => {
+  it("omits sections without data", () => {
     const { closest: _, ...unmeasured } = held
     const lines = formatPass({ ...unmeasured, faultsFired: {}, design: {} })
     expect(lines.join("\n")).not.toMatch(/CLOSEST|DESIGN|never (injected|aimed at):/)
     expect(lines).toContain(" FAULTS   none")
   })
 
-  it("fits on a page of eighty columns, in ASCII too", () => {
+  it("fits in 80 columns, also in ASCII", () => {
     const faultsFired = Object.fromEntries(Object.keys(faultKinds).map((kind) => [kind, 99_999]))
     const lines = formatPass({ ...held, runs: 1_000_000, faultsFired })
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80)

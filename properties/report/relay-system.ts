@@ -1,4 +1,7 @@
-/** Letters that one node is to hand on to another: where one is lost, nobody who had a part in it hears of the other again. */
+/**
+ * A test system whose nodes relay letters to `n2`. A lost letter leaves no entry in the causal past of the sender or
+ * the receiver.
+ */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import type { Invariant, Proof, Returned } from "#consistency"
@@ -8,7 +11,9 @@ import { defineScenario, type Input, parseFaults, run, type Scenario } from "#ru
 import { Kind } from "#sim"
 import { Network } from "#world"
 
-/** Judged by what arrives at `n2`. What it still waits for it can prove, or it cannot. */
+/**
+ * A liveness invariant: every letter reaches `n2`. If `proves` is set, its checker supplies evidence for a violation.
+ */
 const delivered = (proves: boolean): Invariant => ({
   name: "delivered",
   kind: "eventually",
@@ -31,7 +36,9 @@ const delivered = (proves: boolean): Invariant => ({
   },
 })
 
-/** Broken by whoever asks `n2` once it has a letter: how that came there is in its own past alone. */
+/**
+ * Violated when a client queries `n2` after it has received a letter. The letter's path is only in the past of `n2`.
+ */
 const empty: Invariant = {
   name: "empty",
   kind: "always",
@@ -108,11 +115,11 @@ const play = (
   return { scenario, input, result: run(scenario, input), invariant: scenario.about[0] ?? "" }
 }
 
-/** A letter is posted at 200 ms and handed on once, under some faults. */
+/** One letter is posted at 200 ms and relayed once, under the given faults. */
 export const lostLetter = (faults: string, proves: boolean): Finding =>
   play(letters(false, delivered(proves)), faults, [[200, { _tag: "post", to: "n1" }]])
 
-/** Six letters are handed on again and again until `n2` is back, and then somebody asks for them. */
+/** Six letters are retried until `n2` restarts, and then a client queries `n2`. */
 export const lateLetters = (): Finding =>
   play(letters(true, empty), "crash:n2@100+350", [
     ...postmen.filter((id) => id !== "n2").map((to) => [200, { _tag: "post", to }] as const),

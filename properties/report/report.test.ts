@@ -1,4 +1,4 @@
-/** The report of a failure: what a reader who has not seen the code is told, and that it fits on a page. */
+/** Tests the content of a violation's report, and that it fits on one page. */
 import { describe, expect, it } from "vitest"
 import { type Finding, formatReport, formatSlide, type Report, reportOf } from "#report"
 import { replayCommand, run } from "#run"
@@ -21,7 +21,7 @@ const section = (lines: readonly string[], heading: string): string => {
 }
 
 describe("the report of the smallest counterexample", () => {
-  it.each(unsound)("opens with the invariant, and says which design broke it and which would not: %s", (design) => {
+  it.each(unsound)("starts with the invariant, and names the flawed design and the fix: %s", (design) => {
     const report = reportOn(design)
     const lines = formatReport(report)
     const text = lines.join(" ").replace(/\s+/g, " ")
@@ -34,7 +34,7 @@ describe("the report of the smallest counterexample", () => {
   })
 
   it.each(unsound)(
-    "lists every operation with what its client was told, and every fault with its number: %s",
+    "lists every operation with its response, and every fault with its number: %s",
     (design) => {
       const report = reportOn(design)
       const lines = formatReport(report)
@@ -53,7 +53,7 @@ describe("the report of the smallest counterexample", () => {
     },
   )
 
-  it.each(unsound)("draws a column for each node that does something, and marks where it broke: %s", (design) => {
+  it.each(unsound)("draws a lane for each active node, and marks the violation: %s", (design) => {
     const lines = formatReport(reportOn(design))
     const head = lines.findIndex((line) => line.includes("t (ms)"))
     const ids = lines[head]?.trim().split(/\s+/).slice(2) ?? []
@@ -69,7 +69,7 @@ describe("the report of the smallest counterexample", () => {
     expect(instants).toEqual([...instants].sort((a, b) => a - b))
   })
 
-  it.each(unsound)("says what was required and what was seen, and why, step by step in time: %s", (design) => {
+  it.each(unsound)("shows what was required and seen, and explains the violation in order of time: %s", (design) => {
     const { rule, why, invariant, kind } = reportOn(design)
     expect(rule.required, invariant).toBeDefined()
     expect(rule.seen, invariant).toBeDefined()
@@ -81,7 +81,7 @@ describe("the report of the smallest counterexample", () => {
     expect(Math.max(...instants)).toBeLessThanOrEqual(rule.at)
   })
 
-  it.each(unsound)("ends in lines that play it again, beside the nearest pass and on the screen: %s", (design) => {
+  it.each(unsound)("ends with commands to replay the run, compare it and open it in the terminal UI: %s", (design) => {
     const report = reportOn(design)
     const lines = formatReport(report, { version: "9.9.9" })
     expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
@@ -90,7 +90,7 @@ describe("the report of the smallest counterexample", () => {
     expect(lines.filter(isToPaste)).toHaveLength(2)
   })
 
-  it("names a lag only where the invariant was false before that showed", () => {
+  it("shows a detection delay only if the violation began before it was detected", () => {
     const [early, late] = [reportOn("ack=local"), reportOn("read=any")]
     expect(early.rule.since).toBeLessThan(early.rule.at)
     expect(section(formatReport(early), "RULE")).toMatch(
@@ -100,7 +100,7 @@ describe("the report of the smallest counterexample", () => {
     expect(section(formatReport(late), "RULE")).toContain("in a response to a client")
   })
 
-  it("draws what did not arrive with its reason and the number of the fault behind it", () => {
+  it("draws a dropped message with its reason and the number of its fault", () => {
     for (const design of ["ack=local", "promote=latest", "rejoin=resume"] as const) {
       const report = reportOn(design)
       const dead = report.diagram.rows.filter(({ drawn }) => drawn === "dies")
@@ -131,7 +131,7 @@ describe("a report", () => {
     },
   }
 
-  it("of a batch says how it was found, what was shrunk away, and what was never exercised", () => {
+  it("of a batch shows how it was found, what shrinking removed, and what was never checked", () => {
     const lines = formatReport(reportOf({ ...lost, batch }))
     expect(section(lines, "FOUND")).toBe(
       "FOUND in run 14 of 400 after 1.9 s, shrunk in 408 steps to 1 operation, 1 fault; none can be removed. " +
@@ -144,7 +144,7 @@ describe("a report", () => {
     expect(lines.length).toBeLessThanOrEqual(60)
   })
 
-  it("of a run that somebody asked for says nothing of a batch", () => {
+  it("of a single run has no batch statistics", () => {
     const report = reportOn("ack=local")
     expect(report.found).toBeUndefined()
     expect(formatReport(report).join("\n")).not.toContain("COVERAGE")
@@ -158,7 +158,7 @@ describe("a report", () => {
     expect(formatReport(JSON.parse(JSON.stringify(report)))).toEqual(formatReport(report))
   })
 
-  it("does not claim that all is needed where it is not, and says so of nothing that was not tried", () => {
+  it("claims minimality only if it was tested and is true", () => {
     const [extra] = scenarioOf("replication/storm").story(1).operations
     const needless = {
       ...lost.input,
@@ -173,7 +173,7 @@ describe("a report", () => {
   })
 
   it.each(["crash:n2@100+300", "cut:n1->n2@100+300", "isolate:n2@100+300", "stop:n2@100+300"])(
-    "tells of the only fault though nobody heard of what it did, and draws whom it struck: %s",
+    "shows the only fault and its target, even outside the causal past: %s",
     (spelled) => {
       const letter = lostLetter(spelled, true)
       for (const alone of [false, true]) {
@@ -190,7 +190,7 @@ describe("a report", () => {
     },
   )
 
-  it("draws the calls, the faults and what was lost where nobody can say why something has not come true", () => {
+  it("draws the calls, faults and lost messages for a liveness violation without evidence", () => {
     const { diagram, why, faults } = reportOf(lostLetter("loss:n1->n2=100%@100+300,skew:n3=+9ms@0", false))
     const drawn = diagram.rows.map(({ drawn, node, fault }) => [drawn, node, fault])
     expect(drawn).toEqual(
@@ -207,7 +207,7 @@ describe("a report", () => {
     expect(why.map(({ what }) => what)).toContain("fault ① (loss n1→n2 100 %): “post n1” from n1 to n2 is lost")
   })
 
-  it("draws what found nobody once for each way, and where it arrives at last", () => {
+  it("draws retries to a crashed node once per link, and their final delivery", () => {
     const { rows } = reportOf(lateLetters()).diagram
     for (const from of ["n1", "n3", "n4", "n5", "n6", "n7"]) {
       const sent = rows.filter((row) => row.from === from && row.node === "n2")
@@ -218,11 +218,11 @@ describe("a report", () => {
     }
   })
 
-  it("refuses a run that does not break the invariant", () => {
+  it("throws for a run that does not violate the invariant", () => {
     expect(() => reportOf({ ...lost, invariant: "logs-agree" })).toThrow("does not violate logs-agree")
   })
 
-  it("says the same in ASCII and in colour", () => {
+  it("has the same content in ASCII and in colour", () => {
     for (const report of reports.values()) {
       const plain = formatReport(report)
       const ascii = formatReport(report, { ascii: true })
@@ -236,7 +236,7 @@ describe("a report", () => {
   })
 })
 
-describe("a page", () => {
+describe("a formatted report", () => {
   const fits = (lines: readonly string[]) => {
     expect(lines.length).toBeLessThanOrEqual(60)
     expect(effectiveWidth(lines)).toBeLessThanOrEqual(80)
@@ -245,7 +245,7 @@ describe("a page", () => {
       expect(line).not.toMatch(/\p{Cc}|undefined|NaN/u)
     }
   }
-  /** As much as can be said of a batch. */
+  /** Adds the longest possible batch statistics to a report. */
   const talkative = (report: Report): Report => ({
     ...report,
     found: {
@@ -266,13 +266,13 @@ describe("a page", () => {
     },
   })
 
-  it.each(unsound)("has at most sixty lines of eighty columns, whatever there is to say of the batch: %s", (design) => {
+  it.each(unsound)("has at most 60 lines of 80 columns, with any batch statistics: %s", (design) => {
     fits(formatReport(reportOn(design), { version: "10.20.30" }))
     fits(formatReport(talkative(reportOn(design)), { version: "10.20.30" }))
   })
 
   it.each(["ack=local", "read=any", "promote=latest", "apply=on-arrival", "rejoin=resume"] as const)(
-    "has at most sixty lines of eighty columns for a storm that nobody has shrunk: %s",
+    "has at most 60 lines of 80 columns for an unshrunk random run: %s",
     { tags: "slow" },
     (design) => {
       const [drawn] = stormsOf(design, 1, 5)
@@ -284,7 +284,7 @@ describe("a page", () => {
     },
   )
 
-  it("has at most sixty lines of eighty columns where every sentence is long", () => {
+  it("has at most 60 lines of 80 columns if every sentence is long", () => {
     const report = reportOn("read=cookie")
     const long = "words that go on and on ".repeat(12).trim()
     const many = <A>(all: readonly A[], more: (each: A) => A): readonly A[] =>
@@ -307,7 +307,7 @@ describe("a page", () => {
 })
 
 describe("a slide", () => {
-  it.each(unsound)("has the picture with what broke, the reasons, and no line more than fits: %s", (design) => {
+  it.each(unsound)("shows the diagram, the violation and the explanation in at most 21 lines: %s", (design) => {
     for (const ascii of [false, true]) {
       const lines = formatSlide(reportOn(design), { ascii })
       expect(lines.length).toBeLessThanOrEqual(21)
@@ -318,8 +318,8 @@ describe("a slide", () => {
   })
 })
 
-describe("the command that plays a run again", () => {
-  it("says that a story is told without its faults", () => {
+describe("the replay command", () => {
+  it("has --faults none for a script without its faults", () => {
     const ownWrite = scenarioOf("replication/read-your-writes")
     const quiet = run(ownWrite, { ...ownWrite.story(3), faults: [] }, { keep: "nothing" })
     expect(replayCommand(quiet)).toBe("npx snowglobe run replication/read-your-writes --seed 3 --faults none")

@@ -1,4 +1,4 @@
-/** A run as OpenTelemetry has it: whole traces, and requests counted. */
+/** Tests the OpenTelemetry export: traces are complete, and metrics count every request. */
 import { describe, expect, it } from "vitest"
 import { telemetryOf } from "#report"
 import { parseFaults, run, type Scenario } from "#run"
@@ -23,7 +23,7 @@ const spans = traces.resourceSpans.flatMap(({ resource, scopeSpans }) =>
 const byId = new Map(spans.map((span) => [span.spanId, span]))
 
 describe("the traces of a run", () => {
-  it("are whole, and end when the run has ended", () => {
+  it("are complete, and end no later than the run", () => {
     expect(byId.size).toBe(spans.length)
     for (const span of spans) {
       const parent = span.parentSpanId === undefined ? span : byId.get(span.parentSpanId)
@@ -34,7 +34,7 @@ describe("the traces of a run", () => {
     }
   })
 
-  it("follow an order through every system, and a fault from its beginning to its end", () => {
+  it("follow an order through every system, and span the duration of a fault", () => {
     const first = spans.find(({ name, parentSpanId }) => name === "order" && parentSpanId === undefined)
     const parts = new Set(
       spans.filter(({ traceId }) => traceId === first?.traceId).map(({ service }) => (service ?? "").split(".")[0]),
@@ -45,13 +45,13 @@ describe("the traces of a run", () => {
     expect(BigInt(cut?.endTimeUnixNano ?? 0) - BigInt(cut?.startTimeUnixNano ?? 0)).toBe(3_000_000_000n)
   })
 
-  it("say what was lost", () => {
+  it("mark lost messages as errors", () => {
     const lost = spans.filter(({ status }) => status.message === "cut")
     expect(lost.map(({ service, name }) => `${service} ${name}`)).toContain("web4 put")
   })
 })
 
-it("its metrics count each operation that has ended, in the bucket of its duration", () => {
+it("the metrics of a run count each finished operation in one duration bucket", () => {
   const last = new Map<string, { readonly count?: number; readonly buckets: number }>()
   for (const { resource, scopeMetrics } of metrics.resourceMetrics)
     for (const { attributes = [], count = 0, bucketCounts = [] } of scopeMetrics[0]?.metrics[0]?.histogram

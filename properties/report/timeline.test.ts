@@ -1,4 +1,4 @@
-/** A run as people read it: what broke and why, a picture with every node in its column, and a line that plays it again. */
+/** Tests the text of a run: its timeline, verdicts and metrics, and the command that replays it. */
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
 import { formatRun } from "#report"
@@ -51,13 +51,13 @@ const firstBroken = ({ invariants }: RunResult): InvariantResult =>
     .filter(({ verdict }) => verdict === "violated")
     .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))[0] as InvariantResult
 
-/** The words of a command line, as a shell takes them apart. */
+/** Splits a command line into arguments, using a real shell. */
 const words = (line: string): readonly string[] =>
   execFileSync("sh", ["-c", `printf '%s\\n' ${line}`], { encoding: "utf8" })
     .trimEnd()
     .split("\n")
 
-/** Plays what a replay line says, the way the command line does. */
+/** Executes a replay command as the command line would. */
 const replayed = (line: string): RunResult => {
   const [npx, binary, command, what = "", ...flags] = words(line.replace(/^replay {2}/, ""))
   expect([npx, binary]).toEqual(["npx", "snowglobe"])
@@ -84,8 +84,8 @@ const replayed = (line: string): RunResult => {
 
 const isReplay = (line: string) => line.startsWith("replay  ")
 
-describe("a run that is told", () => {
-  it.each(all)("names the scenario, every invariant and every figure: %s", (_, result) => {
+describe("formatRun", () => {
+  it.each(all)("names the scenario, every invariant and every metric: %s", (_, result) => {
     const lines = formatRun(result)
     expect(lines[0]).toContain(result.scenario.name)
     expect(lines[1]).toBe(result.scenario.summary)
@@ -103,7 +103,7 @@ describe("a run that is told", () => {
     expect(lines.filter(isReplay)).toEqual([lines.at(-1)])
   })
 
-  it.each(violated)("says what broke, when and why: %s", (_, result) => {
+  it.each(violated)("shows which invariant was violated, when and why: %s", (_, result) => {
     const broken = result.invariants.filter(({ verdict }) => verdict === "violated")
     const lines = formatRun(result)
     expect(broken.length).toBeGreaterThan(0)
@@ -113,7 +113,7 @@ describe("a run that is told", () => {
     }
   })
 
-  it("marks what was not put to the test, and what holds", () => {
+  it("marks the invariants that hold, and those that were never checked", () => {
     const lines = formatRun(held)
     for (const { name, verdict } of held.invariants) {
       expect(lines.some((line) => line.startsWith(`  ${verdict === "holds" ? "✔" : "?"} ${name}`))).toBe(true)
@@ -121,7 +121,7 @@ describe("a run that is told", () => {
     expect(lines).toContain("      never checked")
   })
 
-  it("up to an instant says nothing of what came later", () => {
+  it("omits events after the given time", () => {
     const instant = /^ *([\d.]+) ms {2}/
     const instants = (lines: readonly string[]) =>
       lines.filter((line) => instant.test(line)).map((line) => Number(instant.exec(line)?.[1]))
@@ -131,7 +131,7 @@ describe("a run that is told", () => {
     expect(instants(early)).toEqual(instants(formatRun(held)).filter((each) => each <= 1600))
   })
 
-  it.each(violated)("leaves to a report what that says: %s", (_, result) => {
+  it.each(violated)("omits details that a following report shows: %s", (_, result) => {
     const { name, violation } = firstBroken(result)
     const [alone, above] = [formatRun(result), formatRun(result, { reported: name })]
     expect(above.filter(isReplay)).toEqual([])
@@ -140,7 +140,7 @@ describe("a run that is told", () => {
     expect(above.length).toBe(alone.length - 2)
   })
 
-  it("tells how often each invariant was put to the test, which faults struck, and how near it came", () => {
+  it("shows how often each invariant was checked, the injected faults, and the closest margin", () => {
     const lines = formatRun(held)
     for (const { name, exercised, closest } of held.invariants) {
       const at = lines.findIndex((line) => line.includes(` ${name} `))
@@ -152,25 +152,25 @@ describe("a run that is told", () => {
     expect(lines).toContain("  faults: crash 1")
   })
 
-  it("tells a mistake as one", () => {
+  it("shows an error that ended the run", () => {
     expect(formatRun({ ...held, defect: "n1: boom" })).toContain("no verdict because of an error: n1: boom")
   })
 })
 
-describe("what is told", () => {
+describe("the text of a run", () => {
   it.each(all)("is the same for the same run: %s", (_, result) => {
     const again = run(result.scenario, result.input)
     expect(formatRun(again)).toEqual(formatRun(result))
   })
 
-  it.each(all)("has only ASCII characters for whoever asks for them, and the same shape: %s", (_, result) => {
+  it.each(all)("has an ASCII form with the same layout: %s", (_, result) => {
     const [plain, ascii] = [formatRun(result), formatRun(result, { ascii: true })]
     expect(ascii.join("")).toMatch(/^[\x20-\x7e]*$/)
     expect(ascii.map((line) => line.length)).toEqual(plain.map((line) => line.length))
     expect(formatRun(result).join("")).not.toMatch(/^[\x20-\x7e]*$/)
   })
 
-  it("keeps quotes in ASCII, and asks where it has nothing like a character", () => {
+  it("keeps quotes in ASCII, and uses ? for characters without an equivalent", () => {
     const scenario = { ...held.scenario, summary: "“naïve” → ☃" }
     expect(formatRun({ ...held, scenario }, { ascii: true })[1]).toBe('"na?ve" > ?')
   })
@@ -184,7 +184,7 @@ describe("what is told", () => {
   })
 })
 
-describe("the line that plays a run again", () => {
+describe("the replay command", () => {
   const design = { ack: "quorum", promote: "fenced" }
   const stormy = named("storm")
   it.each<[string, RunResult, string]>([
@@ -208,7 +208,7 @@ describe("the line that plays a run again", () => {
     ],
     ["of a story of another size", play(stormy, { size: { nodes: 5 } }), "replay"],
     ["of what is left of a story", short, "replay"],
-  ])("plays the same run: %s", (_, result, command) => {
+  ])("replays the same run: %s", (_, result, command) => {
     const line = formatRun(result).at(-1) ?? ""
     expect(line).toContain(` ${command} `)
     const again = replayed(line)

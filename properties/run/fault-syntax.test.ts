@@ -1,4 +1,4 @@
-/** What is spelled is read again; what cannot be meant is refused in one line. */
+/** Tests the fault syntax: formatting and parsing round-trip, and invalid input yields a one-line error. */
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -92,8 +92,8 @@ const only = (text: string): Fault => {
   return result.success[0] as Fault
 }
 
-describe("spelling", () => {
-  it("what is spelled is read again, up to the ids", async () => {
+describe("the fault syntax", () => {
+  it("round-trips, except for ids", async () => {
     await fc.assert(
       fc.property(faults, fc.integer({ min: 1, max: 9 }), (some, from) => {
         expect(parseFaults(formatFaults(some), from)).toEqual(Result.succeed(numbered(some, from)))
@@ -102,7 +102,7 @@ describe("spelling", () => {
     )
   })
 
-  it("every kind that is spelled well has its target here", async () => {
+  it("accepts a valid target for every kind", async () => {
     await fc.assert(
       fc.property(faults, (some) => {
         for (const fault of some) expect(checkFault(fault, world), formatFault(fault)).toBeUndefined()
@@ -111,7 +111,7 @@ describe("spelling", () => {
     )
   })
 
-  it("times are exact and as short as they get", () => {
+  it("formats times exactly, in the largest unit", () => {
     const spelled = [
       [0, "0"],
       [250, "250us"],
@@ -154,7 +154,7 @@ describe("spelling", () => {
     expect(parseFaults(formatFault(only(text)), 1)).toEqual(parseFaults(text, 1))
   })
 
-  it("none is no faults, and blanks around commas are nothing", () => {
+  it("parses none as no faults, and ignores spaces around commas", () => {
     expect(parseFaults("none", 1)).toEqual(Result.succeed([]))
     expect(parseFaults(" crash:n1@2s , crash:n2@3s ", 4)).toEqual(
       Result.succeed([
@@ -165,7 +165,7 @@ describe("spelling", () => {
   })
 })
 
-describe("refusals", () => {
+describe("errors", () => {
   it.each([
     ["crsh:n1@2s", "unknown fault kind 'crsh' in 'crsh:n1@2s'; did you mean crash? valid values: latency, loss"],
     ["qqq:n1@2s", "unknown fault kind 'qqq' in 'qqq:n1@2s'; valid values: latency"],
@@ -219,17 +219,17 @@ describe("refusals", () => {
     ["power:eats@2s", "unknown region 'eats' in 'power:eats@2s'; did you mean east? valid values: east, west"],
     ["power:n1@2s", "unknown region 'n1' in"],
     ["drop:n1->n8#w1@2s", "unknown node 'n8' in"],
-  ])("%s has no such target here", (text, line) => {
+  ])("%s has an invalid target", (text, line) => {
     expect(checkFault(only(text), world)).toContain(line)
   })
 
-  it("a slow processor is refused where no work would be slower", () => {
+  it("slow-cpu is rejected for a node without CPU work", () => {
     const line =
       "n1 has no simulated CPU work to slow down, in 'slow-cpu:n1=5x@2s'; use slow for its disk or latency for its links"
     expect(checkFault(only("slow-cpu:n1=5x@2s"), { ...world, workers: [] })).toBe(line)
   })
 
-  it("a fault that came from elsewhere is checked like one that was spelled", () => {
+  it("a fault object is validated like a parsed fault", () => {
     const fault: Fault = { id: "f1", kind: "loss", target: "n1->n2", at: 0 }
     expect(checkFault(fault, world)).toContain("loss needs a value")
     expect(checkFault({ ...fault, value: 1001 }, world)).toContain("out of range")
@@ -238,7 +238,7 @@ describe("refusals", () => {
     expect(checkFault({ ...fault, kind: "swizzle", target: "*" }, world)).toBeUndefined()
   })
 
-  it("no text makes it throw, and a refusal is one short line", async () => {
+  it("parsing never throws, and an error is one short line", async () => {
     const pieces = fc.constantFrom(
       ...kinds,
       "n1",
@@ -274,7 +274,7 @@ describe("refusals", () => {
   })
 })
 
-describe("nearest", () => {
+describe("closestName", () => {
   const names = ["replication/storm", "replication/promise", "ring/join"]
   it.each([
     ["replication/stom", "replication/storm"],

@@ -1,4 +1,7 @@
-/** The words of a trace: times are told since the start of the run, whoever read them off a clock. */
+/**
+ * Tests the formatting of trace entries: timestamps become times since the start of the run, and control characters are
+ * escaped.
+ */
 import { Clock, Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -8,7 +11,7 @@ import { entryDescriber, type Input, parseFaults, run, scenarioOf } from "#run"
 import { epochMillis } from "#sim"
 import { legible } from "../../src/run/text/format-entry.ts"
 
-/** One node that tells the time of day, and an invariant that it does not go back. */
+/** A system with one node that returns the wall-clock time, and an invariant that the time is monotonic. */
 const Clocks = RpcGroup.make(Rpc.make("ask", { success: Schema.Finite }))
 const clock = scenarioOf(
   defineSystem({
@@ -45,11 +48,11 @@ const input = (): Input => {
   return { ...clock.story(1), operations: [ask("o1", 448), ask("o2", 600)], faults: faults.success }
 }
 
-describe("a time of day", () => {
+describe("a Unix timestamp", () => {
   const result = run(clock, input())
   const finding: Finding = { scenario: clock, input: input(), result, invariant: "goes-on" }
 
-  it("is told since the start, in every line about a run", () => {
+  it("is shown as the time since the start, in all output about a run", () => {
     expect(result.verdict).toBe("violated")
     const told = [
       ...formatRun(result),
@@ -62,7 +65,7 @@ describe("a time of day", () => {
     expect(report.workload.map(({ answer }) => answer)).toEqual([report.rule.required, report.rule.seen])
   })
 
-  it("is one only if it may be a time of this run", () => {
+  it("is converted only if it is within the run's length of the start", () => {
     const told = legible({ until: 30_000_000 })
     expect(told(`waits from ${epochMillis + 448} to ${epochMillis + 30_000}`)).toBe("waits from 448 ms to 30000 ms")
     expect(told(`{"due":${epochMillis - 2590}}`)).toBe('{"due":-2590 ms}')
@@ -79,7 +82,7 @@ describe("a time of day", () => {
   })
 })
 
-describe("what a system says", () => {
+describe("text from a system", () => {
   const Pages = RpcGroup.make(Rpc.make("page", { success: Schema.String }))
   const text = "first line\nsecond \u001b[31mred\u001b[2J\u202e"
   const pages = scenarioOf(
@@ -105,7 +108,7 @@ describe("what a system says", () => {
     }),
   )
 
-  it("gives no orders to a terminal and tears no line", () => {
+  it("contains no control characters or line breaks in the output", () => {
     const result = run(pages, pages.story(1))
     const report = reportOf({ scenario: pages, input: result.input, result, invariant: "plain" })
     const lines = [

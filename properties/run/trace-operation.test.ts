@@ -1,6 +1,6 @@
 /**
- * One operation followed through a run: from the client's call through every node, part and hand-over to the answer, and what
- * comes after it. That the answer waited for a message is put to the test by losing that message.
+ * Tests `traceOperation`, which follows an operation from its call through every node and part. The critical path is
+ * verified by dropping each of its messages.
  */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
@@ -23,7 +23,7 @@ import { ordinaryTopology } from "#world"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 
-/** A story up to an instant, in milliseconds. */
+/** A scenario's script up to a time, in milliseconds. */
 const told = (name: string, millis: number): Input => ({
   ...scenario(name).story(1, millis * 1000),
   until: millis * 1000,
@@ -41,20 +41,20 @@ const journeyOf = (result: RunResult, id: string): OperationTrace =>
 
 const idOf = ({ world }: RunResult, node: number): string => world.nodes[node]?.id ?? ""
 
-/** The nodes that the answer waited for, one after the other. */
+/** The nodes on the critical path, in order. */
 const wayOf = (result: RunResult, { steps }: OperationTrace): readonly string[] =>
   steps
     .filter(({ awaited }) => awaited)
     .map(({ entry }) => idOf(result, entry.node))
     .filter((id, nth, all) => id !== all[nth - 1])
 
-describe("an order, followed", () => {
+describe("the trace of an order", () => {
   const input = told("checkout/outbox", 1200)
   const result = run(scenario("checkout/outbox"), input)
   const journey = journeyOf(result, "o3")
   const say = entryDescriber(result)
 
-  it("goes through the shop and the brokers back to its client, and on to every service", () => {
+  it("passes through the shop and the brokers to the client, and continues to every service", () => {
     expect(wayOf(result, journey)).toEqual(["c1", "shop", "b1", "b3", "b1", "shop", "c1"])
     const after = journey.steps
       .filter(({ entry }) => entry.at > (journey.answer?.at ?? 0))
@@ -67,14 +67,14 @@ describe("an order, followed", () => {
     for (const { entry } of journey.steps) expect(say(entry)).not.toMatch(/\bo([124-9]|\d\d)\b(?! on)/)
   })
 
-  it("is the same from whichever of its own events it is followed", () => {
+  it("is the same from any of its own events", () => {
     for (const { entry } of journey.steps.filter(({ awaited }) => awaited)) {
       const again = traceOperation(result.trace, entry.index)
       if (again?.id === "o3") expect(again).toEqual(journey)
     }
   })
 
-  it("is answered later, or never, if any message is lost that the answer waited for", () => {
+  it("has a later response, or none, if any message on the critical path is dropped", () => {
     const awaited = journey.steps.filter(({ entry, awaited }) => awaited && entry.kind === Kind.deliver)
     expect(awaited.length).toBeGreaterThan(5)
     for (const { entry } of awaited) {
@@ -87,8 +87,8 @@ describe("an order, followed", () => {
   })
 })
 
-describe("an operation that is carried along with others", () => {
-  it("leads back to its own call", async () => {
+describe("an operation that is batched with others", () => {
+  it("is traced back to its own call", async () => {
     const result = run(scenario("replication/split-brain"), told("replication/split-brain", 900))
     await fc.assert(
       fc.property(fc.nat({ max: result.trace.length - 1 }), (index) => {
@@ -103,9 +103,9 @@ describe("an operation that is carried along with others", () => {
   })
 })
 
-describe("an operation in a world of several parts", () => {
+describe("an operation in a scenario with several parts", () => {
   const Desk = RpcGroup.make(Rpc.make("ask", { success: Schema.String }))
-  /** Hands on what it is asked, or answers by itself. */
+  /** A system that forwards each request to `next`, or responds itself. */
   const desk = (next: string | undefined) =>
     defineSystem({
       name: "desk",
@@ -145,7 +145,7 @@ describe("an operation in a world of several parts", () => {
     story: () => input,
   }
 
-  it("goes through all of them and back", () => {
+  it("is traced through all parts and back", () => {
     const result = run(three, input)
     const there = ["front.c1", "front.desk", "middle.desk"]
     expect(wayOf(result, journeyOf(result, "a1"))).toEqual([...there, "back.desk", ...there.toReversed()])

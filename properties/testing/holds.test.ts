@@ -1,4 +1,7 @@
-/** `holds` is fast-check's `assert`, with a report: what its users know of `seed`, `path`, `examples` and the rest is so. */
+/**
+ * Tests `holds`: it adds a report to fast-check's `assert`, and options such as `seed`, `path` and `examples` keep
+ * their meaning.
+ */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -19,7 +22,7 @@ const register = scenarioOf(oneNode)
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-holds-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** What it throws. */
+/** The error that `holds` rejects with. */
 const complaint = async (options: HoldsOptions, scenario: Scenario = register): Promise<Error> => {
   try {
     await holds(scenario, options)
@@ -33,7 +36,7 @@ const written = { write: "in-memory" }
 const pathIn = (message: string): string => /path: "([\d:]+)"/.exec(message)?.[1] ?? "none"
 const sizeIn = (message: string): string =>
   /to\s+(\d+)\s+operations?,\s+(\d+)\s+fault/.exec(message)?.slice(1).join(" and ") ?? "none"
-/** Without how long it really took. */
+/** Removes the wall-clock time from a report. */
 const untimed = (message: string): string => message.replace(/\s+/g, " ").replace(/after [\d.]+ m?s,/, "after,")
 const tokenIn = (message: string): string => /sg1\.[\w-]+/.exec(message)?.[0] ?? "none"
 
@@ -45,7 +48,7 @@ const reportOfSeed5 = async (): Promise<string> => {
 }
 
 describe("holds", () => {
-  it("passes a sound design, and throws the report of the smallest failure of an unsound one", {
+  it("passes a correct design, and throws the report of a minimal counterexample for a flawed one", {
     tags: "slow",
   }, async () => {
     await holds(register, { seed: 1, numRuns: 40 })
@@ -80,7 +83,7 @@ describe("holds", () => {
     })
   })
 
-  it("finds the same under the same seed, and under the path that it printed", { tags: "slow" }, async () => {
+  it("finds the same counterexample with the same seed, and with the printed path", { tags: "slow" }, async () => {
     const first = await reportOfSeed5()
     expect(untimed((await complaint({ seed: 5, design: written })).message)).toBe(untimed(first))
     const again = (await complaint({ seed: 5, design: written, path: pathIn(first), endOnFailure: true })).message
@@ -88,7 +91,7 @@ describe("holds", () => {
     expect((await complaint({ seed: 6, design: written })).message).not.toBe(first)
   })
 
-  it("plays as many runs as it is told to, the story first, and the user's examples and plugins with them", async () => {
+  it("executes numRuns runs, starting with the script and the examples, and applies plugins", async () => {
     const seen: Input[] = []
     const watch: fc.Plugin<[Input]> = () => ({
       decorateRun: (run) => (value, context) => {
@@ -126,7 +129,7 @@ describe("holds", () => {
     expect((await complaint({ token: "sg1.nonsense" })).message).toMatch(/token/)
   })
 
-  it("keeps what it finds in a corpus, and tries that first", { tags: "slow" }, async () => {
+  it("saves a counterexample to the corpus, and runs the corpus first", { tags: "slow" }, async () => {
     const corpus = join(folder, "corpus")
     await complaint({ seed: 5, design: written, corpus })
     expect(readdirSync(corpus)).toHaveLength(1)
@@ -141,20 +144,20 @@ describe("holds", () => {
     await holds(register, { seed: 2, numRuns: 30, corpus })
   })
 
-  it("fails a batch that proved nothing, unless that is allowed", async () => {
+  it("fails an inconclusive batch, unless that is allowed", async () => {
     expect((await complaint({ seed: 1, numRuns: 2 })).message).toMatch(
       /unknown after 2 runs.*linearizable \([012] of the 3 needed\)/,
     )
     await holds(register, { seed: 1, numRuns: 2, unknown: "allow" })
   })
 
-  it("keeps fast-check's own words where they are asked for", { tags: "slow" }, async () => {
+  it("includes fast-check's own message with verbose", { tags: "slow" }, async () => {
     const { message } = await complaint({ seed: 5, design: written, verbose: 1 })
     expect(message).toContain("Encountered failures were:")
     expect(message).toContain("Property failed after")
   })
 
-  it("says so where something outlives a run", async () => {
+  it("reports state that leaks between runs", async () => {
     await expect(holds(guest, { seed: 1 })).rejects.toThrow(
       /^guest\/storm: the same input gives a different result after other runs\. `known` \(guest\.ts:7\) is defined outside/,
     )
@@ -181,7 +184,7 @@ describe("holds", () => {
     await expect(holds(system, { seed: 1 })).rejects.toThrow(/^shared-set\/storm: the same input/)
   })
 
-  it("judges one invariant alone where it is told to", { tags: "slow" }, async () => {
+  it("checks only the selected invariant", { tags: "slow" }, async () => {
     const storm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
     const { message } = await complaint(
       { seed: 1, design: { apply: "on-arrival" }, invariant: "state-is-a-prefix" },

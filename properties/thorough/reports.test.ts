@@ -7,7 +7,7 @@ import { effectiveWidth } from "../report/line-width.ts"
 import { isThorough } from "../thorough.ts"
 
 describe.runIf(isThorough)("thoroughly", () => {
-  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("%s is told on a page", (_, scenario) => {
+  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("the report of %s fits on one page", (_, scenario) => {
     const input = scenario.story(1)
     const result = run(scenario, input)
     expect(formatRun(result).length).toBeGreaterThan(5)

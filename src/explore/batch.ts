@@ -1,6 +1,6 @@
 /**
- * The runs of a batch: which input each of them plays. It depends on what the batch was asked for and on the number of the run alone, so
- * any process can play any run, in any order.
+ * The runs of a batch. A run's input depends only on the batch's options and the run's number, so any process can
+ * execute any run, in any order.
  */
 import * as Schema from "effect/Schema"
 import type { Design } from "#kit"
@@ -22,24 +22,26 @@ import { targetedRun, type BatchRun } from "./targeted/targeted.ts"
 export const BatchOptions = Schema.Struct({
   seed: Schema.Int,
   design: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
-  /** Judges this invariant alone, as `part.name`. */
+  /** Checks only this invariant, given as `part.name`. */
   invariant: Schema.optionalKey(Schema.String),
-  /** Inputs of earlier failures, tried first: they are the runs before run 0, the last of them run -1. */
+  /** Inputs of earlier failures, which run first. They have negative numbers, and the last one is run -1. */
   corpus: Schema.optionalKey(Schema.Array(Input)),
-  /** Plays every single fault of this kind in the story, instead of storms. */
+  /**
+   * Searches exhaustively: injects each possible single fault of this kind into the script, instead of random faults.
+   */
   every: Schema.optionalKey(Schema.Literals(everyKinds)),
-  /** Only those that strike right after a step that reads so. */
+  /** Limits `every` to faults right after a step whose description contains this text. */
   after: Schema.optionalKey(Schema.String),
 })
 export type BatchOptions = typeof BatchOptions.Type
 
-/** A drawn input as a batch plays it: under its design, and without what points outside of its size. */
+/** Applies a batch's design to an input, and normalises the input. */
 export const underBatch = (scenario: Scenario, drawn: Input, design: Design): Input => {
   const applied = applyDesign(scenario, drawn, design)
   return applied._tag === "ok" ? normalise(scenario, applied.input) : drawn
 }
 
-/** The story of a batch without its own faults. */
+/** The scenario's script under the batch's design, without its faults. */
 const faultFreeScript = (scenario: Scenario, { seed, design = {} }: BatchOptions): Input => ({
   ...underBatch(scenario, scenario.story(seed), design),
   faults: [],
@@ -47,7 +49,7 @@ const faultFreeScript = (scenario: Scenario, { seed, design = {} }: BatchOptions
 
 const planned = new WeakMap<Scenario, { readonly name: string; readonly faults: ReturnType<typeof exhaustiveFaults> }>()
 
-/** The faults that such a batch plays one by one; each process looks for them once. */
+/** The faults of an exhaustive search, cached in each process. */
 const plannedFaults = (scenario: Scenario, options: BatchOptions, kind: EveryKind): ReturnType<typeof exhaustiveFaults> => {
   const name = JSON.stringify([kind, options.seed, options.design, options.after])
   const known = planned.get(scenario)
@@ -57,24 +59,24 @@ const plannedFaults = (scenario: Scenario, options: BatchOptions, kind: EveryKin
   return faults
 }
 
-/** How many runs a batch has, where it comes to an end by itself. */
+/** The number of runs of an exhaustive batch; undefined for a random batch. */
 export const sizeOfBatch = (scenario: Scenario, options: BatchOptions): number | undefined =>
   options.every && plannedFaults(scenario, options, options.every).length + 1
 
-/** So many aimed runs share a recording. */
+/** The number of targeted runs that share a recording. */
 const perRecording = 10
-/** The first of them. */
+/** The number of the first targeted run. */
 const firstTargeted = 2
 
-/** The first run, from this one on, that shares no recording with those before it: where a batch is best cut. */
+/** The first run from `nth` on that starts a new recording. Splitting a batch there avoids recording twice. */
 export const nextRecording = (nth: number): number => {
   const runs = 2 * perRecording
   return firstTargeted + runs * Math.ceil((nth - firstTargeted) / runs)
 }
 
 /**
- * A run of a batch. Run 0 is the story, without its own faults where single ones are tried in it; runs below it are those of the corpus. Of
- * the others every second one is a storm, and the rest are aimed.
+ * Run `nth` of a batch. Negative runs come from the corpus, and run 0 is the script (without its faults in an
+ * exhaustive search). After that, odd runs have random faults and even runs have targeted faults.
  */
 export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: number): BatchRun => {
   const { seed, design = {}, corpus = [], every } = options
@@ -95,7 +97,7 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
   return targetedRun(scenario, under, name, seed, Math.floor(aimed / perRecording), aimed)
 }
 
-/** How runs of a batch are played: nobody reads their traces. */
+/** The options for the runs of a batch, whose traces are not needed. */
 export const unrecorded = {
   keep: "nothing",
   digest: false,
@@ -104,8 +106,8 @@ export const unrecorded = {
 } as const satisfies RunOptions
 
 /**
- * Plays a run of a batch. One that is under way goes on, which saves half of what it costs; but whatever goes wrong in it has to go wrong
- * from its input alone, too.
+ * Executes a run of a batch. A run that has already begun is continued, which halves its cost. If it fails, it is
+ * repeated from the start, so that every failure is reproducible from its input.
  */
 export const playOfBatch = (
   scenario: Scenario,

@@ -1,6 +1,6 @@
 /**
- * A corpus: a folder of inputs that broke something once. They are small files that people can read, and are tried before
- * anything new: a mistake that comes back is found at once.
+ * The corpus: a folder of past counterexamples, as JSON files. They run before new inputs, so a regression is found at
+ * once.
  */
 
 import { mkdirSync, readdirSync } from "node:fs"
@@ -8,19 +8,22 @@ import { join } from "node:path"
 import * as Result from "effect/Result"
 import { type Input, named, quote, readSaved, type Scenario, saveInput, trouble, wrongInput } from "#run"
 
-/** What a file of a corpus is called: what broke, where, and which run it is. */
+/** A corpus file is named after the scenario, the violated invariant and the digest. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>
   `${input.scenario.replaceAll("/", "-")}.${invariant}.${digest.slice(0, 8)}.json`
 
 export interface CorpusEntry {
   readonly path: string
-  /** Under the scenario's own design: it is to be played under others. */
+  /** The input without its design overrides, so that it can run under any design. */
   readonly input: Input
-  /** Why it cannot be played any more, where the system has changed since. */
+  /** Why the input is no longer valid, if the system has changed. */
   readonly wrong: string | undefined
 }
 
-/** The inputs of a scenario in a corpus, in the order of their names; none where there is no such folder yet. */
+/**
+ * Reads a scenario's inputs from a corpus, sorted by file name. A missing folder is an empty corpus. Fails with a
+ * one-line error.
+ */
 export const readCorpus = (folder: string, scenario: Scenario): Result.Result<readonly CorpusEntry[], string> => {
   let names: readonly string[]
   try {
@@ -41,7 +44,7 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
   return Result.succeed(all)
 }
 
-/** Keeps an input in a corpus, under a name that says what it breaks. Returns the path of its file. */
+/** Saves a counterexample to a corpus, and returns the file's path. Fails with a one-line error. */
 export const keepInCorpus = (
   folder: string,
   input: Input,

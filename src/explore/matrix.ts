@@ -1,7 +1,6 @@
 /**
- * The matrix: every design against every invariant. A cell is the sound default, or one choice moved away from it (or a
- * pair that breaks something only together), judged in what a shake of the system plays; what is observed is set against
- * what the design declares.
+ * The matrix: checks every design against every invariant, and compares the result with what the design declares. A row
+ * is the correct default, one changed choice, or a pair of choices that fails only in combination.
  */
 
 import { isDeepStrictEqual } from "node:util"
@@ -23,9 +22,9 @@ type AnySystem = System<any, any>
  */
 export type Declared = "holds" | "violated" | "can-break" | "unspecified"
 
-/** A design that the matrix judges, and what it declares of each invariant. */
+/** A row of the matrix: a design, and what it declares about each invariant. */
 export interface Variant {
-  /** What differs from the sound default; empty for the default itself. */
+  /** Overrides of the default design; empty for the default itself. */
   readonly design: Design
   readonly declared: Readonly<Record<string, Declared>>
 }
@@ -36,9 +35,9 @@ export interface Cell {
   readonly invariant: string
   readonly declared: Declared
   readonly observed: Verdict
-  /** How many runs were judged: up to the first violation, where there is one. */
+  /** The number of runs, up to and including the first violation. */
   readonly runs: number
-  /** In how many of them the invariant was put to the test. */
+  /** The number of those runs that checked the invariant. */
   readonly exercised: number
   readonly agrees: boolean
   /** An input that violates the invariant, if one is known. */
@@ -47,7 +46,7 @@ export interface Cell {
   readonly reason?: string
 }
 
-/** The cells of a variant; none where a run ended by a mistake instead of a verdict. */
+/** The cells of a variant. There are none if a run ended in an error. */
 export interface Judged {
   readonly cells: readonly Cell[]
   readonly defect?: { readonly input: Input; readonly line: string }
@@ -81,12 +80,15 @@ export const replayCounterexample = (storm: Scenario, token: string, invariant: 
   return verdict === "violated" ? input : undefined
 }
 
-/** In how many runs a design is judged, unless somebody asks for more. Half of them are aimed, and show more than 300 storms do. */
+/** The default number of runs per design. Half of them are targeted, and those find more than 300 random runs do. */
 export const usualMatrixRuns = 80
-/** So many times as many are played at most where something has not been broken that is to break, or was hardly tested. */
+/**
+ * The search uses up to this many times the runs if a declared violation is missing, or an invariant was rarely
+ * checked.
+ */
 const maxRunsFactor = 15
 
-/** The stories that are told of a system under exactly this design, as its storm plays them. */
+/** The scripts of the scenarios that use exactly this design, as inputs of the system's storm scenario. */
 export const storiesOf = (scenarios: readonly Scenario[], storm: Scenario, { design }: Variant): readonly Input[] => {
   const [system] = Object.values(storm.parts).map((part) => part.system)
   return scenarios.flatMap((scenario) => {
@@ -94,22 +96,27 @@ export const storiesOf = (scenarios: readonly Scenario[], storm: Scenario, { des
     if (part === undefined || part.system !== system || Object.keys(others).length > 0) return []
     if (!isDeepStrictEqual({ ...part.design }, { ...design })) return []
     const story = scenario.story(1)
-    // The storm has another size of its own.
+    // The storm scenario may override parameters, so all of them are set explicitly.
     const usual = Object.fromEntries(Object.entries(part.system.parameters).map(([name, each]) => [name, each.default]))
     return [{ ...story, scenario: storm.name, size: { ...usual, ...part.parameters, ...story.size } }]
   })
 }
 
-/** A run that broke an invariant, and how often that had been put to the test by then. */
+/** The first run that violated an invariant, and how many runs had checked the invariant by then. */
 interface ViolatingRun {
   readonly run: number
   readonly input: Input
   readonly exercised: number
 }
 
-/** How many candidates the token of a cell is worth: it is to be short, not the shortest, and nearly is after a few. */
+/**
+ * The shrinking budget for a cell. Its token only has to be short, and the first few candidates achieve most of that.
+ */
 const maxCandidates = 20
-/** The token of so few calls and faults is short as it is; and where runs have few, they last longest. */
+/**
+ * An input with at most this many operations and faults already has a short token, and such inputs are the slowest to
+ * shrink.
+ */
 const fewLines = 20
 
 const isLong = ({ operations, faults }: Input): boolean => operations.length + faults.length > fewLines
@@ -117,18 +124,18 @@ const isLong = ({ operations, faults }: Input): boolean => operations.length + f
 export interface VariantOptions {
   readonly seed: number
   readonly runs: number
-  /** Stories that are told of this design: they are played first. */
+  /** Scripts for this design, which run first. */
   readonly known?: readonly Input[]
-  /** Plays all runs, to see what else an unsound design breaks. */
+  /** Executes all runs, to find out what else a flawed design violates. */
   readonly keepGoing?: boolean
-  /** Makes every long input short, for its token is told; else only those that were not expected to break anything. */
+  /** Also shrinks long counterexamples of declared violations, because their tokens will be printed. */
   readonly isTold?: boolean
   readonly onRun?: (run: number) => void
 }
 
 /**
- * Judges a variant on its system's storm. It stops once all that is declared broken has been seen broken and the rest was put to the
- * test often enough to be said to hold: where nothing is to break, in so many runs at least.
+ * Checks a variant on its system's storm scenario. It stops once every declared violation was found and the other
+ * invariants were checked often enough. A correct design gets at least `runs` runs.
  */
 export const judgeVariant = (
   scenario: Scenario,
@@ -149,7 +156,7 @@ export const judgeVariant = (
     names.every(
       (name) => brokenIn.has(name) || (declared[name] === "holds" ? isTested(name) : declared[name] !== "violated"),
     )
-  /** Run 0 is the story, which a token names in a word. */
+  /** Shrinks a cell's counterexample if that is useful. Run 0 is the script, whose token is short already. */
   const shorter = ({ run, input }: ViolatingRun, invariant: string): Input =>
     run === 0 || (declared[invariant] === "violated" && !(isTold && isLong(input)))
       ? input

@@ -1,7 +1,7 @@
 /**
- * State that a system keeps at the top of its file, outside of its nodes: no crash empties it, and the next run finds it as the last one
- * left it. Where its keys are new each time no two runs differ by it, so it is looked for in the source: what a system can reach from
- * where it is defined, and changes.
+ * Detects mutable module-level state in a user's system. Such state survives crashes and leaks into the next run.
+ * Comparing runs misses it if each run uses new keys, so this file scans the source for variables that the system's
+ * definition reaches, changes and reads.
  */
 import { readFileSync } from "node:fs"
 import { basename, relative } from "node:path"
@@ -13,14 +13,14 @@ export interface ModuleState {
   readonly line: number
 }
 
-/** Comments, texts and patterns, in which a name is no name and a bracket no bracket. */
+/** Comments, strings and regular expressions, which are blanked before the code is scanned. */
 const nonCode =
   /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\[\s\S]|[^`\\])*`|(?<=[(,=:[!&|?{;]\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//g
 
-/** What stands at the top of a file, from one line that begins at its left edge to the next. */
+/** A top-level statement: the text from one unindented line to the next. */
 interface Statement {
   readonly text: string
-  /** The texts in it. */
+  /** The string literals in it. */
   readonly quoted: ReadonlySet<string>
   readonly line: number
   readonly declares: string | undefined
@@ -47,12 +47,12 @@ const statementsOf = (source: string): readonly Statement[] => {
   return pieces
 }
 
-/** A name in a pattern, where it is not the end of another one or a field. */
+/** A pattern that matches a name, unless it is a property or the suffix of another name. */
 const named = (name: string): string => `(?<![\\w$.])${name.replaceAll("$", "\\$")}`
 
 const mentions = (text: string, name: string): boolean => new RegExp(`${named(name)}(?![\\w$])`).test(text)
 
-/** What a system may use: all that is named where it is defined, and so on. */
+/** The statements that the roots refer to, transitively. */
 const reachedFrom = (roots: readonly Statement[], all: readonly Statement[]): ReadonlySet<Statement> => {
   const reached = new Set(roots)
   for (const { text } of reached) {
@@ -64,11 +64,11 @@ const reachedFrom = (roots: readonly Statement[], all: readonly Statement[]): Re
 const assigned = String.raw`\s*(?:(?:[-+*/%&|^]|\*\*|&&|\|\||\?\?|<<|>>)?=(?![=>])|\+\+|--)`
 const cells = String.raw`(?:\w*Ref|Queue|PubSub|Semaphore|Latch|Deferred)`
 
-/** The start of a constant, up to its value. */
+/** Matches a `const` declaration up to its value. */
 const constant = String.raw`^(?:export\s+)?const\s+[\w$]+\s*(?::(?:=>|[^=;])*)?=\s*`
 const generics = String.raw`\s*(?:<(?:[^()]|\([^()]*\))*>)?`
 
-/** What can be changed, by how it is declared, and how that looks: `_` is its name. */
+/** Pairs of patterns: a mutable declaration, and a mutation of it. `_` stands for the variable's name. */
 const mutablePatterns = (
   [
     [String.raw`^(?:export\s+)?(?:let|var)\s`, String.raw`_${assigned}|(?:\+\+|--)_(?![\w$])`],
@@ -87,10 +87,13 @@ const mutablePatterns = (
   ] as const
 ).map(([declared, changed]) => [new RegExp(declared), changed] as const)
 
-/** What only writes something down, as a test does that counts runs: whoever does not read it is not led by it. */
+/** Matches writes that read nothing, such as a test's counter of runs. They cannot affect the system's behaviour. */
 const writeOnly = String.raw`(?:^|[;{}]|\bvoid)\s*(?:_(?:\+\+|--|\s*[-+]=)|(?:\+\+|--)_|_\.(?:push|add|set|delete|clear)\()`
 
-/** The state at the top of a source that a system changes and reads which is defined there under one of these names. */
+/**
+ * The module-level variables that a definition changes and reads. The definition is the declaration that contains one
+ * of `names` as a string.
+ */
 export const moduleStateIn = (source: string, names: readonly string[]): readonly Omit<ModuleState, "file">[] => {
   const pieces = statementsOf(source)
   const roots = pieces.filter(
@@ -109,7 +112,7 @@ export const moduleStateIn = (source: string, names: readonly string[]): readonl
   })
 }
 
-/** The same of a scenario and its systems, if they say which files they are from. */
+/** The mutable module-level state of a scenario and its systems, if their source files are known. */
 export const moduleStateOf = ({ name: scenario, file, parts }: Scenario): readonly ModuleState[] => {
   const systems = Object.values(parts).map(({ system }) => system)
   const names = [scenario, ...systems.map(({ name }) => name)]
@@ -119,20 +122,20 @@ export const moduleStateOf = ({ name: scenario, file, parts }: Scenario): readon
     try {
       return moduleStateIn(readFileSync(each, "utf8"), names).map((state) => ({ ...state, file: each }))
     } catch {
-      // What is not there as a file, such as a bundle's source, cannot be looked at.
+      // The source may not exist as a file, for example in a bundle.
       return []
     }
   })
 }
 
-/** A file that only its test runner can load. */
+/** Matches test files, which only a test runner can load. */
 const testFile = /\.(?:test|spec)\.\w+$/
 
-/** What `--load` needs to know a scenario that somebody brought along, as typed where this process runs. */
+/** The `--load` arguments for a user's scenario, relative to the working directory. */
 export const filesToLoad = ({ file }: Scenario): readonly string[] =>
   file === undefined || testFile.test(file) ? [] : [relative("", file)]
 
-/** Plays an input, and says whenever it is asked whether it still goes as it did: after other runs, in the same process. */
+/** Runs an input, and returns a function that runs it again and reports whether the result is unchanged. */
 export const repeating = (scenario: Scenario, input: Input): (() => boolean) => {
   const play = () => {
     const { digest, invariants } = run(scenario, input, { keep: "nothing" })
@@ -143,7 +146,7 @@ export const repeating = (scenario: Scenario, input: Input): (() => boolean) => 
   return () => play() === first
 }
 
-/** What outlives a run where one goes otherwise after others than before them, and where it belongs. */
+/** The advice for a run whose result changes after other runs. It names the leaking variables if they were found. */
 export const outliving = (scenario: Scenario): string =>
   formatOutside(scenario) ??
   "Some state outlives a run, such as a module-level variable; create it when the node starts"
@@ -151,7 +154,7 @@ export const outliving = (scenario: Scenario): string =>
 export const unrepeatable = (scenario: Scenario): string =>
   `the same input gives a different result after other runs. ${outliving(scenario)}`
 
-/** One line of what is kept outside, and where it belongs; nothing where all is inside. */
+/** A one-line warning about a scenario's mutable module-level state; undefined if there is none. */
 export const formatOutside = (scenario: Scenario): string | undefined => {
   const outside = moduleStateOf(scenario)
   if (outside.length === 0) return undefined

@@ -1,17 +1,17 @@
 /**
- * Pieces of a batch, and their sum. A piece is all that is known of a stretch of its runs, whoever has played them: a process, a machine, a job
- * of a CI. Added up in the order of the runs, they come to what one process says, however the batch was cut.
+ * Combines the partial results of a batch. A chunk is the result of a range of runs, from any process, machine or CI
+ * job. Chunks are added in the order of the runs, so the total does not depend on how the batch was split.
  */
 import { addTallies, type Discovery, distinct, emptyTally, type SweepOptions, type Swept } from "./sweep.ts"
 
 export interface Piece {
   readonly from: number
-  /** Where the next one begins. */
+  /** The exclusive end of the range. */
   readonly to: number
   readonly swept: Swept
 }
 
-/** What is known of a run that never came back. */
+/** The chunk for a run that hung or whose process died. */
 export const lostRun = (run: number, why: string): Piece => ({
   from: run,
   to: run + 1,
@@ -21,7 +21,7 @@ export const lostRun = (run: number, why: string): Piece => ({
   },
 })
 
-/** Takes pieces in any order, and knows which run is missing. */
+/** Accepts chunks in any order, and tracks the first missing run. */
 export class Sum {
   readonly #options: Pick<SweepOptions, "keepGoing" | "every">
   readonly #to: number
@@ -29,40 +29,40 @@ export class Sum {
   next: number
   #counted = emptyTally
   readonly #findings: Discovery[] = []
-  /** Pieces that wait for one before them. */
+  /** Chunks that arrived before an earlier chunk, by their first run. */
   readonly #early = new Map<number, Piece>()
-  /** What all pieces came to so far, also those that will not count. */
+  /** The total of all chunks so far, including those after the first finding. */
   tally = emptyTally
   /** The first finding of each kind so far. */
   distinct: readonly Discovery[] = []
 
-  /** Of the runs from `from` to before `to`. */
+  /** Covers the runs from `from` (inclusive) to `to` (exclusive). */
   constructor(options: Pick<SweepOptions, "keepGoing" | "every">, from: number, to: number) {
     this.#options = options
     this.#to = to
     this.next = from
   }
 
-  /** Before which run it ends, if nothing is found. */
+  /** The exclusive end of the batch, if nothing is found. */
   get end(): number {
     return Math.min(this.#to, this.tally.planned ?? Number.POSITIVE_INFINITY)
   }
 
-  /** The run behind which nothing counts: the lowest with a finding. */
+  /** The last run that counts: the first with a finding, unless the batch keeps going. */
   get last(): number {
     const [first] = this.distinct
     const { keepGoing = false, every } = this.#options
-    // Nothing can be planned by a story that never ends.
+    // An exhaustive search cannot continue if the script, from which it plans its faults, hangs.
     const goesOn = keepGoing && !(every !== undefined && first?._tag === "defect" && first.hung)
     return goesOn || first === undefined ? Number.POSITIVE_INFINITY : first.run
   }
 
-  /** Whether no other piece could change anything. */
+  /** Whether no further chunk can change the result. */
   get isWhole(): boolean {
     return this.next >= this.end || this.next > this.last
   }
 
-  /** A piece that comes twice counts once. */
+  /** Adds a chunk. Duplicates are ignored. */
   add(piece: Piece): void {
     if (piece.from < this.next || piece.from === piece.to || this.#early.has(piece.from)) return
     this.#early.set(piece.from, piece)
@@ -78,7 +78,7 @@ export class Sum {
     }
   }
 
-  /** What one process would say; where runs are missing, what is known of the others. */
+  /** The result that a single process would give. If runs are missing, it covers the others. */
   get swept(): Swept {
     const { last } = this
     const early = [...this.#early.values()].filter(({ from }) => from <= last).sort((a, b) => a.from - b.from)

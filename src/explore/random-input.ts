@@ -1,6 +1,6 @@
 /**
- * The inputs of a shake. Run 0 is the scenario's story, run i what its arbitrary draws from a seed of run i's own: a function
- * of (seed, i) alone, so that any process can play any run, in any order.
+ * The random inputs of a batch. Run 0 is the script, and run i comes from the scenario's arbitrary. Each input depends
+ * only on the seed and i, so any process can generate any run.
  */
 
 import { drawValues, type Input, type Scenario } from "#run"
@@ -8,10 +8,10 @@ import { draw, hashText } from "#sim"
 
 const stream = hashText("run")
 
-/** The seed that fast-check draws run i from. */
+/** The fast-check seed of a run. */
 const seedOfRun = (seed: number, run: number): number => draw(seed, stream, run) | 0
 
-/** The input of run i under a seed, before a design is applied. */
+/** The input of a run, before a design is applied. */
 export const inputOfRun = (scenario: Scenario, seed: number, run: number): Input =>
   run === 0
     ? scenario.story(seed)
@@ -21,11 +21,11 @@ export const inputOfRun = (scenario: Scenario, seed: number, run: number): Input
 export const variedIn = ({ fixed = {} }: Scenario, { size }: Input): readonly string[] =>
   Object.keys(size).filter((name) => !Object.hasOwn(fixed, name))
 
-/** As many inputs of a batch are kept: those of every row of an ordinary matrix. */
+/** The number of cached inputs per scenario, enough for a row of a default matrix. */
 const maxCached = 300
 const cache = new WeakMap<Scenario, { readonly seed: number; readonly inputs: Input[] }>()
 
-/** The same, for those who play a batch again and again, under other designs: it is drawn once. */
+/** `inputOfRun` with a cache, for callers that repeat a batch under several designs. */
 export const cachedInputOfRun = (scenario: Scenario, seed: number, run: number): Input => {
   if (run >= maxCached) return inputOfRun(scenario, seed, run)
   let batch = cache.get(scenario)

@@ -1,8 +1,8 @@
 /**
- * Shaking: many runs under one seed until one breaks, and the smallest input found that breaks the same invariant.
+ * `shake`: runs a batch until an invariant is violated, then shrinks the input to a minimal counterexample.
  *
- * The story comes first, then what the scenario's arbitrary draws: run i is a function of the seed and i alone, and the
- * failure that is reported is that of the lowest i.
+ * The script runs first, then generated inputs. Run i depends only on the seed and i, and the failure with the lowest i
+ * is reported.
  */
 import type { Verdict } from "#consistency"
 import { type Input, type RunResult, run, type Scenario } from "#run"
@@ -14,57 +14,60 @@ import type { EveryKind } from "./targeted/exhaustive.ts"
 
 export interface ShakeOptions extends BatchOptions {
   readonly runs: number
-  /** The longest it may take before it stops with what it has, in real milliseconds. */
+  /** The time limit, in wall-clock milliseconds. After it, the partial result is returned. */
   readonly timeMillis?: number
-  /** Goes on to the end, and finds the first violation of each invariant. */
+  /** Continues after a violation, to find the first violation of each invariant. */
   readonly keepGoing?: boolean
   readonly onProgress?: (progress: { readonly runs: number; readonly shrinks: number }) => void
 }
 
-/** A broken invariant, and the smallest input found that breaks it for the reason for which the run did that found it. */
+/** A violated invariant, with the smallest input found that violates it for the same reason as the original run. */
 export interface ViolationFound {
   readonly invariant: string
-  /** Tells mistakes apart that break the same invariant. */
+  /** Distinguishes bugs that violate the same invariant. */
   readonly reason: string
-  /** Which run found it; 0 is the story, and what is below came from the corpus. */
+  /** The run that found it. 0 is the script, and negative runs come from the corpus. */
   readonly run: number
   readonly input: Input
-  /** As it was before it was shrunk. */
+  /** The input before shrinking. */
   readonly drawnFrom: Input
-  /** How it was come by: in a storm, aimed at something, … */
+  /** Where the run's faults came from, such as "random faults". */
   readonly how: string
-  /** How many smaller inputs were accepted, and how many were played. */
+  /** How many shrinking candidates were accepted, and how many were tried. */
   readonly shrinks: number
   readonly tried: number
-  /** A small input that breaks the same invariant for another reason, where shrinking met one. */
+  /** A counterexample with a different reason, if shrinking found one. */
   readonly otherwise?: Counterexample
 }
 
 export interface ShakeResult extends Tally {
   readonly verdict: Verdict
-  /** Which single faults were played, instead of storms. */
+  /** The kind of fault, if the search was exhaustive. */
   readonly every?: EveryKind
-  /** Right after which steps, if not all. */
+  /** The step filter of the exhaustive search. */
   readonly after?: string
-  /** The violation of the lowest run. */
+  /** The violation with the lowest run number. */
   readonly violation?: ViolationFound & {
-    /** The smallest input, played once more with everything kept. */
+    /** The run of the smallest input, with its full trace. */
     readonly result: RunResult
   }
-  /** The first violation of each invariant and for each reason, in the order of the runs; one, unless it was to keep going. */
+  /**
+   * The first violation for each invariant and reason, in the order of the runs. Without `keepGoing` there is at most
+   * one.
+   */
   readonly violations: readonly (ViolationFound & {
-    /** How many runs broke the same invariant first, for the same reason. */
+    /** The number of runs whose first violation had the same invariant and reason. */
     readonly seenIn: number
   })[]
   /** Why the verdict is unknown, as a clause. */
   readonly inconclusive?: string
-  /** How many more reasons there are: only the first few of each invariant are worth to be shrunk. */
+  /** The number of further reasons, which were not shrunk because of the limit per invariant. */
   readonly untold: number
-  /** A run that ended by a mistake instead of a verdict. */
+  /** A run that ended in an error instead of a verdict. */
   readonly defect?: { readonly run: number; readonly input: Input; readonly line: string; readonly hung: boolean }
 }
 
-/** Makes what a run found as small as it gets, with the same invariant broken for the same reason. */
+/** Shrinks the input of a finding, and preserves its invariant and reason. */
 export const shrinkFound = (
   scenario: Scenario,
   options: BatchOptions,
@@ -79,7 +82,7 @@ export const shrinkFound = (
   })
 }
 
-/** A batch's result from what was swept: findings are taken in the order of the runs. */
+/** Builds the result of a batch from its tally, its findings in the order of the runs, and its shrunk violations. */
 export const concluded = (
   scenario: Scenario,
   options: BatchOptions,

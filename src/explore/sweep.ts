@@ -1,6 +1,6 @@
 /**
- * Sweeping: playing runs of a batch one after the other, and counting what they were good for. A batch can be swept in
- * pieces, in any order and in several processes; the pieces add up to the same.
+ * Executes a range of a batch's runs, counts their coverage and classifies their violations. Ranges can run in any
+ * order and in several processes, and their results add up to the same total.
  */
 import * as Schema from "effect/Schema"
 import type { Margin } from "#consistency"
@@ -23,47 +23,48 @@ import type { TargetedSteps, BatchRun } from "./targeted/targeted.ts"
 
 const Counts = Schema.Record(Schema.String, Schema.Int)
 
-/** What so many runs were good for. */
+/** The verdicts and coverage of a set of runs. */
 export const Tally = Schema.Struct({
   runs: Schema.Int,
   verdicts: Schema.Struct({ holds: Schema.Int, violated: Schema.Int, unknown: Schema.Int }),
-  /** In how many runs each invariant was put to the test. */
+  /** The number of runs that checked each invariant. */
   exercised: Counts,
-  /** How many faults of each kind changed something. */
+  /** How many faults of each kind took effect. */
   faultsFired: Counts,
   /** The number of runs in which no check was skipped. */
   survivable: Schema.Int,
   /** How many client calls were started in all runs, and how many of them succeeded. */
   calls: Schema.Struct({ started: Schema.Int, succeeded: Schema.Int }),
-  /** Of each invariant that can say it, the nearest it came to being broken. */
+  /** How close each invariant came to a violation, if its checker measures that. */
   closest: Schema.Record(
     Schema.String,
-    // Nothing at all may have been as far away as can be. @effect-diagnostics-next-line schemaNumber:off
+    // A margin may be infinite.
+    // @effect-diagnostics-next-line schemaNumber:off
     Schema.Struct({ value: Schema.Number, of: Schema.String, what: Schema.String, at: Schema.Int }),
   ),
-  /** Of each kind of step that could be aimed at, how often it was struck. */
+  /** How often targeted runs hit each class of step. */
   steps: Counts,
-  /** How many runs there are in all, where the batch comes to an end by itself. */
+  /** The total number of runs of an exhaustive batch. */
   planned: Schema.optionalKey(Schema.Int),
 })
 export type Tally = typeof Tally.Type
 
-/** A run in which an invariant broke. */
+/** A run that violated an invariant. */
 const Break = Schema.TaggedStruct("violation", {
   run: Schema.Int,
   invariant: Schema.String,
-  /** Tells mistakes apart that break the same invariant. */
+  /** Distinguishes bugs that violate the same invariant. */
   reason: Schema.String,
 })
 export type Break = typeof Break.Type
 
-/** A run in which an invariant broke, or in which something else went wrong that no run should end by. */
+/** A run that violated an invariant or ended in an error. */
 const Discovery = Schema.Union([
   Break,
   Schema.TaggedStruct("defect", {
     run: Schema.Int,
     line: Schema.String,
-    /** It never came back, and its process was ended. */
+    /** Whether the run never finished, and its process was killed. */
     hung: Schema.Boolean,
   }),
 ])
@@ -96,7 +97,10 @@ const sumCounts = <Name extends string>(
   return sum
 }
 
-/** Whether a margin is nearer than another; the order is total, so that pieces add up to the same however they are taken. */
+/**
+ * Whether `a` is closer to a violation than `b`. The order is total, so the result does not depend on the order of the
+ * chunks.
+ */
 const isNearer = (a: Margin, b: Margin): boolean =>
   a.value !== b.value ? a.value < b.value : a.at !== b.at ? a.at < b.at : a.what < b.what
 
@@ -128,8 +132,8 @@ export const addTallies = (left: Tally, right: Tally): Tally => {
 }
 
 /**
- * In how many of its runs a batch must put an invariant to the test before it can be said to hold. What is to happen sometimes
- * has happened once it did.
+ * The number of runs that must check an invariant for a batch to pass: 1 % of them, and at least 3. A `sometimes` goal
+ * needs 1.
  */
 export const minExercisedRuns = (scenario: Scenario, name: string, runs: number): number => {
   const invariant = Object.entries(scenario.parts)
@@ -207,13 +211,13 @@ const tallyOf = (result: RunResult): Tally => {
   }
 }
 
-/** The same with what its run was aimed at. */
+/** Adds the steps that a targeted run hit to its tally. */
 const withTargetCounts = (tally: Tally, { known, hit }: TargetedSteps): Tally => ({
   ...tally,
   steps: Object.fromEntries(known.map((step) => [step, hit.filter((each) => each === step).length])),
 })
 
-/** How a run ended, or what is wrong with who watched it. */
+/** Returns the result of a run, or the error that one of its invariants threw. */
 const catchDefinitionError = (play: () => RunResult): RunResult | Mistake => {
   try {
     return play()
@@ -223,7 +227,7 @@ const catchDefinitionError = (play: () => RunResult): RunResult | Mistake => {
   }
 }
 
-/** Plays an input as run `nth` of a batch. */
+/** Executes and checks an input as run `nth` of a batch. */
 export const checkOneRun = (
   scenario: Scenario,
   one: Pick<BatchRun, "input" | "begun">,
@@ -241,12 +245,12 @@ export const checkOneRun = (
     return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line: result.message, hung: false }] }
   }
   const found = (first: InvariantResult): Discovery => {
-    // An error says where it was thrown only if it was asked to before.
+    // Stack traces are off by default, so repeat the run to locate the defect.
     const told = first.name === builtInInvariants.defect.name ? traced(() => run(scenario, input, options)) : result
     const reason = reasonOf(told, firstViolated(told) ?? first)
     return { _tag: "violation", run: nth, invariant: inPart(first.part, first.name), reason }
   }
-  // A run that ended by mistake has tested nothing.
+  // A run that ended in an error counts for no coverage.
   if (isMistaken(result)) {
     const { defect = "" } = traced(() => run(scenario, input, { ...options, keep: "everything" }))
     const line = result.outcome === "escape" || result.outcome === "defect" ? defect : `${result.outcome}: ${defect}`
@@ -257,13 +261,16 @@ export const checkOneRun = (
 }
 
 export interface SweepOptions extends BatchOptions {
-  /** Goes on after a finding. */
+  /** Continues after a finding. */
   readonly keepGoing?: boolean
-  /** Called before each run; the sweep ends where it answers false. */
+  /** Called before each run. Returning false ends the sweep. */
   readonly onRun?: (run: number, so: Tally) => boolean
 }
 
-/** Plays the runs from `from` to before `to`, up to the first finding unless it is to keep going. */
+/**
+ * Executes the runs from `from` (inclusive) to `to` (exclusive). It stops at the first finding, unless `keepGoing` is
+ * set.
+ */
 export const sweep = (scenario: Scenario, options: SweepOptions, from: number, to: number): Swept => {
   const { keepGoing = false, onRun } = options
   const findings: Discovery[] = []
@@ -271,7 +278,7 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
   inBatch(() => {
     for (let nth = from; nth < to && (keepGoing || findings.length === 0); nth++) {
       if (onRun?.(nth, tally) === false) break
-      // The first run is the story: that it ends at all must be known before anything is planned by it.
+      // Planning an exhaustive search runs the script, so run 0 must first show that the script terminates.
       const planned = nth < 1 ? undefined : sizeOfBatch(scenario, options)
       if (planned !== undefined) tally = { ...tally, planned }
       if (nth >= (planned ?? to)) break
@@ -284,10 +291,10 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
   return { tally, findings }
 }
 
-/** What tells a violation from others: the invariant that broke, and why. */
+/** Identifies a bug by its invariant and reason. */
 export const signatureOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string => `${invariant}: ${reason}`
 
-/** The first finding of each kind, in the order of the runs; all mistakes are of one. */
+/** The first finding with each signature, in the order of the runs. All errors count as one signature. */
 export const distinct = (findings: readonly Discovery[]): readonly Discovery[] => {
   const first = new Map<string, Discovery>()
   for (const finding of [...findings].sort((a, b) => a.run - b.run)) {
@@ -297,10 +304,10 @@ export const distinct = (findings: readonly Discovery[]): readonly Discovery[] =
   return [...first.values()]
 }
 
-/** Of so many reasons to break one invariant, at most, each is worth a story of its own: whoever mends those will mend others. */
+/** The maximum number of reasons that are shrunk per invariant. Fixing those bugs usually fixes the others. */
 const maxReasons = 5
 
-/** The findings that are worth to be shrunk: the first for each reason for which an invariant broke. */
+/** The findings to shrink: the first for each invariant and reason. */
 export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
   const reasons = new Map<string, number>()
   return distinct(findings).filter((each): each is Break => {
@@ -311,23 +318,23 @@ export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
   })
 }
 
-/**
- * Why an invariant broke, without what changes from run to run: two mistakes behind one invariant are told apart by it. Names, numbers and
- * the grammar that hangs on numbers are left out of the explanation; a place in a file stays, for a mistake in a program has one.
- */
 
 const wordPattern = /[\p{L}\p{N}_]+(?:[./:#-]+[\p{L}\p{N}_]+)*/gu
 const sourceLocation = /:\d+:\d+$/
 const grammar = new Set(["and", "are", "had", "has", "have", "is", "was", "were"])
 
-/** Every text in plain data, but for the names of its fields and of its kind. */
+/** All strings in plain data, except for field names and `_tag` values. */
 const textsIn = (value: unknown): readonly string[] => {
   if (typeof value === "string") return [value]
   if (typeof value !== "object" || value === null) return []
   return Object.entries(value).flatMap(([key, each]) => (key === "_tag" ? [] : textsIn(each)))
 }
 
-/** Empty where the invariant knows only one. */
+/**
+ * The signature of a violation, which distinguishes two bugs behind one invariant. It is the explanation without the
+ * names, numbers and plurals that vary between runs. Source locations stay. It is empty if the violation gives no
+ * reason.
+ */
 export const reasonOf = ({ input, world }: RunResult, { violation }: InvariantResult): string => {
   if (violation?.reason === undefined) return ""
   const names = new Set(textsIn([world.nodes, input.operations]).flatMap((text) => text.match(wordPattern) ?? []))

@@ -1,4 +1,4 @@
-/** What a report is made of: one violated run with all it kept, and, where it comes from a batch, how it was found. */
+/** The input of a report: a run with a violation and its full trace, and the batch that found it. */
 
 import type { Counterexample } from "#explore"
 import type { Input, RunResult, Scenario } from "#run"
@@ -6,34 +6,34 @@ import type { Input, RunResult, Scenario } from "#run"
 /** The batch in which a violation was found. */
 export interface Batch {
   readonly seed: number
-  /** Which run found it; 0 is the story. */
+  /** The run that found it; 0 is the script. */
   readonly run: number
-  /** How that was come by: in a storm, aimed at something, … */
+  /** Where that run's faults came from, such as "random faults". */
   readonly how?: string
-  /** How many runs there were. */
+  /** The number of runs in the batch. */
   readonly runs: number
-  /** Real milliseconds until it was found. */
+  /** The wall-clock time until it was found, in milliseconds. */
   readonly millis: number
-  /** How many smaller inputs were tried. */
+  /** The number of shrinking steps. */
   readonly steps: number
-  /** In how many runs the invariant was broken, where they were all played. */
+  /** The number of runs that violated the invariant, if the batch kept going. */
   readonly seenIn?: number
-  /** In how many runs each invariant was put to the test. */
+  /** The number of runs that checked each invariant. */
   readonly exercised: Readonly<Record<string, number>>
-  /** How many faults of each kind changed something. */
+  /** How many faults of each kind took effect. */
   readonly faultsFired: Readonly<Record<string, number>>
-  /** The input as it was drawn, before it was shrunk. */
+  /** The input before shrinking. */
   readonly drawnFrom?: Input
-  /** A small input that breaks the same invariant for another reason. */
+  /** A small input that violates the same invariant for a different reason. */
   readonly otherwise?: Counterexample
 }
 
 export interface Finding {
   readonly scenario: Scenario
   readonly input: Input
-  /** The input's run, played with everything kept. */
+  /** The input's run, with its full trace. */
   readonly result: RunResult
-  /** The invariant that is violated, by the name that the whole world has for it. */
+  /** The violated invariant, as `part.name`. */
   readonly invariant: string
   readonly batch?: Batch
 }

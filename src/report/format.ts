@@ -1,4 +1,7 @@
-/** A report as text: at most sixty lines of eighty columns, but for the lines that are there to be pasted. Colour only adds. */
+/**
+ * Formats a report as text, for a terminal or a slide. By default it has at most 60 lines of 80 columns; only commands
+ * may be wider. Colour carries no extra information.
+ */
 
 import { operationName, type Verdict } from "#consistency"
 import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } from "#run"
@@ -11,22 +14,22 @@ import type { Report } from "./report.ts"
 export interface ReportOptions {
   readonly ascii?: boolean
   readonly colour?: boolean
-  /** The most columns and lines; lines to paste may be longer. */
+  /** The maximum numbers of columns and lines. Commands may be wider. */
   readonly width?: number
   readonly height?: number
-  /** What the build line names, like `0.1.0`. */
+  /** The version for the `build` line, such as `0.1.0`. */
   readonly version?: string
 }
 
 const defaultHeight = 60
 const left = 10
-/** Less is said of everything else before the diagram has fewer rows than this. */
+/** Other sections are shortened before the diagram gets fewer rows than this. */
 const minRows = 12
 
-/** What happened in fewer runs than this, and what never did, says nothing of the others. */
+/** Coverage is omitted for batches with fewer runs, where it means little. */
 const minRunsForCoverage = 25
 
-/** How much is said: the most of each kind, and the most lines for one of them. */
+/** The maximum number of items in each section, and of lines per item. */
 export interface DetailLevel {
   readonly choices: number
   readonly operations: number
@@ -35,7 +38,7 @@ export interface DetailLevel {
   readonly lines: number
 }
 
-/** From generous to scant; the last leaves room for the diagram whatever there is to say. */
+/** From most to least detailed. The last level always leaves room for the diagram. */
 const detailLevels: readonly DetailLevel[] = [
   { choices: 3, operations: 8, faults: 6, reasons: 8, lines: 3 },
   { choices: 3, operations: 6, faults: 5, reasons: 8, lines: 2 },
@@ -51,7 +54,7 @@ const ms = (micros: number): string => `${formatInstant(micros)} ms`
 
 type Lines = readonly string[]
 
-/** Tells a report section by section. */
+/** Formats the sections of a report. */
 export class SectionFormatter {
   readonly #report: Report
   readonly #width: number
@@ -179,7 +182,7 @@ export class SectionFormatter {
   why(): Lines {
     const { reasons, lines } = this.#detail
     const why = this.#report.why.slice(-reasons)
-    // Minutes take more room than seconds.
+    // Widen the time column for long runs.
     const instant = Math.max(8, ...why.map(({ at }) => formatInstant(at).length))
     return why.flatMap(({ at, what }, nth) =>
       beside(
@@ -262,14 +265,14 @@ export class SectionFormatter {
   }
 }
 
-/** When something had not come true. */
+/** The words for when a liveness invariant was checked. */
 const endings: Readonly<Record<LivenessCutoff["ended"], string>> = {
   deadline: "at its deadline,",
   silence: "when no events were left, at",
   time: "when the run ended, at",
 }
 
-/** How to wait longer for what has not come true, and whether that helps. */
+/** Advice on whether a longer deadline would satisfy a liveness invariant. */
 const waiting = (calmAt: number, patience: LivenessCutoff | undefined): string => {
   const { later } = patience ?? {}
   if (later === undefined) return ""
@@ -278,7 +281,7 @@ const waiting = (calmAt: number, patience: LivenessCutoff | undefined): string =
     : `. It is still false at ${ms(later.at)}; if it needs longer, set its within option`
 }
 
-/** What the sound design makes of the same input. */
+/** The words for the verdict on the same input under the default design. */
 const defaultDesignText: Readonly<Record<Verdict, string>> = {
   holds: "Fix: the same run passes with",
   violated: "The same run also fails with",
@@ -290,7 +293,7 @@ const formatDesign = (design: Readonly<Record<string, string>>): string =>
     .map(([choice, value]) => `${choice}=${value}`)
     .join(" ")
 
-/** The rows that matter most, no more than so many, in their order. */
+/** The `max` rows with the highest priority, in their original order. */
 const topRows = (rows: readonly ReportRow[], most: number): readonly ReportRow[] => {
   if (rows.length <= most) return rows
   const kept = new Set(rows.toSorted((a, b) => a.rank - b.rank || b.entry - a.entry).slice(0, most))
@@ -299,7 +302,7 @@ const topRows = (rows: readonly ReportRow[], most: number): readonly ReportRow[]
 
 const headings = /^ (VERDICT|DESIGN|FOUND|WORKLOAD|FAULTS|RULE|WHY|NEAREST|ALSO|COVERAGE)\b/
 
-/** Headings bold, what broke red: nothing that is not there without. */
+/** Makes headings bold and violations red. */
 export const colourise = (line: string): string =>
   line
     .replace(headings, (heading) => `\u001b[1m${heading}\u001b[22m`)
@@ -320,7 +323,7 @@ export const formatReport = (report: Report, options: ReportOptions = {}): reado
       "",
     ]
     const end = teller.end(options.version)
-    // The head of the diagram, the legend and the note below it.
+    // The 3 lines are the diagram's header, legend and note.
     const room = height - above.length - below.length - end.length - 3
     return { room, lines: () => [...above, ...teller.diagram(Math.max(minRows, room)), ...below, ...end] }
   }
@@ -331,16 +334,12 @@ export const formatReport = (report: Report, options: ReportOptions = {}): reado
   return options.colour === true ? drawn.map(colourise) : drawn
 }
 
-/**
- * A report cut to what a slide can hold: the picture, the reasons, and what would have saved it. What had to hold, which design
- * broke it and how it is repaired is said by whoever shows the slide.
- */
 
 const slideHeight = 21
-/** The head of the picture, its legend, and the note on what is left out. */
+/** The lines for the diagram's header, legend and note. */
 const diagramOverhead = 3
 
-/** Four reasons: in full if the picture has room beside them, else a line for each. */
+/** A slide has 4 steps of the explanation, with 2 lines each if the diagram leaves room, or else 1. */
 const slideDetailLevels = [2, 1].map((lines) => ({ ...minDetail, reasons: 4, lines }))
 
 export const formatSlide = (report: Report, options: Omit<ReportOptions, "version"> = {}): readonly string[] => {

@@ -1,6 +1,6 @@
 /**
- * The report of a pass, the mirror of a failure's: what nobody broke, how often each invariant was put to the test, which
- * faults struck, and how near it came. A pass without evidence is none: what was hardly tested is *unknown*, and says so.
+ * The report of a batch without violations: how often each invariant was checked, which faults took effect, and how
+ * close a violation came. An invariant that was checked too rarely is reported as unknown.
  */
 
 import type { Margin, Verdict } from "#consistency"
@@ -9,7 +9,7 @@ import { asciiOnly, beside, formatInstant, inPart, listed, nameOfFault, plural, 
 import { printable } from "#text"
 import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
 
-/** A batch of runs that broke nothing. */
+/** A batch without violations. */
 export interface Held {
   readonly scenario: Scenario
   readonly seed: number
@@ -19,19 +19,19 @@ export interface Held {
   readonly survivable: number
   /** Why the verdict is unknown. */
   readonly inconclusive?: string
-  /** In how many runs each invariant was put to the test. */
+  /** The number of runs that checked each invariant. */
   readonly exercised: Readonly<Record<string, number>>
-  /** How many faults of each kind changed something. */
+  /** How many faults of each kind took effect. */
   readonly faultsFired: Readonly<Record<string, number>>
-  /** The choices of the design, as `--design` takes them. */
+  /** The design overrides, as for `--design`. */
   readonly design: Readonly<Record<string, string>>
-  /** Of each invariant that can say it, the nearest it came to being broken. */
+  /** How close each invariant came to a violation, if its checker measures that. */
   readonly closest?: Readonly<Record<string, Margin>>
-  /** Of each kind of step that could be aimed at, how often it was struck. */
+  /** How often targeted runs hit each class of step. */
   readonly steps?: Readonly<Record<string, number>>
-  /** Where single faults were played instead of storms, which, and how many runs that takes. */
+  /** The kind of fault, if the search was exhaustive. */
   readonly every?: EveryKind
-  /** Right after which steps they were, if not all. */
+  /** The step filter of the exhaustive search. */
   readonly after?: string
   readonly planned?: number
 }
@@ -40,19 +40,19 @@ const width = 80
 const left = 10
 const signs = { holds: "✔", unknown: "?" } as const
 
-/** How near an invariant came to being broken, as one line. */
+/** Formats how close an invariant came to a violation. */
 const formatMargin = (name: string, { what, at }: Margin): string => `${name}: ${what} (${formatInstant(at)} ms)`
 
 interface PassOptions {
   readonly ascii?: boolean
-  /** Tells of this invariant alone, in as few lines as a slide can hold. */
+  /** Reports only this invariant, briefly enough for a slide. */
   readonly invariant?: string
 }
 
 /** An invariant that was checked in less than this share of the runs gets a warning, even if that is enough for a pass. */
 const fewRuns = 0.1
 
-/** What it means that no invariant was violated. */
+/** The text of the VERDICT section. */
 const verdictOf = (held: Held, invariant?: string): string => {
   const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = held
   if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
@@ -83,7 +83,7 @@ const cautionOf = ({ runs, exercised }: Held, names: readonly string[]): string 
   return sentences.length === 0 ? undefined : sentences.join(" ")
 }
 
-/** Which steps were struck, and which never. */
+/** The text of the AIMED section: which classes of steps targeted runs hit, and which they missed. */
 const targetedLines = ({ steps = {} }: Held): readonly string[] => {
   const all = Object.entries(steps).sort(([, a], [, b]) => b - a)
   const never = all.filter(([, times]) => times === 0).map(([step]) => step)

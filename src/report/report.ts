@@ -1,6 +1,6 @@
 /**
- * The report of a failure, as plain data: what had to hold, how little it takes to break it, what happened, why, and the
- * nearest run in which it holds. It is made from the recorded trace alone, so the same finding always has the same report.
+ * Builds the report of a violation as plain data: the invariant, the counterexample, a diagram, an explanation and the
+ * nearest passing run. The same finding always gives the same report.
  */
 import { type InvariantKind, operationName, type Returned, type Verdict } from "#consistency"
 import {
@@ -30,7 +30,7 @@ import { circled, maxLanes, defaultReportWidth } from "./analysis/space-time-dia
 import { formatSharedEntry } from "./diff/format.ts"
 import type { Batch, Finding } from "./finding.ts"
 
-/** A choice of the design that is not the sound default. */
+/** A design choice that differs from the correct default. */
 export interface DesignChoice {
   readonly choice: string
   readonly value: string
@@ -43,10 +43,10 @@ export interface DesignChoice {
 export interface ReportedOperation {
   readonly id: string
   readonly client: string
-  /** Microseconds: when it was called, or was to be, and when it returned. */
+  /** When the operation was called, or scheduled if it never was, in microseconds. */
   readonly at: number
   readonly call: string
-  /** What the client was told; absent where it never returned. */
+  /** The response; absent if the call never returned. */
   readonly answer?: string
   readonly returnedAt?: number
 }
@@ -57,15 +57,15 @@ export interface FaultEffect {
   readonly id: string
   readonly words: string
   readonly description: string
-  /** What it did to the past of the violation. */
+  /** Its effect on the causal past of the violation. */
   readonly effect: string
-  /** Whether the past of the violation has anything to do with it. */
+  /** Whether it affected the causal past of the violation. */
   readonly matters: boolean
 }
 
 export interface Coverage {
   readonly runs: number
-  /** In how many runs each invariant was put to the test, the most often first. */
+  /** The number of runs that checked each invariant, in descending order. */
   readonly exercised: readonly (readonly [name: string, runs: number])[]
   readonly fired: readonly (readonly [kind: string, times: number])[]
   readonly neverExercised: readonly string[]
@@ -82,33 +82,33 @@ export interface Report {
   /** Set if the faults exceed what the design tolerates: a clause that says so, and names them. */
   readonly untolerated?: string
   readonly design: readonly DesignChoice[]
-  /** What differs from the scenario's size. */
+  /** Overrides of the scenario's parameters. */
   readonly size: Readonly<Record<string, number>>
   readonly found?: Omit<Batch, "exercised" | "faultsFired" | "drawnFrom" | "otherwise" | "seed"> & {
-    /** How many of each were drawn, and are not needed. */
+    /** What shrinking removed. */
     readonly shrunkAway?: { readonly operations: number; readonly faults: number; readonly families: readonly string[] }
   }
-  /** Whether leaving out any operation or fault makes it pass; absent where that was not tried. */
+  /** Whether removing any operation or fault makes the run pass; absent if that was not tried. */
   readonly minimal?: boolean
-  /** The operations that matter, and how many there are in all. */
+  /** The relevant operations, and the total number of operations. */
   readonly workload: readonly ReportedOperation[]
   readonly operations: number
   readonly faults: readonly FaultEffect[]
   readonly cast: readonly string[]
   readonly diagram: {
     readonly rows: readonly ReportRow[]
-    /** How many entries lie in the past of the violation. */
+    /** The number of entries in the causal past of the violation. */
     readonly past: number
   }
   readonly rule: {
     readonly required?: string
     readonly seen?: string
-    /** Microseconds: when it was judged to be broken, and since when it was, if that is known. */
+    /** When the violation was detected, and when it began if that is known, in microseconds. */
     readonly at: number
     readonly since?: number
-    /** Whether it broke in what a client was told: then nobody had to look for it. */
+    /** Whether the violation was in a response to a client. */
     readonly told: boolean
-    /** When faults had stopped, where that is when it was judged, and how long it had from there. */
+    /** For a liveness invariant: the start of the recovery phase, and why the waiting ended. */
     readonly calmAt?: number
     readonly patience?: LivenessCutoff
   }
@@ -116,29 +116,29 @@ export interface Report {
   readonly nearest?: {
     readonly change: string
     readonly first?: { readonly here?: { at: number; what: string }; readonly there?: { at: number; what: string } }
-    /** The command that plays the two side by side. */
+    /** The command that compares the two runs. */
     readonly replay?: string
   }
-  /** How many runs the search for the nearest pass took. */
+  /** The number of runs in the search for the nearest passing run. */
   readonly searched: number
   readonly isGivenUp?: true
   readonly repaired?: { readonly design: Readonly<Record<string, string>>; readonly verdict: Verdict }
-  /** Another reason for which the same invariant breaks, and the command that plays it. */
+  /** A different reason for a violation of the same invariant, and the command that replays it. */
   readonly otherwise?: { readonly because: string; readonly replay?: string }
   readonly coverage?: Coverage
-  /** The command that plays it again; absent where it is too long for one. */
+  /** The command that replays the run; absent if the input is too long for a token. */
   readonly replay?: string
   readonly build: {
     readonly format: number
     readonly digest: string
-    /** Whether a second run left the same trace; absent where there was none. */
+    /** Whether a second run gave the same trace; absent if there was no second run. */
     readonly same?: boolean
-    /** Where it did not, and why that may be. */
+    /** Where the second run diverged, and a likely cause. */
     readonly parting?: string
   }
 }
 
-/** The most operations that are listed, and rows that are drawn. */
+/** The maximum numbers of listed operations and of diagram rows. */
 const maxOperations = 8
 const maxRows = 30
 
@@ -161,7 +161,7 @@ const designChoicesOf = ({ scenario, input }: Finding): readonly DesignChoice[] 
     }),
   )
 
-/** What was asked, those first that the diagram shows, in the order of the input. */
+/** The operations to list, in order of time. If there are too many, only those in the diagram are listed. */
 const operationsOf = (
   { result, input, scenario }: Finding,
   rows: readonly ReportRow[],
@@ -219,7 +219,7 @@ const coverageOf = ({ runs, exercised, faultsFired }: Batch): Coverage => ({
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a),
   neverExercised: Object.keys(exercised).filter((name) => exercised[name] === 0),
-  // A single message is named by a key that only a trace knows: no storm draws one.
+  // Storms never generate faults on single messages, so those are not listed as missing.
   neverFired: (Object.keys(faultKinds) as FaultKind[]).filter(
     (kind) => !strikesOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
   ),
@@ -254,7 +254,7 @@ const nearestOf = (
   cone: CausalPast,
   trail: ReadonlySet<number>,
 ): Pick<Report, "nearest" | "minimal" | "searched" | "isGivenUp" | "repaired"> & Pick<Search, "needed"> => {
-  // The search takes longest: it comes last, and has what time is left.
+  // The search is the slowest step, so it comes last and gets the remaining time.
   const repair = ifTimeAllows(() => checkWithDefaultDesign(finding))
   const { neighbour, minimal, needed, runs, isGivenUp } = findNearestPassing(finding, cone, trail)
   const counted = {
@@ -294,8 +294,10 @@ const changeOf = (
 }
 
 /**
- * `alone` tells of this run only, at once: it plays no other, neither to find the nearest pass nor to see whether it is the same. So it is where
- * the run was stopped: it was too long for others, and they would be other runs.
+ * Builds the report of a finding. With `alone`, it executes no other runs, so it omits the nearest passing run and the
+ * determinism check. A stopped run implies `alone`, because other runs would not stop at the same point.
+ *
+ * @throws If the run does not violate the finding's invariant.
  */
 export const reportOf = (finding: Finding, options: { readonly alone?: boolean } = {}): Report => {
   const { scenario, input, result, invariant } = finding
@@ -310,10 +312,10 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
   const proof = proofOf(broken)
   const past = proof.length === 0 ? wholePast(result, violation.entry) : causalPastOf(result, [...proof, violation.entry])
   const played = alone ? {} : checkDeterminism(result)
-  // Next to a run that lets no time pass there are others, and each takes a second.
+  // Runs near a busy loop usually loop too, and each takes 1 s to detect.
   const isSearched = !alone && broken.name !== builtInInvariants.busy.name
   const { needed, ...near } = isSearched ? nearestOf(finding, past, causalChainOf(trace, proof)) : { searched: 0 }
-  // What is left after shrinking matters. If nobody has tried, any fault may, where none shows in the past of the violation.
+  // After shrinking, every fault matters. Without shrinking, any fault may matter if none is in the causal past.
   const mayMatter = finding.batch !== undefined || past.faults.size === 0
   const cone = withOmissionFaults(result, past, violation.entry, (fault) => needed?.has(fault) ?? mayMatter)
   const numbers = new Map(input.faults.map(({ id }, nth) => [id, nth + 1]))
@@ -352,7 +354,7 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
   }
 }
 
-/** What a second run of the input says of the first: nothing where that takes too long. */
+/** Repeats a run to check determinism. The result is empty if that exceeds the time limit. */
 const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "parting"> => {
   const again = ifTimeAllows(() => ({ parting: partingOf(result) }))
   if (again === undefined) return {}
@@ -360,7 +362,7 @@ const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "pa
   return parting === undefined ? { same: true } : { same: false, parting }
 }
 
-/** A report whose lines play runs again where scenarios of the user's own had to be loaded, too. */
+/** Appends `--load` flags for the user's files to every command in a report. */
 export const loading = (report: Report, load: readonly string[]): Report => {
   const loaded = <A extends { readonly replay?: string }>(told: A): A =>
     told.replay === undefined ? told : { ...told, replay: withLoaded(told.replay, load) }

@@ -1,6 +1,6 @@
 /**
- * A run as OpenTelemetry has it: a trace for each operation and each fault, and how long requests took, so that dashboards that people
- * use show it. What nodes ask each other without a client behind it has no trace, but counts.
+ * Exports a run to OpenTelemetry: a trace for each operation and fault, and a histogram of request durations. Requests
+ * that no client caused have no trace, but count in the histogram.
  */
 import type { MetricsData } from "effect/observability/OtlpMetrics"
 import { entriesToAttributes, make as resourceOf } from "effect/observability/OtlpResource"
@@ -10,21 +10,21 @@ import { entryDescriber, type RunResult, sayFault } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
 import { type Fault, MessageKind } from "#world"
 
-/** Seconds: those that OpenTelemetry recommends for requests. */
+/** The histogram bounds that OpenTelemetry recommends for requests, in seconds. */
 const bounds = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]
 const cumulative = 2
-/** How often metrics are told, in microseconds. */
+/** The interval between metric data points, in microseconds. */
 const second = 1_000_000
 
 const spanKind = { internal: 1, server: 2, client: 3, producer: 4 } as const
 type Span = ResourceSpan["scopeSpans"][number]["spans"][number]
 
-/** A span that goes on. */
+/** A span that may not have ended yet. */
 interface OpenSpan {
   readonly node: string
   readonly name: string
   readonly kind: keyof typeof spanKind
-  /** The entries with which its trace begins, and itself; and the one in which it is. */
+  /** The indexes of the entries that start the span's trace, the span itself, and its parent. */
   readonly root: number
   readonly entry: number
   readonly parent: number | undefined
@@ -34,13 +34,13 @@ interface OpenSpan {
   error?: string
 }
 
-/** What a message or a call is, without what is in it. */
+/** The type name of a message or a call. */
 const nameOf = (message: unknown): string => {
   const { _tag, call } = (message ?? {}) as { readonly _tag?: unknown; readonly call?: unknown }
   return _tag === "Forward" ? nameOf(call) : typeof _tag === "string" ? _tag : typeof message
 }
 
-/** How long requests took so far. */
+/** A cumulative histogram of request durations. */
 interface Series {
   readonly node: string
   readonly attributes: Readonly<Record<string, string>>
@@ -54,7 +54,10 @@ export interface Telemetry {
   readonly metrics: MetricsData
 }
 
-/** `endsAt`: when the run has ended, in milliseconds since 1970. Dashboards show what has just been. */
+/**
+ * Converts a run to OTLP traces and metrics. `endsAt` is the wall-clock time of the run's end, in Unix milliseconds,
+ * because dashboards show recent data.
+ */
 export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const { trace, world, scenario, input, digest, virtualMicros } = result
   const say = entryDescriber(result)
@@ -63,10 +66,10 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const hex = (index: number): string => (index + 1).toString(16).padStart(16, "0")
 
   const spans: OpenSpan[] = []
-  /** The span in which an entry happened, and those that a request or a message has opened. */
+  /** The enclosing span of each entry, and the span that each entry opened. */
   const within: (OpenSpan | undefined)[] = []
   const opened = new Map<number, OpenSpan>()
-  /** Requests that were received, and answers with the request that each is for. */
+  /** The delivered requests, and the request of each response. */
   const received = new Map<number, Entry>()
   const requests = new Map<number, number>()
 
@@ -107,7 +110,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
     span.endsAt = at
     if (error !== undefined) span.error = error
   }
-  /** The request that a node answers. */
+  /** The request that a response belongs to. */
   const answeredBy = ({ node, peer, cause }: Entry): Entry | undefined => {
     for (let index = cause; index >= 0; index = trace.entry(index).cause) {
       const request = received.get(index)

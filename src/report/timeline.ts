@@ -1,4 +1,4 @@
-/** A run told as text: what befell the world, what came of it, which invariants held, and what was measured. */
+/** Formats a run as text: a timeline of its key events, the verdicts of its invariants, and its metrics. */
 
 import {
   asciiOnly,
@@ -20,13 +20,13 @@ import { padEnd, printable, widthOf } from "#text"
 
 export interface FormatOptions {
   readonly ascii?: boolean
-  /** Tells only what happened up to this instant, in microseconds. */
+  /** Shows only events up to this time, in microseconds. */
   readonly at?: number
-  /** Tells everything that happened, instead of the turning points. */
+  /** Shows every trace entry instead of the key events. */
   readonly trace?: boolean
-  /** The files that were loaded for it: the line that plays it again loads them, too. */
+  /** The user's files, for the `--load` flags of the replay command. */
   readonly load?: readonly string[]
-  /** The invariant that a report tells of, below: what that says is not said here. */
+  /** The invariant whose report follows. Its details and the replay command are omitted here. */
   readonly reported?: string
 }
 
@@ -40,10 +40,10 @@ const designOf = ({ scenario, input }: RunResult): readonly string[] =>
       .map(([choice, value]) => `${inPart(as, choice)}=${value}`),
   )
 
-/** Whether somebody was answered who did not wait any more. */
+/** Whether a response arrived after its caller timed out. */
 const isLateResponse = ({ kind, detail }: Entry): boolean => kind === Kind.drop && reasons[detail] === "answer too late"
 
-/** What happened between two entries that are worth a line: how many calls were answered, and how. */
+/** Counts the outcomes of calls and the lost messages between two lines of the timeline. */
 class Tally {
   #ok = 0
   #refused = 0
@@ -61,7 +61,7 @@ class Tally {
     else this.#unknown++
   }
 
-  /** One line, and a new start. */
+  /** Returns the counts as one line, and resets them. */
   take(): string | undefined {
     const parts = [
       this.#ok > 0 ? `${plural(this.#ok, "call")} succeeded` : "",
@@ -79,7 +79,9 @@ class Tally {
   }
 }
 
-/** The turning points of a run, one line each, with what clients were told in between. */
+/**
+ * The timeline of a run up to `at` (microseconds): one line per key event, with a summary of the calls between them.
+ */
 export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
   const say = entryDescriber(result)
   const notable = isNotable(result)
@@ -112,7 +114,7 @@ export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): r
   return lines.map(legible(result.input))
 }
 
-/** Every entry of a run, one line each: when, where, and what happened; messages with their other end. */
+/** One line per trace entry, with its time, node and label, and the peer of a message. */
 const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
   const say = entryDescriber(result)
   const nameOf = (node: number) => result.world.nodes[node]?.id ?? ""
@@ -127,7 +129,7 @@ const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): reado
   return lines
 }
 
-/** Each invariant with its verdict, how often it was put to the test, and what is not plain from that. */
+/** The lines for each invariant: its verdict, how often it was checked, and any details. */
 const invariantLines = ({ invariants, trace }: RunResult, reported: string | undefined): readonly string[] => {
   let late = 0
   for (const entry of trace) if (isLateResponse(entry)) late++
@@ -149,7 +151,7 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
   )
 }
 
-/** A run as a story of the turning points, the invariants, and the figures. */
+/** Formats a run: its timeline, invariants and metrics, and the command that replays it. */
 export const formatRun = (result: RunResult, options: FormatOptions = {}): readonly string[] => {
   const { scenario, input, world } = result
   const design = designOf(result)

@@ -1,4 +1,7 @@
-/** The clients of a run: each does its operations one after the other, on the record, and some check in the end what can only be asked then. */
+/**
+ * The clients of a run. Each client performs its operations in order and records them in the trace. Some also run a
+ * final check.
+ */
 import type * as Effect from "effect/Effect"
 import type { Outcome, Returned } from "#consistency"
 import type { Machine } from "#kit"
@@ -7,14 +10,14 @@ import type { World } from "#world"
 import type { Operation } from "./input/input.ts"
 import { inPart, neighboursOf, type ResolvedPart } from "./resolve.ts"
 
-/** What clients check in the end is numbered from here on, however many operations there are. */
+/** Final checks are numbered from here, independently of the number of operations. */
 const firstCheckOrdinal = 0x3f00_0000
 
-/** How long clients wait for nodes that do not serve yet, and how often they look, in microseconds. */
+/** How long clients wait for nodes to start serving, and how often they poll, in microseconds. */
 const maxStartupWait = 100_000
 const pollInterval = 1000
 
-/** Something that a client does, with its number in the run. */
+/** An operation or a final check. `ordinal` is its number in the run. */
 interface ClientAction {
   readonly id: string
   readonly call: unknown
@@ -34,14 +37,14 @@ interface Queue {
 export class Clients {
   readonly #world: World
   readonly #parts: readonly ResolvedPart[]
-  /** Of each part whose clients check something in the end: how operations ended, and what has yet to be checked. */
+  /** For parts with a final check: the results of their operations, and the clients that have yet to run the check. */
   readonly #histories = new Map<string, Returned[]>()
   readonly #unchecked: Queue[] = []
   /** How many calls have not returned. */
   pendingCalls = 0
   /** Counts the operations of the input, without the checks at the end of the run. */
   readonly calls = { started: 0, succeeded: 0 }
-  /** Whoever has not been served when faults have stopped does not ask any more. */
+  /** Set when the recovery phase begins. Clients start no more operations after that. */
   isRecovering = false
 
   constructor(world: World, parts: readonly ResolvedPart[], operations: readonly Operation[]) {
@@ -99,12 +102,12 @@ export class Clients {
     })
   }
 
-  /** Whether every node of a part answers. */
+  /** Whether every node of a part serves requests. */
   #serves({ nodes }: ResolvedPart): boolean {
     return nodes.every(({ id }) => this.#world.directory.node(id)?.incarnation?.handler !== undefined)
   }
 
-  /** Has a client do something, on the record. */
+  /** Runs an action on a client, and records its call and return in the trace. */
   #do(queue: Queue, { id, call, ordinal, program }: ClientAction, then: (returned: Returned) => void): void {
     const { simulation } = this.#world
     const { trace } = simulation
@@ -125,7 +128,7 @@ export class Clients {
     })
   }
 
-  /** Once every operation has ended, has clients check what can only be asked in the end; says whether any begins. */
+  /** Starts the final checks once every operation has returned. Returns whether any check started. */
   check(): boolean {
     if (!this.isRecovering || this.pendingCalls > 0 || this.#unchecked.length === 0) return false
     for (const [nth, queue] of this.#unchecked.splice(0).entries()) {

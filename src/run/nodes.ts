@@ -1,4 +1,4 @@
-/** The nodes of a part as a world wants them: servers, clients, and proxies, through which other parts ask. */
+/** Builds the nodes of a part for the `World`: servers, clients, and the proxies through which other parts call it. */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
@@ -10,7 +10,7 @@ import { neighboursOf, type ResolvedPart } from "./resolve.ts"
 
 type Program = ReturnType<ResolvedPart["system"]["boot"]>
 
-/** A node's program, and beside it what other parts run there. */
+/** A node's program, with the agents that other parts run on that node. */
 const withAgents = (parts: readonly ResolvedPart[], part: ResolvedPart, id: string, program: Program): Program =>
   parts.reduce((whole, { as, system, nodes, parameters, design }) => {
     if (system.agent === undefined || as === part.as) return whole
@@ -19,7 +19,7 @@ const withAgents = (parts: readonly ResolvedPart[], part: ResolvedPart, id: stri
     return Effect.andThen(Effect.forkDetach(named(`${as} agent`, agent)), whole)
   }, program)
 
-/** `world` is asked once it runs; `ordinal` numbers the calls of proxies. */
+/** The nodes of a part. `world` is called only after the run has started; `ordinal` numbers the calls of proxies. */
 export const nodesOf = (
   parts: readonly ResolvedPart[],
   part: ResolvedPart,
@@ -65,9 +65,8 @@ export const nodesOf = (
   ]
 }
 
-/** Takes a message through its part's Schema and back: a fresh object, deep down. */
 
-// What parts say to each other is in no part's own words.
+// Messages between parts belong to no system, so they have their own Schema.
 const ForwardMessage = Schema.Union([Forward, Forwarded])
 const isForwardMessage = Schema.is(ForwardMessage)
 const encode = Schema.encodeUnknownSync(ForwardMessage)
@@ -88,15 +87,15 @@ export const messageCopier = (parts: readonly ResolvedPart[]): ((part: string, m
 }
 
 /**
- * A proxy: a client of one part that makes the calls which nodes of other parts ask for. It is sequential, as every client is,
- * and what it was told once it tells again to whoever asks again.
+ * A proxy is a client of one part that makes calls on behalf of other parts' nodes. It is sequential, like every
+ * client, and responds to a repeated request with the cached outcome.
  */
 
 export interface ProxyOptions {
   readonly part: ResolvedPart
   readonly id: string
   readonly simulation: Simulation
-  /** Its index among the nodes of the world. */
+  /** The proxy's index among the nodes of the world. */
   readonly node: () => number
   /** The number of the next call in the run. */
   readonly ordinal: () => number

@@ -1,4 +1,4 @@
-/** The stage: a scenario and an input, worked out to systems, designs, sizes and names. */
+/** Resolves a scenario and an input to concrete parts: their systems, designs, parameters and node names. */
 import type { Choice, Design, Neighbours, NodeSpec, Size, System } from "#kit"
 import type { Topology } from "#world"
 import { instead, type Targets } from "./input/fault-syntax.ts"
@@ -6,7 +6,7 @@ import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 
 export interface ResolvedPart {
-  /** Its name; empty for the only part. */
+  /** The part's name; empty if it is the only part. */
   readonly as: string
   // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
   readonly system: System<any, any>
@@ -15,7 +15,7 @@ export interface ResolvedPart {
   readonly topology: Topology
   readonly nodes: readonly NodeSpec[]
   readonly clients: readonly ClientSpec[]
-  /** The clients that ask on behalf of other parts' nodes. */
+  /** The clients that make calls on behalf of other parts' nodes. */
   readonly proxies: readonly ClientSpec[]
 }
 
@@ -24,10 +24,10 @@ interface ClientSpec {
   readonly region: string
 }
 
-/** A name within a part, as the whole world spells it. */
+/** Qualifies a name with its part: `part.name`, or `name` if the part is unnamed. */
 export const inPart = (as: string, name: string): string => (as === "" ? name : `${as}.${name}`)
 
-/** What concerns one part of a record whose keys may carry its name. */
+/** The entries of a record that belong to one part, without the part's prefix. */
 const ofPart = <A>(as: string, all: Readonly<Record<string, A>>): Record<string, A> => {
   const own: Record<string, A> = {}
   for (const [key, value] of Object.entries(all)) {
@@ -80,7 +80,7 @@ export const resolve = (
     }
   })
 
-/** The proxies of all parts but one. */
+/** The proxies of all other parts, by part name. */
 export const neighboursOf = (parts: readonly ResolvedPart[], { as }: ResolvedPart): Neighbours =>
   Object.fromEntries(
     parts
@@ -88,7 +88,7 @@ export const neighboursOf = (parts: readonly ResolvedPart[], { as }: ResolvedPar
       .map((part) => [part.as, part.proxies.map(({ id }) => id)]),
   )
 
-/** What faults may be aimed at. */
+/** The valid fault targets for an input. */
 export const targetsOf = (scenario: Scenario, input: Input): Targets => {
   const parts = resolve(scenario, input)
   const nodes = parts.flatMap((part) => part.nodes)
@@ -100,7 +100,7 @@ export const targetsOf = (scenario: Scenario, input: Input): Targets => {
   }
 }
 
-/** The input under another design, or the line that says what is wrong with the design. */
+/** Applies design overrides to an input. An unknown choice or value yields a one-line error. */
 export const applyDesign = (
   scenario: Scenario,
   input: Input,
@@ -123,7 +123,7 @@ export const applyDesign = (
   return { _tag: "ok", input: { ...input, design: applied } }
 }
 
-/** What is wrong with an input for this scenario, as one line; nothing if it can be run. */
+/** Checks an input's design and parameters against a scenario. Returns a one-line error, or undefined. */
 export const wrongWith = (scenario: Scenario, input: Input): string | undefined => {
   const design = applyDesign(scenario, input, input.design)
   if (design._tag === "bad") return design.line

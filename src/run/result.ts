@@ -1,4 +1,4 @@
-/** What a run comes to. */
+/** The result of a run, and of each of its invariants. */
 import type { Invariant, Margin, Verdict, Violation } from "#consistency"
 import type { Figure } from "#kit"
 import type { Trace } from "#sim"
@@ -12,30 +12,32 @@ export interface InvariantResult {
   readonly kind: Invariant["kind"]
   readonly description: string
   readonly verdict: Verdict
-  /** How often the invariant was put to the test. */
+  /** How often the invariant was checked. */
   readonly exercised: number
   readonly violation?: Violation & { readonly at: number; readonly entry: number }
   /** Set for a violation under faults that the design does not tolerate: the faults that exceed its budget. */
   readonly untolerated?: readonly Fault[]
-  /** When the invariant was first put to the test. */
+  /** When the invariant was first checked. */
   readonly tested?: { readonly at: number; readonly entry: number }
-  /** Why the verdict is unknown, or what an `eventually` still waited for. */
+  /** Why the verdict is unknown, or what an `eventually` invariant was still waiting for. */
   readonly waits?: string
-  /** The nearest that it came to being broken, where its judge can say. */
+  /** How close the run came to a violation, if the checker measures that. */
   readonly closest?: Margin
 }
 
-/** Whether a run ended by something that cannot be simulated, or that never ends, rather than by a verdict. */
+/** Whether a run ended by a sandbox escape, the event limit, a deadlock or a defect, and not with a verdict. */
 export const isMistaken = ({ outcome, verdict }: Pick<RunResult, "outcome" | "verdict">): boolean =>
   outcome === "escape" ||
   outcome === "budget" ||
   ((outcome === "quiescent" || outcome === "defect") && verdict !== "violated")
 
-/** Whether an error ended a run. Unlike `isMistaken`, this includes a defect that is reported as a violation. */
+/**
+ * Whether an error ended a run. Unlike `endedWithoutVerdict`, this includes a defect that is reported as a violation.
+ */
 export const endedInError = (result: Pick<RunResult, "outcome" | "verdict">): boolean =>
   result.outcome === "defect" || isMistaken(result)
 
-/** A result that cannot be trusted: what held becomes unknown, and `why` is the reason. Violations stay. */
+/** Marks a result as untrustworthy: every `holds` becomes `unknown`, with the reason `why`. Violations stay. */
 export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
   ...result,
   verdict: result.verdict === "holds" ? "unknown" : result.verdict,
@@ -44,20 +46,30 @@ export const withoutVerdict = (result: RunResult, why: string): RunResult => ({
   ),
 })
 
-/** The invariant that broke first. */
+/** The invariant that was violated first. */
 export const firstViolated = ({ invariants }: RunResult): InvariantResult | undefined =>
   invariants
     .filter(({ verdict }) => verdict === "violated")
     .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))[0]
 
-/** How a run ended: all was said, time was up, nobody could go on, too much happened, something was our mistake, or somebody stopped it. */
+/**
+ * How a run ended.
+ *
+ * - `done`: all calls returned and no liveness invariant is waiting, or `stopAtViolation` ended it.
+ * - `horizon`: it reached the input's `until`.
+ * - `quiescent`: it deadlocked, with no events left.
+ * - `budget`: it exceeded the event limit.
+ * - `escape`: a program tried to leave the sandbox.
+ * - `defect`: a program threw or looped forever.
+ * - `stopped`: `Run.stop` was called.
+ */
 export type RunOutcome = "done" | "horizon" | "quiescent" | "budget" | "escape" | "defect" | "stopped"
 
 export interface RunResult {
   readonly scenario: Scenario
   readonly input: Input
   readonly outcome: RunOutcome
-  /** What was our mistake, in one line; or who waits where in a deadlock. */
+  /** The error that ended the run, in one line. For a deadlock, it lists the waiting fibers. */
   readonly defect?: string
   readonly digest: string
   readonly events: number
@@ -65,18 +77,18 @@ export interface RunResult {
   readonly wallMillis: number
   readonly verdict: Verdict
   readonly invariants: readonly InvariantResult[]
-  /** How many faults of each kind changed something. */
+  /** How many faults of each kind took effect. */
   readonly faultsFired: Readonly<Record<string, number>>
   /** How many of the input's operations the clients started, and how many of those succeeded. */
   readonly calls: { readonly started: number; readonly succeeded: number }
   readonly figures: readonly Figure[]
   readonly trace: Trace
-  /** What a `drop` fault calls the message with a number, the `n` of its entries. */
+  /** The key by which a `drop` fault targets a message, given the message's number (the `n` of its trace entries). */
   readonly keyOf: (message: number) => string | undefined
   readonly world: { readonly nodes: readonly NodeInfo[] }
 }
 
-/** A node or client, as its run set it up. */
+/** A node or client of a run. */
 export interface NodeInfo {
   readonly id: string
   readonly region: string

@@ -1,12 +1,12 @@
 /**
- * How long other runs may be played to tell of one: a report says less where that takes too long. Processor time counts,
- * for a busy machine is no reason to say less.
+ * A time limit for the extra runs of a report, which omits what it has no time for. It counts CPU time, so a busy
+ * machine does not shorten the report.
  */
 class TimeIsUp extends Error {}
 
 let end = Number.POSITIVE_INFINITY
 
-/** The processor time of this process so far, in milliseconds. */
+/** The CPU time of this process so far, in milliseconds. */
 export const processorMillis = (): number => {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
@@ -16,12 +16,12 @@ export const isTimed = (): boolean => end !== Number.POSITIVE_INFINITY
 
 export const isTimeUp = (): boolean => isTimed() && processorMillis() > end
 
-/** Ends a run that takes too long. */
+/** Throws if the time limit has passed. `ifTimeAllows` catches that error. */
 export const checkTime = (): void => {
   if (isTimeUp()) throw new TimeIsUp()
 }
 
-/** Tells something, and gives what is played for it so many milliseconds. */
+/** Calls a function, and limits the runs inside it to `millis` milliseconds of CPU time. */
 export const withinTime = <A>(millis: number, tell: () => A): A => {
   const before = end
   end = processorMillis() + millis
@@ -32,7 +32,7 @@ export const withinTime = <A>(millis: number, tell: () => A): A => {
   }
 }
 
-/** What comes of playing runs, or undefined where that takes too long. */
+/** Calls a function that executes runs. Returns undefined if they exceed the time limit. */
 export const ifTimeAllows = <A>(play: () => A): A | undefined => {
   try {
     return play()

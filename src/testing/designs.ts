@@ -1,4 +1,4 @@
-/** What tests say of designs besides that they hold: that an unsound one breaks what it breaks, and that all are as declared. */
+/** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
 import { emptyTally, inputOfBatch, judgeVariant, filesToLoad, sweep, usualMatrixRuns, variantsOf } from "#explore"
 import { type Design, spellDesign } from "#kit"
@@ -14,7 +14,7 @@ import {
 } from "#run"
 import { assertedBy, expectDesign, simulate } from "./holds.ts"
 
-/** The line that plays what is wrong, below it. */
+/** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
   const command = input && replayCommand(run(scenario, input, { keep: "nothing" }))
   return command === undefined ? "" : `\n  replay  ${withLoaded(command, filesToLoad(scenario))}`
@@ -25,10 +25,10 @@ const defaultRuns = 1000
 
 export interface BreaksOptions<Chosen = Design> {
   readonly design: Chosen
-  /** The invariant, as `part.name` where there are several parts. */
+  /** The invariant, as `part.name` if there are several parts. */
   readonly invariant: string
   readonly seed?: number
-  /** In how many runs it must have broken. Without it, 1,000. */
+  /** The maximum number of runs, 1,000 by default. */
   readonly numRuns?: number
 }
 
@@ -66,7 +66,7 @@ export const breaks = <Subject extends Scenario | AnySystem>(
 
 export interface MatrixOptions {
   readonly seed?: number
-  /** The number of runs per design value, 80 by default. A flaw that is hard to find gets up to 10× as many. */
+  /** The number of runs per design value, 80 by default. A flaw that is hard to find gets up to 15× as many. */
   readonly numRuns?: number
 }
 

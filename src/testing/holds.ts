@@ -43,36 +43,37 @@ import { inBatch, outsidePromises, traced } from "#sim"
 import { assertRemote, writePage } from "./subprocess.ts"
 
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
-  /** What differs from the scenario's design. */
+  /** Overrides of the scenario's design. */
   readonly design?: Chosen
-  /** Judges this invariant alone, as `part.name`. */
+  /** Checks only this invariant, given as `part.name`. */
   readonly invariant?: string
-  /** Passes a batch in which something was hardly put to the test, instead of failing it. */
+  /** Passes even if an invariant was checked too rarely for a verdict. */
   readonly unknown?: "allow"
-  /** Plays this one input, as a report spelled it, and nothing else. */
+  /** Runs only the input in this token, as printed by a report. */
   readonly token?: string
   /**
-   * A folder of inputs that broke something once: they are tried first, unless the system has changed so that they cannot be
-   * played any more. What is found is kept there.
+   * A folder of past counterexamples. Those that are still valid run first, and a new counterexample is saved there.
    */
   readonly corpus?: string
-  /** A folder for the page of what is found, which plays it in a browser: the report names it. */
+  /** A folder in which to save an HTML page that replays the counterexample. The report names the file. */
   readonly save?: string
-  /** Plays every single fault of this kind in the story, or every blackout or burst, each once, and nothing else. */
+  /**
+   * Searches exhaustively: injects each possible single fault of this kind into the script, instead of random faults.
+   */
   readonly every?: EveryKind
-  /** The URL of a queue: its workers play the runs, as those of `snowglobe shake --queue`. */
+  /** The URL of a work queue whose workers execute the runs, as with `snowglobe shake --queue`. */
   readonly queue?: string
 }
 
-/** How many smaller inputs fast-check may try before what we know of inputs takes over. */
+/** The number of candidates that fast-check may try before Snowglobe's own shrinker takes over. */
 const maxFastCheckShrinks = 40
 
-/** The same story in every batch: what varies is drawn. */
+/** The script always has the same seed. Only the generated inputs vary. */
 const scriptSeed = 1
 
 const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWith(result, (line) => new Error(line))
 
-/** An input that was spelled by hand, or before the system has changed. */
+/** Returns an input from a token, or throws if it is invalid for the scenario. */
 const validated = (scenario: Scenario, input: Input): Input => {
   const wrong = wrongInput(scenario, input)
   if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
@@ -87,20 +88,20 @@ const inputOfToken = (scenario: Scenario, token: string): Input => {
   return validated(scenario, input)
 }
 
-/** Plays inputs for a property, and remembers what they were good for. */
+/** The state of the fast-check property: it checks inputs, and keeps the tally and the first violation. */
 class PropertyState {
   readonly #scenario: Scenario
   readonly #options: HoldsOptions
   readonly startedAt = performance.now()
   tally = emptyTally
-  /** What broke first: what is tried afterwards must break the same, for the same reason. */
+  /** The first violation. Shrinking candidates fail only if they have the same invariant and reason. */
   violation: Break | undefined = undefined
-  /** The input that broke it, before anything was shrunk. */
+  /** The input of the first violation, before shrinking. */
   found: Input | undefined = undefined
-  /** Why a run ended without a verdict. */
+  /** The error of a run that ended without a verdict. */
   error: string | undefined = undefined
   #tried = 0
-  /** Whether the story still goes as it did; where it does not, no verdict means anything. */
+  /** Whether the script still gives its original result. If it does not, no verdict can be trusted. */
   readonly isRepeatable: () => boolean
 
   constructor(scenario: Scenario, options: HoldsOptions) {
@@ -113,14 +114,14 @@ class PropertyState {
     return underBatch(this.#scenario, drawn, this.#options.design ?? {})
   }
 
-  /** Throws what is wrong with an input's run, if anything is. */
+  /** Runs an input, and throws if it violates an invariant or ends in an error. */
   check(drawn: Input): void {
     if (this.violation !== undefined && this.#tried++ >= maxFastCheckShrinks) return
     const only = this.violation?.invariant ?? this.#options.invariant
     const { tally, findings } = checkOneRun(this.#scenario, { input: this.withDesign(drawn) }, this.tally.runs, only)
     const [finding] = findings
     if (finding?._tag === "defect") {
-      // A mistake that only a smaller input meets must not hide what was found before it.
+      // An error in a shrinking candidate must not hide the violation that was found.
       if (this.violation !== undefined) return
       this.error ??= `${this.#scenario.name}: ${finding.line}`
       throw new Error(this.error)
@@ -132,7 +133,7 @@ class PropertyState {
     throw new Error(`${this.#scenario.name} violates ${finding.invariant}`)
   }
 
-  /** What a batch says in which nothing broke, if it did not prove enough. */
+  /** Why a batch without violations is not a pass; undefined if it is one. */
   get inconclusive(): string | undefined {
     const { invariant, unknown } = this.#options
     const why = unknown === "allow" ? undefined : whyInconclusive(this.#scenario, this.tally, invariant)
@@ -140,7 +141,7 @@ class PropertyState {
   }
 }
 
-/** The report of a finding, with the page that was written of it. */
+/** The lines of a finding's report. With `save`, it also writes the replay page. */
 const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] => {
   const load = filesToLoad(finding.scenario)
   const report = formatReport(loading(reportOf(finding), load))
@@ -170,7 +171,8 @@ const report = (scenario: Scenario, options: HoldsOptions, judgement: PropertySt
   const { violation: broken, found, error: mistake } = judgement
   if (mistake !== undefined) throw new Error(`${mistake}\n${again}`)
   if (broken === undefined || found === undefined || details.counterexample === null) throw error
-  // fast-check shrinks a size before the faults in it, and that may lead astray: the smaller of two ends counts.
+  // fast-check shrinks parameters before faults, which can be a dead end. Shrink both inputs, and keep the smaller
+  // result.
   const { invariant } = broken
   const { input, steps, otherwise } = [found, judgement.withDesign(details.counterexample[0])]
     .map((from) => shrink(scenario, from, invariant))
@@ -220,7 +222,7 @@ export const assertedBy = async (
   }
 }
 
-/** Refuses a design that a scenario does not have. */
+/** Throws if the scenario does not have a design. */
 export const expectDesign = (scenario: Scenario, design: Design | undefined): void => {
   const applied = applyDesign(scenario, scenario.story(scriptSeed), design ?? {})
   if (applied._tag === "bad") throw new Error(`${scenario.name}: ${applied.line}`)
@@ -240,10 +242,10 @@ export const holds = <Subject extends Scenario | AnySystem>(
   options: HoldsOptions<DesignOf<Subject>> = {},
 ): Promise<void> => assertedBy(holds, () => assertHolds(scenarioOf(subject), options as HoldsOptions))
 
-/** What says which inputs to play: single faults in one story are others. */
+/** The options that select inputs, and so conflict with `every`. */
 const inputOptions = ["token", "corpus", "path", "examples", "numRuns"] as const
 
-/** Plays the story with each single fault of a kind, and throws the report of the first that breaks something. */
+/** Runs an exhaustive search, and throws the report of its first violation. */
 const assertExhaustive = (scenario: Scenario, every: EveryKind, options: HoldsOptions): void => {
   const { design = {}, invariant, unknown, seed = scriptSeed } = options
   const other = inputOptions.find((name) => options[name] !== undefined)
@@ -269,10 +271,12 @@ const assertExhaustive = (scenario: Scenario, every: EveryKind, options: HoldsOp
   }
 }
 
-/** So many recordings are aimed at in a batch. */
+/** The number of recordings that the targeted runs of a batch use. */
 const maxRecordings = 6
 
-/** What a scenario draws, and as often a run that is aimed: what that finds is shrunk by what we know of inputs. */
+/**
+ * Generates random and targeted inputs with equal probability. Only Snowglobe's own shrinker shrinks the targeted ones.
+ */
 class HalfTargeted extends fc.Arbitrary<Input> {
   readonly #storms: fc.Arbitrary<Input>
   readonly #aimed: (recording: number, nth: number) => Input

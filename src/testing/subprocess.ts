@@ -1,4 +1,7 @@
-/** `holds` on other machines: it runs `snowglobe shake`, which sends the runs to the workers of a queue. */
+/**
+ * The features of `holds` that run the `snowglobe` command in a child process: remote workers, and saving a replay
+ * page.
+ */
 
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
@@ -11,7 +14,7 @@ import type { Scenario } from "#run"
 const source = import.meta.url.endsWith(".ts")
 const command = fileURLToPath(new URL(source ? "../cli/bin.ts" : "../cli/bin.js", import.meta.url))
 
-/** What `holds` and `snowglobe shake` both know. */
+/** The options that `holds` and `snowglobe shake` have in common. */
 interface Options {
   readonly design?: Design
   readonly invariant?: string
@@ -22,7 +25,7 @@ interface Options {
   readonly unknown?: "allow"
 }
 
-/** Throws what `snowglobe shake` says, unless it holds. */
+/** Runs `snowglobe shake` on the workers of a queue, and throws its output unless the scenario holds. */
 export const assertRemote = (scenario: Scenario, queue: string, options: Options): void => {
   const { design = {}, invariant, corpus, every, seed, numRuns, unknown } = options
   const load = filesToLoad(scenario)
@@ -39,7 +42,7 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
     ...Object.entries(design).flatMap(([choice, value]) => ["--design", `${choice}=${value}`]),
     ...Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`])),
   ]
-  // Others can read a command line, and the URL holds a password.
+  // The URL contains a password, and other users can read a command line.
   const env = { ...process.env, SNOWGLOBE_QUEUE: queue }
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", env, maxBuffer: 2 ** 30 })
   if (status === 0 || (status === 2 && unknown === "allow")) return
@@ -47,9 +50,11 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
   throw new Error(status === 1 || status === 2 ? stdout.trimEnd() : last)
 }
 
-/** The page of a run, for a test that has found one. The command writes it: a test is over before a promise is kept. */
 
-/** Writes a run into a folder, as an input and as the page that plays it; says where that is, or why there is none. */
+/**
+ * Saves a counterexample and its HTML replay page in a folder. Returns the report's line with the page's path, or with
+ * the error. A child process builds the page, because bundling is asynchronous.
+ */
 export const writePage = (folder: string, { result, invariant }: Finding, load: readonly string[]): string => {
   const kept = keepInCorpus(folder, result.input, invariant, result.digest)
   if (Result.isFailure(kept)) return `no page: ${kept.failure}`
@@ -60,6 +65,6 @@ export const writePage = (folder: string, { result, invariant }: Finding, load: 
   const { status, stderr } = spawnSync(process.execPath, [executable, "replay", input, "--save", page, ...files], {
     encoding: "utf8",
   })
-  // It ends in 1 where the run breaks something, as this one does.
+  // Exit code 1 means a violation, which is expected here.
   return status === 1 ? `page    ${page}` : `no page: ${stderr.trim().split("\n").at(-1)}`
 }

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** What shakes of unsound designs end with: nothing can be left out of it, and hardly ever is anything smaller known. */
+/** Tests that the counterexamples of flawed designs are 1-minimal, and almost always as small as the smallest known. */
 import { expect, it } from "vitest"
 import { shake, type ViolationFound } from "#explore"
 import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
@@ -10,7 +10,10 @@ import { isThorough, sample } from "../../thorough.ts"
 
 withoutStacks()
 
-/** It breaks the invariant under the dice with which it was found, and without any of its lines it does not. */
+/**
+ * Asserts that an input violates the invariant with its original seed, and no longer does if any operation or fault is
+ * removed.
+ */
 const expectMinimal = (scenario: Scenario, { input, drawnFrom, invariant }: ViolationFound): void => {
   const isBroken = (input: Input): boolean =>
     run(scenario, input, { keep: "nothing", digest: false, only: invariant }).invariants.some(
@@ -45,7 +48,7 @@ const designs = scenarios.flatMap((storm) => {
 })
 
 it.each(sample(designs, 80))(
-  "$name: of what a shake finds, nothing can be left out",
+  "$name: nothing can be removed from the counterexample",
   ({ storm, design, invariant }) => {
     const { violation } = shake(storm, { seed: 1, runs: 1000, design, invariant })
     if (violation === undefined) expect.fail("It found nothing.")
@@ -53,12 +56,12 @@ it.each(sample(designs, 80))(
   },
 )
 
-/** Of how many seeds the shakes of a design of the replicated log are shrunk. */
+/** The seeds to test for each flawed design of the replicated log. */
 const seeds = Object.entries(seedsInTests).flatMap(([name, many]) =>
   Array.from({ length: Math.ceil(many / (isThorough ? 8 : 48)) }, (_, nth) => [name, nth + 1] as const),
 )
 
-it("is nearly always as small as is known, for each unsound design of the replicated log", () => {
+it("almost every counterexample of the replicated log is as small as the smallest known", () => {
   const larger = seeds.filter(([name, seed]) => {
     const { violation } = shrunk(unsound.find((each) => each.name === name) as (typeof unsound)[number], seed)
     expectMinimal(smallStorm, violation)

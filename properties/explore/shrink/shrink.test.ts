@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The steps of shrinking, each on an input in which it is plain what must come of it. */
+/** Tests each shrinking pass on an input whose minimal form is obvious. */
 import { Effect } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -31,7 +31,7 @@ const faultsOf = (spelled: string): Input["faults"] => {
   return parsed.success
 }
 
-/** What is left of an input of a scenario. */
+/** Shrinks an input for the first invariant that it violates. */
 const left = (scenario: Scenario, input: Input, more: { readonly most?: number } = {}) => {
   const broken = firstViolated(run(scenario, input))
   if (broken === undefined) throw new Error("Nothing is broken.")
@@ -46,7 +46,7 @@ const asked = (...times: readonly number[]): Input["operations"] =>
     call: i % 2 === 0 ? { _tag: "write", value: i } : { _tag: "read" },
   }))
 
-/** A register that does not sync, under some faults. */
+/** An input for a register that does not sync, with the given faults and call times. */
 const stormy = (faults: string, ...times: readonly number[]): Input => ({
   ...register.story(1),
   design: { write: "in-memory" },
@@ -57,7 +57,7 @@ const stormy = (faults: string, ...times: readonly number[]): Input => ({
 })
 
 describe("shrinking", () => {
-  it("leaves a write, a read and one loss of power, whatever else there was", () => {
+  it("reduces a large input to a write, a read and one crash", () => {
     const many = stormy(
       "latency:*->*=20ms@0+3s,pause:server@900+200,power:east@1520+20,loss:c2->server=20%@2s+1s,full:server@3s+100",
       ...Array.from({ length: 24 }, (_, i) => 100 + i * 137),
@@ -70,7 +70,7 @@ describe("shrinking", () => {
     expect(tried).toBeGreaterThanOrEqual(steps)
   })
 
-  it("keeps ids and the seed, for dice are named by them", () => {
+  it("keeps ids and the seed, which key the random draws", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
     const { input } = left(register, many)
     expect(input.seed).toBe(many.seed)
@@ -78,13 +78,13 @@ describe("shrinking", () => {
     for (const { id } of input.faults) expect(many.faults.map((each) => each.id)).toContain(id)
   })
 
-  it("rounds instants, and begins early", () => {
+  it("rounds times, and moves them earlier", () => {
     const { input } = left(register, stormy("crash:server@2713+217", 2349, 3391))
     for (const { at } of [...input.operations, ...input.faults]) expect(at % 10_000).toBe(0)
     expect(Math.min(...input.operations.map(({ at }) => at))).toBeLessThan(1_000_000)
   })
 
-  it("turns the parameters that the scenario draws, and no other", () => {
+  it("changes only the parameters that vary between random runs", () => {
     const parameter = { min: 1, max: 5, default: 3 }
     const Phone = RpcGroup.make(Rpc.make("ring"))
     const system = defineSystem({
@@ -106,14 +106,14 @@ describe("shrinking", () => {
     expect(turned("all")).toEqual({ nodes: 1, clients: 1 })
   })
 
-  it("gives the run as long to settle as it had", () => {
+  it("preserves the length of the recovery phase", () => {
     const many = stormy("crash:server@700+200", 100, 1500)
     const { input } = left(register, many)
     expect(input.until - input.calmAt).toBe(many.until - many.calmAt)
     expect(input.calmAt).toBeLessThan(many.calmAt)
   })
 
-  it("turns a rate into the messages that it really hit, and leaves out those that do not matter", () => {
+  it("replaces a loss rate by the messages that it hit, and removes the unneeded ones", () => {
     const lossy = (seed: number): Input => ({
       ...storm.story(seed),
       design: { ack: "local" },
@@ -140,20 +140,20 @@ describe("shrinking", () => {
     }
   })
 
-  it("ends where its patience does, with what it has", () => {
+  it("stops when its budget is used up, and returns the smallest input so far", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
     const some = left(register, many, { most: 3 })
-    // The calm is given back whatever it takes.
+    // Restoring the recovery phase ignores the budget.
     expect(some.tried).toBeLessThanOrEqual(24)
     expect(firstViolated(run(register, some.input))?.name).toBe("linearizable")
   })
 
-  it("is a function of its input", () => {
+  it("is deterministic", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200,latency:*->*=9ms@0", 100, 300, 500, 1500)
     expect(left(register, many)).toEqual(left(register, many))
   })
 
-  it("refuses an input that breaks nothing", () => {
+  it("throws for an input that does not violate the invariant", () => {
     expect(() => shrink(register, register.story(1), "linearizable")).toThrow(/does not break/)
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Every single fault of a story. That a list of crashes is all of them rests on one thing: two crashes of a node with no step of
- * it between them are the same run, if they end at the same instant.
+ * Tests the exhaustive search. Its list of crashes is complete because two crashes between the same steps of a node
+ * give the same run, if they end together.
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -17,7 +17,7 @@ import { isThorough, runs } from "../../thorough.ts"
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 const calm = (name: string): Input => ({ ...scenario(name).story(1), faults: [] })
 
-/** Stories that differ in what a crash may meet: elections, long waits, handed-over work, a cache, one node after the other. */
+/** Scenarios with different behaviour to interrupt: elections, long waits, handoffs, caches and pipelines. */
 const stories = [
   "replication/storm",
   "replication/read-your-writes",
@@ -27,10 +27,10 @@ const stories = [
   "cdn/storm",
 ]
 
-/** What tells two runs apart from an instant on: all that happens, in which order, and every verdict. */
+/** The trace entries after a time, and the verdicts. */
 const toldAfter = ({ trace, invariants }: RunResult, instant: number): readonly unknown[] => {
   const same = ({ at, kind, detail, node, peer, n, value }: Entry) =>
-    // The two faults are said to have begun when they did.
+    // The two faults have different start times, so their values are not compared.
     kind === Kind.heal || kind === Kind.fault ? [at, kind] : [at, kind, detail, node, peer, n, value]
   const told = [...trace].filter(({ at }) => at > instant).map(same)
   trace.release()
@@ -39,7 +39,7 @@ const toldAfter = ({ trace, invariants }: RunResult, instant: number): readonly 
 
 interface Gap {
   readonly node: string
-  /** A node can lose power after this instant, up to that one, with no step in between but such in which it only hears something. */
+  /** The interval `(after, until]` in which the node takes no step, except for receiving messages. */
   readonly after: number
   readonly until: number
 }
@@ -58,7 +58,7 @@ describe("crashes with no step between them", () => {
     return { name, input, gaps: gapsOf(stepsOf(run(scenario(name), input)), input.calmAt) }
   })
 
-  it("are the same run if they end together", { tags: "slow" }, async () => {
+  it("give the same run if they end together", { tags: "slow" }, async () => {
     await fc.assert(
       fc.property(fc.constantFrom(...recorded), fc.nat(), fc.nat(), fc.nat(), ({ name, input, gaps }, nth, a, b) => {
         const { node, after, until } = gaps[nth % gaps.length] as Gap
@@ -74,11 +74,11 @@ describe("crashes with no step between them", () => {
   })
 })
 
-describe("every single fault of a story", () => {
+describe("an exhaustive search", () => {
   const name = "replication/storm"
   const input = calm(name)
 
-  it("crashes each node at every instant, and loses each message once", () => {
+  it("crashes each node between any two steps, and drops each message once", () => {
     const crashes = exhaustiveFaults(scenario(name), input, "crash").flatMap((faults) => faults())
     const { trace, world, keyOf } = run(scenario(name), input)
     const sent = [...trace].filter(({ kind, at, peer }) => kind === Kind.send && at < input.calmAt && peer >= 0)
@@ -95,7 +95,7 @@ describe("every single fault of a story", () => {
     }
   })
 
-  it("strikes all at once in a blackout, and in a burst as many as a majority can spare", () => {
+  it("restarts all nodes in a blackout, and takes down the largest minority in a burst", () => {
     const after = "sends Written"
     const blackouts = exhaustiveFaults(scenario(name), input, "blackout", after)
     expect(blackouts.length).toBeGreaterThan(0)
@@ -112,14 +112,14 @@ describe("every single fault of a story", () => {
     }
   })
 
-  /** The first half second of it. */
+  /** The first 500 ms of the scenario. */
   const short: Scenario = {
     ...scenario(name),
     story: () => ({ ...input, operations: input.operations.slice(0, 4), calmAt: 500_000 }),
   }
   const unsound = { promote: "latest" }
 
-  it("is a batch of its own, whose runs can be played in any order and in pieces", () => {
+  it("is a batch whose runs can execute in any order and in chunks", () => {
     const options = { seed: 1, every: "crash", design: unsound, keepGoing: true } as const
     const whole = sweep(short, options, 0, 60)
     const pieces = [sweep(short, options, 20, 60), sweep(short, options, 0, 20)]
@@ -129,7 +129,7 @@ describe("every single fault of a story", () => {
     expect(inputOfBatch(short, options, 0).faults).toEqual([])
   })
 
-  it("says whether all of them were played", () => {
+  it("holds only if all planned runs were executed", () => {
     const all = shake(short, { seed: 1, runs: 1000, every: "crash" })
     expect(all).toMatchObject({ verdict: "holds", runs: all.planned })
     expect(shake(short, { seed: 1, runs: 5, every: "crash" })).toMatchObject({
@@ -138,7 +138,7 @@ describe("every single fault of a story", () => {
     })
   })
 
-  it("is an assertion too, that says what breaks and refuses to choose otherwise", { tags: "slow" }, async () => {
+  it("works in holds, which reports violations and rejects conflicting options", { tags: "slow" }, async () => {
     await holds(short, { every: "crash" })
     await expect(holds(short, { every: "crash", design: unsound })).rejects.toThrow(
       /acknowledged-writes-survive[\s\S]*crash n\d[\s\S]*replay sg1\./,

@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * Aimed runs: every second run of a batch strikes where a recorded run shows that it matters. Which run does what depends on the seed and its
- * number alone, and what is found so is an input like any other.
+ * Tests targeted runs: every second run of a batch injects faults at promising points. Each depends only on the seed
+ * and its number, and is an ordinary input.
  */
 import { describe, expect, it } from "vitest"
 import { inputOfBatch, playOfBatch, runOfBatch, shake, sweep } from "#explore"
@@ -13,11 +13,11 @@ import { Prng } from "../../../src/explore/targeted/random.ts"
 import { isLong, isThorough, runs } from "../../thorough.ts"
 
 const usual = scenarios.find(({ name }) => name === "replication/storm") as Scenario
-/** One that nobody has recorded yet. */
+/** A copy of the scenario without cached recordings. */
 const fresh = (): Scenario => ({ ...usual })
 
-describe("aimed runs", () => {
-  it("are the same in whichever order they are asked for, and by whom", () => {
+describe("targeted runs", () => {
+  it("do not depend on the order of generation or on cached recordings", () => {
     const numbers = [2, 4, 6, 8, 26, 28, 54]
     const inputs = numbers.map((nth) => inputOfBatch(usual, { seed: 7 }, nth))
     const again = numbers.toReversed().map((nth) => inputOfBatch(fresh(), { seed: 7 }, nth))
@@ -25,7 +25,7 @@ describe("aimed runs", () => {
     expect(inputOfBatch(usual, { seed: 8 }, 2)).not.toEqual(inputs[0])
   })
 
-  it("leave every other run a storm, and say what they are aimed at", () => {
+  it("alternate with random runs, and name their target", () => {
     const ways = Array.from({ length: 30 }, (_, nth) => runOfBatch(usual, { seed: 1 }, nth).how)
     expect(ways[0]).toBe("the scenario's scripted faults")
     for (const [nth, way] of ways.slice(1).entries()) {
@@ -42,7 +42,7 @@ describe("aimed runs", () => {
   it.each([
     ["leads", usual],
     ["is asked, where nobody leads", scenarioOf(bank)],
-  ])("pursue whoever %s with faults that do the same when they are there from the start", (_, scenario) => {
+  ])("chase the node that %s, with faults that give the same trace on replay", (_, scenario) => {
     const calm = { ...scenario.story(3), faults: [] }
     const told = ({ trace }: RunResult) =>
       [...trace].filter(({ at }) => at < calm.calmAt).map(({ at, kind, node, peer, n }) => [at, kind, node, peer, n])
@@ -52,7 +52,7 @@ describe("aimed runs", () => {
   })
 
   const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
-  it.each([...storms, scenarioOf(bank)])("of $name that are under way end as if they were played anew", (scenario) => {
+  it.each([...storms, scenarioOf(bank)])("of $name end the same whether they are continued or replayed", (scenario) => {
     const ending = ({ outcome, virtualMicros, invariants, faultsFired }: RunResult) => ({
       outcome,
       virtualMicros,
@@ -66,7 +66,7 @@ describe("aimed runs", () => {
     }
   })
 
-  it("outlast the patience of a client, which asks again", () => {
+  it("outlast a client's timeout, so that it retries", () => {
     const scenario = scenarioOf(bank)
     const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
     const pursued = seeds.map((seed) => runOfBatch(scenario, { seed }, 4))
@@ -78,7 +78,7 @@ describe("aimed runs", () => {
   it.each([
     ["queue/storm", { handoff: "direct" }, "publishing-needs-no-worker", "crash"],
     ["replication/storm", { read: "wall-clock-lease" }, "read-your-writes", "partition,jump"],
-  ])("of %s find by one long outage what is wrong with %o", (name, design, invariant, kinds) => {
+  ])("of %s find the flaw of %o with one long outage", (name, design, invariant, kinds) => {
     const scenario = scenarios.find((each) => each.name === name) as Scenario
     const outages = Array.from({ length: 12 }, (_, nth) => runOfBatch(scenario, { seed: 1, design }, 40 * (nth + 1)))
     for (const { how, input } of outages) {
@@ -89,13 +89,13 @@ describe("aimed runs", () => {
     expect(found?.input.faults.map(({ kind }) => kind).join()).toBe(kinds)
   })
 
-  /** Storms find none of them in 600 runs. */
+  /** 600 random runs find none of these flaws. */
   const hard = [
     [{ commit: "any-epoch" }, "acknowledged-writes-survive"],
     [{ vote: "in-memory" }, "one-primary-per-epoch"],
     [{ ack: "unsynced-primary" }, "acknowledged-writes-survive"],
   ] as const
-  it.runIf(isThorough).each(hard)("find in 500 runs what took people years: %o", (design, invariant) => {
+  it.runIf(isThorough).each(hard)("find a subtle protocol bug within 500 runs: %o", (design, invariant) => {
     const { violation } = shake(usual, { seed: 1, runs: 500, design, invariant })
     expect(violation).toMatchObject({ invariant, how: expect.stringMatching(/^faults aimed at /) })
   })

@@ -1,6 +1,6 @@
 /**
- * Simpler faults in the place of intricate ones. A story told with a crash is understood sooner than one told with a
- * swizzle, and two intricate faults are often one simple one.
+ * Shrinking passes that simplify faults: they replace a complex fault by a simple one, merge two faults into one, and
+ * replace a loss rate by the messages that it hit.
  */
 
 import { type RunResult, resolve } from "#run"
@@ -9,7 +9,7 @@ import { endOf, type Fault, type FaultKind, faultShape, groupsOf, linkEnds, node
 import type { Reduction } from "./reduction.ts"
 import { removeUnneeded } from "./removal.ts"
 
-/** From what everybody knows to what needs an explanation; what is not listed comes after. */
+/** The kinds that are easiest to understand, simplest first. All other kinds rank after them. */
 export const simpleKinds: readonly FaultKind[] = ["crash", "pause", "isolate", "cut", "partition"]
 
 const complexity = (kind: FaultKind): number => {
@@ -22,7 +22,7 @@ interface Cluster {
   readonly regionOf: (node: string) => string | undefined
 }
 
-/** The nodes that a fault is about. */
+/** The nodes that a fault affects. */
 export const affectedNodes = (fault: Fault, { nodes, regionOf }: Cluster): readonly string[] => {
   switch (faultShape(fault.kind).aim) {
     case "node":
@@ -42,7 +42,7 @@ export const affectedNodes = (fault: Fault, { nodes, regionOf }: Cluster): reado
   }
 }
 
-/** A fault of another kind, at the same time. */
+/** A fault with the same id and timing, but another kind and target. */
 const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string): Fault => ({
   id,
   kind,
@@ -51,7 +51,7 @@ const withKind = ({ id, at, for: lasts }: Fault, kind: FaultKind, target: string
   ...(lasts !== undefined && !faultShape(kind).instant && { for: lasts }),
 })
 
-/** What might do in a fault's place, the most familiar first. */
+/** Candidates to replace a fault, simplest first. */
 export const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] => {
   const rank = complexity(fault.kind)
   const nodes = affectedNodes(fault, cluster)
@@ -61,7 +61,7 @@ export const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] =>
   }
   if (rank > complexity("cut") && linkEnds(fault.target) !== undefined)
     candidates.push(withKind(fault, "cut", fault.target))
-  // A narrower aim.
+  // Try narrower targets.
   const ends: readonly string[] | undefined = linkEnds(fault.target)
   if (ends?.some((end) => end === "*") === true) {
     const [left, right] = ends.map((end) => (end === "*" ? cluster.nodes : [end]))
@@ -91,7 +91,7 @@ export const clusterOf = ({ scenario, smallest }: Reduction): Cluster => {
 
 const replaceAt = (faults: readonly Fault[], i: number, fault: Fault): readonly Fault[] => faults.with(i, fault)
 
-/** Puts the most familiar fault that does in the place of each. */
+/** Replaces each fault by the simplest one that preserves the violation. */
 export const simplifyFaults = (reduction: Reduction): void => {
   const cluster = clusterOf(reduction)
   for (let i = 0; i < reduction.smallest.faults.length; i++) {
@@ -102,7 +102,7 @@ export const simplifyFaults = (reduction: Reduction): void => {
   }
 }
 
-/** Puts one longer fault in the place of two. */
+/** Replaces two faults by one longer or moved fault. */
 export const mergeFaults = (reduction: Reduction): void => {
   const pairs = () => {
     const { faults } = reduction.smallest
@@ -120,12 +120,8 @@ export const mergeFaults = (reduction: Reduction): void => {
   while (reduction.smallest.faults.length > 1 && once());
 }
 
-/**
- * Rates become the messages they really hit. "30 % of all messages are lost" says little; "this one is lost" is a story, and
- * what is left out of a list of messages is left out for good.
- */
 
-/** Above so many messages a rate is the shorter story. */
+/** A rate that hit more messages than this is easier to read than the list of messages. */
 const maxMessages = 40
 
 interface Hit {
@@ -139,10 +135,10 @@ const fullRate = 1000
 
 const matches = (pattern: string, id: string): boolean => pattern === "*" || pattern === id
 
-/** Why a message that such a fault hits does not arrive. */
+/** The drop reason that each kind of fault leaves in the trace. */
 const reasonOf: Partial<Record<Fault["kind"], string>> = { loss: "lost", corrupt: "corrupt" }
 
-/** The messages that a fault hit: what was lost, damaged or doubled on its links while it was in force. */
+/** The messages that a fault lost, corrupted or duplicated. */
 const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readonly Hit[] => {
   const ends = linkEnds(fault.target)
   if (ends === undefined) return []
@@ -167,7 +163,7 @@ const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readon
   return hit
 }
 
-/** The faults that do to these messages, and to no other, what the rate did. */
+/** Faults that affect exactly the messages that a rate hit. */
 const perMessageFaults = (fault: Fault, hits: readonly Hit[]): readonly Fault[] =>
   hits.map(({ at, from, to, key }, nth) => {
     const id = nth === 0 ? fault.id : `${fault.id}.${nth}`
@@ -179,7 +175,10 @@ const perMessageFaults = (fault: Fault, hits: readonly Hit[]): readonly Fault[] 
 const isRate = ({ kind, value, for: lasts }: Fault): boolean =>
   faultShape(kind).unit === "permille" && !(value === fullRate && lasts === 1)
 
-/** Puts single messages in the place of each rate, and leaves out those that do not matter. */
+/**
+ * Replaces each rate by the messages that it hit, and removes the unneeded ones. One lost message explains more than
+ * "30 % loss".
+ */
 export const replaceRatesWithMessages = (reduction: Reduction): void => {
   for (const fault of reduction.smallest.faults.filter(isRate)) {
     const played = reduction.replay()
@@ -193,7 +192,7 @@ export const replaceRatesWithMessages = (reduction: Reduction): void => {
   }
 }
 
-/** Lets what lasts strike for half as long, from its start or to its end, while that does. */
+/** Repeatedly shortens each rate fault to its first or second half. */
 export const halveDurations = (reduction: Reduction): void => {
   for (let i = 0; i < reduction.smallest.faults.length; i++) {
     for (let shorter = true; shorter; ) {

@@ -1,12 +1,12 @@
-/** One operation in the place of two, and simpler calls. */
+/** Shrinking passes that merge operations and simplify their calls. */
 import type * as fc from "fast-check"
 import { drawValues, type Input, type Operation, resolve } from "#run"
 import type { Reduction } from "./reduction.ts"
 
-/** How many calls of each kind are tried in the place of others. */
+/** The number of sample calls of each kind that are tried as replacements. */
 const callsPerKind = 3
 
-/** A few calls of each kind that the system knows. */
+/** A few sample calls of each kind that the system accepts. */
 export const callsOf = (reduction: Reduction, input: Input): readonly Operation["call"][] => {
   const [part] = resolve(reduction.scenario, input)
   if (part === undefined) return []
@@ -23,12 +23,12 @@ export const callsOf = (reduction: Reduction, input: Input): readonly Operation[
   return [...kinds.values()].flatMap((known) => [...known.values()])
 }
 
-/** Of more operations than this there are too many pairs; then each counts for little, too. */
+/** Above this many operations there are too many pairs to try merging. */
 const fewOperations = 6
-/** From this many on, calls of other kinds are not tried in the place of two. */
+/** From this many operations on, sample calls are not tried as replacements. */
 const manyOperations = 4
 
-/** Lets one operation do for two: at the other's instant, with the other's call, or with one of another kind. */
+/** Replaces two operations by one, which takes the other's time, client or call, or a sample call. */
 export const mergeOperations = (reduction: Reduction): void => {
   const others = (kept: Operation, gone: Operation): readonly Operation[] => [
     { ...kept, at: gone.at },
@@ -56,7 +56,7 @@ export const mergeOperations = (reduction: Reduction): void => {
   while (reduction.smallest.operations.length > 1 && reduction.smallest.operations.length <= fewOperations && once());
 }
 
-/** Simpler calls, as the system's own arbitrary shrinks them. */
+/** Simplifies calls with the shrinker of the system's arbitrary, and moves them to the first client. */
 export const simplifyCalls = (reduction: Reduction): void => {
   const parts = resolve(reduction.scenario, reduction.smallest)
   const arbitraries = new Map<string, fc.Arbitrary<unknown>>(

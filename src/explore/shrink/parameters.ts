@@ -1,8 +1,11 @@
-/** Fewer nodes, clients and keys; the whole core; no forced yields. What a scenario never draws of its size stays as it is. */
+/**
+ * Shrinking passes that lower parameters (nodes, clients, keys), heal all nodes and remove forced yields. Only
+ * parameters that vary between random runs change.
+ */
 import { type Input, inPart, resolve } from "#run"
 import type { Reduction } from "./reduction.ts"
 
-/** The input with another size; what the scenario has by itself is left out. */
+/** Sets a parameter of an input. The scenario's own value is omitted. */
 const sized = (input: Input, { name, defaultValue }: VariedParameter, value: number): Input => {
   const { [name]: _, ...others } = input.size
   return { ...input, size: defaultValue === value ? others : { ...others, [name]: value } }
@@ -12,11 +15,11 @@ interface VariedParameter {
   readonly name: string
   readonly min: number
   readonly max: number
-  /** What the scenario has by itself. */
+  /** The scenario's own value. */
   readonly defaultValue: number
 }
 
-/** Every parameter that a scenario draws: with another changed, the story would be one of another system. */
+/** The parameters that vary between random runs. Changing any other would change the scenario. */
 const parametersOf = ({ scenario, parameters }: Reduction): readonly VariedParameter[] =>
   resolve(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters: size }) =>
     Object.entries(system.parameters)
@@ -26,11 +29,11 @@ const parametersOf = ({ scenario, parameters }: Reduction): readonly VariedParam
 
 const valueIn = ({ size }: Input, { name, defaultValue }: VariedParameter): number => size[name] ?? defaultValue
 
-/** An input with every parameter at its least, whether or not it breaks anything then. */
+/** The input with every parameter at its minimum. It may no longer violate the invariant. */
 export const withMinParameters = (reduction: Reduction, input: Input): Input =>
   parametersOf(reduction).reduce((lower, parameter) => sized(lower, parameter, parameter.min), input)
 
-/** As little of everything as will do. */
+/** Lowers each parameter as far as the violation allows. */
 export const lowerSize = (reduction: Reduction): void => {
   for (const parameter of parametersOf(reduction)) {
     for (let value = parameter.min; value < valueIn(reduction.smallest, parameter); ) {
@@ -40,10 +43,13 @@ export const lowerSize = (reduction: Reduction): void => {
   }
 }
 
-/** Above so many faults and operations, parameters are turned all together only. */
+/** Above this many faults and operations, parameters are only raised all together. */
 const fewLines = 6
 
-/** The parameters that change no node and no client: more of either would be no smaller story. */
+/**
+ * The parameters that do not change the number of nodes or clients, so raising them does not enlarge the
+ * counterexample.
+ */
 const neutralParameters = (reduction: Reduction, input: Input): readonly VariedParameter[] => {
   const cast = ({ size }: Input) =>
     resolve(reduction.scenario, { design: {}, size }).reduce(
@@ -58,14 +64,14 @@ const neutralParameters = (reduction: Reduction, input: Input): readonly VariedP
 const withMaxParameters = (input: Input, parameters: readonly VariedParameter[]): Input =>
   parameters.reduce((higher, parameter) => sized(higher, parameter, parameter.max), input)
 
-/** An input with as few nodes and clients as there may be, and with rather much of everything else: a quarter of the way up. */
+/** The input with the fewest nodes and clients, and every other parameter at 25 % of its range. */
 export const withRaisedParameters = (reduction: Reduction, input: Input): Input =>
   neutralParameters(reduction, input).reduce(
     (higher, parameter) => sized(higher, parameter, parameter.min + ((parameter.max - parameter.min) >> 2)),
     withMinParameters(reduction, input),
   )
 
-/** Leaves out a fault or an operation at the price of more of something: a slower disk does for a second write. */
+/** Removes a fault or an operation by raising parameters. For example, a slower disk can replace a second write. */
 export const tradeForParameters = (reduction: Reduction): void => {
   const parameters = neutralParameters(reduction, reduction.smallest)
   const once = (list: "faults" | "operations"): boolean => {

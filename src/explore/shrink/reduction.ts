@@ -1,4 +1,6 @@
-/** A reduction under way: the smallest input found so far that still breaks the same invariant, and what was tried. */
+/**
+ * The state of shrinking: the smallest input so far that violates the invariant, and the candidates that were tried.
+ */
 
 import {
   builtInInvariants,
@@ -15,7 +17,7 @@ import { traced } from "#sim"
 import { inputOfRun, variedIn } from "../random-input.ts"
 import { reasonOf } from "../sweep.ts"
 
-/** A candidate may take so many times the events of what it was made from, and then counts as passing. */
+/** A candidate that needs more than this many times the events of the smallest input counts as passing. */
 const eventBudgetFactor = 4
 const minEventBudget = 200_000
 
@@ -25,21 +27,21 @@ interface Violated {
 }
 
 export interface ShrinkBudget {
-  /** How many candidates are played. */
+  /** The maximum number of candidates to run. */
   readonly most: number
   readonly onTry: () => void
 }
 
 export class Reduction {
   readonly scenario: Scenario
-  /** The invariant that every candidate must break, as `part.name`. */
+  /** The invariant that every candidate must violate, as `part.name`. */
   readonly invariant: string
-  /** The parameters that the scenario draws, which each input that it draws has; all others are its own to set. */
+  /** The parameters that vary between the scenario's random inputs. Shrinking changes no others. */
   readonly parameters: ReadonlySet<string>
-  /** How many candidates were accepted, and how many were played. */
+  /** How many candidates were accepted, and how many were tried. */
   steps = 0
   tried = 0
-  /** Why the invariant broke at first, and the smallest input so far that breaks it for that reason. */
+  /** The reason of the original violation, and the smallest input so far with that reason. */
   readonly #reason: string
   #faithful: Input
   readonly #isStrict: boolean
@@ -50,7 +52,7 @@ export class Reduction {
   readonly #seen = new Set<string>()
   readonly #onTry: () => void
 
-  /** The input must break the invariant; if `isStrict`, whatever takes its place must break it for the same reason. */
+  /** Throws unless `input` violates the invariant. If `isStrict`, candidates must violate it for the same reason. */
   constructor(scenario: Scenario, input: Input, invariant: string, { most, onTry }: ShrinkBudget, isStrict = false) {
     this.scenario = scenario
     this.invariant = invariant
@@ -69,12 +71,12 @@ export class Reduction {
     this.#seen.add(JSON.stringify(input))
   }
 
-  /** The smallest input so far that breaks the invariant for the reason for which it broke at first. */
+  /** The smallest input so far that violates the invariant for the original reason. */
   get smallestWithSameReason(): Input {
     return this.#faithful
   }
 
-  /** Why the invariant breaks in the smallest input, in a sentence. */
+  /** The explanation of the violation in the smallest input. */
   get because(): string {
     return this.#broken.result.violation?.because ?? ""
   }
@@ -83,19 +85,19 @@ export class Reduction {
     return this.#smallest
   }
 
-  /** When the invariant breaks in the smallest input, in microseconds. */
+  /** The time of the violation in the smallest input, in microseconds. */
   get violatedAt(): number {
     return this.#broken.result.violation?.at ?? this.#smallest.until
   }
 
-  /** Whether the invariant is asked only once faults have stopped. */
+  /** Whether the invariant is a liveness invariant. */
   get isEventual(): boolean {
     return this.#broken.result.kind === "eventually"
   }
 
   /**
-   * Takes a candidate if it breaks the invariant too, and says whether it did. Without any effort, none is played twice, and none
-   * once the patience is out.
+   * Runs a candidate, and accepts it if it still violates the invariant. Returns whether it was accepted. Unless
+   * `effort` is given, it skips candidates that were tried before, and all candidates once the budget is used up.
    */
   tryCandidate(candidate: Input, effort?: "whatever it takes"): boolean {
     const input = normalise(this.scenario, candidate)
@@ -115,18 +117,18 @@ export class Reduction {
     return true
   }
 
-  /** Plays an input with everything kept: the smallest, or one that may lead to a smaller. */
+  /** Runs an input with its full trace. The default is the smallest input. */
   replay(input = this.#smallest): RunResult {
     return this.#play(input, { keep: "everything" })
   }
 
-  /** Whether an input puts the invariant to the test at all. */
+  /** Whether an input's run checks the invariant at all. */
   exercises(input: Input): boolean {
     const { invariants } = this.#play(input, {})
     return invariants.some(({ part, name, exercised }) => inPart(part, name) === this.invariant && exercised > 0)
   }
 
-  /** Lets a search play so many candidates at most, and leaves the rest of the patience to others. */
+  /** Limits one search to `max` candidates of the budget. */
   within<A>(most: number, search: () => A): A {
     const all = this.#most
     this.#most = Math.min(all, this.tried + most)
@@ -137,7 +139,7 @@ export class Reduction {
     }
   }
 
-  /** Whether another candidate may be played. */
+  /** Whether the budget allows another candidate. */
   get hasBudget(): boolean {
     return this.tried < this.#most
   }
@@ -153,7 +155,7 @@ export class Reduction {
         toleratedOnly: true,
         ...options,
       })
-    // The reason for a mistake in a program is where it is.
+    // A defect's reason is its source location, which needs stack traces.
     return this.invariant.endsWith(builtInInvariants.defect.name) ? traced(play) : play()
   }
 

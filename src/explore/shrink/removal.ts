@@ -1,10 +1,10 @@
-/** Leaving out: whatever a violation does not need, in halves first and one by one in the end (Zeller and Hildebrandt 2002). */
+/** Shrinking passes that remove faults, operations and time, using delta debugging (Zeller and Hildebrandt, 2002). */
 
 import type { Input } from "#run"
 import { Kind } from "#sim"
 import type { Reduction } from "./reduction.ts"
 
-/** Leaves out faults or operations, until not one more can go. */
+/** Removes faults or operations in chunks of decreasing size, until no single one can be removed. */
 export const removeUnneeded = (reduction: Reduction, list: "faults" | "operations", effort?: "whatever it takes"): void => {
   for (let size = reduction.smallest[list].length; size >= 1; ) {
     let removed = false
@@ -20,7 +20,7 @@ export const removeUnneeded = (reduction: Reduction, list: "faults" | "operation
   }
 }
 
-/** Ends the run where the invariant breaks, and leaves out what comes after. */
+/** Ends the run at the violation, and removes later operations and faults. */
 export const truncateAtViolation = (reduction: Reduction): void => {
   if (reduction.isEventual) return
   const input = reduction.smallest
@@ -35,24 +35,24 @@ export const truncateAtViolation = (reduction: Reduction): void => {
   })
 }
 
-/** The storm of a smallest input is over at a multiple of this, in microseconds. */
+/** The recovery phase of a shrunk input starts at a multiple of this, in microseconds. */
 const grain = 100_000
 
 /**
- * Gives a run that was cut short its calm back, and as long to settle as it had before: under another design, the same input
- * is to be judged in full.
+ * Restores the original length of the recovery phase after truncation, so that the input can be checked in full under
+ * another design.
  */
 export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input): void => {
   if (reduction.isEventual) return
   const { smallest, violatedAt } = reduction
-  // What broke after the calm would break at another instant, if at all, were the calm moved.
+  // A violation in the recovery phase depends on when that phase starts, so the start stays.
   const over = violatedAt >= smallest.calmAt ? smallest.calmAt : Math.ceil((violatedAt + 1) / grain) * grain
   reduction.tryCandidate({ ...smallest, calmAt: over, until: over + until - calmAt }, "whatever it takes")
-  // What was needed while the run was short may be needless now that it is long.
+  // The longer run may make more faults and operations unnecessary.
   for (const list of ["faults", "operations"] as const) removeUnneeded(reduction, list, "whatever it takes")
 }
 
-/** Lets each operation say when it was really asked: a client is sequential, and what it waited for may then be left out. */
+/** Sets each operation's time to when it was actually called, so that the operations that delayed it can be removed. */
 export const useActualCallTimes = (reduction: Reduction): void => {
   const { trace } = reduction.replay()
   const asked = new Map<string, number>()

@@ -1,8 +1,9 @@
 /**
- * Shrinking to one-minimal: the smallest input found that breaks the same invariant for the same reason, of which nothing can be left out.
+ * Shrinks a counterexample until it is 1-minimal: no single fault or operation can be removed. The invariant and the
+ * reason stay the same.
  *
- * Faults first, then nodes, operations, keys and values, and times last (to round numbers), again and again until nothing
- * gets smaller. Dice are named by their causes, so what is left out re-rolls nothing else.
+ * The passes reduce faults, parameters, operations, values and times, and repeat until none makes progress. Random
+ * draws are keyed by their cause, so a removal does not change unrelated draws.
  */
 import type { Input, Scenario } from "#run"
 import { halveDurations, simplifyFaults, mergeFaults, replaceRatesWithMessages } from "./faults.ts"
@@ -13,32 +14,32 @@ import { truncateAtViolation, restoreRecovery, removeUnneeded, useActualCallTime
 import { findSingleFault } from "./single-fault.ts"
 import { roundTimes, shiftEarlier } from "./times.ts"
 
-/** An input that breaks an invariant, and why it does, in a sentence. */
+/** An input that violates an invariant, with the explanation of the violation. */
 export interface Counterexample {
   readonly input: Input
   readonly because: string
 }
 
 export interface Shrunk extends Counterexample {
-  /** What was met on the way: a small input that breaks the same invariant for another reason. */
+  /** A small input that violates the same invariant for a different reason, if one was found. */
   readonly otherwise?: Counterexample
-  /** How many smaller inputs were accepted, and how many were played. */
+  /** How many candidates were accepted, and how many were tried. */
   readonly steps: number
   readonly tried: number
 }
 
 export interface ShrinkOptions extends Partial<ShrinkBudget> {
-  /** Whether it does not matter why the invariant breaks. */
+  /** Allows the reason for the violation to change. */
   readonly anyReason?: boolean
 }
 
 const defaultMaxCandidates = 1400
-/** How many of them each search for a single fault may play. */
+/** The maximum number of candidates for each search for a single fault. */
 const maxSearchCandidates = 400
 
 type Pass = (reduction: Reduction) => void
 
-/** What leaves something out. */
+/** The passes that remove something. */
 const removalPasses: readonly Pass[] = [
   truncateAtViolation,
   (reduction) => removeUnneeded(reduction, "faults"),
@@ -50,7 +51,7 @@ const removalPasses: readonly Pass[] = [
   simplifyRest,
 ]
 
-/** What puts something simpler in the place of what cannot be left out. */
+/** The passes that simplify what cannot be removed. */
 const simplificationPasses: readonly Pass[] = [
   mergeFaults,
   mergeOperations,
@@ -70,11 +71,11 @@ const runToFixpoint = (reduction: Reduction, passes: readonly Pass[]): void => {
   }
 }
 
-/** Makes an input as small as it gets. */
+/** Applies all passes within a budget of `max` candidates. */
 const reduce = (reduction: Reduction, most: number, input: Input): void => {
   const search = () => reduction.within(maxSearchCandidates, () => findSingleFault(reduction))
   runToFixpoint(reduction, removalPasses)
-  // A search, not a step down: what it finds makes most of the other steps needless, and may get smaller again.
+  // The single-fault search runs early, because its result makes most other passes unnecessary.
   while (search()) runToFixpoint(reduction, removalPasses)
   const all = [...removalPasses, ...simplificationPasses]
   reduction.within(most - reduction.tried - maxSearchCandidates, () => runToFixpoint(reduction, all))
@@ -98,7 +99,7 @@ export const shrink = (scenario: Scenario, input: Input, invariant: string, opti
   reduce(first, most, input)
   const { smallest, because, steps, tried } = first
   if (anyReason || first.smallestWithSameReason === smallest) return { input: smallest, because, steps, tried }
-  // A simpler mistake has taken over on the way. From where it did, only the first one counts.
+  // Shrinking slipped to a simpler bug. Resume from the last input with the original reason, and preserve that reason.
   const second = new Reduction(scenario, first.smallestWithSameReason, invariant, patience, true)
   reduce(second, most, input)
   return {

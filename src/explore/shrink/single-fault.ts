@@ -1,6 +1,6 @@
 /**
- * The same broken invariant after one familiar fault. What took four faults to come about may need only the right one at the
- * right instant, and no leaving out gets there: each of the four is needed by the other three.
+ * A search for the same violation under one simple fault. Four faults that depend on each other cannot be removed one
+ * by one, but a single fault at the right time may replace them all.
  */
 
 import { type Input, resolve } from "#run"
@@ -11,28 +11,31 @@ import { callsOf } from "./operations.ts"
 import { withMinParameters, withRaisedParameters } from "./parameters.ts"
 import type { Reduction } from "./reduction.ts"
 
-/** How far apart the instants are at which a fault is tried, at least, in microseconds, and how many of them there are. */
+/** The minimum gap between the times at which a fault is tried, in microseconds, and the limits on their number. */
 const minMomentGap = 10_000
 const maxMoments = 6
 const maxResponses = 4
 
-/** The same for what is tried right after a write, before it is durable. */
+/** The same limits for times right after a write, before it is durable. */
 const minWriteGap = 1000
 const maxWrites = 30
 
-/** Above so many operations their number is not the point. */
+/** The search is skipped for inputs with more operations than this. */
 const maxOperations = 4
 
-/** How much longer than the smallest input a story with one fault may take, in microseconds. */
+/** How much longer than the smallest input a candidate may run, in microseconds. */
 const extraTime = 2_000_000
 
-/** How many ends of a fault are tried. */
+/** The maximum number of extra end times that are tried for a fault. */
 const maxEnds = 3
 
-/** An ordinary length of a fault, in microseconds. */
+/** The default duration of a fault, in microseconds. */
 const defaultDuration = 1_000_000
 
-/** Inputs without faults, with fewer lines than the smallest has, one fault included, and each as good as any other start. */
+/**
+ * Starting points for the search: inputs without faults that are still smaller than the smallest input after one fault
+ * is added.
+ */
 const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
   const { smallest, isEventual } = reduction
   const { faults, operations } = smallest
@@ -62,12 +65,12 @@ const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
     ...one,
     ...(faults.length > 1 ? [quiet] : []),
   ]
-  // An invariant that nobody puts to the test is not broken there either, unless it takes a fault to test it.
+  // Prefer inputs that check the invariant. If there are none, the check may need a fault, so keep them all.
   const tested = candidates.filter((input) => reduction.exercises(input))
   return tested.length > 0 ? tested : candidates
 }
 
-/** An input without faults, and when one may befall it. */
+/** An input without faults, and the times at which to try a fault. */
 interface Start {
   readonly input: Input
   readonly moments: readonly number[]
@@ -75,8 +78,8 @@ interface Start {
 }
 
 /**
- * The instants at which a fault may decide something, in a run without one: first those right after a client was answered, when
- * it believes what may be lost at once, then those right after something was asked or written. And those right after each write.
+ * Finds promising times for a fault. `moments` has those right after a response to a client, then those after calls,
+ * returns and writes. `writes` has those right after each write.
  */
 const startOf = (reduction: Reduction, input: Input): Start => {
   const { trace, world } = reduction.replay(input)
@@ -102,10 +105,7 @@ const startOf = (reduction: Reduction, input: Input): Start => {
   }
 }
 
-/**
- * When a fault might end: a second after it began, or right after it kept a client's message from its node, which then
- * finds the node as it was before.
- */
+/** End times to try for a fault: 1 s after it begins, and right after it holds or drops a client's message. */
 const endsOf = (reduction: Reduction, input: Input, begin: number): readonly number[] => {
   const { trace, world } = reduction.replay(input)
   const ends = new Set([begin + defaultDuration])
@@ -118,20 +118,20 @@ const endsOf = (reduction: Reduction, input: Input, begin: number): readonly num
   return [...ends]
 }
 
-/** What is torn hangs on the fault's id and its node, so a few of each are tried. */
+/** How a write is torn depends on the fault's id and node, so this many of each are tried. */
 const maxTorn = 3
 
-/** A node that comes back at once may do harm at any instant while it is slow: so many are tried, so far apart. */
+/** A restart can do harm at any time, so it is tried this many times, at this interval in microseconds. */
 const restartAttempts = 100
 const restartInterval = 12_500
 
-/** Of the starts that ask for the same kinds of things, the first: others of a kind differ in little. */
+/** Keeps one start for each sequence of call kinds, because the others differ little. */
 const firstOfEachKind = (starts: readonly Start[]): readonly Start[] => {
   const kinds = ({ input }: Start) => input.operations.map(({ call }) => (call as { _tag?: string })._tag).join()
   return starts.filter((start, nth) => starts.findIndex((other) => kinds(other) === kinds(start)) === nth)
 }
 
-/** Looks for the same broken invariant after a single fault, with fewer lines than there are. Returns whether it found it. */
+/** Searches for a smaller input that violates the invariant with a single fault. Returns whether it found one. */
 export const findSingleFault = (reduction: Reduction): boolean => {
   const { faults, operations } = reduction.smallest
   const lines = faults.length + operations.length
@@ -146,7 +146,7 @@ export const findSingleFault = (reduction: Reduction): boolean => {
   const tears = ({ input, writes }: Start): boolean =>
     isTorn &&
     cluster.nodes.slice(0, maxTorn).some((target) =>
-      // Where nobody asks for anything a run is over soon, and more can be tried.
+      // Runs without operations are short, so more ids can be tried.
       ids
         .slice(0, input.operations.length === 0 ? maxTorn : 1)
         .some((each) => writes.some((at) => one(input, { id: each, kind: "bounce", mode: "torn", target, at }))),
@@ -156,7 +156,7 @@ export const findSingleFault = (reduction: Reduction): boolean => {
     Array.from({ length: restartAttempts }, (_, nth) => (nth + 1) * restartInterval).some((at) =>
       one(input, { id, kind: "bounce", target: targets[0] as string, at }),
     )
-  /** A fault that lasts, and, where that does not do, the same with an end. */
+  /** Tries a permanent fault, and then the same fault with an end. */
   const breaks = (kind: FaultKind): boolean =>
     starts.some(({ input, moments }) =>
       targets.slice(0, 2).some((target) =>

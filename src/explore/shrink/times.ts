@@ -1,10 +1,10 @@
-/** Round instants and lengths: they read better, and say which of their digits mattered. */
+/** Shrinking passes for times and durations. Round numbers are easier to read, and show which digits matter. */
 import type { Input } from "#run"
 import type { Reduction } from "./reduction.ts"
 
 const grains = [1_000_000, 500_000, 100_000, 50_000, 10_000, 1000] as const
 
-/** Rounder instants near one, in microseconds, the roundest first; none rounder than it is already. */
+/** Rounder times near `at`, roundest first, in microseconds. */
 const rounder = (at: number): readonly number[] => {
   const found: number[] = []
   for (const grain of grains) {
@@ -25,7 +25,7 @@ const withOperation = (input: Input, i: number, at: number): Input => ({
   operations: input.operations.map((operation, nth) => (nth === i ? { ...operation, at } : operation)),
 })
 
-/** Lets all begin sooner: what is played in less time is played more often in a second, too. */
+/** Moves all faults and operations earlier, which also makes later candidates faster to run. */
 export const shiftEarlier = (reduction: Reduction): void => {
   const input = reduction.smallest
   const first = Math.min(...[...input.faults, ...input.operations].map(({ at }) => at))

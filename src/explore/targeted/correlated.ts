@@ -1,17 +1,17 @@
 /**
- * Correlated failures: several nodes are struck at one instant. Narrow windows are missed by faults that are drawn one by one, for not
- * the instant alone is rare, but several nodes at one instant.
+ * Correlated failures: faults that hit several nodes at the same time. Independent random faults almost never coincide
+ * in a narrow window.
  */
 
 import type { Input, NodeInfo, ResolvedPart } from "#run"
 import type { Fault } from "#world"
 import { byClass, type Prng } from "./random.ts"
 
-/** Who can be struck, and who can be cut off with them. */
+/** The nodes that faults can target, and the clients that can be partitioned with them. */
 export interface Participants {
   readonly nodes: readonly string[]
   readonly clients: readonly string[]
-  /** How much slower than in most systems everything goes here: some take days for what others do in seconds. */
+  /** The scenario's time scale, as a multiple of the default. Some systems simulate days instead of seconds. */
   readonly pace: number
 }
 
@@ -27,14 +27,14 @@ export const participantsOf = (all: readonly NodeInfo[], { calmAt }: Pick<Input,
 export const rolesOf = (parts: readonly ResolvedPart[]) =>
   parts.flatMap((part) => [...byClass(part.nodes.map(({ id, role }) => [role, { id, part }])).values()])
 
-/** How long something lasts, in milliseconds: from less than any patience to longer than an election. */
+/** Fault durations in milliseconds, from shorter than any timeout to longer than an election. */
 const lengths = [30, 100, 400, 1000, 2000]
-/** How long somebody is away whom the others are to replace. */
+/** Durations that are long enough for a failover, in milliseconds. */
 const absences = [600, 800, 1000, 1200]
 
 type Disruption = "bounce" | "crash" | "pause" | "isolate" | "wipe" | "cut off with clients" | "cut off from one"
 
-/** What befalls a node, and what takes it away from the others. */
+/** All disruptions, and those that make a node unavailable. Repeated entries have a higher weight. */
 const allDisruptions: readonly Disruption[] = [
   "bounce",
   "bounce",
@@ -73,7 +73,7 @@ const faultsFor = (
       return [{ ...base, kind: blow, ...power, ...(blow === "crash" && lasts) }]
     }
     case "cut off with clients": {
-      // Whoever is asked as before does not know that it is cut off.
+      // A node that still receives client requests may not notice the partition.
       const side = [target, ...clients.filter(() => dice.below(2) === 0)]
       return part(
         side,
@@ -81,7 +81,7 @@ const faultsFor = (
       )
     }
     case "cut off from one": {
-      // Two that do not hear each other, while others hear both (Alquraan et al., 2018).
+      // A partial partition: two nodes cannot reach each other, but the others reach both (Alquraan et al., 2018).
       const others = nodes.filter((each) => each !== target)
       return part([target], others.length === 0 ? [] : [dice.pick(others)])
     }
@@ -90,9 +90,9 @@ const faultsFor = (
   }
 }
 
-/** How a node is taken away for so long that the others replace it. */
+/** Draws a way to make a node unavailable for long enough to cause a failover. */
 export const drawAbsence = (dice: Prng, millis = dice.pick(absences)) => ({ blow: dice.pick(absenceDisruptions), millis })
-/** The same where disks are slow, and an election takes long. */
+/** A duration that causes a failover even with slow disks, in milliseconds. */
 export const longAbsence = 2000
 
 export const makeUnavailable = (
@@ -102,7 +102,7 @@ export const makeUnavailable = (
   dice: Prng,
 ): readonly Fault[] => faultsFor(base, blow, millis, cast, dice)
 
-/** Some go away, and the others restart with what they have synced. */
+/** Makes the nodes in `gone` unavailable, and restarts the others, which lose their unsynced data. */
 export const removeAndRestartOthers = (
   gone: readonly string[],
   nodes: readonly string[],
@@ -120,8 +120,8 @@ export const removeAndRestartOthers = (
   })
 
 /**
- * Strikes some nodes, a microsecond apart: each in a way of its own, or one goes away and the others restart with what they have synced, or
- * only one is struck.
+ * Faults for several nodes, 1 microsecond apart. Either most nodes get a fault each, or one becomes unavailable while
+ * the others restart, or only one gets a fault.
  */
 export const correlatedFaults = (
   nodes: readonly string[],

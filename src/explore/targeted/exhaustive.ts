@@ -1,7 +1,7 @@
 /**
- * Every single fault of a kind in a story: a proof for one fault, where storms only throw dice. The story is played without its own
- * faults and recorded; its steps say where a fault can strike. What strikes all at once counts as one: a blackout, or a burst of as many
- * faults as the design tolerates.
+ * Exhaustive search: tries every single fault of one kind in a scenario's script. A recording of the script without
+ * faults gives the injection points. A blackout, or a burst of as many faults as the design tolerates, counts as a
+ * single fault.
  */
 
 import { type Input, plural, resolve, run, type Scenario, sayTime, withinBudget } from "#run"
@@ -10,25 +10,25 @@ import { type Step, stepsOf } from "./trace-analysis.ts"
 
 export const everyKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
 
-/** A kind of fault that can be tried everywhere in a story. */
+/** A kind of fault that can be searched exhaustively. */
 export type EveryKind = (typeof everyKinds)[number]
 
 /** How long each fault lasts, in microseconds. */
 const faultDuration = 500_000
 
-/** Where something can strike, and the class of that place. */
+/** A point at which a fault can be injected. `name` is its class. */
 interface InjectionPoint {
   readonly name: string
-  /** What has just been done there; nothing where a node is idle. */
+  /** The description of the preceding step; empty if the node is idle. */
   readonly after: string
-  /** Worked out when they are played: there are thousands of places. */
+  /** Computed lazily, because there are thousands of injection points. */
   readonly faults: () => readonly Fault[]
 }
 
 /**
- * A crash of each node between any two of its steps. One that begins at another instant between them and ends at the same one is the same run,
- * and so is one before or after a step in which the node only hears something. Where a node is idle for long, several are
- * needed to strike it at every instant.
+ * A crash of each node between each two of its steps. Crashes between the same steps give the same run if they end
+ * together, and steps that only receive a message make no difference. A long idle period needs several crashes to cover
+ * it.
  */
 const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoint[] => {
   const next = new Map<string, number>()
@@ -50,8 +50,8 @@ const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoin
 }
 
 /**
- * As many faults as the design tolerates: a node loses its power or its disk, others lose their power with it, and no two clocks agree. With one
- * fault more it would be too many.
+ * As many simultaneous faults as the design tolerates: one node crashes or loses its disk, others crash too, and clock
+ * errors are at their maximum.
  */
 const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
   const parts = resolve(scenario, calm)
@@ -68,7 +68,7 @@ const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: nu
   return withinBudget(parts, { ...calm, faults }, "survivable")
 }
 
-/** What strikes right after a step, in which a node does its `nth` thing. */
+/** The faults to inject right after step number `nth`. The first node is the one that took the step. */
 const faultsAfterStep = (
   scenario: Scenario,
   calm: Input,
@@ -108,7 +108,7 @@ const injectionPointsOf = (scenario: Scenario, calm: Input, kind: EveryKind, ste
     }))
 }
 
-/** One of each class comes first, then a second one of each: what is new is tried before what is more of the same. */
+/** Orders injection points round-robin by class, so that every class is tried before any is repeated. */
 const roundRobinByClass = (places: readonly InjectionPoint[]): readonly InjectionPoint["faults"][] => {
   const seen = new Map<string, number>()
   const rounds: InjectionPoint["faults"][][] = []
@@ -122,8 +122,8 @@ const roundRobinByClass = (places: readonly InjectionPoint[]): readonly Injectio
 }
 
 /**
- * Everything of a kind that makes a difference in an input without faults: what each run has of it. With `after`, only what follows a step
- * that reads so.
+ * The faults for each run of an exhaustive search, given an input without faults. `after` keeps only those that follow
+ * a matching step.
  */
 export const exhaustiveFaults = (
   scenario: Scenario,
@@ -141,7 +141,7 @@ const length = sayTime(faultDuration)
 
 const afterAnyStep = "right after any step of a node"
 
-/** What none of them is, and where they were tried. */
+/** For each kind, the words for the fault and for where it was injected. */
 const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>> = {
   crash: [`single crash of ${length}`, "at any time in this scenario"],
   pause: [`single pause of ${length}`, afterAnyStep],
@@ -151,7 +151,7 @@ const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>>
   burst: ["burst of as many faults as the design tolerates", afterAnyStep],
 }
 
-/** What is true where no run of them breaks an invariant, which is to be named after it. */
+/** The start of the sentence that a passing exhaustive search proves. The caller appends the invariant. */
 export const claimOf = (kind: EveryKind, after?: string): string => {
   const [what, where] = tried[kind]
   return `no ${what}, ${after === undefined ? where : `at a step that matches “${after}”`}, violates`
@@ -172,7 +172,7 @@ const coverageText: Readonly<Record<EveryKind, string>> = {
     "crash with it, and clock errors are at their allowed maximum. No other times were tried",
 }
 
-/** What was played, as exactly as it can be said. */
+/** Describes exactly which runs an exhaustive search covered. */
 export const coveredBy = (kind: EveryKind, runs: number, planned: number): string =>
   `the scenario without its scripted faults, and ${runs < planned ? `${runs - 1} of ` : ""}${plural(planned - 1, "run")} ` +
   `in which ${coverageText[kind]}`

@@ -1,11 +1,10 @@
 /**
- * Pursuit: whoever leads is taken away, and so is who leads after it. What people took years to find in protocols needs several
- * changes of hands at the right moments (Raft's Figure 8 needs four), and only a run under way says when and where they are.
+ * Faults that react to a run in progress, such as removing each new leader. Some protocol bugs need several well-timed
+ * failovers (Figure 8 of the Raft paper needs four), and only a live run shows when and where those are possible.
  *
- * Where somebody leads there are three ways. One takes away those who have just come to lead, each as it comes. One restarts all others too, so that they know only what
- * they have synced. And one makes histories fork: whoever leads is cut off from the other nodes as soon as somebody asks it for something,
- * so it alone knows of it, and comes back when the next one is cut off. Where nobody leads, whoever is asked for something is taken away for as long
- * as somebody waits: patience, leases and tries of others end meanwhile.
+ * For systems with a leader, `replaceLeaders` removes each new leader, `restartOthers` also restarts the other nodes,
+ * and `forkHistories` partitions the leader as soon as it gets a request. For other systems, `outlastTimeout` removes a
+ * node that is serving a request until a timeout or lease expires. `longOutage` injects a single long fault.
  */
 
 import { type Input, Run, type Scenario, type StormMode, turningPointsOf, withinBudget } from "#run"
@@ -14,10 +13,16 @@ import type { Fault } from "#world"
 import { participantsOf, drawAbsence, removeAndRestartOthers, rolesOf, makeUnavailable } from "./correlated.ts"
 import type { Prng } from "./random.ts"
 
-/** How long after it has come to lead a node is struck at most, in microseconds: before others know, or when all is well again. */
+/**
+ * Upper bounds on the delay between an election and the fault, in microseconds: from before the followers know to after
+ * the cluster is stable.
+ */
 const delays = [2000, 30_000, 300_000]
 
-/** Tells of each entry whether somebody leads by it; where nobody ever leads, any turning point counts. */
+/**
+ * Returns a predicate for entries at which a node becomes the leader. If a system shows no leader, every key event
+ * counts.
+ */
 const leaderDetector = ({ scenario, input, cast, parts }: Run): ((entry: Entry) => boolean) => {
   const isTurningPoint = turningPointsOf({ scenario, input, world: { nodes: cast } })
   const pictures = new Map(
@@ -37,18 +42,18 @@ const leaderDetector = ({ scenario, input, cast, parts }: Run): ((entry: Entry) 
   }
 }
 
-/** What a node does for whoever has asked it: something arrives, is durable, or leaves it. */
+/** The entries that show a node working on a request. */
 const requestWork = new Set<number>([Kind.deliver, Kind.sync, Kind.send])
 
-/** A way to pursue. */
+/** A strategy that injects faults in reaction to trace entries. */
 export interface Chase {
-  /** Whether it strikes after an entry. */
+  /** Whether to inject faults after this entry. */
   readonly isTrigger: (entry: Entry) => boolean
-  /** What happens next, under this name. */
+  /** The faults to inject now, with ids derived from `id`. */
   readonly nextFaults: (id: string) => readonly Fault[]
 }
 
-/** Strikes when somebody has come to lead, within so many microseconds. */
+/** A chase that injects faults `within()` microseconds after each election. */
 const whenLeading = (
   run: Run,
   within: () => number,
@@ -59,7 +64,7 @@ const whenLeading = (
   let struckAt = 0
   return {
     isTrigger: (entry) => {
-      // What follows from a strike comes before the next one.
+      // Ignore elections until the previous fault has begun.
       if (!leads(entry) || entry.at < struckAt) return false
       leader = run.cast[entry.node]?.id ?? ""
       return true
@@ -73,7 +78,7 @@ const whenLeading = (
 
 const replaceLeaders = (run: Run, dice: Prng): Chase => {
   const cast = participantsOf(run.cast, run.input)
-  // Swarm style: in half of the runs the same befalls each of them.
+  // Swarm testing: in half of the runs, every leader gets the same fault.
   const always = dice.below(2) === 0 ? drawAbsence(dice) : undefined
   return whenLeading(
     run,
@@ -82,7 +87,10 @@ const replaceLeaders = (run: Run, dice: Prng): Chase => {
   )
 }
 
-/** Two nodes do not hear each other from the first strike on: who leads one of them may be unknown to the other. */
+/**
+ * Removes each new leader and restarts the other nodes. From the first fault on, two nodes are also partitioned from
+ * each other, so they may follow different leaders.
+ */
 const restartOthers = (run: Run, dice: Prng): Chase => {
   const cast = participantsOf(run.cast, run.input)
   const one = dice.pick(cast.nodes)
@@ -100,7 +108,9 @@ const restartOthers = (run: Run, dice: Prng): Chase => {
   )
 }
 
-/** Cuts off whoever leads when it is asked for something, and brings back who was cut off before. */
+/**
+ * Partitions the leader when a client sends it a request, and heals the previous partition, so that the logs diverge.
+ */
 const forkHistories = (run: Run, dice: Prng): Chase => {
   const { nodes, clients } = participantsOf(run.cast, run.input)
   const leads = leaderDetector(run)
@@ -120,11 +130,11 @@ const forkHistories = (run: Run, dice: Prng): Chase => {
       last = id
       const target = run.cast[leader]?.id ?? ""
       leader = -1
-      // Whoever has asked goes along with it, or everybody can still ask everybody.
+      // Either the requesting client joins the leader's side, or all clients reach both sides.
       const goesAlong = dice.below(2) === 0
       const side = goesAlong ? [target, asker] : [target]
       const others = [...nodes, ...(goesAlong ? clients : [])].filter((each) => !side.includes(each))
-      // Once the other one is back: they are not away together.
+      // Start after the previous partition has healed, so that the two do not overlap.
       const at = run.now + 2
       const lasts = run.input.calmAt - at
       return others.length === 0 || lasts <= 0
@@ -134,10 +144,10 @@ const forkHistories = (run: Run, dice: Prng): Chase => {
   }
 }
 
-/** So many steps for others at most are let pass before the first that is struck; twice as many before each further one. */
+/** The maximum number of steps to skip before the first fault. It doubles after each fault. */
 const maxInitialSkips = 12
 
-/** Strikes a node while it does something for somebody, until just after one of those who wait has had enough. */
+/** Makes a node unavailable while it serves a request, until just after a timer on another node fires. */
 const outlastTimeout = (run: Run, dice: Prng): Chase => {
   const cast = participantsOf(run.cast, run.input)
   let asked = -1
@@ -163,14 +173,17 @@ const outlastTimeout = (run: Run, dice: Prng): Chase => {
   }
 }
 
-/** Whether anything ever changes hands in a scenario, as its systems see it. */
+/** Whether any system of a scenario declares key events, such as a change of leader. */
 export const hasLeader = ({ parts }: Scenario): boolean =>
   Object.values(parts).some(({ system }) => system.isTurningPoint !== undefined)
 
 const anyChase = (run: Run, dice: Prng): Chase =>
   dice.pick(hasLeader(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastTimeout])(run, dice)
 
-/** Plays an input up to its calm, and strikes as it goes; the faults are part of the input of the run that it returns. */
+/**
+ * Runs an input up to the recovery phase while a chase injects faults. Returns the unfinished run, whose input includes
+ * those faults.
+ */
 export const runChase = (
   scenario: Scenario,
   input: Input,
@@ -198,18 +211,17 @@ export const runChase = (
   return run
 }
 
-/**
- * One long outage, and nothing else. Pursuits strike again and again, and only those who lead; but some flaws show only once everybody has
- * given up on a node, or while a leader that was replaced long ago is still asked.
- */
 
-/** It begins within this share of the time before the calm, and lasts until then. */
+/** A long outage begins within this share of the time before the recovery phase, and lasts until that phase. */
 const outageStartShare = 1 / 4
 
 /**
- * Takes away a node of some role, each role as often as another. Any of them goes down; or, mostly, the one that has answered a client last is
- * cut off from the other nodes, who may replace it, while all clients reach it. Its clock is then set back as far as its design
- * tolerates, so that it sees no lease end by the time of day.
+ * One long outage of a node of a random role. Some bugs show only after every retry has failed, or while a deposed
+ * leader still serves clients.
+ *
+ * Usually, the node that last responded to a client is partitioned from the other nodes, but not from the clients. Its
+ * clock also jumps back as far as the design tolerates, so that a wall-clock lease does not expire. Otherwise a random
+ * node crashes.
  */
 export const longOutage = (run: Run, dice: Prng): Chase => {
   const { calmAt } = run.input

@@ -1,6 +1,6 @@
 import { below, join } from "#sim"
 
-/** A die that is thrown again and again: each throw is another draw of its key. */
+/** Random choices for targeted runs. This counter-based PRNG hashes its key with the number of each draw. */
 export class Prng {
   readonly #key: number
   #thrown = 0
@@ -9,7 +9,7 @@ export class Prng {
     this.#key = names.reduce(join)
   }
 
-  /** A whole number in [0, bound). */
+  /** An integer in [0, bound). */
   below(bound: number): number {
     return below(join(this.#key, this.#thrown++), bound)
   }
@@ -19,7 +19,7 @@ export class Prng {
   }
 }
 
-/** What reads alike, together: what is rare is drawn as often as a heartbeat. */
+/** Groups values by class. Picking a class first makes a rare event as likely as a heartbeat. */
 export const byClass = <A>(all: readonly (readonly [name: string, each: A])[]): ReadonlyMap<string, readonly A[]> => {
   const classes = new Map<string, A[]>()
   for (const [name, each] of all) {

@@ -1,7 +1,7 @@
 /**
- * Aimed runs. A short workload is played and recorded; the runs that follow strike several nodes at once where the recording shows that it
- * matters: at a step that somebody relies on, or behind an answer. Others pursue whoever leads, and so do some recordings: what comes after a
- * first failure is aimed at too. A few have no fault at all, or one long outage in the story.
+ * Targeted runs. A short workload is recorded, and later runs inject correlated faults at its observable steps or into
+ * the lineage of its responses. Other runs chase the leader. So do some recordings, so that steps after a failover are
+ * targeted too. A few runs have no faults, or one long outage.
  */
 
 import { type Input, inPart, normalise, Run, resolve, type Scenario, type StormMode, withinBudget } from "#run"
@@ -13,41 +13,41 @@ import { hasLeader, longOutage, runChase } from "./leader-chase.ts"
 import { byClass, Prng } from "./random.ts"
 import { type Step, type ResponseLineage, stepsOf, lineagesOf } from "./trace-analysis.ts"
 
-/** How long a workload is, in operations: an aimed run is to cost no more than a storm. */
+/** The maximum length of a workload, so that a targeted run costs no more than a random one. */
 const maxOperations = 40
 
 interface Recording {
   readonly input: Input
   readonly participants: Participants
   readonly steps: readonly Step[]
-  /** Steps that somebody relies on, and answers, by class: what is rare is struck as often as a heartbeat. */
+  /** The observable steps and the lineages, by class, so that rare steps are targeted as often as heartbeats. */
   readonly classes: ReadonlyMap<string, readonly Step[]>
   readonly lineages: ReadonlyMap<string, readonly ResponseLineage[]>
 }
 
-/** What a run is aimed at. */
+/** The coverage of a targeted run. */
 export interface TargetedSteps {
-  /** The classes of steps at which it strikes, and all that it might have struck. */
+  /** The classes of steps that the run hits, and all classes in its recording. */
   readonly hit: readonly string[]
   readonly known: readonly string[]
 }
 
-/** A run of a batch, and how it was come by. */
+/** A run of a batch: its input, and how that was generated. */
 export interface BatchRun {
   readonly input: Input
   /** Where its faults came from, as a noun phrase: "random faults". */
   readonly how: string
   readonly aim?: TargetedSteps
-  /** Where it had to be played up to its calm to find its faults: that run, which keeps nothing. */
+  /** The unfinished run, if choosing the faults required running up to the recovery phase. It keeps no trace. */
   readonly begun?: Run
 }
 
-/** How a workload becomes the input of a batch: under its design. */
+/** Applies the batch's design to an input. */
 type ApplyDesign = (drawn: Input) => Input
 
 /**
- * The calls of a storm without its faults, in a world of the usual size, or as large as it gets in one respect. Where there is but one, the
- * largest world would have every third run, at many times the cost of a storm: it is as large as that was drawn.
+ * A random workload without faults. Parameters have their defaults, but sometimes one is at its maximum. If only one
+ * parameter varies, it keeps its random value instead, because the maximum would make every third run very expensive.
  */
 const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = false): Input => {
   const drawn = inputOfRun(scenario, seed, nth)
@@ -73,8 +73,8 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
 }
 
 /**
- * Most workloads have slow disks: they widen every window between what a node has said and what it would still know. One node of each role
- * is fast, for a window is widest where somebody is ahead of the others.
+ * Slows the disks in 2 of 3 workloads, which widens the window between acknowledging and syncing. One node of each role
+ * stays fast, because the window is widest when one node is ahead.
  */
 const withSlowDisks = (scenario: Scenario, input: Input, dice: Prng): Input => {
   if (dice.below(3) === 0) return input
@@ -112,7 +112,7 @@ const record = (scenario: Scenario, workload: Input, dice: Prng): Recording => {
   return recording
 }
 
-/** So many steps before one, and after it, tell who had a part in it. */
+/** The nodes that are active within this many steps before and after a step count as involved in it. */
 const stepsBefore = 8
 const stepsAfter = 4
 
@@ -122,7 +122,7 @@ interface Failure {
   readonly hit: readonly string[]
 }
 
-/** Strikes the nodes that are active around a step. */
+/** Injects faults into the nodes that are active around a random step. */
 const atStep = ({ steps, classes, participants }: Recording, dice: Prng, name: string): Failure => {
   const step = dice.pick(dice.pick([...classes.values()]))
   const place = steps.indexOf(step)
@@ -136,8 +136,9 @@ const atStep = ({ steps, classes, participants }: Recording, dice: Prng, name: s
 }
 
 /**
- * Strikes the nodes that an answer rests on. Or, as soon as one is given that rests on the fewest disks, takes those away and restarts all
- * others: if they can go on without what it says, it was given too early.
+ * Injects faults into the lineage of a response. Alternatively, it takes a response that is backed by the fewest disks,
+ * removes those nodes and restarts the others. If the cluster then continues without the write, the response came too
+ * early.
  */
 const atResponse = ({ lineages, participants }: Recording, dice: Prng, name: string): Failure => {
   const classes = [...lineages.values()]
@@ -156,19 +157,21 @@ const atResponse = ({ lineages, participants }: Recording, dice: Prng, name: str
   return failure(any, correlatedFaults(any.nodes, dice.pick(any.instants) + 1, name, participants, dice))
 }
 
-/** What aimed runs are aimed at, in turn: whoever leads, the nodes behind an answer, or those around a step. */
+/**
+ * Targeted runs cycle through these targets: a step, the leader (`pursuit`), and the lineage of a response (`answer`).
+ */
 const targetingModes = ["step", "pursuit", "answer", "pursuit", "answer"] as const
 
-/** Of so many, the first has no faults at all: some invariants speak only of the time in which nothing is broken. */
+/** 1 in this many targeted runs has no faults, because some invariants apply only to a healthy cluster. */
 const faultFreePeriod = 10
 /**
- * Of so many, the last is the story with one long outage: a story's calls go on throughout, as those of a short workload do not. Where
- * nobody leads, pursuits take any node away for long already.
+ * 1 in this many targeted runs is the script with one long outage, because a script's calls span the whole run. Systems
+ * without a leader skip it, since `outlastTimeout` causes long outages.
  */
 const outagePeriod = 20
 
 const cache = new WeakMap<Scenario, Map<string, Recording>>()
-/** So many recordings are kept for each scenario. */
+/** The maximum number of cached recordings per scenario. */
 const maxCached = 8
 const streams = {
   recording: hashText("recording"),
@@ -192,8 +195,8 @@ const recordingOf = (scenario: Scenario, under: ApplyDesign, batch: string, seed
 }
 
 /**
- * An aimed run of a batch, as a function of its seed and two numbers: which recording it is aimed at, and which of the runs it is. `batch`
- * names the design that `under` applies.
+ * Targeted run number `nth` of a batch, based on recording number `recorded`. `batch` is the cache key for the design
+ * that `under` applies.
  */
 export const targetedRun = (
   scenario: Scenario,
@@ -214,7 +217,7 @@ export const targetedRun = (
     return { input: played.input, how: "the scenario's workload with one long outage", begun: played }
   }
   const way = targetingModes[nth % targetingModes.length]
-  // Of several nodes that fail together, hardly any system survives as many as are struck.
+  // Few designs tolerate correlated faults, so most runs may exceed the budget of unavailable nodes.
   const mode: StormMode = dice.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "any-outage"
   if (way === "pursuit") {
     const drawn = workloadOf(scenario, new Prng(seed, streams.pursuit).below(2 ** 32), nth + 1)

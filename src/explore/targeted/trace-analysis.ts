@@ -1,19 +1,20 @@
 /**
- * The steps of a recorded run: all that a node does at one instant. Between two steps it does nothing that another node, a
- * disk or a client could tell, so these are the instants at which a fault can make a difference.
+ * Finds where to inject faults in a recorded run: its steps, and the lineage of its responses.
  *
- * Steps that read alike (`gets Append, write, sync`) after steps that read alike are a class.
+ * A step is everything that a node does at one simulated time. Nothing observable happens between two steps, so these
+ * are the only times at which a fault makes a difference. Steps with the same description (`gets Append, writes,
+ * syncs`) form a class.
  */
 
 import { type NodeInfo, type RunResult, traceOperation, turningPointsOf } from "#run"
 import { type Entry, Kind } from "#sim"
 import { byClass } from "./random.ts"
 
-/** A message, as a fault may be aimed at it. */
+/** A message that a fault can target. */
 export interface SentMessage {
   /** `a->b#key` */
   readonly target: string
-  /** What it is called, without what is in it. */
+  /** The sender, receiver and message type, without the payload. */
   readonly name: string
 }
 
@@ -22,20 +23,20 @@ export interface Step {
   readonly isClient: boolean
   /** In microseconds. */
   readonly at: number
-  /** What happens, without what tells it from others of its class. */
+  /** A description without payloads, which is the same for all steps of a class. */
   readonly what: string
-  /** What happened at this node before. */
+  /** The description of the node's previous step. */
   readonly before: string
   readonly sent: readonly SentMessage[]
-  /** Whether messages arrive and nothing comes of them at once: who loses power then has lost nothing by it. */
+  /** Whether the node only receives messages. A crash before or after such a step gives the same run. */
   readonly onlyReceives: boolean
-  /** Whether somebody relies on it from here on: something leaves the node, or is durable. */
+  /** Whether the step sends, syncs or returns something, which others may then rely on. */
   readonly isObservable: boolean
-  /** Whether something changes hands, as its system sees it: another node leads, a log is cut back. */
+  /** Whether the step has a key event, such as an election or a log truncation. */
   readonly isKeyEvent: boolean
 }
 
-/** What a message, a fact, a call or a file is called, whichever it is. */
+/** The type name of a message, fact or call, or a file's path without its numbers. */
 const nameOf = (value: unknown): string => {
   if (typeof value !== "object" || value === null) return ""
   const { _tag, path, call, outcome } = value as Readonly<Record<string, unknown>>
@@ -66,7 +67,7 @@ interface PartialStep extends Omit<Step, "what"> {
 
 const joinWords = (words: ReadonlySet<string>): string => [...words].join(", ")
 
-/** What nodes and clients do before faults have stopped, in the order of time. */
+/** The steps of all nodes and clients before the recovery phase, in order of time. */
 export const stepsOf = (result: RunResult): readonly Step[] => {
   const { trace, world, keyOf, input } = result
   const isTurningPoint = turningPointsOf(result)
@@ -108,22 +109,21 @@ export const stepsOf = (result: RunResult): readonly Step[] => {
   return steps.map(({ words, ...step }) => ({ ...step, what: joinWords(words) }))
 }
 
-/** What answers rest on, in a recorded run: the nodes behind each, and whose disks had it by then (lineage-driven, Alvaro et al., 2015). */
 
-/** The most answers of a recording whose past is looked for. */
+/** The maximum number of responses in a recording that are traced. */
 const maxResponses = 100
 
-/** What an answer to a client rests on: the nodes behind it, and the instants at which they did something for it. */
+/** The lineage of a response: the nodes that contributed to it, and the times of their steps (Alvaro et al., 2015). */
 export interface ResponseLineage {
   readonly operation: string
   readonly nodes: readonly string[]
   readonly instants: readonly number[]
   readonly respondedAt: number
-  /** The nodes that had synced anything by then since they had heard of the operation. */
+  /** The nodes that synced their disk between first seeing the operation and the response. */
   readonly synced: readonly string[]
 }
 
-/** The supports of answers, by class: which nodes, and which disks. */
+/** The lineages of a run's responses, grouped by the contributing nodes and the synced disks. */
 export const lineagesOf = ({ trace, world, input }: RunResult): ReadonlyMap<string, readonly ResponseLineage[]> => {
   const nameOf = ({ node }: Entry): string => world.nodes[node]?.id ?? ""
   const answers = [...trace].filter(({ kind, at }) => kind === Kind.return && at < input.calmAt)

@@ -1,6 +1,6 @@
 /**
- * The rows of the diagram: of all that lies in the past of a violation, what a reader needs in order to see how it came
- * about. First what proves it, then what that was caused by, then what befell the nodes, then what became of the calls.
+ * Selects the rows of the space-time diagram from the causal past of a violation. In order of priority: the proof, its
+ * causes, faults and crashes, and the outcomes of calls.
  */
 import type { Called } from "#consistency"
 import { callOf, entryDescriber, isNotable, nameOfFault, mentionsOperation, type RunResult, sayFault } from "#run"
@@ -14,23 +14,23 @@ export type RowKind =
   "arrives" | "leaves" | "dies" | "waits" | "called" | "returned" | "did" | "down" | "up" | "fault" | "broken"
 
 export interface ReportRow {
-  /** The entry of the trace. */
+  /** The index of the trace entry. */
   readonly entry: number
   /** Microseconds. */
   readonly at: number
   readonly drawn: RowKind
-  /** Where it happened, or where a message goes to; empty for the whole world. */
+  /** The node of the event, or the receiver of a message; empty for a global event. */
   readonly node: string
-  /** Where a message comes from. */
+  /** The sender of a message. */
   readonly from?: string
   readonly words: string
-  /** Why a message died or waits. */
+  /** Why a message was dropped or held. */
   readonly reason?: string
-  /** The number of the fault behind it. */
+  /** The number of the fault that caused it. */
   readonly fault?: number
-  /** How many more like this one are not drawn. */
+  /** The number of similar rows that are omitted. */
   readonly more?: number
-  /** How much it matters: the smaller, the more. What matters least is left out first. */
+  /** The priority, with 0 as the highest. Rows with the highest rank are omitted first. */
   readonly rank: number
 }
 
@@ -40,16 +40,16 @@ interface RankedEntry {
   readonly more?: number
 }
 
-/** Of what is alike and more often than this, only the first and the last are drawn. */
+/** Of more similar entries than this, only the first and the last are drawn. */
 const maxRepeats = 3
 
-/** Why a message finds nobody, and may be sent again: of those on one way, the first stands for all. */
+/** Drop reasons that lead to retries. Only the first such drop on each link is drawn. */
 const refusals = new Set<string | undefined>(["receiver down", "no handler"] satisfies Reason[])
 
-/** Of so few faults, the beginning of each is drawn whatever else there is. */
+/** With at most this many faults, the start of each has a high priority. */
 const fewFaults = 3
 
-/** A message that was under way for longer is drawn where it leaves as well, in microseconds. */
+/** A message that is in flight for at least this long also gets a row for its send, in microseconds. */
 const longTransit = 25_000
 
 const drawnAs = new Map<number, RowKind>([
@@ -66,12 +66,12 @@ const drawnAs = new Map<number, RowKind>([
   [Kind.calm, "fault"],
 ])
 
-/** A node goes away, or comes back; a message comes to its end. */
+/** The entries with which a node becomes unavailable, a node returns, and a message ends. */
 const absence = new Set<number>([Kind.crash, Kind.stopped, Kind.pause])
 const presence = new Set<number>([Kind.boot, Kind.resume])
 const fate = new Set<number>([Kind.deliver, Kind.drop])
 
-/** What says nothing that another row does not say: a message is drawn where it arrives or dies. */
+/** These entries add nothing to other rows. For example, a message is drawn where it is delivered or dropped. */
 const undrawn = new Set<number>([Kind.send, Kind.write, Kind.log, Kind.duplicate])
 
 export class RowSelector {
@@ -81,7 +81,7 @@ export class RowSelector {
   readonly #strikes: FaultAttribution
   readonly #numbers: ReadonlyMap<string, number>
 
-  /** `numbers` are those of the faults, by id. */
+  /** `numbers` maps fault ids to their numbers in the report. */
   constructor(result: RunResult, broken: ViolatedInvariant, cone: CausalPast, numbers: ReadonlyMap<string, number>) {
     this.#result = result
     this.#broken = broken
@@ -90,7 +90,7 @@ export class RowSelector {
     this.#strikes = new FaultAttribution(result)
   }
 
-  /** The rows that matter most, in the order in which they happened; no more than so many, and of so many nodes. */
+  /** The rows with the highest priority, in order of time, within the limits on rows and lanes. */
   choose(most: number, lanes: number): readonly ReportRow[] {
     const fits = this.#within(most, lanes)
     const kept = this.#condensed(this.#once(this.#ranked()))
@@ -102,14 +102,17 @@ export class RowSelector {
     return [...this.#departures(kept), ...rows, broken].sort((a, b) => a.entry - b.entry || order(a) - order(b))
   }
 
-  /** Where something happened; a message is at both its ends. */
+  /** The node of an entry, or both ends of a message. */
   #nodesOf({ kind, node, cause }: Entry): readonly number[] {
     if (kind !== Kind.deliver && kind !== Kind.drop && kind !== Kind.hold) return [node]
     const sent = this.#result.trace.entry(cause)
     return [sent.node, sent.peer]
   }
 
-  /** Whether there is room for something after what came before it: a row, and lanes. What proves the violation always has lanes. */
+  /**
+   * Returns a stateful filter that accepts entries while rows and lanes are left. Entries of the proof may exceed the
+   * lane limit.
+   */
   #within(rows: number, lanes: number): (chosen: RankedEntry) => boolean {
     const drawn = new Set<number>()
     let left = rows
@@ -122,7 +125,7 @@ export class RowSelector {
     }
   }
 
-  /** Everything that could be drawn, with how much it matters. */
+  /** All candidate entries, with their ranks. */
   #ranked(): RankedEntry[] {
     const { trace } = this.#result
     const last = this.#broken.violation.entry
@@ -133,7 +136,7 @@ export class RowSelector {
       if (fate.has(kind) && !fates.has(cause)) fates.set(cause, index)
       if (kind === Kind.call || fromCall.has(cause)) fromCall.add(index)
     }
-    /** A message that was sent is drawn where it ends. */
+    /** Maps a send to its delivery or drop, where the message is drawn. */
     const shown = (index: number) => (trace.entry(index).kind === Kind.send ? (fates.get(index) ?? index) : index)
     const proof = new Set(proofOf(this.#broken).map(shown))
     const trail = new Set([...causalChainOf(trace, [...proof])].map(shown))
@@ -152,8 +155,8 @@ export class RowSelector {
   }
 
   /**
-   * Once for each event: a fault that takes its node away is drawn as what becomes of the node, and a message that waits for one that is
-   * paused as what becomes of the message.
+   * Keeps one row per event. A fault that takes a node down is drawn as the crash, and a message to a paused node as
+   * its delivery or drop.
    */
   #once(all: readonly RankedEntry[]): readonly RankedEntry[] {
     const ofKind = (kinds: ReadonlySet<number>) => all.filter(({ entry }) => kinds.has(entry.kind))
@@ -174,10 +177,7 @@ export class RowSelector {
       })
   }
 
-  /**
-   * Where a node would have nothing to show, what it has stored or recorded last that came before what proves the violation, or that names
-   * an operation which that is about.
-   */
+  /** For nodes without a row, their last facts that precede the proof or mention one of its operations. */
   #ofSilent(kept: readonly RankedEntry[]): readonly RankedEntry[] {
     const { trace, world } = this.#result
     const proof = proofOf(this.#broken)
@@ -191,14 +191,14 @@ export class RowSelector {
       const entry = trace.entry(index)
       const own = entry.kind === Kind.fact ? more.get(entry.node) : undefined
       if (own === undefined || own.length === maxRepeats) continue
-      // What has not come true has all of the past before it.
+      // For a liveness violation the causal past is too broad to select facts.
       const isPast = this.#broken.kind !== "eventually" && this.#cone.has(index)
       if (isPast || operations.some((id) => mentionsOperation(entry.value, id))) own.push({ entry, rank: 6 })
     }
     return [...more.values()].flat()
   }
 
-  /** The first arrivals of what found nobody before: from then on a node knows what it should have known already. */
+  /** The first successful deliveries of messages that were dropped earlier because the receiver was down. */
   #awaited(last: number): ReadonlySet<number> {
     const { trace } = this.#result
     const say = entryDescriber(this.#result)
@@ -216,12 +216,12 @@ export class RowSelector {
     return arrivals
   }
 
-  /** The first start of a node says nothing. */
+  /** Whether an entry is a node's first boot, which is omitted unless it is part of the proof. */
   #isBeginning({ kind, n }: Entry, rank: number): boolean {
     return kind === Kind.boot && n === 0 && rank > 0
   }
 
-  /** How much an entry matters that is no link in the chain of causes; undefined where it does not. */
+  /** The rank of an entry outside the causal chain; undefined if it is not worth a row. */
   #rank(entry: Entry, isFromCall: boolean, isNotable: boolean): number | undefined {
     const { kind } = entry
     if (kind === Kind.fault && this.#cone.faults.size <= fewFaults) return 1
@@ -237,14 +237,14 @@ export class RowSelector {
     return kind === Kind.sync && this.#strikes.behind(entry).length > 0 ? 2 : undefined
   }
 
-  /** Leaves out what only repeats, and remembers how often. What proves the violation is never left out. */
+  /** Replaces repeated entries by a count. The proof and its causal chain are never condensed. */
   #condensed(all: readonly RankedEntry[]): RankedEntry[] {
     const { trace } = this.#result
     const say = entryDescriber(this.#result)
     const alike = Map.groupBy(all, ({ entry, rank }) => {
       const { kind, node, peer, detail, cause } = entry
       if (rank < 2) return `${entry.index}`
-      // Of what dies on one way for one reason, the words matter only where they are about a call.
+      // Drops are grouped by link, reason and rank, regardless of the message.
       if (kind === Kind.drop) return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
       return `${kind} ${node} ${peer} ${detail} ${say(entry)}`
     })
@@ -299,12 +299,12 @@ export class RowSelector {
 
   #brokenRow(): ReportRow {
     const { name, kind, violation } = this.#broken
-    // What has not come true by the end has broken nowhere: the last entry happens to be somebody's.
+    // A liveness violation belongs to no node: the node of the last entry is arbitrary.
     const node = kind === "eventually" ? "" : this.#id(this.#result.trace.entry(violation.entry).node)
     return { entry: violation.entry, at: violation.at, drawn: "broken", node, words: name, rank: 0 }
   }
 
-  /** Where messages leave that are under way for long, while something else happens. */
+  /** Rows for the sends of messages that are in flight for long, while other rows happen. */
   #departures(kept: readonly RankedEntry[]): readonly ReportRow[] {
     const { trace } = this.#result
     return kept.flatMap(({ entry, rank }): readonly ReportRow[] => {
@@ -327,5 +327,5 @@ export class RowSelector {
   }
 }
 
-/** At one entry, what broke comes after what happened. */
+/** At the same entry, the violation comes after the event. */
 const order = ({ drawn }: ReportRow): number => (drawn === "broken" ? 1 : 0)

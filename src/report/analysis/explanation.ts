@@ -1,6 +1,6 @@
 /**
- * Why an invariant broke, in a few sentences with instants: the steps that its judge names, what the faults did meanwhile, and
- * the turning points on the way. The judge knows the system; everything else here is read off the trace.
+ * The WHY section of a report: the steps that the checker names, the effects of the faults, and the key events between
+ * them.
  */
 
 import { entryDescriber, isNotable, legible, type RunResult, sayFault } from "#run"
@@ -10,17 +10,17 @@ import { type ViolatedInvariant, type CausalPast, proofOf, causalChainOf } from 
 import { circled } from "./space-time-diagram.ts"
 
 export interface ExplanationStep {
-  /** The entry of the trace. */
+  /** The index of the trace entry. */
   readonly entry: number
   /** Microseconds. */
   readonly at: number
   readonly what: string
 }
 
-/** More sentences than this are a tale, not a reason. */
+/** The maximum number of steps in an explanation. */
 const maxSteps = 8
 
-/** The decisive steps, in the order in which they happened. Of the faults, by id: their numbers, and what they did. */
+/** The decisive steps of a violation, in order of time. `numbers` and `effects` are keyed by fault id. */
 export const explanationOf = (
   result: RunResult,
   broken: ViolatedInvariant,
@@ -58,7 +58,7 @@ export const explanationOf = (
       if (!what.endsWith(because)) add(index, `${world.nodes[entry.node]?.id ?? ""} ${what}`.trimStart(), 1)
     }
   }
-  // Turning points before anything went wrong are only the way the world began.
+  // Key events before the first fault or step of the proof are only the cluster's startup.
   const begins = Math.min(...reasons.filter(({ rank }) => rank < 2).map(({ reason }) => reason.entry))
   return reasons
     .filter(({ rank, reason }) => rank < 2 || reason.entry > begins)
@@ -68,7 +68,6 @@ export const explanationOf = (
     .sort((a, b) => a.entry - b.entry)
 }
 
-/** What each fault did to the past of a violation, in a few words, read off the trace. */
 
 interface Effect {
   readonly dead: Entry[]
@@ -77,7 +76,7 @@ interface Effect {
   copied: number
 }
 
-/** What became of a node or its disk; nothing where that is plain from the fault's name. */
+/** Describes what happened to a node or its disk; undefined if the fault's name already says it. */
 const actionOf = (entry: Entry, who: string, say: (entry: Entry) => string): string | undefined => {
   switch (entry.kind) {
     case Kind.crash:
@@ -96,7 +95,10 @@ const actionOf = (entry: Entry, who: string, say: (entry: Entry) => string): str
   }
 }
 
-/** By the fault's id; only its dice know of what is not there. */
+/**
+ * A short description of each fault's effects on the causal past of a violation, by fault id. Faults without a trace
+ * entry there are absent.
+ */
 export const effectsOf = (result: RunResult, cone: CausalPast, last: number): ReadonlyMap<string, string> => {
   const { trace, world } = result
   const strikes = new FaultAttribution(result)

@@ -1,13 +1,13 @@
 /**
- * Which fault is behind what became of a message or a node: the reason that the trace gives, and the faults of the input
- * that were in force and reached there.
+ * Attributes trace entries to faults, using the reason in the trace and the faults that were active on that node or
+ * link.
  */
 
 import type { RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import { endOf, type Fault, type FaultKind, linkEnds, linksOf, strikesOneMessage } from "#world"
 
-/** The kinds of faults that make the network say so. Behind a receiver's absence is whatever took it away. */
+/** The kinds of fault that can cause each drop or hold reason. `receiver down` is attributed separately. */
 const kindsBehind: Partial<Record<Reason, readonly FaultKind[]>> = {
   lost: ["loss"],
   cut: ["cut"],
@@ -23,7 +23,7 @@ const kindsBehind: Partial<Record<Reason, readonly FaultKind[]>> = {
 export interface Message {
   readonly from: number
   readonly to: number
-  /** When it was sent, and when it arrived, died or was last seen, in microseconds. */
+  /** When the message was sent, and when it was delivered, dropped or last seen, in microseconds. */
   readonly sent: number
   readonly ended: number
 }
@@ -32,7 +32,7 @@ export class FaultAttribution {
   readonly #result: RunResult
   readonly #places: readonly { readonly id: string; readonly region: string; readonly name: number }[]
   readonly #byId: ReadonlyMap<string, Fault>
-  /** By node, the entries with which it went down; they are looked for when somebody asks. */
+  /** The crash and stop entries of each node, computed lazily. */
   #ends: Map<number, readonly number[]> | undefined = undefined
 
   constructor(result: RunResult) {
@@ -45,7 +45,7 @@ export class FaultAttribution {
     return fault.at <= until && from <= endOf(fault, this.#result.input.calmAt)
   }
 
-  /** Whether a fault concerns the way of a message. Which node a swizzle clogs only its dice know: it may be either end. */
+  /** Whether a fault covers a message's link. A swizzle stalls random nodes, so either end counts. */
   #reaches(fault: Fault, { from, to }: Pick<Message, "from" | "to">): boolean {
     const [left, right] = [this.#places[from], this.#places[to]]
     if (left === undefined || right === undefined) return false
@@ -54,7 +54,7 @@ export class FaultAttribution {
     return knows && linksOf(fault, undefined)(left, right)
   }
 
-  /** The faults that may have touched a message on its way, whether they left a mark in the trace or not. */
+  /** The faults that may have affected a message in flight, even if they left no trace entry. */
   touching(message: Message): readonly Fault[] {
     const { faults } = this.#result.input
     return faults.filter(
@@ -67,7 +67,7 @@ export class FaultAttribution {
     return this.#byId.get((value as Fault).id)
   }
 
-  /** The faults behind a message that died, was held or came twice, a node that went down, or a disk that refused. */
+  /** The faults that caused an entry, such as a dropped, held or duplicated message, a crash, or a disk error. */
   behind(entry: Entry): readonly Fault[] {
     const { trace, input } = this.#result
     const { kind, at, cause } = entry
@@ -91,7 +91,7 @@ export class FaultAttribution {
     return this.#of(kindsBehind[reasons[entry.detail] as Reason] ?? [], entry)
   }
 
-  /** The faults that took away whom a message did not find. */
+  /** The faults that took down the receiver of a dropped message. */
   #behindAbsence({ index, cause }: Entry): readonly Fault[] {
     const { trace } = this.#result
     if (this.#ends === undefined) {

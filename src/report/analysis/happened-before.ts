@@ -1,9 +1,10 @@
 /**
- * The happened-before cone of a violation (Lamport, 1978): every entry that could have had a part in it. One entry comes
- * before another if it is its cause (a message's sending, a fault's beginning), or was earlier at the same node; what a disk
- * has kept is the node's own past. What did not arrive counts as well: that a message died may be the very reason, so the
- * dead messages to a node of the cone belong to it, with whoever sent them and whatever fault killed them. And a node that
- * has spoken to the cone and then fell silent is missed: what befell it belongs to the cone too.
+ * The causal past of a violation, by the happened-before relation (Lamport, 1978): every entry that may have
+ * contributed to it.
+ *
+ * An entry precedes another if it caused it, or happened earlier on the same node. Omissions count too. A message that
+ * was dropped on its way to a node belongs to that node's past, with its sender and the fault that dropped it. So does
+ * a later disruption of a node in the past, because its silence may be the cause.
  */
 
 import type { InvariantResult, RunResult } from "#run"
@@ -14,12 +15,12 @@ import { FaultAttribution } from "./fault-attribution.ts"
 export interface CausalPast {
   has(entry: number): boolean
   readonly size: number
-  /** The faults that touched it, and the operations that were called in it, by id. */
+  /** The ids of the faults that affected it, and of the operations that were called in it. */
   readonly faults: ReadonlySet<string>
   readonly operations: ReadonlySet<string>
 }
 
-/** What befalls a node, and may silence it. */
+/** The entries that can silence a node, or end its silence. */
 const disruptions = new Set<number>([
   Kind.fault,
   Kind.heal,
@@ -33,16 +34,16 @@ const disruptions = new Set<number>([
   Kind.refuse,
 ])
 
-/** What the network does with a message is not done by the node at which it is noted. */
+/** The network causes these entries, not the node at which they are recorded. */
 const networkEvents = new Set<number>([Kind.drop, Kind.hold, Kind.duplicate])
 
-/** The cone of some entries of a run. */
+/** The causal past of the entries in `tips`. */
 export const causalPastOf = (result: RunResult, tips: readonly number[]): CausalPast => {
   const { trace } = result
   const members = new Set<number>()
   const last = Math.max(-1, ...tips)
   const previous = new Int32Array(last + 1)
-  /** The dead and the held messages to each node, in order; how many of them were looked at. */
+  /** The dropped, held and duplicated messages to each node, in order, with a cursor. */
   const noted = new Map<number, { readonly entries: number[]; next: number }>()
   const latest = new Map<number, number>()
   const befell = new Map<number, number>()
@@ -68,7 +69,7 @@ export const causalPastOf = (result: RunResult, tips: readonly number[]): Causal
     const { kind, node, cause } = trace.entry(index)
     open.push(cause, previous[index] ?? -1)
     if (networkEvents.has(kind)) continue
-    // The last disruption stands for all: those before it lie in the node's own past.
+    // The last disruption is enough, because the earlier ones are in its past.
     open.push(befell.get(node) ?? -1)
     const notes = noted.get(node)
     if (notes === undefined) continue
@@ -91,7 +92,7 @@ export const causalPastOf = (result: RunResult, tips: readonly number[]): Causal
   return { has: (entry) => members.has(entry), size: members.size, faults, operations }
 }
 
-/** All that happened up to an entry: where nothing proves a violation, any of it may have had a part. */
+/** Everything up to an entry. It stands in for the causal past of a violation without a proof. */
 export const wholePast = ({ trace, input }: RunResult, last: number): CausalPast => {
   const until = trace.entry(last).at
   const before = (all: readonly { readonly id: string; readonly at: number }[]) =>
@@ -105,8 +106,8 @@ export const wholePast = ({ trace, input }: RunResult, last: number): CausalPast
 }
 
 /**
- * The cone with all that befell the world by faults which it knows nothing of. Where they cannot be left out, they matter by what
- * did not happen: a request that nobody answers leaves no mark in the past of whoever waits.
+ * Adds needed faults that are outside the causal past, with their effects. They matter by omission: a request that gets
+ * no response leaves no entry in the past of the waiting client.
  */
 export const withOmissionFaults = (
   result: RunResult,
@@ -134,7 +135,7 @@ export const withOmissionFaults = (
   }
 }
 
-/** The faults that struck a member, its node, or a message between members on its way; until an instant. */
+/** The faults up to `until` that affected a member entry, its node, or a message in flight between members. */
 const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number): ReadonlySet<string> => {
   const { trace, input } = result
   const strikes = new FaultAttribution(result)
@@ -149,7 +150,7 @@ const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number
       ended.set(entry.cause, Math.max(ended.get(entry.cause) ?? 0, entry.at))
     }
   }
-  // A fault that finds a node down already leaves no mark there, and yet the node stays down for longer.
+  // A fault on a node that is already down leaves no entry, but keeps the node down for longer.
   const inCone = result.world.nodes.filter(({ client }, node) => !client && nodes.has(node))
   for (const fault of input.faults) {
     const { id, kind, target, at } = fault
@@ -165,16 +166,12 @@ const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number
   return found
 }
 
-/**
- * What a violation rests on, and how it came about: the entries that prove it, and back along their causes. An answer to a
- * client is caused by what the client asked; what it says came with the message before it, so the trail goes on there too.
- */
 
 export type ViolatedInvariant = InvariantResult & { readonly violation: NonNullable<InvariantResult["violation"]> }
 
 /**
- * The entries that prove a violation: what its judge relies on, and the entry that completed it. Nothing completes what has not
- * come true by the end, and its judge may not know what shows it: then there are none.
+ * The entries that prove a violation: the checker's evidence, and the entry that triggered it. A liveness violation has
+ * no trigger, so its proof may be empty.
  */
 export const proofOf = ({ kind, violation }: ViolatedInvariant): readonly number[] => {
   const { evidence, entry, steps = [], since } = violation
@@ -183,7 +180,7 @@ export const proofOf = ({ kind, violation }: ViolatedInvariant): readonly number
   return [...all].sort((a, b) => a - b)
 }
 
-/** The delivery at a node that came last before an entry there, at the same instant. */
+/** The last delivery to an entry's node at the same time as the entry, or -1. */
 const deliveryBefore = (trace: Trace, index: number): number => {
   const { node, at } = trace.entry(index)
   for (let before = index - 1; before >= 0; before--) {
@@ -194,7 +191,10 @@ const deliveryBefore = (trace: Trace, index: number): number => {
   return -1
 }
 
-/** Some entries, and all that they were caused by. */
+/**
+ * The given entries and their transitive causes. A return also follows the delivery before it, which carried the
+ * response.
+ */
 export const causalChainOf = (trace: Trace, from: readonly number[]): ReadonlySet<number> => {
   const trail = new Set<number>()
   const open = [...from]

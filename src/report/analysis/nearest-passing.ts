@@ -1,10 +1,9 @@
 /**
- * The nearest passing run: one thing changed, as little as possible, and the invariant holds. A violation seen beside a run
- * that only just escapes it shows what matters; alone, a minimal story can mislead.
+ * Searches for the nearest passing run: the smallest change to a counterexample under which the invariant holds. The
+ * contrast shows what causes the violation.
  *
- * One thing is moved in time, fault before operation, by one millisecond, then by 32 times as much, and so on; what then
- * passes is brought back as near as it still passes. Failing that, one fault or operation is left out. The number of runs
- * is bounded, and nothing is drawn: one violation always has one neighbour.
+ * The search moves one fault or operation by 1 ms, 32 ms and 1,024 ms, then bisects the first move that passes. If none
+ * passes, it removes one fault or operation. The search is bounded and deterministic.
  */
 import { operationName } from "#consistency"
 import {
@@ -29,19 +28,22 @@ import type { Finding } from "../finding.ts"
 import type { CausalPast } from "./happened-before.ts"
 
 const millisecond = 1000
-/** By how much things are moved, in milliseconds. */
+/** The distances to try, in milliseconds. */
 const strides = [1, 32, 1024]
-/** The most runs: to move things, before one passes that is brought nearer, and to leave things out. */
+/** The maximum numbers of runs for moves (before bisection) and for removals. */
 const maxMoves = 24
 const maxRemovals = 20
-/** So many faults and operations are moved: those that the proof leads back to, and those that come last. */
+/**
+ * How many faults and how many operations are moved. Operations in the proof's causal chain come first, then the latest
+ * ones.
+ */
 const maxMoved = 2
 
 export interface Neighbour {
   /** What was changed, and how: `lasts 432ms instead of 433ms`. */
   readonly change: { readonly id: string; readonly of: "fault" | "operation"; readonly how: string }
   readonly result: RunResult
-  /** The first thing that happens in one of the two runs and not in the other. */
+  /** The first significant difference between the two runs. */
   readonly first?: DiffRow
 }
 
@@ -49,15 +51,15 @@ export interface Search {
   readonly neighbour?: Neighbour
   /** Whether every fault and operation is needed; undefined where there are too many to try. */
   readonly minimal?: boolean
-  /** The faults that are; undefined as well. */
+  /** The ids of the needed faults; undefined if `minimal` is. */
   readonly needed?: ReadonlySet<string>
-  /** How many runs it took. */
+  /** The number of runs that the search used. */
   readonly runs: number
-  /** Whether none was found because it took too long. */
+  /** Set if the search ran out of time without finding a passing run. */
   readonly isGivenUp?: true
 }
 
-/** One thing that can be moved in time, by so many microseconds. */
+/** A time or duration that can be changed by `delta` microseconds. */
 interface Move {
   readonly id: string
   readonly of: "fault" | "operation"
@@ -65,7 +67,7 @@ interface Move {
   readonly how: (delta: number) => string
 }
 
-/** A value moved, in words. */
+/** Describes a changed time or duration. */
 const formatMove = (verb: string, from: number, delta: number): string =>
   `${verb} ${formatTime(from + delta)} instead of ${formatTime(from)}`
 
@@ -136,7 +138,7 @@ class NeighbourSearch {
     return run(this.#finding.scenario, input, { keep: "nothing", digest: false, stopAtViolation: true, ...only })
   }
 
-  /** Whether nothing is broken, and the invariant in question was put to the test. */
+  /** Whether the run has no violation, and checked the invariant. */
   passes(input: Input): boolean {
     const { verdict, outcome, invariants } = this.#play(input)
     const invariant = invariants.find(({ part, name }) => inPart(part, name) === this.#finding.invariant)
@@ -149,7 +151,7 @@ class NeighbourSearch {
     )
   }
 
-  /** The first move that passes, the smaller before the larger; earlier and later are tried in turn. */
+  /** The first move that passes, trying shorter distances first and both directions for each. */
   move(moves: readonly Move[]): Found | undefined {
     let tried = 0
     const failed = new Map<Move, number>()
@@ -167,7 +169,7 @@ class NeighbourSearch {
     return undefined
   }
 
-  /** What passes, brought as near to what fails as it still passes. */
+  /** Bisects between a passing and a failing distance, down to 1 ms. */
   #nearer({ move, delta }: Found, failing: number): Found {
     let [bad, good] = [failing, delta]
     while (Math.abs(good - bad) > millisecond) {
@@ -180,7 +182,7 @@ class NeighbourSearch {
   }
 }
 
-/** The input without one fault or operation, fault before operation. */
+/** Every input with one fault or one operation removed, faults first. */
 const removals = (input: Input) => [
   ...input.faults.map(({ id }) => ({
     id,
@@ -194,11 +196,14 @@ const removals = (input: Input) => [
   })),
 ]
 
-/** The operation that an entry calls. */
+/** The operation's id, if the entry is a call. */
 const idIn = ({ kind, value }: Entry): readonly string[] =>
   kind === Kind.call ? [(value as { readonly id: string }).id] : []
 
-/** Looks for the nearest passing run, and for what the violation does not need; `trail` is what its proof was caused by. */
+/**
+ * Finds the nearest passing run, and checks that the input is minimal. `trail` is the causal chain of the violation's
+ * proof.
+ */
 export const findNearestPassing = (finding: Finding, cone: CausalPast, trail: ReadonlySet<number>): Search => {
   const { scenario, input, result } = finding
   const searching = new NeighbourSearch(finding)
@@ -237,7 +242,9 @@ export const findNearestPassing = (finding: Finding, cone: CausalPast, trail: Re
   }
 }
 
-/** What is only the change itself: that a fault begins and what it does to its node, that a call is made and answered. */
+/**
+ * Whether an entry is only the change itself: a fault and its effect on its node, or an operation's call and return.
+ */
 const isDirectEffect =
   ({ id, of }: Neighbour["change"]) =>
   ({ kind, subject, words }: SharedEntry): boolean =>
@@ -250,12 +257,12 @@ const isDirectEffect =
 const disruptions = new Set(["fault", "heal", "crash", "boot", "stop", "stopped", "pause", "resume", "damage"])
 
 export interface Repair {
-  /** `ack=quorum`, as `--design` takes it. */
+  /** The choices that were reset to their defaults, as for `--design`. */
   readonly design: Readonly<Record<string, string>>
   readonly verdict: RunResult["verdict"]
 }
 
-/** The same input under the sound defaults, where the design is another. */
+/** Runs the input under the correct default design; undefined if it already uses that design. */
 export const checkWithDefaultDesign = ({ scenario, input, invariant }: Finding): Repair | undefined => {
   const design = Object.fromEntries(
     resolve(scenario, input).flatMap(({ as, system, design: chosen }) =>

@@ -1,6 +1,5 @@
 /**
- * What decided that something had not come true: its deadline, that nothing could happen any more, or only that the run was over. Then
- * nobody knows whether it never comes true or takes longer, so the run goes on for a while.
+ * Extra runs for a report. One checks whether a liveness invariant only needed more time, and one checks determinism.
  */
 
 import { formatOutside } from "#explore"
@@ -12,11 +11,11 @@ import type { ViolatedInvariant } from "./happened-before.ts"
 
 export interface LivenessCutoff {
   readonly ended: "deadline" | "silence" | "time"
-  /** How much longer it was looked, as an instant, and whether it has come true by then, in microseconds. */
+  /** The end of the extended run, in microseconds, and whether the invariant had become true by then. */
   readonly later?: { readonly at: number; readonly isTrue: boolean }
 }
 
-/** It may take so many times as long, as long as no more than so much happens: that is a second's work. */
+/** The extended run's recovery phase is this many times as long, within an event limit that takes about 1 s. */
 const extensionFactor = 10
 const maxExtraEvents = 1_000_000
 
@@ -34,9 +33,8 @@ export const livenessCutoffOf = (result: RunResult, { part, name, violation }: V
   return { ended: "time", later: { at, isTrue: invariants.some(({ verdict }) => verdict === "holds") } }
 }
 
-/** Whether a run is what its input says: played once more, it leaves the same trace. */
 
-/** Where two runs of one input part, and why that may be; nothing where they are the same. */
+/** Repeats a run. Returns where the two traces diverge and a likely cause, or undefined if they are equal. */
 export const partingOf = (result: RunResult): string | undefined => {
   const { scenario, input, digest } = result
   if (run(scenario, input, { keep: "nothing" }).digest === digest) return undefined

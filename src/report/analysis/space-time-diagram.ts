@@ -1,31 +1,30 @@
 /**
- * The space-time diagram: one column per node, time downwards, one event a line.
+ * Draws the space-time diagram: one lane per node, one event per line, with time running downwards.
  *
- * A message is an arrow from its sender's lane to its receiver's, drawn where it arrived or died; one that was under way for
- * long is drawn where it left as well. What happened at a node starts at its lane, or ends there where the page does. A node
- * that is down has a broken lane.
+ * A message is an arrow between two lanes, on the line of its delivery or drop. A local event is a label at its node's
+ * lane. The lane of a node that is down is dotted.
  */
 
 import { cut, formatInstant, sayReason } from "#run"
 import { padEnd, widthOf, writeCells } from "#text"
 import type { ReportRow } from "./diagram-rows.ts"
 
-/** Room for the instant, and for words to the right of the last lane. */
+/** The columns for the time on the left, and for labels to the right of the last lane. */
 const left = 11
 const right = 19
 const minLaneWidth = 5
 
-/** Columns of a page, if nobody says otherwise. */
+/** The default width of a report, in columns. */
 export const defaultReportWidth = 80
 
-/** So many nodes fit side by side on a page of so many columns. */
+/** The number of lanes that fit in a width. */
 export const maxLanes = (columns: number): number => 1 + Math.floor((columns - left - right) / minLaneWidth)
 
-/** The sign of a fault with a number, as the list of faults and the diagram have it. */
+/** The circled number of a fault, as in the list of faults and the diagram. */
 export const circled = (number: number): string =>
   number >= 1 && number <= 20 ? String.fromCodePoint(0x2460 + number - 1) : `(${number})`
 
-/** Who is drawn: everybody of the cast who does something, in the cast's order. */
+/** The nodes and clients that appear in any row, in their original order. */
 export const lanesOf = (cast: readonly string[], rows: readonly ReportRow[]): readonly string[] => {
   const seen = new Set(rows.flatMap(({ node, from }) => [node, from ?? node]))
   return cast.filter((id) => seen.has(id))
@@ -41,7 +40,6 @@ const glyphs: Partial<Record<ReportRow["drawn"], string>> = {
   broken: "✗",
 }
 
-/** What the glyphs mean. */
 export const legend = "● call  ◆ return  ■ event  ╳ lost  ✝ down  ↑ up  ! fault  ×n repeats"
 
 class Diagram {
@@ -80,7 +78,7 @@ class Diagram {
     return chars.join("").trimEnd()
   }
 
-  /** Words at a lane: to the right where they fit, else to the left. */
+  /** Writes a label to the right of a lane, or to its left if it fits better there. */
   #beside(chars: string[], row: ReportRow): void {
     const at = this.at(row.node)
     const sign = `${glyphs[row.drawn] ?? "■"}${row.fault === undefined ? "" : circled(row.fault)}`
@@ -94,7 +92,7 @@ class Diagram {
     }
   }
 
-  /** An arrow between two lanes with words on it, or beside it. One that dies ends in a cross, and says why. */
+  /** Draws a labelled arrow between two lanes. The arrow of a dropped message ends in a cross. */
   #arrow(chars: string[], row: ReportRow, from: string): void {
     const [a, b] = [this.at(from), this.at(row.node)]
     const [low, high] = [Math.min(a, b) + 1, Math.max(a, b) - 1]
@@ -113,7 +111,7 @@ class Diagram {
     if (rest !== "") write(chars, Math.max(a, b) + 1, cut(rest, chars.length - Math.max(a, b) - 1))
   }
 
-  /** What fits on an arrow: all that there is to say, or the reason alone, or nothing; the words stand beside it then. */
+  /** The longest label that fits on an arrow: the reason and the message, the reason alone, or nothing. */
   #label({ words, reason }: ReportRow, room: number): string {
     const fits = (said: string) => (widthOf(said) + 4 <= room ? ` ${said} ` : widthOf(said) <= room ? said : undefined)
     if (reason === undefined) return fits(words) ?? ""
@@ -124,12 +122,12 @@ class Diagram {
 
 const more = ({ more: count }: ReportRow): string => (count === undefined ? "" : ` ×${count + 1}`)
 
-/** Writes as much of a text as fits on the page. */
+/** Writes text into a line, truncated at its end. */
 const write = (chars: string[], from: number, text: string): void => {
   if (from < chars.length) writeCells(chars, from, cut(text, chars.length - from))
 }
 
-/** The head of the diagram and a line for each row. */
+/** The lines of the diagram: a header, and one line per row. */
 export const drawRows = (cast: readonly string[], rows: readonly ReportRow[], columns: number): readonly string[] => {
   const page = new Diagram(lanesOf(cast, rows), columns)
   return [

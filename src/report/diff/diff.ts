@@ -1,6 +1,6 @@
 /**
- * Two runs compared: how far they are the same, entry by entry, the first entry in which they are not, and what only one of
- * them has after that. A pure function of the two traces; seen from the other side it says the same with sides exchanged.
+ * Compares two runs: how their inputs differ, the common prefix of their traces, and an alignment of the rest. The
+ * result is symmetric: swapping the runs only swaps the sides.
  */
 
 import { operationName } from "#consistency"
@@ -29,21 +29,21 @@ export interface Side {
 }
 
 export interface Difference {
-  /** Whether the two traces are the same, whatever the inputs are. */
+  /** Whether the traces are equal, even if the inputs differ. */
   readonly same: boolean
   readonly a: Side
   readonly b: Side
   /** How the inputs differ, one phrase each. */
   readonly inputs: readonly string[]
-  /** How many entries they share at the beginning, to the microsecond. */
+  /** The length of the common prefix, in entries. Times must match exactly. */
   readonly common: number
-  /** The last that they share before they part. */
+  /** The last entries of the common prefix. */
   readonly before: readonly SharedEntry[]
-  /** Where they part: what each has there, if it has not ended. */
+  /** The first entry of each run after the common prefix, unless that run has ended. */
   readonly first?: Pair
-  /** All of both after what they share, aligned. */
+  /** The alignment of everything after the common prefix. */
   readonly rows: readonly Pair[]
-  /** Of the rows: in both at one instant, in both at different instants, only in one. */
+  /** The numbers of entries in both runs at the same time, in both at different times, and in only one. */
   readonly counts: { readonly together: number; readonly moved: number; readonly onlyA: number; readonly onlyB: number }
 }
 
@@ -68,10 +68,10 @@ const sideOf = (result: RunResult): Side => {
   }
 }
 
-/** Whether two entries mean the same and happened at the same instant. */
+/** Whether two entries have the same identity and time. */
 const isSame = (a: SharedEntry, b: SharedEntry): boolean => a.meaning === b.meaning && a.at === b.at
 
-/** So much of what two runs share is told for context. */
+/** The number of entries of the common prefix that are kept for context. */
 const contextEntries = 12
 
 const swapped = ({ a, b }: Pair): Pair => ({ ...(b !== undefined && { a: b }), ...(a !== undefined && { b: a }) })
@@ -94,7 +94,7 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
   const sides = { a: sideOf(a), b: sideOf(b), inputs }
   const counts = { together: 0, moved: 0, onlyA: 0, onlyB: 0 }
   if (a.digest === b.digest) return { same: true, ...sides, common: a.trace.length, before: [], rows: [], counts }
-  // Of several longest alignments one is found; which one must not depend on who comes first.
+  // There may be several longest alignments. Ordering the runs by digest makes the choice symmetric.
   const turn = a.digest > b.digest
   const { common, before, rows: found } = turn ? compare(b, a) : compare(a, b)
   const rows = turn ? found.map(swapped) : found
@@ -104,7 +104,7 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
     else if (other !== undefined) counts[one.at === other.at ? "together" : "moved"]++
     else if (!alone.has(one.meaning)) counts.onlyA++
     else {
-      // Both have it, in another order: it was told once on either side.
+      // Both runs have this entry in a different order, so it has a row on each side. Count it once.
       counts.moved++
       counts.onlyB--
     }
@@ -114,19 +114,14 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
   return { same: false, ...sides, common, before, first, rows, counts }
 }
 
-/**
- * Two traces beside each other: the most entries that mean the same, in the same order in both, and between them what only
- * one has. As in patience diff (Bram Cohen), lines that occur once in each are matched, and the longest chain that both
- * have in order is kept; here every line occurs once, for meanings are counted.
- */
 
-/** A row of the two: what both have, or only one. */
+/** A row of the alignment: an entry of both runs, or of only one. */
 export interface Pair {
   readonly a?: SharedEntry
   readonly b?: SharedEntry
 }
 
-/** The longest run of numbers that grow, as positions in the list (Fredman, 1975). */
+/** The positions of a longest increasing subsequence (Fredman, 1975). */
 const longestIncreasing = (numbers: readonly number[]): readonly number[] => {
   const tails: number[] = []
   const before: number[] = []
@@ -145,7 +140,10 @@ const longestIncreasing = (numbers: readonly number[]): readonly number[] => {
   return chain.reverse()
 }
 
-/** All entries of both, in an order that keeps each run's own; of what only one has, the earlier first. */
+/**
+ * Aligns two traces by their longest common subsequence. As in patience diff (Bram Cohen), it matches unique lines;
+ * here every entry is unique, because repeats are numbered. Unmatched entries are ordered by time.
+ */
 export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): readonly Pair[] => {
   const inB = new Map(b.map((each, position) => [each.meaning, position]))
   const shared = a.flatMap((each, position) => {
@@ -171,7 +169,6 @@ export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): rea
   return rows
 }
 
-/** How one input differs from another, in a few words each: seed, design, size, operations, faults, times. */
 
 const diffRecords = (
   noun: string,
@@ -183,7 +180,7 @@ const diffRecords = (
     .filter((key) => a[key] !== b[key])
     .map((key) => `${noun} ${key}: ${a[key] ?? "default"} → ${b[key] ?? "default"}`)
 
-/** What differs between two lists of things that bear ids; told one by one while they are few. */
+/** Describes the differences between two lists, matched by id. More than 2 differences of a kind are only counted. */
 const diffLists = <A extends { readonly id: string }>(
   noun: string,
   a: readonly A[],
@@ -211,7 +208,7 @@ const diffLists = <A extends { readonly id: string }>(
 const formatOperation = ({ id, client, at, call }: Operation): string =>
   `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(call).replaceAll('"', "")})`
 
-/** One phrase for each thing that is otherwise in `b` than in `a`; none where they are the same. */
+/** One phrase for each difference between two inputs; empty if they are equal. */
 export const inputDifferences = (a: Input, b: Input): readonly string[] => [
   ...(a.scenario === b.scenario ? [] : [`scenario ${a.scenario} → ${b.scenario}`]),
   ...(a.seed === b.seed ? [] : [`seed ${a.seed} → ${b.seed}`]),
@@ -219,7 +216,7 @@ export const inputDifferences = (a: Input, b: Input): readonly string[] => [
   ...diffRecords("size", a.size, b.size),
   ...(a.strategy === b.strategy ? [] : [`strategy ${a.strategy} → ${b.strategy}`]),
   ...diffLists("operation", a.operations, b.operations, formatOperation),
-  // As they are typed: exact, where words are rounded.
+  // Use the fault syntax, because the prose format rounds times.
   ...diffLists("fault", a.faults, b.faults, formatFault),
   ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
   ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),

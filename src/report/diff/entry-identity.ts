@@ -1,51 +1,50 @@
 /**
- * What an entry of a trace means, so that it can be found again in another trace.
+ * Gives each trace entry an identity by which it can be matched in another trace.
  *
- * A message is named by its key, which follows from its cause and not from when it was sent: the same message in two runs
- * of one seed. Under different seeds no key is the same, and words must do. Everything else is named by who did it and by
- * the words for it. What means the same several times is counted.
+ * A message is identified by its key, which depends on its cause and not on its time. Keys differ between seeds, so
+ * then its label is used. Other entries are identified by their node and label. Repeats are numbered.
  */
 import type { Returned } from "#consistency"
 import { entryDescriber, formatFault, isNotable, type RunResult } from "#run"
 import { type Entry, Kind, kindName, reasons } from "#sim"
 import type { Fault } from "#world"
 
-/** An entry as two runs can share it. */
+/** A trace entry in a form that can be compared between runs. */
 export interface SharedEntry {
   readonly index: number
   /** Microseconds. */
   readonly at: number
   readonly kind: string
-  /** The node it happened at; empty for the whole world. */
+  /** The entry's node; empty for a global event. */
   readonly node: string
-  /** The other end of a message; empty where it is about none. */
+  /** The other end of a message; empty for other entries. */
   readonly peer: string
   readonly words: string
-  /** Why the network did not deliver it, or not yet; empty where it did. */
+  /** Why a message was dropped or held; empty otherwise. */
   readonly reason: string
-  /** The same in two runs if and only if it means the same there. */
+  /** The identity: equal for corresponding entries of two runs. */
   readonly meaning: string
-  /** The message it is about, or the call that it answers: the same in two runs, whatever becomes of it. */
+  /** The message or call that the entry is about. It is equal in both runs even if the outcome differs. */
   readonly subject?: string
-  /** Whether it is worth a line where a run is told in short. */
+  /** Whether the entry gets its own line in a timeline. */
   readonly notable: boolean
 }
 
 const messageKinds = new Set<number>([Kind.send, Kind.deliver, Kind.drop, Kind.hold, Kind.duplicate])
 
-/** What the network does with a message happens at neither of its ends; it is told from sender to receiver. */
+/** The sender and receiver of the message that an entry is about. */
 const ends = (entry: Entry, result: RunResult): readonly [from: number, to: number] => {
   const sent = entry.kind === Kind.send ? entry : result.trace.entry(entry.cause)
   return [sent.node, sent.peer]
 }
 
-/** Every entry of a run, in order. `keyed` where messages of the other run bear the same keys. */
+/** The entries of a run, in order. Set `keyed` if the other run has the same seed, and so the same message keys. */
 export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly SharedEntry[] => {
   const { trace, world } = result
   const say = entryDescriber(result)
   const notable = isNotable(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
-  /** What the network does is told of the message itself. */
+  /** A drop, hold or duplicate uses the label of its message. */
   const wordsFor = (entry: Entry): string => {
     const fate = entry.kind === Kind.drop || entry.kind === Kind.hold || entry.kind === Kind.duplicate
     return say(fate ? trace.entry(entry.cause) : entry)
@@ -61,7 +60,7 @@ export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly Sha
     const message = about ? `${id(from)}>${id(to)} ${key}` : undefined
     const reason = kind === Kind.drop || kind === Kind.hold ? (reasons[entry.detail] ?? "") : ""
     const isFault = kind === Kind.fault || kind === Kind.heal
-    // A fault that begins at another time is another one, though the words are the same.
+    // Faults at different times are different faults, even if their labels are equal.
     const own = isFault ? formatFault(entry.value as Fault) : words
     const said = message === undefined ? `${id(entry.node)} ${own}` : `${message} ${words} ${reason}`
     const subject = kind === Kind.return ? `return of ${(entry.value as Returned).id}` : message

@@ -1,4 +1,4 @@
-/** Two runs side by side, as text: what they share, where they part, and what only one of them has after that. */
+/** Formats a diff of two runs as side-by-side text. */
 
 import { asciiOnly, beside, cut, formatInstant, plural, sayReason } from "#run"
 import { cellsOf, padEnd, printable } from "#text"
@@ -8,14 +8,14 @@ import { type DiffRow, readable } from "./rows.ts"
 
 const width = 80
 const cell = 37
-/** So many rows are told one by one before and after the runs part, and so many turning points after those. */
+/** The numbers of rows before and after the divergence. */
 const rowsBefore = 4
 const rowsAfter = 30
-/** Of rows that both have, so many are told before and after one in which the runs differ. */
+/** The number of identical rows around a differing row, and the number of later key events. */
 const context = 2
 const rowsLater = 12
 
-/** What happened, in a few words: who, and what, or which message and what became of it. */
+/** A short description of an entry: a node and its event, or a message and its outcome. */
 export const formatSharedEntry = ({ kind, node, peer, words, reason }: SharedEntry): string => {
   if (kind === "deliver") return `${peer}→${node} ${words}`
   if (kind === "drop") return `${node}╳${peer} ${sayReason(reason)}: ${words}`
@@ -24,7 +24,10 @@ export const formatSharedEntry = ({ kind, node, peer, words, reason }: SharedEnt
   return `${node} ${words}`.trimStart()
 }
 
-/** How much of a text is told beside its instant; so much of it in any case from its start, and before what differs. */
+/**
+ * The columns for an entry's text. Shortened text keeps `opening` columns of its start, and `lead` columns before the
+ * difference.
+ */
 const room = cell - 9
 const opening = 12
 const lead = 4
@@ -35,7 +38,7 @@ const commonPrefix = (one: readonly string[], other: readonly string[]): number 
   return length
 }
 
-/** A text that is told only in part: if another one begins like it, the part in which they differ. */
+/** Shortens text that is too long, so that the part in which it differs from similar text stays visible. */
 export const differingPart = (words: string, others: readonly string[]): string => {
   const cells = cellsOf(words)
   const from = Math.max(0, ...others.map((other) => (other === words ? 0 : commonPrefix(cells, cellsOf(other))))) - lead
@@ -52,7 +55,7 @@ const half = (told: SharedEntry | undefined, others: readonly (SharedEntry | und
   return padEnd(cut(`${formatInstant(told.at).padStart(8)} ${words}`, cell), cell)
 }
 
-/** A row, and those beside which it is told: what is only in one run may have its like in another row. */
+/** Formats a row. It needs the other rows, because the counterpart of an entry may be in another row. */
 const line = ({ mark, a, b }: DiffRow, _: number, rows: readonly DiffRow[]): string => {
   const others = (side: "a" | "b") => rows.filter((row) => row.mark !== "=").map((row) => row[side])
   return `${mark} ${half(a, others("b"))} │ ${half(b, others("a"))}`.trimEnd()
@@ -65,7 +68,7 @@ const sideLines = (name: string, { scenario, seed, verdict, violation, digest }:
     : beside("", `✗ ${violation.invariant} at ${formatInstant(violation.at)} ms: ${violation.because}`, width, 3, 3)),
 ]
 
-/** The lines of some rows, those that only repeat what both have counted instead of told. */
+/** Formats rows, and replaces long stretches of identical rows by a count. */
 const condensed = (rows: readonly DiffRow[]): readonly string[] => {
   const differing = rows.flatMap(({ mark }, at) => (mark === "=" ? [] : [at]))
   const lines: string[] = []

@@ -1,18 +1,20 @@
-/** Rows of a comparison as a person reads them: without what only repeats others, the two fates of one message as one row. */
+/**
+ * Turns an alignment into readable rows: it omits redundant entries, and puts both outcomes of a message in one row.
+ */
 import type { Difference, Pair } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
 
-/** What the row says by itself: a send shows where it arrives or dies, a write where it is durable or a node says so. */
+/** These entries add nothing to other rows. For example, a message appears where it is delivered or dropped. */
 const redundant = new Set(["send", "write", "sync", "log"])
 
-/** Both have it at one instant, both otherwise in time or order, one of them, or something else becomes of a message. */
+/** `=` identical, `~` different time or order, `<` only in A, `>` only in B, `≠` different outcome. */
 export type Mark = "=" | "~" | "<" | ">" | "≠"
 
 export interface DiffRow extends Pair {
   readonly mark: Mark
 }
 
-/** What a row says by itself; `both` are the meanings that either run has somewhere. */
+/** The mark of a row. `both` holds the identities that occur anywhere in both runs. */
 const markOf = ({ a, b }: Pair, both: ReadonlySet<string>): Mark => {
   if (a === undefined || b === undefined) {
     if (both.has((a ?? b)?.meaning ?? "")) return "~"
@@ -21,7 +23,7 @@ const markOf = ({ a, b }: Pair, both: ReadonlySet<string>): Mark => {
   return a.meaning !== b.meaning ? "≠" : a.at === b.at ? "=" : "~"
 }
 
-/** Joins what the two runs do with the same message, where nothing that both have lies between. */
+/** Joins the two outcomes of one message into one row, unless a common row lies between them. */
 const joined = (rows: readonly Pair[]): readonly Pair[] => {
   const out: { a?: SharedEntry; b?: SharedEntry }[] = []
   let open: { a?: SharedEntry; b?: SharedEntry }[] = []
@@ -46,7 +48,7 @@ const joined = (rows: readonly Pair[]): readonly Pair[] => {
   return out
 }
 
-/** The rows after the two runs have parted. */
+/** The readable rows after the two runs diverge. */
 export const readable = ({ rows }: Difference): readonly DiffRow[] => {
   const isLoud = (each: SharedEntry | undefined) => each !== undefined && !redundant.has(each.kind)
   const inA = new Set(rows.map(({ a }) => a?.meaning))
@@ -54,11 +56,11 @@ export const readable = ({ rows }: Difference): readonly DiffRow[] => {
   return joined(rows.filter(({ a, b }) => isLoud(a) || isLoud(b))).map((row) => ({ ...row, mark: markOf(row, both) }))
 }
 
-/** What tells by itself that another story has begun, and what may only lead up to it. */
+/** The kinds of entry that show a different outcome by themselves, and those that may only lead to one. */
 const decisive = new Set(["return", "crash", "boot"])
 const contributing = new Set(["drop", "deliver", "fact"])
 
-/** A row that only one run has, with what becomes of its message or call in the other, wherever that is. */
+/** Completes a one-sided row with the outcome of the same message or call in the other run. */
 const completed = (rows: readonly DiffRow[], row: DiffRow): DiffRow => {
   if (row.a !== undefined && row.b !== undefined) return row
   const [side, other] = row.a === undefined ? (["b", "a"] as const) : (["a", "b"] as const)
@@ -68,8 +70,8 @@ const completed = (rows: readonly DiffRow[], row: DiffRow): DiffRow => {
 }
 
 /**
- * The first row in which something else happens, and not only at another instant: what becomes of a message, a turning
- * point, what a client is told. What was changed by hand is not counted.
+ * The first row that differs in more than its time, preferring message outcomes, key events and responses. It ignores
+ * entries for which `isChanged` holds.
  */
 export const firstSignificantRow = (
   rows: readonly DiffRow[],

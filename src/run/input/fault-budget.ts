@@ -1,6 +1,7 @@
 /**
- * The fault budget: how many nodes may be down or damaged, and how wrong clocks may be, according to a system's `tolerates`.
- * A violation under faults that exceed the budget is still reported, but searches do not count it against the design.
+ * The fault budget: how many nodes may be down or damaged, and how wrong clocks may be, according to a system's
+ * `tolerates`. A violation under faults that exceed the budget is still reported, but searches do not count it against
+ * the design.
  */
 import type { Assumption } from "#consistency"
 import type { Budget } from "#kit"
@@ -15,21 +16,22 @@ interface Absence {
   readonly until: number
 }
 
-/** From this share on a lossy link counts as a cut one, in thousandths. */
+/** A link that loses at least this share of its messages counts as cut, in thousandths. */
 const outageLossRate = 500
-/** From this delay on a link counts as a cut one, in microseconds. */
+/** A link with at least this delay counts as cut, in microseconds. */
 const outageDelay = 200_000
 
 const linkAbsence = (fault: Fault, ids: readonly string[]): readonly string[] => {
   const [from, to] = linkEnds(fault.target) ?? ["*", "*"]
   if (from === "*" && to === "*") return ids
-  // A link between a client and a node takes neither from the others; of two nodes one is as good as gone.
+  // A faulty link between a client and a node makes no node unavailable. A faulty link between two nodes counts as
+  // losing one of them.
   const ends = [from, to].filter((end) => ids.includes(end))
   const wild = from === "*" || to === "*"
   return wild || ends.length === 2 ? ends.slice(-1) : []
 }
 
-/** Which nodes of a part a fault takes away, as far as a majority can tell. */
+/** The nodes of a part that a fault makes unavailable to a quorum. */
 const unavailableNodes = (fault: Fault, part: ResolvedPart): readonly string[] => {
   const ids = part.nodes.map(({ id }) => id)
   const inRegion = part.nodes.filter(({ region }) => region === fault.target).map(({ id }) => id)
@@ -86,12 +88,14 @@ const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number):
       }))
     }
     const nodes = unavailableNodes(fault, part)
-    // A damaged node is as good as absent until it was rebuilt, which nobody can say beforehand.
+    // A damaged node counts as unavailable until it is rebuilt, and that time is not known in advance.
     const until = isDamage(fault) ? Number.POSITIVE_INFINITY : endOf(fault, calmAt)
     return nodes.length === 0 ? [] : [{ fault, nodes, from: fault.at, until }]
   })
 
-/** The faults in force at the first time at which more than `most` nodes are unavailable; empty if there is no such time. */
+/**
+ * The active faults at the first time at which more than `max` nodes are unavailable; empty if there is no such time.
+ */
 const tooManyAbsent = (all: readonly Absence[], most: number): readonly Fault[] => {
   let current: Absence[] = []
   for (const absence of all.toSorted((one, other) => one.from - other.from)) {
@@ -102,7 +106,7 @@ const tooManyAbsent = (all: readonly Absence[], most: number): readonly Fault[] 
   return []
 }
 
-/** The kinds of damage that a node withstands. */
+/** The kinds of disk damage that a node tolerates. */
 const toleratedDamage = ({ damages }: Budget, as: string, node: string): readonly FaultKind[] =>
   isEverywhere(damages) ? damages : (damages[as === "" ? node : node.slice(as.length + 1)] ?? [])
 
@@ -151,7 +155,7 @@ export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "fa
 /** Whether random faults may take down more nodes at a time than the budget allows. Damage and clock errors always stay within it. */
 export type StormMode = "survivable" | "any-outage"
 
-/** Drops the faults that go beyond what the parts tolerate, in order of their instants. */
+/** Drops the faults that exceed the budget of any part. Earlier faults take precedence. */
 export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode: StormMode): readonly Fault[] => {
   const kept: Fault[] = []
   for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {

@@ -1,9 +1,8 @@
 /**
- * How faults are spelled: `kind:target[=value]@start[+duration]`, comma-separated, as people type them, reports print
- * them and tokens carry them.
+ * The syntax of faults in commands, reports and tokens: `kind:target[=value]@start[+duration]`, separated by commas.
  *
- * Spelling is exact, never rounded, so parsing a spelling gives the same faults again, up to their ids. Whatever cannot
- * be meant is refused in one line that says where and what would be right; nothing here throws.
+ * Formatting never rounds, so parsing formatted faults gives the same faults, except for their ids. Nothing here
+ * throws: invalid input yields a one-line error that names the problem and shows a valid example.
  */
 import * as Result from "effect/Result"
 import {
@@ -19,13 +18,13 @@ import {
   type Unit,
 } from "#world"
 
-/** What a scenario has that a fault can be aimed at. */
+/** The valid fault targets of a scenario. */
 export interface Targets {
-  /** Without the clients. */
+  /** Servers only. */
   readonly nodes: readonly string[]
   readonly clients: readonly string[]
   readonly regions: readonly string[]
-  /** The nodes that do work which takes time: only those can a slow processor slow down. */
+  /** The nodes with simulated CPU work. Only these are valid targets of `slow-cpu`. */
   readonly workers: readonly string[]
 }
 
@@ -41,7 +40,7 @@ const isKind = (word: string): word is FaultKind => Object.hasOwn(faultKinds, wo
 
 const hour = 3_600_000_000
 
-/** The least and the most that a value may be, in its unit. */
+/** The valid range of a fault's value, by unit. */
 const ranges: Readonly<Record<Exclude<Unit, "none">, readonly [min: number, max: number]>> = {
   micros: [0, hour],
   "signed micros": [-24 * hour, 24 * hour],
@@ -50,7 +49,7 @@ const ranges: Readonly<Record<Exclude<Unit, "none">, readonly [min: number, max:
   ppm: [-500_000, 500_000],
 }
 
-/** One fault of each aim and unit that shows how it is written. */
+/** Example targets and values for error messages. */
 const exampleTarget: Readonly<Record<Aim, string>> = {
   link: "n1->n2",
   node: "n1",
@@ -72,13 +71,16 @@ const example = (kind: FaultKind): string => {
   return `${kind}:${exampleTarget[aim]}${optional ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
 }
 
-/** Text of a stranger, fit for one line. */
+/** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
 export const quote = (text: string): string => {
   const flat = text.replace(/[\p{C}\p{Z}]+/gu, " ")
   return `'${flat.length > 80 ? `${flat.slice(0, 79)}…` : flat}'`
 }
 
-/** How many letters one must insert, delete, replace or swap to come from one word to the other. */
+/**
+ * The number of insertions, deletions, substitutions and transpositions that turn one word into another
+ * (Damerau-Levenshtein).
+ */
 const editDistance = (from: string, to: string): number => {
   let before: number[] = []
   let above = Array.from({ length: to.length + 1 }, (_, column) => column)
@@ -102,7 +104,7 @@ const editDistance = (from: string, to: string): number => {
   return above[to.length] as number
 }
 
-/** The name that was probably meant, or none if nothing is near. */
+/** The name that a misspelled word probably means; undefined if no name is similar. */
 export const nearest = (word: string, names: readonly string[]): string | undefined => {
   if (word.length === 0 || word.length > 100) return undefined
   const lower = word.toLowerCase()
@@ -116,7 +118,7 @@ export const nearest = (word: string, names: readonly string[]): string | undefi
   return near?.[1] ?? matchBySegment(lower, names)
 }
 
-/** `storm` may mean `replication/storm`. */
+/** Matches one segment of a name: `storm` may mean `replication/storm`. */
 const matchBySegment = (word: string, names: readonly string[]): string | undefined =>
   names.find((name) =>
     name
@@ -125,31 +127,34 @@ const matchBySegment = (word: string, names: readonly string[]): string | undefi
       .some((half) => half.length > 1 && editDistance(word, half) <= Math.floor(half.length / 4)),
   )
 
-/** `unknown fault kind 'crsh' in 'crsh:n1@2s'; did you mean crash? there are latency, loss, …`. */
+/**
+ * The error for an unknown name, such as `unknown fault kind 'crsh'; did you mean crash? valid values: latency, loss,
+ * …`.
+ */
 export const instead = (word: string, names: readonly string[], noun: string, where = ""): string => {
   const meant = nearest(word, names)
   const hint = meant === undefined ? "" : `did you mean ${meant}? `
   return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
 }
 
-/** A length of time or an instant, exact and as short as it gets: `2s`, `1500ms`, `250us`. */
+/** Formats microseconds exactly, in the largest unit that divides them: `2s`, `1500ms`, `250us`. */
 export const formatTime = (micros: number): string => {
   if (micros === 0) return "0"
   const [unit, size] = units.find(([, each]) => micros % each === 0) ?? ["us", 1]
   return `${micros / size}${unit}`
 }
 
-/** An instant of a trace in milliseconds, with as many digits as tell instants apart. */
+/** Formats a time of the trace in milliseconds, with 2 decimals unless it is a whole number. */
 export const formatInstant = (micros: number): string => (micros / 1000).toFixed(micros % 1000 === 0 ? 0 : 2)
 
-/** A whole number of the smallest part as a decimal fraction, exact. */
+/** Formats `abs(value) / 10^places` exactly. */
 const formatDecimal = (value: number, places: number): string => {
   const digits = String(Math.abs(value)).padStart(places + 1, "0")
   const fraction = digits.slice(-places).replace(/0+$/, "")
   return `${digits.slice(0, -places)}${fraction === "" ? "" : `.${fraction}`}`
 }
 
-/** A decimal fraction as a whole number of the smallest part; undefined where it is not one. */
+/** Parses a decimal and multiplies it by `parts`; undefined unless the result is a safe integer. */
 const parseDecimal = (text: string, parts: number): number | undefined => {
   const match = /^(\d{1,16})(?:\.(\d{1,16}))?$/.exec(text)
   if (match === null) return undefined
@@ -160,7 +165,9 @@ const parseDecimal = (text: string, parts: number): number | undefined => {
   return scaled % scale === 0n && Number.isSafeInteger(whole) ? whole : undefined
 }
 
-/** Microseconds from `2s`, `1.5s`, `40ms`, `250us`, `1m` or plain milliseconds; undefined where it is none of these. */
+/**
+ * Parses `2s`, `1.5s`, `40ms`, `250us`, `1m` or plain milliseconds into microseconds; undefined if the text is invalid.
+ */
 export const parseTime = (text: string): number | undefined => {
   const match = /^([\d.]+)(us|ms|s|m)?$/.exec(text)
   if (match === null) return undefined
@@ -217,13 +224,13 @@ export const formatFault = (fault: Fault): string => {
   return `${fault.kind}:${fault.target}${said === "" ? "" : `=${said}`}@${formatTime(fault.at)}${duration}`
 }
 
-/** Faults as one word of a command line; no faults are `none`. */
+/** Formats faults as the value of `--faults`. An empty list is `none`. */
 export const formatFaults = (faults: readonly Fault[]): string =>
   faults.length === 0 ? "none" : faults.map(formatFault).join(",")
 
 const isName = (text: string): boolean => /^[\w.-]+$/.test(text)
 
-/** The nodes, clients or regions that a target names, `*` where it may stand; undefined where it is of another form. */
+/** The nodes, clients, regions and wildcards in a target; undefined if the target has the wrong form for its kind. */
 const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
   const named = (names: readonly string[] | undefined) => (names?.every(isName) ? names : undefined)
   switch (aim) {
@@ -245,7 +252,7 @@ const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
   }
 }
 
-/** What is wrong with a fault in any world, or undefined. */
+/** Checks a fault's target, mode, value and duration independently of any scenario. Returns the error, or undefined. */
 const shapeError = (fault: Fault): string | undefined => {
   const { aim, unit, modes, instant, optional } = faultShape(fault.kind)
   const wrong = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
@@ -269,13 +276,13 @@ const shapeError = (fault: Fault): string | undefined => {
   return undefined
 }
 
-/** What is wrong with a fault in a world that has these nodes, clients and regions, in one line, or undefined. */
+/** Checks a fault against the nodes, clients and regions of a scenario. Returns a one-line error, or undefined. */
 export const checkFault = (fault: Fault, world: Targets): string | undefined => {
   const wrong = shapeError(fault)
   if (wrong !== undefined) return wrong
   const { aim, family } = faultShape(fault.kind)
   const where = `in ${quote(formatFault(fault))}`
-  // A client has no disk, no clock of its own and nobody who starts it again.
+  // A client has no disk or clock of its own, and is never restarted.
   const onNodes = family !== "network" && aim !== "region"
   const known = aim === "region" ? world.regions : onNodes ? world.nodes : [...world.nodes, ...world.clients]
   for (const name of namesIn(fault.target, aim) ?? []) {
@@ -347,11 +354,11 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   return wrong === undefined ? Result.succeed(fault) : Result.fail(wrong)
 }
 
-/** The first ordinal that none of these faults bears. */
+/** The number for the next fault id: one more than the highest `fN` among these faults. */
 export const nextOrdinal = (faults: readonly Fault[]): number =>
   Math.max(0, ...faults.map(({ id }) => Number(/^f(\d{1,9})$/.exec(id)?.[1] ?? 0))) + 1
 
-/** Faults with the ids `f1`, `f2` … counted from `firstOrdinal`, or one line that says what is wrong. */
+/** Parses a list of faults, with the ids `f1`, `f2`, … counted from `firstOrdinal`. Fails with a one-line error. */
 export const parseFaults = (text: string, firstOrdinal = 1): Result.Result<readonly Fault[], string> => {
   if (text.trim() === "none") return Result.succeed([])
   if (text.trim() === "") return Result.fail("the list of faults is empty; write it like crash:n1@2s+1s, or none")

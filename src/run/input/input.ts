@@ -1,28 +1,28 @@
-/**
- * The input of a run: plain data, and all there is to know. Same input, same trace.
- */
+/** The input of a run: plain data that fully determines the trace, given the same versions of Snowglobe and Effect. */
 import * as Schema from "effect/Schema"
 import { getCurrentVersion } from "effect/Version"
 import { strategies } from "#sim"
 import { Fault, Id, Micros } from "#world"
 
-/** The format this version reads and writes. */
+/** The input format that this version reads and writes. */
 export const inputFormat = 1
 
-/** No run lasts longer than a day, in microseconds. */
+/** The maximum length of a run (24 hours), in microseconds. */
 export const latest = 24 * 60 * 60 * 1_000_000
 
-/** The release of Node that plays. */
+/** The major version of Node in this process. */
 export const nodeRelease = Number.parseInt(process.versions.node, 10)
 
 export const Operation = Schema.Struct({
-  /** Names its dice, and survives shrinking. */
+  /** The key of the operation's random draws. Shrinking preserves it. */
   id: Id,
   /** The client's id. */
   client: Schema.String,
-  /** The earliest instant, in microseconds: a client is sequential and may still be waiting. */
+  /**
+   * The earliest start, in microseconds. A client is sequential, so it may still be waiting for an earlier operation.
+   */
   at: Micros,
-  /** In the words of the client's system. */
+  /** The call, encoded by the `call` Schema of the client's system. */
   call: Schema.Json,
 })
 export type Operation = typeof Operation.Type
@@ -30,22 +30,25 @@ export type Operation = typeof Operation.Type
 export const Input = Schema.Struct({
   format: Schema.Literal(inputFormat),
   scenario: Schema.String,
-  /** Names every die; an unsigned 32-bit number that is never shrunk. */
+  /** The seed of all random draws: an unsigned 32-bit integer that is never shrunk. */
   seed: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff })),
-  /** Only what differs from the scenario's design; `part.choice` where there are several parts. */
+  /** Overrides of the scenario's design. Keys are `part.choice` if there are several parts. */
   design: Schema.Record(Schema.String, Schema.String),
-  /** Only what differs from the scenario's size; `part.parameter` where there are several parts. */
+  /** Overrides of the scenario's parameters. Keys are `part.parameter` if there are several parts. */
   size: Schema.Record(Schema.String, Schema.Int),
   strategy: Schema.Literals(strategies),
   operations: Schema.Array(Operation),
   faults: Schema.Array(Fault),
-  /** When faults have stopped, in microseconds. */
+  /** When faults stop and the recovery phase begins, in microseconds. */
   calmAt: Micros,
-  /** The nodes that are healed then; the others stay away for good. */
+  /** The nodes that are healed at `calmAt`. The other nodes never recover. */
   core: Schema.Array(Schema.String),
-  /** When the run ends at the latest, in microseconds. */
+  /** The latest end of the run, in microseconds. */
   until: Micros,
-  /** The release of Node in whose order programs went on that had waited for promises; absent where none had. It changes nothing of the run. */
+  /**
+   * The major version of Node, recorded only if programs awaited promises, whose order may depend on it. It does not
+   * affect the run.
+   */
   node: Schema.optionalKey(Schema.Int),
 })
 export type Input = typeof Input.Type

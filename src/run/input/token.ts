@@ -1,13 +1,13 @@
 /**
- * How an input is handed from one person to another: as a token to paste, or as a file where it is too long for one.
+ * Saving and sharing an input: as a token, as a replay command, or as a file if it is too long for a token.
  *
- * A token is `sg1.`, the input as base64url of raw deflate of JSON, and four characters that notice a typing error. The
- * JSON is a row of columns, not an object of objects, and the deflate starts from a dictionary of words that inputs are
- * likely to hold: that is what keeps a minimal counterexample at about two hundred characters. Both are part of the
- * format: changing either is a new number. The first column also names the versions and the violated invariant. Key order is kept everywhere, for a call is digested key by key. Operations
- * that the scenario's story would ask anyway are left out: a session at the screen is as short as what the user did to it.
+ * A token is `sg1.`, the input as base64url of raw-deflated JSON, and a checksum of 4 characters. The JSON is columnar,
+ * and deflate uses a preset dictionary, which keeps a minimal counterexample at about 200 characters. Changing either
+ * needs a new format number. The first column also holds the versions and the violated invariant. Key order is
+ * preserved, because the digest depends on it. Operations are omitted if they equal the scenario's script, so the token
+ * of an interactive session holds only the user's actions.
  *
- * Tokens come from strangers: decoding is bounded, checked by Schema, and says in one line what is wrong.
+ * Tokens are untrusted: decoding has size limits, validates with Schema, and fails with a one-line error.
  */
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, writeFileSync } from "node:fs"
@@ -23,7 +23,7 @@ import { named, type Scenario } from "../scenario/scenario.ts"
 import { formatFault, formatFaults, formatTime, parseFaults, parseTime, quote } from "./fault-syntax.ts"
 import { Input, inputFormat, type Versions, versions } from "./input.ts"
 
-/** An input, and the first eight digits of the digest that its run had. */
+/** An input, with the first 8 hex digits of its run's digest. */
 export interface Recorded {
   readonly input: Input
   readonly digest: string
@@ -45,17 +45,20 @@ const decodeOrigin = Schema.decodeUnknownResult(
 
 const prefix = "sg1."
 const maxTokenLength = 4000
-/** No story is held open for longer, in microseconds, or for more operations: a token of a stranger must not make us tell for ever. */
+/**
+ * Limits on the script that a token can request, in microseconds and operations, so that a hostile token cannot hang
+ * the process.
+ */
 const maxScriptMicros = 3_600_000_000
 const maxScriptOperations = 200_000
-/** Stands for the operations of the story. */
+/** Replaces the column of calls if the operations equal the scenario's script. */
 const scriptMarker = "="
 const maxInflatedBytes = 64 * 1024
 const maxFileBytes = 1024 * 1024
 
 /**
- * Frozen with the format, except that text may be added at the start: references count from the end. What is likeliest stands last,
- * where a reference to it is shortest.
+ * The deflate dictionary. It is part of the format, but text may be prepended, because references count from the end.
+ * The most frequent strings come last, where references are shortest.
  */
 const dictionary = Buffer.from(
   [
@@ -71,7 +74,7 @@ const dictionary = Buffer.from(
   ].join(""),
 )
 
-/** JSON knows a negative zero, but says it only where it is told how. */
+/** `JSON.stringify` that preserves negative zero. */
 export const canonicalJson = (value: unknown, indent?: number): string => {
   const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => unknown }
   return JSON.stringify(value, (_, each) => (Object.is(each, -0) ? rawJSON("-0") : each), indent)
@@ -83,7 +86,10 @@ const decodeInput = (value: unknown): Result.Result<Input, string> =>
     (error) => `invalid input: ${quote(String(error.message)).slice(1, -1)}`,
   )
 
-/** Ids that storms drew, a letter and up to 24 bits in base 36, four characters each; undefined where some are not. */
+/**
+ * Packs generated ids (a common letter and up to 24 bits in base 36) into 4 characters each; undefined if any id has
+ * another form.
+ */
 const packed = (names: readonly string[]): string | undefined => {
   const letter = names[0]?.[0] ?? ""
   const bytes = Buffer.alloc(names.length * 3)
@@ -102,7 +108,7 @@ const unpacked = (text: string): readonly string[] => {
   })
 }
 
-/** Names in one string where none holds a blank, else as they are. */
+/** Encodes names as one string, packed or joined by spaces. Names that would be ambiguous stay an array. */
 const column = (names: readonly string[]): string | readonly string[] => {
   if (!names.every((name) => /^[^ =][^ ]*$/.test(name))) return names
   const spaced = names.join(" ")
@@ -114,7 +120,7 @@ const fromColumn = (names: unknown): unknown => {
   return names === "" ? [] : names.startsWith("=") ? unpacked(names) : names.split(" ")
 }
 
-/** Round times as they are spelled, milliseconds without their unit, others in base 36. */
+/** Whole milliseconds use the fault syntax without `ms`. Other times are `-` and the microseconds in base 36. */
 const shortTime = (micros: number): string =>
   micros % 1000 === 0 ? formatTime(micros).replace("ms", "") : `-${micros.toString(36)}`
 const fromShortTime = (text: string): number | undefined =>
@@ -125,7 +131,9 @@ const numbered = (faults: readonly Fault[]): boolean => faults.every((fault, ind
 const same = (left: Fault, right: Fault): boolean =>
   (["kind", "target", "at", "for", "value", "mode"] as const).every((key) => left[key] === right[key])
 
-/** Spelled, with their ids where these are not `f1`, `f2` …; as they are where they cannot be spelled. */
+/**
+ * Faults in the fault syntax, with their ids unless these are `f1`, `f2`, … Faults that do not round-trip stay objects.
+ */
 const faultColumns = (faults: readonly Fault[]): readonly [faults: unknown, ids: unknown] => {
   if (faults.length === 0) return ["", ""]
   const spelled = faults
@@ -143,7 +151,7 @@ const fromFaultColumns = (faults: unknown, ids: unknown): unknown => {
   return names.length === 0 ? parsed : parsed?.map((fault, index) => ({ ...fault, id: names[index] }))
 }
 
-/** The seed and the digest in eleven characters. */
+/** Encodes the seed and the digest in 11 characters. */
 const stamp = (seed: number, digest: string): string => {
   const bytes = Buffer.alloc(8)
   bytes.writeUInt32BE(seed, 0)
@@ -154,10 +162,10 @@ const stamp = (seed: number, digest: string): string => {
 const orZero = (record: Readonly<Record<string, unknown>>): unknown =>
   Object.keys(record).length === 0 ? 0 : record
 
-/** The operations of a scenario's story, held open until the calm of an input. */
+/** The operations of a scenario's script, extended to the input's `calmAt`; undefined if that exceeds the limits. */
 const scriptOperations = (scenario: Scenario | undefined, { seed, calmAt }: Input): Input["operations"] | undefined => {
   if (scenario === undefined || calmAt > maxScriptMicros) return undefined
-  // How much there will be shows in a tenth of it.
+  // Estimate the size from the first 10 % before generating everything.
   const tenth = scenario.story(seed, Math.ceil(calmAt / 10)).operations
   return tenth.length > maxScriptOperations / 10 ? undefined : scenario.story(seed, calmAt).operations
 }
@@ -246,7 +254,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   })
 }
 
-/** Four characters of the token's own alphabet that follow from all the others. */
+/** A checksum of 4 base64url characters. */
 const checksum = (text: string): string => {
   const bytes = Buffer.alloc(4)
   bytes.writeInt32BE(hashText(text))
@@ -276,7 +284,7 @@ export const violatedIn = (result: RunResult): string | undefined => {
 export const tokenOfRun = (result: RunResult, invariant = violatedIn(result)): string | undefined =>
   encodeToken(result.input, result.digest, result.scenario, invariant)
 
-/** The input that a token of one of these scenarios spells, or one line that says what is wrong with it. */
+/** Decodes a token. `scenarios` supplies the script if the token refers to one. Fails with a one-line error. */
 export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): Result.Result<Recorded, string> => {
   const token = text.trim()
   const format = /^sg\d{1,6}(?=\.)/.exec(token)?.[0]
@@ -317,13 +325,13 @@ const fileErrors: Readonly<Record<string, string>> = {
   ENOTDIR: "part of its path is not a directory",
   EROFS: "the file system is read-only",
 }
-/** Why the file system refused, in a few words. */
+/** A short description of a file system error. */
 export const trouble = (error: unknown): string => {
   const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "unknown error"
   return fileErrors[code] ?? code
 }
 
-/** Writes a file, or says in one line why it cannot. */
+/** Writes a text file. Fails with a one-line error. */
 export const writeText = (path: string, text: string): Result.Result<void, string> => {
   try {
     writeFileSync(path, text)
@@ -333,7 +341,7 @@ export const writeText = (path: string, text: string): Result.Result<void, strin
   }
 }
 
-/** Writes an input to a file that `readSaved` and people can read. */
+/** Saves an input as indented JSON for `readSaved`. Fails with a one-line error. */
 export const saveInput = (
   path: string,
   input: Input,
@@ -344,12 +352,12 @@ export const saveInput = (
   return writeText(path, `${canonicalJson({ format, digest: digest.slice(0, 8), versions, invariant, ...rest }, 2)}\n`)
 }
 
-/** The input that a file holds, or one line that says what is wrong with it. */
+/** Reads an input that `saveInput` wrote. Fails with a one-line error. */
 export const readSaved = (path: string): Result.Result<Recorded, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
   let text: string
   try {
-    // A pipe would wait for its writer; opened like this it is refused instead.
+    // Without O_NONBLOCK, opening a pipe would block until it has a writer.
     const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
     try {
       const stat = fstatSync(file)
@@ -384,9 +392,8 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
   }
 }
 
-/** The line that plays a run again. */
 
-/** A word as a shell takes it. */
+/** Quotes a command-line argument for a POSIX shell, if necessary. */
 export const shellWord = (text: string): string =>
   /^[\w:@=+.,%/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
 
@@ -396,7 +403,10 @@ export const parameterFlags = ({ fixed = {} }: Pick<Scenario, "fixed">): string 
     .map(([name, value]) => ` --param ${name}=${value}`)
     .join("")
 
-/** The story's own name while that says it all, else a token; nothing where it is too long for one. */
+/**
+ * The command that replays a run: `run` if flags can express the input, or else `replay` with a token. Undefined if the
+ * input is too long for a token.
+ */
 export const replayCommand = (result: RunResult, invariant?: string): string | undefined => {
   const { scenario, input } = result
   const story = scenario.story(input.seed)
@@ -406,7 +416,7 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
     const run = `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}`
     if (input.faults.length === 0 && story.faults.length > 0) return `${run} --faults none`
     const added = input.faults.slice(story.faults.length)
-    // An id names dice: whoever spells the faults again must get the same ones.
+    // Fault ids key random draws, so parsing the formatted faults must give the same ids.
     const again =
       added.length > 0 ? Result.getOrElse(parseFaults(formatFaults(added), story.faults.length + 1), () => []) : []
     if (isDeepStrictEqual(input.faults, [...story.faults, ...again])) {
@@ -418,7 +428,7 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
   return token === undefined ? undefined : `npx snowglobe replay ${token}`
 }
 
-/** A command that brings the files along which a user had loaded. */
+/** Appends a `--load` flag for each of the user's files to a command. */
 export const withLoaded = (command: string, load: readonly string[]): string =>
   [command, ...load.map((file) => `--load ${shellWord(file)}`)].join(" ")
 

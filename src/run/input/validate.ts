@@ -1,4 +1,4 @@
-/** Inputs that come from outside: by hand, from a file, or from before the code has changed. */
+/** Validation of inputs and faults from outside: typed by a user, read from a file, or recorded by older code. */
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -7,10 +7,10 @@ import type { Scenario } from "../scenario/scenario.ts"
 import { checkFault, formatTime, instead, nextOrdinal, parseFaults, quote } from "./fault-syntax.ts"
 import { type Input, latest } from "./input.ts"
 
-/** What befalls a node is laid at the door of one of them: with more, that takes longer than the run. */
+/** The limit on faults. With more, attributing events to faults takes longer than the run. */
 const maxFaults = 400
 
-/** Why such an input cannot be played, in one line, or undefined. */
+/** Checks that an input is valid for a scenario. Returns a one-line error, or undefined. */
 export const wrongInput = (scenario: Scenario, input: Input): string | undefined => {
   const wrong = wrongWith(scenario, input)
   if (wrong !== undefined) return wrong
@@ -39,14 +39,13 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
     : undefined
 }
 
-/** An input with the faults that a person spells: each is refused in one line where it cannot be meant. */
 
-/** How long a fault lasts that is spelled without a duration after the story's calm, and makes that wait, in microseconds. */
+/** How long the recovery phase is postponed for a late fault without a duration, in microseconds. */
 const defaultLateFaultDuration = 1_000_000
 
 /**
- * The input with these faults besides its own, or with none at all where they are spelled `none`. The calm waits for what was
- * spelled, and the end with it, unless somebody said when the end is.
+ * Adds the faults in a `--faults` value to an input; `none` removes all faults. A fault after `calmAt` postpones the
+ * recovery phase, and also the end of the run unless `endIsGiven`. Fails with a one-line error.
  */
 export const withFaults = (
   scenario: Scenario,

@@ -1,4 +1,4 @@
-/** A scenario of one's own, in few lines: what is left out is as most would have it. */
+/** `defineScenario`: defines a scenario for one system, with defaults for everything else. */
 import type { Design, System } from "#kit"
 import { callingFile, draw, hashText } from "#sim"
 import { ordinaryTopology, type Topology } from "#world"
@@ -10,7 +10,7 @@ import { defineStory, type Story } from "./story.ts"
 // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
 export type AnySystem = System<any, any>
 
-/** What is known of a system that was defined, or of a scenario that plays it. */
+/** The type-level information that a defined system or its scenario carries. */
 interface Known {
   readonly design: object
   readonly parameters: string
@@ -21,45 +21,45 @@ type KnownOf<Subject> = "~of" extends keyof Subject
     : never
   : { readonly design: Design; readonly parameters: string }
 
-/** The designs that can be chosen for a system or a scenario: any, where it does not say. */
+/** The type of the designs of a system or a scenario. It is any `Design` if the subject carries no type information. */
 export type DesignOf<Subject> = KnownOf<Subject>["design"]
 
 export interface ScenarioOutline<S extends AnySystem = AnySystem> {
   readonly system: S
-  /** `system/story`. Without it, the system's storm. */
+  /** The name, as `system/scenario`. The default is `system/storm`. */
   readonly name?: string
   /** Earlier names of this scenario. Commands and tokens may still use them. */
   readonly aliases?: readonly string[]
-  /** Without it, the system's description. */
+  /** The default is the system's description. */
   readonly summary?: string
-  /** What differs from the system's defaults. */
+  /** Overrides of the system's default design. */
   readonly design?: DesignOf<S>
   readonly parameters?: { readonly [Name in KnownOf<S>["parameters"]]?: number }
   readonly topology?: Partial<Topology>
-  /** Without it, `holds`. */
+  /** The expected verdict of `shake`. The default is `holds`. */
   readonly expects?: Scenario["expects"]
   /** Set it if the scripted run violates nothing until a fault is injected. `list` marks such scenarios. */
   readonly needsFault?: true
-  /** The invariants that it is about. Without it, all of the system. */
+  /** The invariants that the scenario tests. The default is all invariants of the system. */
   readonly about?: Scenario["about"]
-  /** What is told, and goes wrong, in the first run. Without it, a dozen calls without a fault. */
+  /** The script: the calls and faults of the first run. The default is 12 calls without faults. */
   // biome-ignore lint/suspicious/noExplicitAny: a system of one's own has calls of one's own
   readonly story?: Story<any>
   readonly opening?: Scenario["opening"]
-  /** What differs from an ordinary storm. */
+  /** Overrides of the default options for random runs. */
   readonly storm?: Partial<StormOptions>
 }
 
-/** Slow disks and busy clients: something is always under way when something goes wrong. */
+/** Slow disks and many operations make it likely that a fault interrupts work in progress. */
 const usualTopology: Topology = { ...ordinaryTopology, sync: [1000, 20_000] }
 const usualStorm: StormOptions = { ...ordinaryStorm, operations: 200 }
 
 const storyCalls = 12
 const usualStoryMillis = 2000
-/** What may take only so long after the storm is given a second more, in milliseconds. */
+/** How long the recovery phase continues after the longest `within` deadline, in milliseconds. */
 const afterDeadline = 1000
 
-/** A dozen calls, evenly spaced. After them it may take as long as after a storm. */
+/** The default script: 12 evenly spaced calls, with the same recovery phase as a storm. */
 const dozen =
   (system: AnySystem, size: Readonly<Record<string, number>>, settleMillis: number) =>
   (seed: number): Story<{ readonly _tag: string }> => {
@@ -75,7 +75,7 @@ const dozen =
     }
   }
 
-/** A scenario of one system: a story that is told in its first run, and storms that `shake` draws. */
+/** Defines a scenario for one system: a script for the first run, and random inputs for `shake` and `holds`. */
 export const defineScenario = <S extends AnySystem>(
   outline: ScenarioOutline<S>,
 ): Scenario & Pick<S, Extract<keyof S, "~of">> =>
@@ -121,7 +121,7 @@ const isSystem = (subject: Scenario | AnySystem): subject is AnySystem => "boot"
 
 const storms = new WeakMap<AnySystem, Scenario>()
 
-/** A scenario, or the storm of a system. */
+/** Returns a scenario unchanged, or the default storm scenario of a system. */
 export const scenarioOf = (subject: Scenario | AnySystem): Scenario => {
   if (!isSystem(subject)) return subject
   const storm = storms.get(subject) ?? { ...scenarioIn({ system: subject }), file: subject.file }

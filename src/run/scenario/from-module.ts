@@ -1,4 +1,7 @@
-/** What a module of somebody's own brings: scenarios, and systems, each as its storm; one by one or in lists. */
+/**
+ * Finds the scenarios that a user's module exports, singly or in arrays. An exported system contributes its storm
+ * scenario.
+ */
 import type { System } from "#kit"
 import { scenarioOf } from "./define.ts"
 import type { Scenario } from "./scenario.ts"
@@ -22,7 +25,7 @@ const isSystem = (value: unknown): value is System => {
 export const scenariosIn = (module: object): readonly Scenario[] => {
   const exported = Object.values(module).flat()
   const found = exported.filter(isScenario)
-  // Of a system whose storm is there already, that one counts.
+  // An exported scenario takes precedence over a system's default storm of the same name.
   const storms = exported.filter(isSystem).map(scenarioOf)
   return [...found, ...storms.filter(({ name }) => found.every((each) => each.name !== name))]
 }

@@ -9,7 +9,7 @@ import { normalise, StormArbitrary } from "./storm.ts"
 
 /** A parameter that can be set for a scenario. */
 export interface SettableParameter {
-  /** `part.parameter` where there are several parts. */
+  /** `part.parameter` if there are several parts. */
   readonly name: string
   /** The scenario's own value. */
   readonly value: number

@@ -1,4 +1,4 @@
-/** A scenario: a run worth having, named by what goes wrong. */
+/** The `Scenario` type: one or more systems with their designs, a scripted run, and an arbitrary for random runs. */
 import type { Arbitrary } from "fast-check"
 import type { Design, Size, System } from "#kit"
 import type { Topology } from "#world"
@@ -9,56 +9,56 @@ export interface Part {
   // A scenario holds systems of any vocabulary; each call passes its own system's Schema before it is performed.
   // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
   readonly system: System<any, any>
-  /** What differs from the system's defaults. */
+  /** Overrides of the system's default parameters. */
   readonly parameters: Size
   readonly design: Design
   readonly topology: Topology
-  /** How many clients ask on behalf of other parts' nodes; without it, none. */
+  /** The number of clients that make calls on behalf of other parts' nodes. The default is 0. */
   readonly proxies?: number
 }
 
-/** Where the screen opens: it stops just before something happens, and asks about it. */
+/** Where the terminal UI starts: paused just before a key event, with a question for the viewer. */
 export interface Opening {
   /** In microseconds. */
   readonly at: number
-  /** What the next seconds answer. */
+  /** The question that the next seconds of the run answer. */
   readonly question: string
-  /** The node that it is about, or the link as `a->b`. Without it, the node that the others look to. */
+  /** The selected node, or link as `a->b`. The default is the leader. */
   readonly selects?: string
 }
 
 export interface Scenario {
-  /** `system/story`. */
+  /** The name, as `system/scenario`. */
   readonly name: string
-  /** Names that it had before, by which it is found as well. */
+  /** Earlier names, which still resolve to this scenario. */
   readonly aliases?: readonly string[]
   readonly summary: string
-  /** Off for one that is another one with something added: who wants it knows its name. */
+  /** Hides the scenario from `list`. It is used for variations of another scenario. */
   readonly isListed?: false
-  /** Where it is defined, if somebody brought it along. */
+  /** The file that defines it, if it is a user's scenario. */
   readonly file?: string | undefined
-  /** By name; the empty name for the only part, whose nodes then need no prefix. */
+  /** The parts by name. A single part has the empty name, so its nodes need no prefix. */
   readonly parts: Readonly<Record<string, Part>>
-  /** The verdict of `shake` at the scenario's own design. */
+  /** The expected verdict of `shake` under the scenario's own design. */
   readonly expects: "holds" | "violated"
   /** Set if the scripted run violates nothing by itself: the violation needs a fault that the user or `shake` injects. */
   readonly needsFault?: true
   /** The parameters that `withParameters` has fixed. Random runs and shrinking keep these values. */
   readonly fixed?: Size
-  /** The invariants it is about; `part.name` where there are several parts. */
+  /** The invariants that the scenario tests; `part.name` if there are several parts. */
   readonly about: readonly string[]
   /**
-   * The story that is told: the seed fills only the dice. Held open until an instant (microseconds), it goes on as it
-   * began, or breaks off; what comes before is the same however long it is held.
+   * The input of the scripted run. With `heldUntil` (microseconds), the script is extended or truncated to that time.
+   * Operations before that time do not depend on it.
    */
   readonly story: (seed: number, heldUntil?: number) => Input
-  /** Without it, the screen opens on the first fault. */
+  /** By default, the terminal UI opens at the first fault. */
   readonly opening?: Opening
-  /** The inputs that `shake` draws from. */
+  /** The arbitrary for random runs. */
   readonly inputs: Arbitrary<Input>
 }
 
-/** The one of that name, or the one that had it before. */
+/** Finds an element by its name or by one of its aliases. */
 export const named = <A extends { readonly name: string; readonly aliases?: readonly string[] }>(
   all: readonly A[],
   name: string,

@@ -1,9 +1,9 @@
 /**
- * Storms: inputs drawn swarm style (Groce et al., 2012). Each run draws its workload, then its size, then a random subset
- * of the families of faults and faults from them, and last its seed.
+ * Storms: the fast-check arbitrary for random inputs, using swarm testing (Groce et al., 2012). Each input has a
+ * workload, parameters, faults from a random subset of the fault families, and a seed.
  *
- * Everything is a generated value and may shrink, but for what names dice: ids and the seed. No list has a least length,
- * and nothing is drawn from what was drawn before, so the shrinker is free.
+ * Ids and the seed key random draws, so they never shrink. Lists have no minimum length and no value is chained to
+ * another, so fast-check can shrink them independently.
  */
 import * as fc from "fast-check"
 import type { Size } from "#kit"
@@ -16,15 +16,15 @@ import { inPart, resolve, targetsOf } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
 
 export interface StormOptions {
-  /** How long the storm lasts, in milliseconds. */
+  /** The length of the phase with faults, in milliseconds. */
   readonly millis: number
-  /** The most operations. */
+  /** The maximum number of operations. */
   readonly operations: number
-  /** The most faults. */
+  /** The maximum number of faults. */
   readonly faults: number
-  /** How long after the storm the world may take to settle, in milliseconds. */
+  /** The maximum length of the recovery phase, in milliseconds. */
   readonly settleMillis: number
-  /** What is drawn of the size; what is left out stays as the scenario has it. */
+  /** The parameters that vary. The others keep the scenario's values. */
   readonly parameters: "all" | readonly string[]
 }
 
@@ -38,13 +38,16 @@ export const ordinaryStorm: StormOptions = {
 
 const thousand = 1000
 
-/** Forced yields multiply the work of a run: most runs go without, and the simplest strategy stands first. */
+/**
+ * Forced yields are expensive, so half of the runs use `fifo`. It comes first, because shrinking moves towards the
+ * first element.
+ */
 const mostlyFifo: readonly Strategy[] = ["fifo", "fifo", "fifo", "fifo", "yield/32", "yield/32", "yield/8", "yield/2"]
 
-/** What shrinking leaves alone, because dice are named by it. */
+/** An id. It never shrinks, because it keys random draws. */
 const id = (prefix: string) => fc.noShrink(fc.nat({ max: 0xff_ffff })).map((n) => `${prefix}${n.toString(36)}`)
 
-/** A number from a range; where the default is the least, half of the draws are it. */
+/** A value in a parameter's range. If the default is the minimum, about half of the values are the default. */
 const parameterArbitrary = ({ min, max, default: usual }: { min: number; max: number; default: number }) => {
   if (usual !== min) return fc.integer({ min, max })
   return fc.nat({ max: (max - min) * 2 }).map((n) => (n > max - min ? min : min + n))
@@ -52,11 +55,11 @@ const parameterArbitrary = ({ min, max, default: usual }: { min: number; max: nu
 
 const pick = <A>(all: readonly A[], ordinal: number): A => all[ordinal % all.length] as A
 
-/** Half of the faults on a node strike the same one: misfortunes that meet are the ones that matter. */
+/** Half of all node faults hit the same victim, because overlapping faults find the most bugs. */
 const targetNode = (nodes: readonly string[], a: number, victim: number): string =>
   pick(nodes, (a & 1) === 0 ? victim : a >> 1)
 
-/** What a kind is aimed at, as ordinals find it. */
+/** A target for a kind of fault, selected by the random numbers `a` and `b`. */
 const target = (kind: FaultKind, places: Targets, a: number, b: number, victim: number): string => {
   const { nodes, clients, regions } = places
   switch (faultShape(kind).aim) {
@@ -67,7 +70,7 @@ const target = (kind: FaultKind, places: Targets, a: number, b: number, victim: 
     case "nodes":
       return "*"
     case "groups": {
-      // A random half against the rest: of the whole world, or of the nodes alone, and then clients reach either side.
+      // A random split in two. If it covers only the nodes, clients can reach both sides.
       const all = (b & 1) === 0 ? nodes : [...nodes, ...clients]
       const left = all.filter((_, i) => ((a >> (i % 16)) & 1) === 1)
       const right = all.filter((_, i) => ((a >> (i % 16)) & 1) === 0)
@@ -107,10 +110,10 @@ const amountOf = (kind: FaultKind, draw: number): number | undefined => {
   }
 }
 
-/** Kinds that a storm draws from: a single message is named by a key that only a trace knows. */
+/** Storms omit faults on single messages, because a message's key is known only from a trace. */
 const stormKinds = (Object.keys(faultKinds) as FaultKind[]).filter((kind) => !strikesOneMessage(kind))
 
-/** Faults after which another node leads, while the old leader does not know, are drawn more often than the rest. */
+/** Faults that can cause a failover without the old leader's knowledge have a higher weight. */
 const kindWeights: Partial<Record<FaultKind, number>> = { partition: 6, crash: 4, pause: 2, isolate: 2 }
 const weightedKinds = ({ workers }: Targets): readonly FaultKind[] =>
   stormKinds
@@ -121,7 +124,7 @@ const families: readonly Family[] = [...new Set(stormKinds.map((kind) => faultSh
 
 const bits = fc.integer({ min: 1, max: (1 << families.length) - 1 })
 
-/** A fault that still has to be told which node is the storm's victim. */
+/** A fault, as a function of the storm's victim node. */
 const faultArbitrary = (places: Targets, options: StormOptions): fc.Arbitrary<(victim: number) => Fault> => {
   const kinds = weightedKinds(places)
   return fc
@@ -132,7 +135,7 @@ const faultArbitrary = (places: Targets, options: StormOptions): fc.Arbitrary<(v
       b: fc.noShrink(fc.nat({ max: 0xffff })),
       mode: fc.nat({ max: 11 }),
       at: fc.integer({ min: 50, max: options.millis - 1 }),
-      // Many short ones, and some that outlast every patience.
+      // A mix of short faults and faults that outlast any timeout.
       lasts: fc.oneof(
         { weight: 1, arbitrary: fc.integer({ min: 10, max: Math.max(10, Math.floor(options.millis / 16)) }) },
         { weight: 2, arbitrary: fc.integer({ min: 10, max: Math.max(10, Math.floor(options.millis / 2)) }) },
@@ -156,7 +159,7 @@ const faultArbitrary = (places: Targets, options: StormOptions): fc.Arbitrary<(v
     })
 }
 
-/** Swarm on the workload: leaves out all calls of some kinds, as the draw has it. */
+/** Swarm testing for the workload: drops all calls of each kind with a probability of 20 %. */
 const withoutSomeCalls = (operations: Input["operations"], draw: number): Input["operations"] =>
   operations.filter(({ call }) => {
     const kind = (call as { readonly _tag?: string })._tag ?? ""
@@ -173,8 +176,8 @@ const largest = (scenario: Scenario, options: StormOptions): Record<string, numb
   )
 
 /**
- * Drops what points outside of an input's size, and what comes after the calm; ids that occur twice keep their first. The
- * core is made whole if it is too small to make progress.
+ * Makes an input valid: drops operations and faults with unknown targets, after `calmAt`, or with a repeated id. If a
+ * part's core is too small to make progress, or a disk is damaged, all nodes of that part join the core.
  */
 export const normalise = (scenario: Scenario, input: Input): Input => {
   const parts = resolve(scenario, input)
@@ -201,7 +204,7 @@ export const normalise = (scenario: Scenario, input: Input): Input => {
   return { ...input, operations, faults, core }
 }
 
-/** Inputs for a scenario: its own design, a drawn size, workload and storm. What they are drawn from is made for the first: most commands draw none. */
+/** The arbitrary for a scenario's random inputs. It is built lazily, because most commands generate none. */
 export const storm = (
   scenario: Pick<Scenario, "name" | "parts">,
   options: StormOptions = ordinaryStorm,
@@ -275,7 +278,7 @@ const stormsOf = (
     ),
   )
   const size = drawnSize.map((drawn) => ({ ...drawn, ...fixed }))
-  // Unbiased: fast-check's preference for small values would make most storms a breeze.
+  // Without bias: fast-check's preference for small values would make most storms too mild.
   return fc
     .noBias(
       fc.record({
@@ -283,9 +286,9 @@ const stormsOf = (
         size,
         faults: fc.array(faultArbitrary(places, options), { maxLength: options.faults, size: "max" }),
         victim: fc.noShrink(fc.nat({ max: 0xffff })),
-        // Which kinds of calls are left out: in most storms none.
+        // Selects the kinds of calls that are dropped.
         silent: fc.noShrink(fc.nat({ max: 0xffff })),
-        // Which families blow: a bit each, three quarters of them set.
+        // The enabled fault families: one bit each, set with a probability of about 75 %.
         families: fc.noShrink(fc.tuple(bits, bits)).map(([left, right]) => left | right),
         mode: fc.noShrink(fc.constantFrom<StormMode>("survivable", "any-outage")),
         strategy: fc.constantFrom(...mostlyFifo),

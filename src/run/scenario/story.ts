@@ -1,4 +1,4 @@
-/** Stories: a told workload with its faults, in a few lines, and how it becomes a scenario. */
+/** Scripted scenarios: a compact notation for a workload and its faults, and its conversion to a `Scenario`. */
 
 import * as Result from "effect/Result"
 import { ordinaryTopology, type Topology, toId } from "#world"
@@ -10,7 +10,7 @@ import { type StormOptions, storm } from "./storm.ts"
 
 const thousand = 1000
 
-/** A part of a system, different from the usual one where it is said. */
+/** Returns a function that makes a `Part` of a system, with optional overrides. */
 export const partOf =
   (system: Part["system"]) =>
   (
@@ -26,14 +26,14 @@ export const partOf =
     topology: { ...ordinaryTopology, ...more.topology },
   })
 
-/** One call of a story; times in milliseconds. */
+/** One call of a script. `at` is in milliseconds, and clients are numbered from 1. */
 export interface StoryCall<Call> {
   readonly at: number
   readonly client: number
   readonly call: Call
 }
 
-/** So many calls, evenly spaced, from an instant on. */
+/** A periodic call: `times` calls, `millis` apart, starting at `from` milliseconds. */
 export interface Rhythm<Call> {
   readonly from: number
   readonly millis: number
@@ -50,14 +50,14 @@ export const every = <Call>(millis: number, times: number, line: Rhythm<Call>["l
 
 export interface Story<Call> {
   readonly lines: readonly (StoryCall<Call> | Rhythm<Call>)[]
-  /** As `--faults` spells them. */
+  /** The faults, in the syntax of `--faults`. */
   readonly faults?: string
-  /** When faults have stopped and when the story ends at the latest, in milliseconds. */
+  /** The start of the recovery phase and the latest end of the run, in milliseconds. */
   readonly calmAt: number
   readonly until: number
 }
 
-/** The lines of a story as it is told, rhythm by rhythm. */
+/** The calls of a script, with periodic calls expanded. */
 export const toldLines = <Call>({ lines }: Story<Call>): readonly StoryCall<Call>[] =>
   lines.flatMap((each) =>
     "call" in each
@@ -66,8 +66,8 @@ export const toldLines = <Call>({ lines }: Story<Call>): readonly StoryCall<Call
   )
 
 /**
- * What goes on while a story is held open up to an instant: rhythms keep their pace, and single lines come again each time the
- * story would be over.
+ * The calls that extend a script to `until` (milliseconds). Periodic calls keep their period, and single calls repeat
+ * every `calmAt`.
  */
 const goingOn = <Call>({ lines, calmAt }: Story<Call>, until: number): readonly StoryCall<Call>[] => {
   const more: StoryCall<Call>[] = []
@@ -91,19 +91,19 @@ const faultsOf = (spelled: string | undefined): Input["faults"] => {
   return parsed.success
 }
 
-/** How a system tells its stories, where that differs. */
+/** Overrides for how a script is expanded into calls. */
 export interface Manner<Call> {
-  /** The lines of a story, in the order in which they are numbered. */
+  /** The calls of a script, in the order in which they are numbered. */
   readonly told?: (story: Story<Call>) => readonly StoryCall<Call>[]
-  /** What goes on while it is held open up to an instant, in milliseconds. */
+  /** The calls that extend a script to `until`, in milliseconds. */
   readonly goesOn?: (story: Story<Call>, until: number) => readonly StoryCall<Call>[]
 }
 
 const isPart = (parts: Part | Scenario["parts"]): parts is Part => "topology" in parts && "system" in parts
 
 /**
- * A scenario that tells a story, and is shaken by storms. Where it has several parts, it is told to the first, and to all others
- * of the same system.
+ * Defines a scenario from a script and storm options. With several parts, the calls go to every part that has the same
+ * system as the first.
  */
 export const defineStory = <Call extends { readonly _tag: string }>(
   about: Omit<Scenario, "story" | "inputs" | "parts"> & { readonly parts: Part | Scenario["parts"] },
@@ -121,7 +121,7 @@ export const defineStory = <Call extends { readonly _tag: string }>(
     story: (seed, heldUntil) => {
       const tale = typeof story === "function" ? story(seed) : story
       const calmAt = heldUntil ?? tale.calmAt * thousand
-      // In the order of their instants, so that holding it open for longer changes nothing that came before.
+      // Sorted by time, so that extending the script further does not renumber earlier calls.
       const after = heldUntil === undefined ? [] : [...goesOn(tale, heldUntil / thousand)].sort((a, b) => a.at - b.at)
       return {
         format: inputFormat,

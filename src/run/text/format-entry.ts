@@ -1,4 +1,4 @@
-/** The words for what happened: entries of a trace as a person would say them, in their system's own terms. */
+/** Formats trace entries with their system's labels, selects the notable ones, and makes text safe for a terminal. */
 
 import { type Called, type Outcome, operationName, type Returned } from "#consistency"
 import type { Forward, Forwarded } from "#kit"
@@ -20,28 +20,28 @@ const reasonLabels: Readonly<Record<string, string>> = {
 /** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
 export const sayReason = (reason = "none"): string => reasonLabels[reason] ?? reason
 
-/** Why a message is late: it waits somewhere, or the connection that lost it sends it again. */
+/** Why a message is delayed: it is held, or its connection retransmits it. */
 const formatHoldReason = (reason: Reason | undefined): string =>
   reason === "clogged" || reason === "receiver paused"
     ? `held, ${sayReason(reason)}`
     : `${sayReason(reason)}, will be retransmitted`
 
-/** What must be known of a run to say what happened in it. It is asked anew each time, for a run under way may change. */
+/** The fields of a run that formatting needs. They are read on each use, because a run in progress changes. */
 export type Describable = Pick<RunResult, "scenario" | "input" | "world" | "trace">
 
-/** What the disk did, as its entries tell it. */
+/** The value of a disk entry in the trace. */
 interface DiskAction {
   readonly path: string
   readonly bytes?: number
   readonly how?: string
 }
 
-/** A time of day in milliseconds has so many digits; what is part of a word or of a fraction is none. */
+/** A Unix timestamp in milliseconds: 13 digits that are not part of a word or a decimal. */
 const timeOfDay = /(?<![\w.])\d{13}(?!\w|\.\d)/g
 
 /**
- * What a system says, as it is shown: on one line, without orders to a terminal, and with times of day told since the start, as
- * all others are, where they are no further from it than the run's end.
+ * Makes a system's text fit for display: one line, without control characters. Unix timestamps within `until` of the
+ * run's start become milliseconds since the start, like all other times.
  */
 export const legible =
   ({ until }: Pick<Input, "until">) =>
@@ -51,7 +51,7 @@ export const legible =
       return Math.abs(millis) * 1000 <= until ? `${millis} ms` : digits
     })
 
-/** Says entries of one run. */
+/** Returns a function that formats the trace entries of one run. */
 export const entryDescriber = (result: Describable): ((entry: Entry) => string) => {
   const parts = new Map(resolve(result.scenario, result.input).map((part) => [part.as, part]))
   const timed = legible(result.input)
@@ -59,7 +59,7 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
     const part = parts.get(result.world.nodes[node]?.part ?? "")
     return part === undefined ? "" : timed(part.system.say(thing, call, part.parameters))
   }
-  /** A message from one node to another; where it passes between parts, in the words of the system that is asked. */
+  /** Formats a message. A message between parts uses the labels of the system that is called. */
   const passed = (from: number, to: number, { detail, value }: Entry): string => {
     const asked = detail === MessageKind.answer || to < 0 ? from : to
     const word = value as Forward | Forwarded | undefined
@@ -173,7 +173,7 @@ const toAscii: Readonly<Record<string, string>> = {
   ...Object.fromEntries([..."⑩⑪⑫⑬⑭⑮⑯⑰⑱⑲⑳"].map((circled, nth) => [circled, String.fromCharCode(0x61 + nth)])),
 }
 
-/** Lines without a character that an old terminal could not show. Every character keeps its width. */
+/** Replaces non-ASCII characters, and preserves the width of each. */
 export const asciiOnly = (lines: readonly string[]): readonly string[] =>
   lines.map((line) =>
     line.replace(/[ -~]?\P{ASCII}+/gu, (text) =>
@@ -183,7 +183,6 @@ export const asciiOnly = (lines: readonly string[]): readonly string[] =>
     ),
   )
 
-/** Errors that an assertion hands to a test runner, which prints them as they are. */
 
 /** Escapes the control characters in the message and stack of an error and of its causes. */
 export const escapeMessages = (error: unknown): void => {
@@ -196,18 +195,17 @@ export const escapeMessages = (error: unknown): void => {
   }
 }
 
-/** What happened in a run that is worth telling. */
 
 type RunContext = Pick<RunResult, "scenario" | "input" | "world">
 
-/** Whether what a node did is a turning point, as its system sees it. */
+/** Returns a predicate for the facts that a system marks as key events, such as an election. */
 export const turningPointsOf = ({ scenario, input, world }: RunContext): ((entry: Entry) => boolean) => {
   const systems = new Map(resolve(scenario, input).map(({ as, system }) => [as, system]))
   return ({ kind, node, value }) =>
     kind === Kind.fact && systems.get(world.nodes[node]?.part ?? "")?.isTurningPoint?.(value) === true
 }
 
-/** Whether an entry is worth a line of its own in a story. */
+/** Returns a predicate for the entries that get their own line in a timeline. */
 export const isNotable = (result: RunContext): ((entry: Entry) => boolean) => {
   const isTurningPoint = turningPointsOf(result)
   const notable = new Set<number>([

@@ -1,7 +1,7 @@
-/** How people read faults: `crash n1 at 4.62 s`. How they type them is the notation's. */
+/** Formats faults as prose, such as `crash n1 at 4.62 s`. The command-line syntax is in `input/fault-syntax.ts`. */
 import { type Fault, type FaultKind, faultShape, groupsOf, messageAim, type Unit } from "#world"
 
-/** What a kind is called, where the word for it in the notation does not say enough. */
+/** Labels for the kinds of fault whose keyword is not self-explanatory. */
 const faultLabels: Readonly<Record<string, string>> = {
   duplicate: "duplicates",
   reorder: "reordering",
@@ -35,7 +35,7 @@ export const nameOfFault = (kind: string): string => faultLabels[kind] ?? kind
 
 const decimal = (value: number, places: number): string => String(Number(value.toFixed(places)))
 
-/** A length of time or an instant as people say it: `300 ms`, `4.62 s`. */
+/** Formats microseconds for prose, rounded: `300 ms`, `4.62 s`. */
 export const sayTime = (micros: number): string =>
   Math.abs(micros) < 1_000_000 ? `${decimal(micros / 1000, 1)} ms` : `${decimal(micros / 1_000_000, 2)} s`
 
@@ -50,7 +50,7 @@ const strength: Readonly<Record<Unit, (value: number) => string>> = {
   ppm: (value) => signed(value, `${Math.abs(value) / 10_000} %`),
 }
 
-/** How strong a fault is, in a word; nothing where its value only says how long it plans. */
+/** Formats a fault's value. It is empty if the fault has none, or if the value is only a planned duration. */
 export const sayStrength = ({ kind, value }: Pick<Fault, "kind" | "value">): string => {
   const { unit, optional } = faultShape(kind)
   return value === undefined || optional ? "" : strength[unit](value)
@@ -76,16 +76,16 @@ const formatTarget = ({ kind, target }: Pick<Fault, "kind" | "target">): string 
 
 type UntimedFault = Pick<Fault, "kind" | "target" | "value" | "mode">
 
-/** Whom a fault strikes, and how strongly: `n1→n2 +40 ms`. */
+/** Formats a fault's target, value and mode: `n1→n2 +40 ms`. */
 export const sayAim = (fault: UntimedFault): string =>
   [formatTarget(fault), sayStrength(fault), fault.mode === undefined ? "" : `(${fault.mode})`]
     .filter((word) => word !== "")
     .join(" ")
 
-/** What a fault does to whom: `crash n1`, `latency n1→n2 +40 ms`. */
+/** Formats a fault without its time: `crash n1`, `latency n1→n2 +40 ms`. */
 export const sayFault = (fault: UntimedFault): string => `${nameOfFault(fault.kind)} ${sayAim(fault)}`
 
-/** The same, with when: `crash n1 at 4.62 s for 300 ms`. */
+/** Formats a fault with its time and duration: `crash n1 at 4.62 s for 300 ms`. */
 export const sayFaultAt = (fault: Fault): string =>
   `${sayFault(fault)} at ${sayTime(fault.at)}${fault.for === undefined ? "" : ` for ${sayTime(fault.for)}`}`
 

@@ -1,51 +1,51 @@
 /**
- * One operation followed through a run: all that it set in motion, wherever that led, and of it what the client's answer
- * waited for. It is read off the trace alone.
+ * Distributed tracing for one operation: the steps that it caused, and the critical path of its response. It uses only
+ * the trace.
  *
- * A step belongs to an operation if something of the operation caused it. Two more ties count, for work changes hands: what
- * names the operation, as entries of a log and messages of a queue do; and what a node does in the very instant in which
- * something of the operation reaches it, or its disk, if that leads to more that names it. What another client asked for is
- * that client's.
+ * A step belongs to an operation if another step of the operation caused it. Work also passes through logs and queues,
+ * so two more links count: an entry that mentions the operation's id, and what a node does at the moment when a
+ * delivery or sync of the operation wakes it, if that leads to such a mention. Steps that another call caused never
+ * count.
  */
 import type { Called } from "#consistency"
 import { type Entry, Kind, type Trace } from "#sim"
 
 export interface TracedStep {
   readonly entry: Entry
-  /** The answer waited for it. */
+  /** Whether the step is on the critical path of the response. */
   readonly awaited: boolean
 }
 
 export interface OperationTrace {
-  /** The operation, as its client calls it. */
+  /** The operation's id. */
   readonly id: string
   readonly call: Entry
-  /** Absent while the client waits. */
+  /** The response; undefined while the client is waiting. */
   readonly answer: Entry | undefined
   readonly steps: readonly TracedStep[]
 }
 
-/** What wakes a program that waits. */
+/** The entries that wake a waiting program. */
 const wakes = new Set<number>([Kind.deliver, Kind.sync])
 
-/** Where a message ends. */
+/** The entries that end a message. */
 const ends = new Set<number>([Kind.deliver, Kind.drop])
 
-/** What may name an operation. */
+/** The entries whose value may mention an operation. */
 const mayMention = new Set<number>([Kind.send, Kind.fact])
 
-/** What says nothing that another step does not say. */
+/** The entries that add nothing to the other steps. */
 const redundant = new Set<number>([Kind.write, Kind.log, Kind.duplicate])
 
-/** Whether something names an operation, however deep inside. */
+/** Whether a value contains an operation's id, at any depth. */
 export const mentionsOperation = (value: unknown, id: string): boolean => {
   if (typeof value === "string") return value === id
   if (typeof value !== "object" || value === null) return false
-  // No for-in: over so many shapes V8 compiles it again and again, for ever.
+  // Avoid for-in: with this many object shapes, V8 would recompile it endlessly.
   return Object.values(value).some((each) => mentionsOperation(each, id))
 }
 
-/** The call of a client's own that an entry goes back to, or -1. What a proxy calls, somebody asked it for. */
+/** The index of the client call that caused an entry, or -1. It follows the calls of proxies back to their causes. */
 export const callOf = (trace: Trace, index: number): number => {
   for (let at = index; at >= 0; ) {
     const { kind, cause } = trace.entry(at)
@@ -55,21 +55,21 @@ export const callOf = (trace: Trace, index: number): number => {
   return -1
 }
 
-/** How an entry is tied to an operation. */
+/** How an entry is linked to an operation. */
 interface Link {
-  /** The step before it. */
+  /** The index of the preceding step. */
   readonly before: number
-  /** The call caused it, and nothing else came in between. */
+  /** Whether an unbroken chain of causes leads back to the call. */
   readonly isCaused: boolean
   readonly isNamed: boolean
-  /** It is where a message ends. */
+  /** Whether the entry is the delivery or drop of a message. */
   readonly isEnd: boolean
 }
 
-/** All that goes back to a call, before an entry. */
+/** The entries before `end` that belong to a call. */
 const descendants = (trace: Trace, call: number, id: string, end: number): ReadonlySet<number> => {
   const ties = new Map<number, Link>([[call, { before: -1, isCaused: true, isNamed: true, isEnd: false }]])
-  /** Whether an entry goes back to another call. */
+  /** Caches whether another call caused an entry. */
   const foreign = new Map<number, boolean>()
   const isForeign = (index: number): boolean => {
     if (index < 0 || index === call) return false
@@ -81,7 +81,7 @@ const descendants = (trace: Trace, call: number, id: string, end: number): Reado
     }
     return known
   }
-  /** What of the operation woke a node last, by node. */
+  /** For each node, the last entry of the operation that woke it. */
   const woken = new Map<number, Entry>()
   for (let index = call + 1; index < end; index++) {
     const entry = trace.entry(index)
@@ -98,7 +98,9 @@ const descendants = (trace: Trace, call: number, id: string, end: number): Reado
   return relevantEntries(ties)
 }
 
-/** Of what is tied to an operation, what is its own, what answers that, and what led there. */
+/**
+ * Keeps the entries that the call caused or that mention it, their direct successors, and the steps that led to them.
+ */
 const relevantEntries = (ties: ReadonlyMap<number, Link>): ReadonlySet<number> => {
   const kept = new Set<number>()
   for (const [index, { before, isCaused, isNamed, isEnd }] of ties) {
@@ -108,7 +110,7 @@ const relevantEntries = (ties: ReadonlyMap<number, Link>): ReadonlySet<number> =
   return kept
 }
 
-/** What woke a node in the instant of an entry, before it; or -1. */
+/** The entry that woke a node at the time of `entry`, or -1. */
 const wokenBy = (trace: Trace, { index, node, at }: Entry, call: number): number => {
   for (let before = index - 1; before > call; before--) {
     const entry = trace.entry(before)
@@ -119,8 +121,9 @@ const wokenBy = (trace: Trace, { index, node, at }: Entry, call: number): number
 }
 
 /**
- * Back from the answer to the call. What woke the node comes before what caused the entry; where that leads to other work, as
- * it does when several operations are carried in one message, the latest step at the same node leads back.
+ * The critical path, from the response back to the call. The entry that woke a node takes precedence over the recorded
+ * cause. If the path leads to other work, as with a batch of operations in one message, it resumes at the operation's
+ * latest step on the same node.
  */
 const awaitedBy = (trace: Trace, members: ReadonlySet<number>, call: number, answer: number): ReadonlySet<number> => {
   const latest = new Map<number, number[]>()
@@ -142,7 +145,7 @@ const awaitedBy = (trace: Trace, members: ReadonlySet<number>, call: number, ans
   return path.add(call)
 }
 
-/** The operation that an entry belongs to, as far as it has come before another; undefined where no client asked for it. */
+/** Traces the operation that caused entry `from`, up to entry `end`. Undefined if no client call caused it. */
 export const traceOperation = (trace: Trace, from: number, end: number = trace.length): OperationTrace | undefined => {
   const index = callOf(trace, from)
   if (index < 0) return undefined
@@ -156,7 +159,7 @@ export const traceOperation = (trace: Trace, from: number, end: number = trace.l
   const steps = [...new Set([...members, ...awaited])]
     .sort((a, b) => a - b)
     .map((member) => ({ entry: trace.entry(member), awaited: awaited.has(member) }))
-    // A message is told where it arrives or dies, or else where it left.
+    // A message appears where it is delivered or dropped. Its send appears only if it is still in flight.
     .filter(({ entry: { kind, index: member } }) => !redundant.has(kind) && !(kind === Kind.send && ended.has(member)))
   return { id, call, answer, steps }
 }

@@ -1,9 +1,9 @@
-/** Text for a page of so many columns: wrapped and counted. */
+/** Text layout: word wrap, headings, plurals and lists. */
 import { cut, padEnd, widthOf } from "#text"
 
 export { cut }
 
-/** Words in lines of a given width, broken between words; a word that is too long for a line stays whole. */
+/** Wraps text at spaces to `width` columns. A word that is longer than a line stays whole. */
 export const wrap = (words: string, width: number): readonly string[] => {
   const lines: string[] = []
   for (const word of words.split(" ")) {
@@ -14,7 +14,7 @@ export const wrap = (words: string, width: number): readonly string[] => {
   return lines
 }
 
-/** A heading at the left with words beside it, as many lines as they take; at most so many, if that is said. */
+/** Wraps text beside a heading that is `left` columns wide. An optional limit truncates the number of lines. */
 export const beside = (heading: string, words: string, width: number, left: number, most?: number): string[] => {
   const all = wrap(words, width - left).map((line) => cut(line, width - left))
   const shown =
@@ -31,9 +31,9 @@ export const plural = (count: number, noun: string): string => `${count} ${noun}
 export const listed = (words: readonly string[]): string =>
   words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`
 
-/** As many names as are worth a line; of more, the first and how many there are. */
+/** The maximum number of names that `few` lists in full. */
 const mostNames = 12
 
-/** Names one after the other, unless there are a great many. */
+/** Joins names with spaces. A long list becomes its first 3 names and a count. */
 export const few = (names: readonly string[]): string =>
   names.length <= mostNames ? names.join(" ") : `${names.slice(0, 3).join(" ")} and ${names.length - 3} more`
