@@ -13,7 +13,7 @@ const storm = scenarioOf(oneNode)
 const [part] = Object.values(storm.parts)
 if (part === undefined) throw new Error("The storm has no part.")
 const { system } = part
-const judge = (variant: Variant, runs = 60, scenario: Scenario = storm): readonly Cell[] =>
+const cellsOf = (variant: Variant, runs = 60, scenario: Scenario = storm): readonly Cell[] =>
   judgeVariant(scenario, variant, { seed: 1, runs }).cells
 
 describe("the matrix", () => {
@@ -29,7 +29,7 @@ describe("the matrix", () => {
 
   it("agrees if the observed verdict is the declared one", () => {
     for (const variant of variantsOf(system)) {
-      const [cell] = judge(variant)
+      const [cell] = cellsOf(variant)
       expect(cell).toMatchObject({ agrees: true, observed: cell?.declared })
       if (cell?.declared !== "violated") expect(cell).toMatchObject({ runs: 60 })
       else {
@@ -43,9 +43,9 @@ describe("the matrix", () => {
     tags: "slow",
   }, () => {
     const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
-    expect(judge(boast)).toMatchObject([{ observed: "violated", agrees: false }])
+    expect(cellsOf(boast)).toMatchObject([{ observed: "violated", agrees: false }])
     const shy: Variant = { design: {}, declared: { linearizable: "violated" } }
-    expect(judge(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
+    expect(cellsOf(shy)).toMatchObject([{ observed: "holds", runs: 900, agrees: false }])
   })
 
   /** The register, with another declaration for its flawed design. */
@@ -56,10 +56,10 @@ describe("the matrix", () => {
     return { ...storm, parts: { "": { ...part, system: { ...system, designs } } } }
   }
   const cellOf = (scenario: Scenario) =>
-    judge(variantsOf(scenario.parts[""]?.system ?? system)[1] as Variant, 5, scenario)[0]
+    cellsOf(variantsOf(scenario.parts[""]?.system ?? system)[1] as Variant, 5, scenario)[0]
 
   it("replays the token of a cell that can break, and disagrees if the token shows no violation", () => {
-    const [{ input = storm.story(1) } = {}] = judge(variantsOf(system)[1] as Variant)
+    const [{ input = storm.story(1) } = {}] = cellsOf(variantsOf(system)[1] as Variant)
     const withToken = (input: Input) => declaring({ canBreak: { linearizable: tokenOfRun(run(storm, input)) ?? "" } })
     expect(cellOf(withToken(input))).toMatchObject({ declared: "can-break", observed: "violated", agrees: true, input })
     expect(cellOf(withToken({ ...input, faults: [] }))).toMatchObject({ declared: "can-break", agrees: false })
@@ -73,18 +73,18 @@ describe("the matrix", () => {
 
   it("needs no further checks of an invariant that was violated", () => {
     const boast: Variant = { design: { write: "in-memory" }, declared: { linearizable: "holds" } }
-    const [{ input } = { input: undefined }] = judge(boast)
+    const [{ input } = { input: undefined }] = cellsOf(boast)
     const brokenAtOnce = { ...storm, story: (seed: number) => input ?? storm.story(seed) }
-    const played: number[] = []
-    judgeVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => played.push(run) })
-    expect(played).toEqual([0, 1])
+    const executed: number[] = []
+    judgeVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => executed.push(run) })
+    expect(executed).toEqual([0, 1])
   })
 
   it("executes all runs of a flawed design with keepGoing, to find other violations", () => {
-    const played = (keepGoing: boolean) => {
+    const executed = (keepGoing: boolean) => {
       let runs = 0
-      const [, unsound] = variantsOf(system) as readonly [Variant, Variant]
-      judgeVariant(storm, unsound, {
+      const [, flawed] = variantsOf(system) as readonly [Variant, Variant]
+      judgeVariant(storm, flawed, {
         seed: 1,
         runs: 40,
         keepGoing,
@@ -94,27 +94,27 @@ describe("the matrix", () => {
       })
       return runs
     }
-    expect(played(true)).toBe(40)
-    expect(played(false)).toBeLessThan(40)
+    expect(executed(true)).toBe(40)
+    expect(executed(false)).toBeLessThan(40)
   })
 
   it("continues until every invariant was checked often enough, and is unknown for one that never was", () => {
-    const sound: Variant = { design: {}, declared: { linearizable: "holds" } }
-    expect(judge(sound, 2)).toMatchObject([{ observed: "holds", exercised: 3 }])
+    const correct: Variant = { design: {}, declared: { linearizable: "holds" } }
+    expect(cellsOf(correct, 2)).toMatchObject([{ observed: "holds", exercised: 3 }])
     const idle = (input: Input): Input => ({ ...input, operations: [] })
     const asksNothing = { ...storm, story: (seed: number) => idle(storm.story(seed)), inputs: storm.inputs.map(idle) }
-    expect(judge(sound, 2, asksNothing)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
+    expect(cellsOf(correct, 2, asksNothing)).toMatchObject([{ observed: "unknown", runs: 30, agrees: false }])
   })
 
   it("gives the same result with any number of processes", { tags: "slow" }, async () => {
     const load = new URL("../../demos/register.ts", import.meta.url).pathname
-    const told = await Promise.all(
+    const outputs = await Promise.all(
       ["1", "2"].map((jobs) => askJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),
     )
-    expect(told[0]?.json).toMatchObject({ agrees: true, runs: 40 })
-    expect(told[1]?.json).toEqual(told[0]?.json)
-    expect(told.map(({ code }) => code)).toEqual([0, 0])
-    for (const each of told[0]?.json.cells ?? []) {
+    expect(outputs[0]?.json).toMatchObject({ agrees: true, runs: 40 })
+    expect(outputs[1]?.json).toEqual(outputs[0]?.json)
+    expect(outputs.map(({ code }) => code)).toEqual([0, 0])
+    for (const each of outputs[0]?.json.cells ?? []) {
       expect(Object.keys(each).slice(0, 8)).toEqual([
         "system",
         "design",

@@ -10,8 +10,8 @@ import { type Invariant, ok, type Returned } from "#consistency"
 import {
   distinct,
   inputOfBatch,
-  minExercisedRuns,
   lostRun,
+  minExercisedRuns,
   type Piece,
   type ShakeResult,
   Sum,
@@ -110,7 +110,7 @@ const tossing = (
 const tossed = ({ operations }: Pick<Input, "operations">) => operations.map(({ call }) => call)
 
 /** The deterministic, comparable fields of a batch's result. */
-const told = ({ violation, ...rest }: ShakeResult) => {
+const comparable = ({ violation, ...rest }: ShakeResult) => {
   if (violation === undefined) return rest
   const { result, ...found } = violation
   const { digest, events, invariants, figures } = result
@@ -124,11 +124,13 @@ describe("shake on a coin", () => {
   it("is deterministic for a seed", () => {
     const scenario = tossing({ heads: 1, tails: 4, edge: 20 }, [fewHeads, fewTails])
     const found = [1, 2, 3, 4].map((seed) => shake(scenario, { seed, runs: 40 }))
-    expect([1, 2, 3, 4].map((seed) => told(shake(scenario, { seed, runs: 40 })))).toEqual(found.map(told))
+    expect([1, 2, 3, 4].map((seed) => comparable(shake(scenario, { seed, runs: 40 })))).toEqual(found.map(comparable))
     expect(new Set(found.map(({ violation }) => violation?.input.seed)).size).toBe(4)
   })
 
-  it("shrinks to a minimal input for the first violated invariant, and never slips to another", { tags: "slow" }, () => {
+  it("shrinks to a minimal input for the first violated invariant, and never slips to another", {
+    tags: "slow",
+  }, () => {
     const scenario = tossing({ heads: 2, tails: 1 }, [fewHeads, fewTails])
     const found = new Set<string>()
     for (let seed = 1; seed <= 12; seed++) {
@@ -308,7 +310,7 @@ describe("shake on a log with asynchronous replication", () => {
   })
 
   it("finds the same counterexample with the same seed", { tags: "slow" }, () => {
-    expect(told(shake(scenario, options))).toEqual(told(found))
+    expect(comparable(shake(scenario, options))).toEqual(comparable(found))
   })
 
   it("gives a token that replays the same run", () => {

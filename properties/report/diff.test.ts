@@ -18,8 +18,8 @@ const faults = (text: string, firstOrdinal = 1): readonly Fault[] => {
 
 const failover = scenarioOf("replication/failover")
 const story = failover.story(1)
-const play = (more: Partial<Input> = {}) => run(failover, { ...story, ...more })
-const base = play()
+const runWith = (more: Partial<Input> = {}) => run(failover, { ...story, ...more })
+const base = runWith()
 
 const mirrored = ({ a, b, first, rows, counts, inputs: _, before: __, ...rest }: Difference) => {
   const turn = ({ a: one, b: other }: Pair) => ({ ...(other && { a: other }), ...(one && { b: one }) })
@@ -51,7 +51,7 @@ const planted: readonly (readonly [string, Partial<Input>])[] = [
 
 describe("runs with equal traces", () => {
   it("have an empty diff", () => {
-    const same = diff(base, play())
+    const same = diff(base, runWith())
     expect(same).toMatchObject({ same: true, inputs: [], common: base.trace.length, rows: [] })
     expect(same.first).toBeUndefined()
     expect(same.counts).toEqual({ together: 0, moved: 0, onlyA: 0, onlyB: 0 })
@@ -59,7 +59,7 @@ describe("runs with equal traces", () => {
   })
 
   it("are equal even if their inputs differ", () => {
-    const late = play({ until: story.until + 1 })
+    const late = runWith({ until: story.until + 1 })
     const same = diff(base, late)
     expect(same.same).toBe(true)
     expect(same.inputs).toHaveLength(1)
@@ -67,14 +67,14 @@ describe("runs with equal traces", () => {
 })
 
 describe("two runs that differ", () => {
-  const all = planted.map(([name, more]) => [name, play(more)] as const)
+  const all = planted.map(([name, more]) => [name, runWith(more)] as const)
 
   it.each(all)("diverge at the first differing entry: %s", (_, other) => {
     const { common, first } = diff(base, other)
     const say = (result: typeof base, index: number) => {
       const { at, kind, node, value } = result.trace.entry(index)
-      const told = kind === Kind.fault || kind === Kind.heal ? { ...(value as Fault), for: 0 } : value
-      return JSON.stringify([at, kind, result.world.nodes[node]?.id, told])
+      const entry = kind === Kind.fault || kind === Kind.heal ? { ...(value as Fault), for: 0 } : value
+      return JSON.stringify([at, kind, result.world.nodes[node]?.id, entry])
     }
     for (let index = 0; index < common; index++) expect(say(other, index)).toBe(say(base, index))
     const [one, two] = [first?.a, first?.b]
@@ -129,8 +129,8 @@ describe("two runs that differ", () => {
 
   it.each(unsound)("show how the correct design behaves instead: %s", (design) => {
     const { scenario, input, result } = smallestOf(design)
-    const sound = run(scenario, { ...input, design: {} })
-    const difference = diff(result, sound)
+    const correct = run(scenario, { ...input, design: {} })
+    const difference = diff(result, correct)
     expect(difference.same).toBe(false)
     expect(difference.a.violation).toBeDefined()
     expect(difference.b.violation).toBeUndefined()
@@ -158,7 +158,7 @@ describe("inputs", () => {
 })
 
 describe("an alignment", () => {
-  const told = (meaning: number, at: number): SharedEntry => ({
+  const entry = (meaning: number, at: number): SharedEntry => ({
     index: at,
     at,
     kind: "fact",
@@ -169,7 +169,7 @@ describe("an alignment", () => {
     meaning: `${meaning}`,
     notable: false,
   })
-  const sequence = fc.uniqueArray(fc.nat({ max: 12 }), { maxLength: 9 }).map((all) => all.map(told))
+  const sequence = fc.uniqueArray(fc.nat({ max: 12 }), { maxLength: 9 }).map((all) => all.map(entry))
   /** The length of the longest common subsequence, by brute force. */
   const longest = (a: readonly SharedEntry[], b: readonly SharedEntry[]): number => {
     const [one, other] = [a[0], b[0]]

@@ -3,7 +3,13 @@ import { describe, expect, it } from "vitest"
 import type { Finding } from "#report"
 import { type Input, type RunResult, run } from "#run"
 import { Kind } from "#sim"
-import { type ViolatedInvariant, type CausalPast, causalPastOf, proofOf, causalChainOf } from "../../src/report/analysis/happened-before.ts"
+import {
+  type CausalPast,
+  causalChainOf,
+  causalPastOf,
+  proofOf,
+  type ViolatedInvariant,
+} from "../../src/report/analysis/happened-before.ts"
 import { smallestOf, stormsOf, unsound } from "./findings.ts"
 
 const brokenIn = (result: RunResult, invariant: string): ViolatedInvariant =>
@@ -65,17 +71,17 @@ describe("the causal past of a violation", () => {
 
   it.each(small)("links each return to the message that carried the response: %s", (_, { result }) => {
     const { trace } = result
-    let told = 0
+    let responses = 0
     for (const { index, at, kind, node } of trace) {
       if (kind !== Kind.return) continue
-      const heard = [...trace].findLast(
+      const delivery = [...trace].findLast(
         (entry) => entry.index < index && entry.node === node && entry.kind === Kind.deliver,
       )
-      if (heard === undefined || heard.at !== at) continue
-      told++
-      expect(causalChainOf(trace, [index])).toContain(heard.index)
+      if (delivery === undefined || delivery.at !== at) continue
+      responses++
+      expect(causalChainOf(trace, [index])).toContain(delivery.index)
     }
-    expect(told).toBe([...trace].filter(({ kind }) => kind === Kind.return).length)
+    expect(responses).toBe([...trace].filter(({ kind }) => kind === Kind.return).length)
   })
 
   it.each(small)("includes every fault of a minimal input: %s", (design, finding) => {

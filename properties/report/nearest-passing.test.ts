@@ -6,14 +6,19 @@ import { describe, expect, it } from "vitest"
 import { diff, type Finding, readable, reportOf } from "#report"
 import { decodeToken, inPart, run } from "#run"
 import { scenarios } from "#scenarios"
-import { type ViolatedInvariant, causalPastOf, proofOf, causalChainOf } from "../../src/report/analysis/happened-before.ts"
+import {
+  causalChainOf,
+  causalPastOf,
+  proofOf,
+  type ViolatedInvariant,
+} from "../../src/report/analysis/happened-before.ts"
 import { findNearestPassing } from "../../src/report/analysis/nearest-passing.ts"
 import { findingOf, scenarioOf, smallestOf, unsound } from "./findings.ts"
 
 const ownWrite = scenarioOf("replication/read-your-writes")
 const findings: readonly (readonly [string, Finding])[] = [
   ...unsound.map((design) => [design, smallestOf(design)] as const),
-  ["the story of an own write", findingOf(run(ownWrite, ownWrite.story(1)))],
+  ["the read-your-writes script", findingOf(run(ownWrite, ownWrite.story(1)))],
 ]
 
 const searched = findings.map(([design, finding]) => {
@@ -26,19 +31,16 @@ const searched = findings.map(([design, finding]) => {
 })
 
 describe("the nearest passing run", () => {
-  it.each(searched)(
-    "is found within 60 runs, and has no violation: %s",
-    (_, { finding, found }) => {
-      expect(found.runs).toBeLessThanOrEqual(58)
-      const { neighbour } = found
-      expect(neighbour).toBeDefined()
-      const again = run(finding.scenario, neighbour?.result.input ?? finding.input)
-      expect(again.digest).toBe(neighbour?.result.digest)
-      expect(again.verdict).not.toBe("violated")
-      const invariant = again.invariants.find(({ part, name }) => inPart(part, name) === finding.invariant)
-      expect(["holds", "unknown"]).toContain(invariant?.verdict)
-    },
-  )
+  it.each(searched)("is found within 60 runs, and has no violation: %s", (_, { finding, found }) => {
+    expect(found.runs).toBeLessThanOrEqual(58)
+    const { neighbour } = found
+    expect(neighbour).toBeDefined()
+    const again = run(finding.scenario, neighbour?.result.input ?? finding.input)
+    expect(again.digest).toBe(neighbour?.result.digest)
+    expect(again.verdict).not.toBe("violated")
+    const invariant = again.invariants.find(({ part, name }) => inPart(part, name) === finding.invariant)
+    expect(["holds", "unknown"]).toContain(invariant?.verdict)
+  })
 
   it.each(searched)("differs only in the fault or operation that it names: %s", (_, { finding, found }) => {
     const { change, result } = found.neighbour ?? expect.fail("there is none")
@@ -84,11 +86,11 @@ describe("the nearest passing run", () => {
     const position = rows.findIndex(({ a, b }) => (first?.a ?? first?.b)?.meaning === (a ?? b)?.meaning)
     expect(position).toBeGreaterThanOrEqual(0)
     for (const { mark, a, b } of rows.slice(0, position)) {
-      const told = a ?? b
+      const entry = a ?? b
       if (mark !== "<" && mark !== ">") expect(["=", "~"]).toContain(mark)
       // Earlier rows are the change itself, or are not significant.
-      else if (told?.notable)
-        expect(["fault", "heal", "damage", "crash", "boot", "stop", "stopped", "pause"]).toContain(told.kind)
+      else if (entry?.notable)
+        expect(["fault", "heal", "damage", "crash", "boot", "stop", "stopped", "pause"]).toContain(entry.kind)
     }
   })
 

@@ -4,7 +4,7 @@ import { type Finding, formatReport, formatSlide, type Report, reportOf } from "
 import { replayCommand, run } from "#run"
 import { reasons } from "#sim"
 import { faultKinds } from "#world"
-import { findingOf, scenarioOf, smallestOf, stormsOf, type FlawedDesign, unsound } from "./findings.ts"
+import { type FlawedDesign, findingOf, scenarioOf, smallestOf, stormsOf, unsound } from "./findings.ts"
 import { effectiveWidth, isToPaste } from "./line-width.ts"
 import { lateLetters, lostLetter } from "./relay-system.ts"
 
@@ -33,25 +33,22 @@ describe("the report of the smallest counterexample", () => {
     expect(report.repaired?.verdict).toBe("holds")
   })
 
-  it.each(unsound)(
-    "lists every operation with its response, and every fault with its number: %s",
-    (design) => {
-      const report = reportOn(design)
-      const lines = formatReport(report)
-      const { input } = finding(design)
-      const workload = section(lines, "WORKLOAD")
-      for (const { id, client, call, answer } of report.workload.slice(-3)) {
-        expect(workload).toContain(`${id} ${client} at `)
-        expect(workload).toContain(`: ${call} → ${answer ?? "no response yet"}`)
-      }
-      if (input.operations.length <= 8) expect(report.workload).toHaveLength(input.operations.length)
-      expect(report.faults.map(({ number }) => number)).toEqual(input.faults.map((_, nth) => nth + 1))
-      for (const { words, matters } of report.faults) {
-        expect(matters, "no fault of a minimal input is beside the point").toBe(true)
-        expect(section(lines, "FAULTS")).toContain(words)
-      }
-    },
-  )
+  it.each(unsound)("lists every operation with its response, and every fault with its number: %s", (design) => {
+    const report = reportOn(design)
+    const lines = formatReport(report)
+    const { input } = finding(design)
+    const workload = section(lines, "WORKLOAD")
+    for (const { id, client, call, answer } of report.workload.slice(-3)) {
+      expect(workload).toContain(`${id} ${client} at `)
+      expect(workload).toContain(`: ${call} → ${answer ?? "no response yet"}`)
+    }
+    if (input.operations.length <= 8) expect(report.workload).toHaveLength(input.operations.length)
+    expect(report.faults.map(({ number }) => number)).toEqual(input.faults.map((_, nth) => nth + 1))
+    for (const { words, matters } of report.faults) {
+      expect(matters, "no fault of a minimal input is beside the point").toBe(true)
+      expect(section(lines, "FAULTS")).toContain(words)
+    }
+  })
 
   it.each(unsound)("draws a lane for each active node, and marks the violation: %s", (design) => {
     const lines = formatReport(reportOn(design))

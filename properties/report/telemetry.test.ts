@@ -56,9 +56,9 @@ it("the metrics of a run count each finished operation in one duration bucket", 
   for (const { resource, scopeMetrics } of metrics.resourceMetrics)
     for (const { attributes = [], count = 0, bucketCounts = [] } of scopeMetrics[0]?.metrics[0]?.histogram
       ?.dataPoints ?? []) {
-      const told = { ...textOf(resource.attributes), ...textOf(attributes) }
+      const labels = { ...textOf(resource.attributes), ...textOf(attributes) }
       const buckets = bucketCounts.reduce((sum, each) => sum + each, 0)
-      if (told["snowglobe.outcome"] !== undefined) last.set(JSON.stringify(told), { count, buckets })
+      if (labels["snowglobe.outcome"] !== undefined) last.set(JSON.stringify(labels), { count, buckets })
     }
   const ended = [...result.trace].filter(({ kind }) => kind === Kind.return).length
   const counted = [...last.values()]

@@ -31,13 +31,13 @@ const invariant = named("lost-write")
 const ownWrite = named("read-your-writes")
 const failover = named("failover")
 
-const play = (scenario: Scenario, more: Partial<Input> = {}) => run(scenario, { ...scenario.story(1), ...more })
+const runWith = (scenario: Scenario, more: Partial<Input> = {}) => run(scenario, { ...scenario.story(1), ...more })
 
-const lost = play(invariant, { faults: faults("crash:n1@3s") })
-const stale = play(ownWrite)
-const taken = play(named("split-brain"))
-const held = play(failover)
-const short = play(named("storm"), { operations: named("storm").story(1).operations.slice(0, 6) })
+const lost = runWith(invariant, { faults: faults("crash:n1@3s") })
+const stale = runWith(ownWrite)
+const taken = runWith(named("split-brain"))
+const held = runWith(failover)
+const short = runWith(named("storm"), { operations: named("storm").story(1).operations.slice(0, 6) })
 
 const violated: readonly (readonly [string, RunResult])[] = [
   ["an acknowledged write that is lost", lost],
@@ -46,7 +46,7 @@ const violated: readonly (readonly [string, RunResult])[] = [
 ]
 const all: readonly (readonly [string, RunResult])[] = [...violated, ["a failover", held], ["a storm", short]]
 
-const firstBroken = ({ invariants }: RunResult): InvariantResult =>
+const firstViolation = ({ invariants }: RunResult): InvariantResult =>
   invariants
     .filter(({ verdict }) => verdict === "violated")
     .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))[0] as InvariantResult
@@ -76,8 +76,8 @@ const replayed = (line: string): RunResult => {
   const story = scenario.story(Number(said("--seed")[0]))
   const spelled = said("--faults")
   const added = spelled.filter((text) => text !== "none").flatMap((text) => faults(text, story.faults.length + 1))
-  const told = spelled.includes("none") ? [] : story.faults
-  const applied = applyDesign(scenario, { ...story, faults: [...told, ...added] }, design)
+  const scripted = spelled.includes("none") ? [] : story.faults
+  const applied = applyDesign(scenario, { ...story, faults: [...scripted, ...added] }, design)
   if (applied._tag === "bad") throw new Error(applied.line)
   return run(scenario, applied.input)
 }
@@ -132,11 +132,12 @@ describe("formatRun", () => {
   })
 
   it.each(violated)("omits details that a following report shows: %s", (_, result) => {
-    const { name, violation } = firstBroken(result)
+    const { name, violation } = firstViolation(result)
     const [alone, above] = [formatRun(result), formatRun(result, { reported: name })]
     expect(above.filter(isReplay)).toEqual([])
-    const told = (lines: readonly string[]) => lines.filter((line) => line.endsWith(violation?.because ?? "?")).length
-    expect(told(above)).toBe(told(alone) - 1)
+    const mentions = (lines: readonly string[]) =>
+      lines.filter((line) => line.endsWith(violation?.because ?? "?")).length
+    expect(mentions(above)).toBe(mentions(alone) - 1)
     expect(above.length).toBe(alone.length - 2)
   })
 
@@ -188,26 +189,26 @@ describe("the replay command", () => {
   const design = { ack: "quorum", promote: "fenced" }
   const stormy = named("storm")
   it.each<[string, RunResult, string]>([
-    ["of a story", held, "run"],
-    ["of a story with a fault", lost, "run"],
+    ["of a script", held, "run"],
+    ["of a script with a fault", lost, "run"],
     [
-      "of a story with faults that a shell would take for something else",
-      play(ownWrite, {
+      "of a script with faults that need shell quoting",
+      runWith(ownWrite, {
         faults: [...ownWrite.story(1).faults, ...faults("latency:n1->*=5ms@0+1s,partition:n1|n2+n3@2s+100", 2)],
       }),
       "run",
     ],
-    ["of a story under another design", play(invariant, { design, faults: faults("crash:n1@3s") }), "run"],
-    ["of a story without its faults", play(failover, { faults: [] }), "run"],
+    ["of a script under another design", runWith(invariant, { design, faults: faults("crash:n1@3s") }), "run"],
+    ["of a script without its faults", runWith(failover, { faults: [] }), "run"],
     [
-      "of a story with a fault whose dice have another name",
-      play(failover, {
+      "of a script with a fault that has another id",
+      runWith(failover, {
         faults: [...failover.story(1).faults, ...faults("swizzle:*@2s+500", 71)],
       }),
       "replay",
     ],
-    ["of a story of another size", play(stormy, { size: { nodes: 5 } }), "replay"],
-    ["of what is left of a story", short, "replay"],
+    ["of a script of another size", runWith(stormy, { size: { nodes: 5 } }), "replay"],
+    ["of a shortened script", short, "replay"],
   ])("replays the same run: %s", (_, result, command) => {
     const line = formatRun(result).at(-1) ?? ""
     expect(line).toContain(` ${command} `)

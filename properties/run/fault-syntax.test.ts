@@ -80,7 +80,7 @@ const faults = fc.array(fc.oneof(...kinds.map(faultOf)), { maxLength: 4 })
 const numbered = (some: readonly Fault[], from: number): readonly Fault[] =>
   some.map((fault, index) => ({ ...fault, id: `f${from + index}` }))
 
-const refusal = (text: string): string => {
+const errorOf = (text: string): string => {
   const result = parseFaults(text, 1)
   expect(Result.isFailure(result), text).toBe(true)
   return Result.isFailure(result) ? result.failure : ""
@@ -112,7 +112,7 @@ describe("the fault syntax", () => {
   })
 
   it("formats times exactly, in the largest unit", () => {
-    const spelled = [
+    const examples = [
       [0, "0"],
       [250, "250us"],
       [1000, "1ms"],
@@ -122,7 +122,7 @@ describe("the fault syntax", () => {
       [60_000_000, "1m"],
       [90_000_000, "90s"],
     ] as const
-    for (const [time, text] of spelled) {
+    for (const [time, text] of examples) {
       expect(formatTime(time)).toBe(text)
       expect(parseTime(text)).toBe(time)
     }
@@ -204,7 +204,7 @@ describe("errors", () => {
     ["crash:n1@2s,", "unknown fault kind '' in ''"],
     ["", "the list of faults is empty"],
   ])("%s", (text, line) => {
-    expect(refusal(text)).toContain(line)
+    expect(errorOf(text)).toContain(line)
   })
 
   it.each([

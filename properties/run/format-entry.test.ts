@@ -54,21 +54,21 @@ describe("a Unix timestamp", () => {
 
   it("is shown as the time since the start, in all output about a run", () => {
     expect(result.verdict).toBe("violated")
-    const told = [
+    const shown = [
       ...formatRun(result),
       ...formatReport(reportOf(finding)),
       ...[...result.trace].map(entryDescriber(result)),
     ]
-    expect(told.filter((line) => line.includes(`${epochMillis}`.slice(0, 7)))).toEqual([])
+    expect(shown.filter((line) => line.includes(`${epochMillis}`.slice(0, 7)))).toEqual([])
     const report = reportOf(finding)
     expect(report.because).toMatch(/^it was 4\d\d ms, and is 2\d\d ms$/)
     expect(report.workload.map(({ answer }) => answer)).toEqual([report.rule.required, report.rule.seen])
   })
 
   it("is converted only if it is within the run's length of the start", () => {
-    const told = legible({ until: 30_000_000 })
-    expect(told(`waits from ${epochMillis + 448} to ${epochMillis + 30_000}`)).toBe("waits from 448 ms to 30000 ms")
-    expect(told(`{"due":${epochMillis - 2590}}`)).toBe('{"due":-2590 ms}')
+    const shown = legible({ until: 30_000_000 })
+    expect(shown(`waits from ${epochMillis + 448} to ${epochMillis + 30_000}`)).toBe("waits from 448 ms to 30000 ms")
+    expect(shown(`{"due":${epochMillis - 2590}}`)).toBe('{"due":-2590 ms}')
     for (const other of [
       `${epochMillis + 30_001}`,
       `${epochMillis - 30_001}`,
@@ -78,7 +78,7 @@ describe("a Unix timestamp", () => {
       `${epochMillis}.5`,
       "4111111111111",
     ])
-      expect(told(other)).toBe(other)
+      expect(shown(other)).toBe(other)
   })
 })
 

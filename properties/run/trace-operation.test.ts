@@ -24,7 +24,7 @@ import { ordinaryTopology } from "#world"
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 
 /** A scenario's script up to a time, in milliseconds. */
-const told = (name: string, millis: number): Input => ({
+const scriptUntil = (name: string, millis: number): Input => ({
   ...scenario(name).story(1, millis * 1000),
   until: millis * 1000,
 })
@@ -33,71 +33,71 @@ const called = ({ trace }: RunResult, id: string): number => {
   for (const { kind, index, value } of trace) {
     if (kind === Kind.call && (value as { readonly id: string }).id === id) return index
   }
-  throw new Error(`Nobody calls ${id}.`)
+  throw new Error(`No client calls ${id}.`)
 }
 
-const journeyOf = (result: RunResult, id: string): OperationTrace =>
+const traceOf = (result: RunResult, id: string): OperationTrace =>
   traceOperation(result.trace, called(result, id)) as OperationTrace
 
 const idOf = ({ world }: RunResult, node: number): string => world.nodes[node]?.id ?? ""
 
 /** The nodes on the critical path, in order. */
-const wayOf = (result: RunResult, { steps }: OperationTrace): readonly string[] =>
+const criticalPathOf = (result: RunResult, { steps }: OperationTrace): readonly string[] =>
   steps
     .filter(({ awaited }) => awaited)
     .map(({ entry }) => idOf(result, entry.node))
     .filter((id, nth, all) => id !== all[nth - 1])
 
 describe("the trace of an order", () => {
-  const input = told("checkout/outbox", 1200)
+  const input = scriptUntil("checkout/outbox", 1200)
   const result = run(scenario("checkout/outbox"), input)
-  const journey = journeyOf(result, "o3")
-  const say = entryDescriber(result)
+  const traced = traceOf(result, "o3")
+  const format = entryDescriber(result)
 
   it("passes through the shop and the brokers to the client, and continues to every service", () => {
-    expect(wayOf(result, journey)).toEqual(["c1", "shop", "b1", "b3", "b1", "shop", "c1"])
-    const after = journey.steps
-      .filter(({ entry }) => entry.at > (journey.answer?.at ?? 0))
-      .map(({ entry }) => say(entry))
+    expect(criticalPathOf(result, traced)).toEqual(["c1", "shop", "b1", "b3", "b1", "shop", "c1"])
+    const after = traced.steps
+      .filter(({ entry }) => entry.at > (traced.answer?.at ?? 0))
+      .map(({ entry }) => format(entry))
     const stages = ["reserve o3", "charge o3", "ship o3", "notify o3", "o3 is done"]
     expect(after.filter((words) => stages.includes(words))).toEqual(stages)
   })
 
   it("has no step of another order", () => {
-    for (const { entry } of journey.steps) expect(say(entry)).not.toMatch(/\bo([124-9]|\d\d)\b(?! on)/)
+    for (const { entry } of traced.steps) expect(format(entry)).not.toMatch(/\bo([124-9]|\d\d)\b(?! on)/)
   })
 
   it("is the same from any of its own events", () => {
-    for (const { entry } of journey.steps.filter(({ awaited }) => awaited)) {
+    for (const { entry } of traced.steps.filter(({ awaited }) => awaited)) {
       const again = traceOperation(result.trace, entry.index)
-      if (again?.id === "o3") expect(again).toEqual(journey)
+      if (again?.id === "o3") expect(again).toEqual(traced)
     }
   })
 
   it("has a later response, or none, if any message on the critical path is dropped", () => {
-    const awaited = journey.steps.filter(({ entry, awaited }) => awaited && entry.kind === Kind.deliver)
+    const awaited = traced.steps.filter(({ entry, awaited }) => awaited && entry.kind === Kind.deliver)
     expect(awaited.length).toBeGreaterThan(5)
     for (const { entry } of awaited) {
       const { at, node, peer } = result.trace.entry(entry.cause)
       const target = `${idOf(result, node)}->${idOf(result, peer)}#${result.keyOf(entry.n)}`
       const lost = run(scenario("checkout/outbox"), { ...input, faults: [{ id: "f1", kind: "drop", target, at }] })
-      const then = journeyOf(lost, "o3").answer?.at ?? Number.POSITIVE_INFINITY
-      expect([target, then > (journey.answer?.at ?? 0)]).toEqual([target, true])
+      const then = traceOf(lost, "o3").answer?.at ?? Number.POSITIVE_INFINITY
+      expect([target, then > (traced.answer?.at ?? 0)]).toEqual([target, true])
     }
   })
 })
 
 describe("an operation that is batched with others", () => {
   it("is traced back to its own call", async () => {
-    const result = run(scenario("replication/split-brain"), told("replication/split-brain", 900))
+    const result = run(scenario("replication/split-brain"), scriptUntil("replication/split-brain", 900))
     await fc.assert(
       fc.property(fc.nat({ max: result.trace.length - 1 }), (index) => {
-        const journey = traceOperation(result.trace, index)
-        if (journey === undefined) return
-        expect(journey.steps[0]?.entry).toEqual(journey.call)
-        if (journey.answer === undefined) return
-        const awaited = journey.steps.filter((step) => step.awaited).map(({ entry }) => entry)
-        expect([awaited[0], awaited.at(-1)]).toEqual([journey.call, journey.answer])
+        const traced = traceOperation(result.trace, index)
+        if (traced === undefined) return
+        expect(traced.steps[0]?.entry).toEqual(traced.call)
+        if (traced.answer === undefined) return
+        const awaited = traced.steps.filter((step) => step.awaited).map(({ entry }) => entry)
+        expect([awaited[0], awaited.at(-1)]).toEqual([traced.call, traced.answer])
       }),
     )
   })
@@ -148,6 +148,6 @@ describe("an operation in a scenario with several parts", () => {
   it("is traced through all parts and back", () => {
     const result = run(three, input)
     const there = ["front.c1", "front.desk", "middle.desk"]
-    expect(wayOf(result, journeyOf(result, "a1"))).toEqual([...there, "back.desk", ...there.toReversed()])
+    expect(criticalPathOf(result, traceOf(result, "a1"))).toEqual([...there, "back.desk", ...there.toReversed()])
   })
 })

@@ -23,7 +23,7 @@ const folder = mkdtempSync(join(tmpdir(), "snowglobe-holds-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 /** The error that `holds` rejects with. */
-const complaint = async (options: HoldsOptions, scenario: Scenario = register): Promise<Error> => {
+const rejection = async (options: HoldsOptions, scenario: Scenario = register): Promise<Error> => {
   try {
     await holds(scenario, options)
   } catch (error) {
@@ -43,7 +43,7 @@ const tokenIn = (message: string): string => /sg1\.[\w-]+/.exec(message)?.[0] ??
 let shared: Promise<Error> | undefined
 /** Several tests start from this report, and shrinking takes seconds. */
 const reportOfSeed5 = async (): Promise<string> => {
-  shared ??= complaint({ seed: 5, design: written })
+  shared ??= rejection({ seed: 5, design: written })
   return (await shared).message
 }
 
@@ -52,7 +52,7 @@ describe("holds", () => {
     tags: "slow",
   }, async () => {
     await holds(register, { seed: 1, numRuns: 40 })
-    const { message, cause, stack } = await complaint({ seed: 1, design: written })
+    const { message, cause, stack } = await rejection({ seed: 1, design: written })
     expect(message).toContain("The register is linearizable: each operation appears to take effect atomically")
     expect(message).toContain("npx snowglobe replay sg1.")
     expect(message).toMatch(/fast-check \{ seed: 1, path: "[\d:]+", endOnFailure: true \}/)
@@ -66,7 +66,7 @@ describe("holds", () => {
 
   it("waits for asynchronous plugins, and rejects with their errors", { tags: "slow" }, async () => {
     const beforeAll = () => new Promise<void>((resolve) => setTimeout(resolve))
-    const { message } = await complaint({ seed: 1, design: written, plugins: [() => ({ beforeAll })] })
+    const { message } = await rejection({ seed: 1, design: written, plugins: [() => ({ beforeAll })] })
     expect(message).toContain("npx snowglobe replay sg1.")
     const afterAll = () => Promise.reject(new Error("cleanup failed"))
     await expect(holds(register, { seed: 1, numRuns: 20, plugins: [() => ({ afterAll })] })).rejects.toThrow(
@@ -85,10 +85,10 @@ describe("holds", () => {
 
   it("finds the same counterexample with the same seed, and with the printed path", { tags: "slow" }, async () => {
     const first = await reportOfSeed5()
-    expect(untimed((await complaint({ seed: 5, design: written })).message)).toBe(untimed(first))
-    const again = (await complaint({ seed: 5, design: written, path: pathIn(first), endOnFailure: true })).message
+    expect(untimed((await rejection({ seed: 5, design: written })).message)).toBe(untimed(first))
+    const again = (await rejection({ seed: 5, design: written, path: pathIn(first), endOnFailure: true })).message
     expect(sizeIn(again)).toBe(sizeIn(first))
-    expect((await complaint({ seed: 6, design: written })).message).not.toBe(first)
+    expect((await rejection({ seed: 6, design: written })).message).not.toBe(first)
   })
 
   it("executes numRuns runs, starting with the script and the examples, and applies plugins", async () => {
@@ -124,14 +124,14 @@ describe("holds", () => {
 
   it("takes one token instead of seed and path", { tags: "slow" }, async () => {
     const first = await reportOfSeed5()
-    expect(sizeIn((await complaint({ token: tokenIn(first) })).message)).toBe(sizeIn(first))
+    expect(sizeIn((await rejection({ token: tokenIn(first) })).message)).toBe(sizeIn(first))
     await holds(register, { token: tokenIn(first), design: { write: "durable" } })
-    expect((await complaint({ token: "sg1.nonsense" })).message).toMatch(/token/)
+    expect((await rejection({ token: "sg1.nonsense" })).message).toMatch(/token/)
   })
 
   it("saves a counterexample to the corpus, and runs the corpus first", { tags: "slow" }, async () => {
     const corpus = join(folder, "corpus")
-    await complaint({ seed: 5, design: written, corpus })
+    await rejection({ seed: 5, design: written, corpus })
     expect(readdirSync(corpus)).toHaveLength(1)
     let runs = 0
     const count: fc.Plugin<[Input]> = () => ({
@@ -139,20 +139,20 @@ describe("holds", () => {
         runs = numRuns
       },
     })
-    await complaint({ seed: 99, design: written, corpus, plugins: [count] })
+    await rejection({ seed: 99, design: written, corpus, plugins: [count] })
     expect(runs).toBe(1)
     await holds(register, { seed: 2, numRuns: 30, corpus })
   })
 
   it("fails an inconclusive batch, unless that is allowed", async () => {
-    expect((await complaint({ seed: 1, numRuns: 2 })).message).toMatch(
+    expect((await rejection({ seed: 1, numRuns: 2 })).message).toMatch(
       /unknown after 2 runs.*linearizable \([012] of the 3 needed\)/,
     )
     await holds(register, { seed: 1, numRuns: 2, unknown: "allow" })
   })
 
   it("includes fast-check's own message with verbose", { tags: "slow" }, async () => {
-    const { message } = await complaint({ seed: 5, design: written, verbose: 1 })
+    const { message } = await rejection({ seed: 5, design: written, verbose: 1 })
     expect(message).toContain("Encountered failures were:")
     expect(message).toContain("Property failed after")
   })
@@ -186,7 +186,7 @@ describe("holds", () => {
 
   it("checks only the selected invariant", { tags: "slow" }, async () => {
     const storm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
-    const { message } = await complaint(
+    const { message } = await rejection(
       { seed: 1, design: { apply: "on-arrival" }, invariant: "state-is-a-prefix" },
       storm,
     )

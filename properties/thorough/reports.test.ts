@@ -7,14 +7,17 @@ import { effectiveWidth } from "../report/line-width.ts"
 import { isThorough } from "../thorough.ts"
 
 describe.runIf(isThorough)("thoroughly", () => {
-  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("the report of %s fits on one page", (_, scenario) => {
-    const input = scenario.story(1)
-    const result = run(scenario, input)
-    expect(formatRun(result).length).toBeGreaterThan(5)
-    const broken = firstViolated(result)
-    if (broken === undefined) return
-    const page = formatReport(reportOf({ scenario, input, result, invariant: inPart(broken.part, broken.name) }))
-    expect(page.length).toBeLessThanOrEqual(60)
-    expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
-  })
+  it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
+    "the report of %s fits on one page",
+    (_, scenario) => {
+      const input = scenario.story(1)
+      const result = run(scenario, input)
+      expect(formatRun(result).length).toBeGreaterThan(5)
+      const broken = firstViolated(result)
+      if (broken === undefined) return
+      const page = formatReport(reportOf({ scenario, input, result, invariant: inPart(broken.part, broken.name) }))
+      expect(page.length).toBeLessThanOrEqual(60)
+      expect(effectiveWidth(page)).toBeLessThanOrEqual(80)
+    },
+  )
 })

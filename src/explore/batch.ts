@@ -16,8 +16,8 @@ import {
   type Scenario,
 } from "#run"
 import { cachedInputOfRun } from "./random-input.ts"
-import { type EveryKind, exhaustiveFaults, everyKinds } from "./targeted/exhaustive.ts"
-import { targetedRun, type BatchRun } from "./targeted/targeted.ts"
+import { type EveryKind, everyKinds, exhaustiveFaults } from "./targeted/exhaustive.ts"
+import { type BatchRun, targetedRun } from "./targeted/targeted.ts"
 
 export const BatchOptions = Schema.Struct({
   seed: Schema.Int,
@@ -50,7 +50,11 @@ const faultFreeScript = (scenario: Scenario, { seed, design = {} }: BatchOptions
 const planned = new WeakMap<Scenario, { readonly name: string; readonly faults: ReturnType<typeof exhaustiveFaults> }>()
 
 /** The faults of an exhaustive search, cached in each process. */
-const plannedFaults = (scenario: Scenario, options: BatchOptions, kind: EveryKind): ReturnType<typeof exhaustiveFaults> => {
+const plannedFaults = (
+  scenario: Scenario,
+  options: BatchOptions,
+  kind: EveryKind,
+): ReturnType<typeof exhaustiveFaults> => {
   const name = JSON.stringify([kind, options.seed, options.design, options.after])
   const known = planned.get(scenario)
   if (known?.name === name) return known.faults
@@ -92,9 +96,9 @@ export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: numbe
   }
   if (nth === 0) return { input: under(scenario.story(seed)), how: "the scenario's scripted faults" }
   if (nth % 2 === 1) return { input: under(cachedInputOfRun(scenario, seed, nth)), how: "random faults" }
-  const aimed = (nth - firstTargeted) / 2
+  const targeted = (nth - firstTargeted) / 2
   const name = JSON.stringify(design)
-  return targetedRun(scenario, under, name, seed, Math.floor(aimed / perRecording), aimed)
+  return targetedRun(scenario, under, name, seed, Math.floor(targeted / perRecording), targeted)
 }
 
 /** The options for the runs of a batch, whose traces are not needed. */

@@ -12,7 +12,7 @@ export {
   variantOf,
   variantsOf,
 } from "./matrix.ts"
-export { formatOutside, filesToLoad, outliving, repeating, unrepeatable } from "./module-state.ts"
+export { filesToLoad, formatOutside, outliving, repeating, unrepeatable } from "./module-state.ts"
 export { lostRun, type Piece, Sum } from "./partial-result.ts"
 export { inputOfRun } from "./random-input.ts"
 export { concluded, type ShakeOptions, type ShakeResult, shake, shrinkFound, type ViolationFound } from "./shake.ts"
@@ -20,15 +20,15 @@ export { type Counterexample, type Shrunk, shrink } from "./shrink/shrink.ts"
 export {
   addTallies,
   type Break,
+  checkOneRun,
   type Discovery,
   distinct,
   emptyTally,
-  signatureOf,
   minExercisedRuns,
-  checkOneRun,
   rarelyChecked,
   requiredIn,
   Swept,
+  signatureOf,
   sweep,
   Tally,
   toShrink,

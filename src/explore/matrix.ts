@@ -66,8 +66,8 @@ export const variantOf = (system: AnySystem, design: Design): Variant => {
 export const variantsOf = (system: AnySystem): readonly Variant[] =>
   [
     {},
-    ...Object.entries(system.designs).flatMap(([choice, { default: usual, values }]) =>
-      Object.keys(values).flatMap((value) => (value === usual ? [] : [{ [choice]: value }])),
+    ...Object.entries(system.designs).flatMap(([choice, { default: defaults, values }]) =>
+      Object.keys(values).flatMap((value) => (value === defaults ? [] : [{ [choice]: value }])),
     ),
     ...(system.pairs ?? []).map(({ values }) => values),
   ].map((design) => variantOf(system, design))
@@ -95,10 +95,12 @@ export const storiesOf = (scenarios: readonly Scenario[], storm: Scenario, { des
     const { "": part, ...others } = scenario.parts
     if (part === undefined || part.system !== system || Object.keys(others).length > 0) return []
     if (!isDeepStrictEqual({ ...part.design }, { ...design })) return []
-    const story = scenario.story(1)
+    const script = scenario.story(1)
     // The storm scenario may override parameters, so all of them are set explicitly.
-    const usual = Object.fromEntries(Object.entries(part.system.parameters).map(([name, each]) => [name, each.default]))
-    return [{ ...story, scenario: storm.name, size: { ...usual, ...part.parameters, ...story.size } }]
+    const defaults = Object.fromEntries(
+      Object.entries(part.system.parameters).map(([name, each]) => [name, each.default]),
+    )
+    return [{ ...script, scenario: storm.name, size: { ...defaults, ...part.parameters, ...script.size } }]
   })
 }
 
@@ -147,14 +149,14 @@ export const judgeVariant = (
   const { canBreak, unspecified } = declarationOf(part?.system ?? { designs: {} }, design)
   const names = Object.keys(declared)
   const exercised = new Map<string, number>(names.map((name) => [name, 0]))
-  const brokenIn = new Map<string, ViolatingRun>()
-  const isUnsound = Object.values(declared).some((each) => each === "violated" || each === "can-break")
-  const least = Object.fromEntries(names.map((name) => [name, minExercisedRuns(scenario, name, runs)]))
-  const isTested = (name: string) => (exercised.get(name) ?? 0) >= (least[name] ?? 0)
+  const violations = new Map<string, ViolatingRun>()
+  const isFlawed = Object.values(declared).some((each) => each === "violated" || each === "can-break")
+  const minRuns = Object.fromEntries(names.map((name) => [name, minExercisedRuns(scenario, name, runs)]))
+  const isTested = (name: string) => (exercised.get(name) ?? 0) >= (minRuns[name] ?? 0)
   const isSettled = (done: number) =>
-    (done >= runs || (isUnsound && !keepGoing)) &&
+    (done >= runs || (isFlawed && !keepGoing)) &&
     names.every(
-      (name) => brokenIn.has(name) || (declared[name] === "holds" ? isTested(name) : declared[name] !== "violated"),
+      (name) => violations.has(name) || (declared[name] === "holds" ? isTested(name) : declared[name] !== "violated"),
     )
   /** Shrinks a cell's counterexample if that is useful. Run 0 is the script, whose token is short already. */
   const shorter = ({ run, input }: ViolatingRun, invariant: string): Input =>
@@ -163,11 +165,11 @@ export const judgeVariant = (
       : shrink(scenario, input, invariant, { most: maxCandidates, onTry: () => onRun?.(run), anyReason: true }).input
   return inBatch(() => {
     let done = 0
-    const stories = isUnsound ? known : []
+    const scripts = isFlawed ? known : []
     const runOf = (nth: number) => {
-      const told = stories[nth - 1]
-      if (told !== undefined) return { input: underBatch(scenario, told, design) }
-      return runOfBatch(scenario, { seed, design }, nth === 0 ? 0 : nth - stories.length)
+      const script = scripts[nth - 1]
+      if (script !== undefined) return { input: underBatch(scenario, script, design) }
+      return runOfBatch(scenario, { seed, design }, nth === 0 ? 0 : nth - scripts.length)
     }
     for (; done < runs * maxRunsFactor && !isSettled(done); done++) {
       onRun?.(done)
@@ -180,9 +182,9 @@ export const judgeVariant = (
         return { cells: [], defect: { input, line } }
       }
       for (const { name, verdict, exercised: times } of result.invariants) {
-        if (verdict === "unknown" || brokenIn.has(name)) continue
+        if (verdict === "unknown" || violations.has(name)) continue
         if (times > 0) exercised.set(name, (exercised.get(name) ?? 0) + 1)
-        if (verdict === "violated") brokenIn.set(name, { run: done, input, exercised: exercised.get(name) ?? 0 })
+        if (verdict === "violated") violations.set(name, { run: done, input, exercised: exercised.get(name) ?? 0 })
       }
     }
     return {
@@ -205,15 +207,15 @@ export const judgeVariant = (
             ...(found && { input }),
           }
         }
-        const broken = brokenIn.get(invariant)
+        const violation = violations.get(invariant)
         const times = exercised.get(invariant) ?? 0
-        const observed = broken !== undefined ? "violated" : isTested(invariant) ? "holds" : "unknown"
-        const input = broken && shorter(broken, invariant)
+        const observed = violation !== undefined ? "violated" : isTested(invariant) ? "holds" : "unknown"
+        const input = violation && shorter(violation, invariant)
         return {
           ...cell,
           observed,
-          runs: broken === undefined ? done : broken.run + 1,
-          exercised: broken?.exercised ?? times,
+          runs: violation === undefined ? done : violation.run + 1,
+          exercised: violation?.exercised ?? times,
           agrees: expected === observed,
           ...(input !== undefined && { input }),
         }

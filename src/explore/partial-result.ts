@@ -53,8 +53,8 @@ export class Sum {
     const [first] = this.distinct
     const { keepGoing = false, every } = this.#options
     // An exhaustive search cannot continue if the script, from which it plans its faults, hangs.
-    const goesOn = keepGoing && !(every !== undefined && first?._tag === "defect" && first.hung)
-    return goesOn || first === undefined ? Number.POSITIVE_INFINITY : first.run
+    const continues = keepGoing && !(every !== undefined && first?._tag === "defect" && first.hung)
+    return continues || first === undefined ? Number.POSITIVE_INFINITY : first.run
   }
 
   /** Whether no further chunk can change the result. */
@@ -63,11 +63,11 @@ export class Sum {
   }
 
   /** Adds a chunk. Duplicates are ignored. */
-  add(piece: Piece): void {
-    if (piece.from < this.next || piece.from === piece.to || this.#early.has(piece.from)) return
-    this.#early.set(piece.from, piece)
-    this.tally = addTallies(this.tally, piece.swept.tally)
-    this.distinct = distinct([...this.distinct, ...piece.swept.findings])
+  add(chunk: Piece): void {
+    if (chunk.from < this.next || chunk.from === chunk.to || this.#early.has(chunk.from)) return
+    this.#early.set(chunk.from, chunk)
+    this.tally = addTallies(this.tally, chunk.swept.tally)
+    this.distinct = distinct([...this.distinct, ...chunk.swept.findings])
     while (!this.isWhole) {
       const next = this.#early.get(this.next)
       if (next === undefined) break

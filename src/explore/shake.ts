@@ -9,7 +9,16 @@ import { type Input, type RunResult, run, type Scenario } from "#run"
 import { inBatch, traced } from "#sim"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
 import { type Counterexample, shrink } from "./shrink/shrink.ts"
-import { type Break, type Discovery, distinct, signatureOf, sweep, type Tally, toShrink, whyInconclusive } from "./sweep.ts"
+import {
+  type Break,
+  type Discovery,
+  distinct,
+  signatureOf,
+  sweep,
+  type Tally,
+  toShrink,
+  whyInconclusive,
+} from "./sweep.ts"
 import type { EveryKind } from "./targeted/exhaustive.ts"
 
 export interface ShakeOptions extends BatchOptions {
@@ -90,12 +99,12 @@ export const concluded = (
   findings: readonly Discovery[],
   violations: readonly ViolationFound[],
 ): ShakeResult => {
-  const mistake = findings.find((each) => each._tag === "defect")
-  const defect = mistake && {
-    run: mistake.run,
-    input: inputOfBatch(scenario, options, mistake.run),
-    line: mistake.line,
-    hung: mistake.hung,
+  const error = findings.find((each) => each._tag === "defect")
+  const defect = error && {
+    run: error.run,
+    input: inputOfBatch(scenario, options, error.run),
+    line: error.line,
+    hung: error.hung,
   }
   const breaks = findings.filter((each) => each._tag === "violation")
   const [first] = violations
@@ -117,6 +126,7 @@ export const concluded = (
   }
 }
 
+/** Runs a batch in this process, and shrinks the violations that it finds. */
 export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult => {
   const { runs, timeMillis, keepGoing = false, onProgress, corpus = [] } = options
   const started = performance.now()

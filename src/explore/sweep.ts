@@ -19,7 +19,7 @@ import {
 import { inBatch, traced } from "#sim"
 import { type BatchOptions, playOfBatch, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
 import { formatOutside } from "./module-state.ts"
-import type { TargetedSteps, BatchRun } from "./targeted/targeted.ts"
+import type { BatchRun, TargetedSteps } from "./targeted/targeted.ts"
 
 const Counts = Schema.Record(Schema.String, Schema.Int)
 
@@ -177,18 +177,18 @@ export const whyInconclusive = (
   invariant?: string,
 ): string | undefined => {
   const { runs, planned, calls } = tally
-  const outside = formatOutside(scenario)
-  if (outside !== undefined) return outside
+  const leaked = formatOutside(scenario)
+  if (leaked !== undefined) return leaked
   if (planned !== undefined && runs < planned) return `the search stopped after ${runs} of ${planned} runs`
   if (calls.started > 0 && calls.succeeded === 0) return `no client call succeeded (${calls.started} were made)`
   const required = requiredIn(scenario, tally, invariant)
   const rare = rarelyChecked(scenario, tally, required)
   // The scripted calls of a scenario exercise only some of its system's invariants, and single faults do not change that.
-  const isThin =
+  const isRarelyChecked =
     planned === undefined
       ? rare.length > 0
       : required.length > 0 && required.every((name) => (tally.exercised[name] ?? 0) === 0)
-  if (!isThin) return undefined
+  if (!isRarelyChecked) return undefined
   return `too few runs checked ${rare.map(({ name, runs, needs }) => `${name} (${runs} of the ${needs} needed)`).join(", ")}`
 }
 
@@ -218,9 +218,9 @@ const withTargetCounts = (tally: Tally, { known, hit }: TargetedSteps): Tally =>
 })
 
 /** Returns the result of a run, or the error that one of its invariants threw. */
-const catchDefinitionError = (play: () => RunResult): RunResult | Mistake => {
+const catchDefinitionError = (execute: () => RunResult): RunResult | Mistake => {
   try {
-    return play()
+    return execute()
   } catch (error) {
     if (error instanceof Mistake) return error
     throw error
@@ -246,8 +246,8 @@ export const checkOneRun = (
   }
   const found = (first: InvariantResult): Discovery => {
     // Stack traces are off by default, so repeat the run to locate the defect.
-    const told = first.name === builtInInvariants.defect.name ? traced(() => run(scenario, input, options)) : result
-    const reason = reasonOf(told, firstViolated(told) ?? first)
+    const located = first.name === builtInInvariants.defect.name ? traced(() => run(scenario, input, options)) : result
+    const reason = reasonOf(located, firstViolated(located) ?? first)
     return { _tag: "violation", run: nth, invariant: inPart(first.part, first.name), reason }
   }
   // A run that ended in an error counts for no coverage.
@@ -292,7 +292,8 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
 }
 
 /** Identifies a bug by its invariant and reason. */
-export const signatureOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string => `${invariant}: ${reason}`
+export const signatureOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string =>
+  `${invariant}: ${reason}`
 
 /** The first finding with each signature, in the order of the runs. All errors count as one signature. */
 export const distinct = (findings: readonly Discovery[]): readonly Discovery[] => {
@@ -318,7 +319,6 @@ export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
   })
 }
 
-
 const wordPattern = /[\p{L}\p{N}_]+(?:[./:#-]+[\p{L}\p{N}_]+)*/gu
 const sourceLocation = /:\d+:\d+$/
 const grammar = new Set(["and", "are", "had", "has", "have", "is", "was", "were"])
@@ -338,10 +338,10 @@ const textsIn = (value: unknown): readonly string[] => {
 export const reasonOf = ({ input, world }: RunResult, { violation }: InvariantResult): string => {
   if (violation?.reason === undefined) return ""
   const names = new Set(textsIn([world.nodes, input.operations]).flatMap((text) => text.match(wordPattern) ?? []))
-  const isTold = (word: string) =>
+  const isSignificant = (word: string) =>
     sourceLocation.test(word) || !(word.length === 1 || /\p{N}/u.test(word) || names.has(word) || grammar.has(word))
   return (violation.reason.match(wordPattern) ?? [])
-    .filter(isTold)
+    .filter(isSignificant)
     .map((word) => word.replace(/s$/, ""))
     .join(" ")
 }

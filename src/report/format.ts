@@ -8,7 +8,7 @@ import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } fr
 import { printable, widthOf } from "#text"
 import type { ReportRow } from "./analysis/diagram-rows.ts"
 import type { LivenessCutoff } from "./analysis/reruns.ts"
-import { circled, drawRows, lanesOf, legend, defaultReportWidth } from "./analysis/space-time-diagram.ts"
+import { circled, defaultReportWidth, drawRows, lanesOf, legend } from "./analysis/space-time-diagram.ts"
 import type { Report } from "./report.ts"
 
 export interface ReportOptions {
@@ -66,8 +66,8 @@ export class SectionFormatter {
     this.#detail = detail
   }
 
-  section(heading: string, words: string, most = this.#detail.lines): Lines {
-    return beside(` ${heading}`, words, this.#width, left, Math.min(most, this.#detail.lines))
+  section(heading: string, words: string, max = this.#detail.lines): Lines {
+    return beside(` ${heading}`, words, this.#width, left, Math.min(max, this.#detail.lines))
   }
 
   head(): Lines {
@@ -115,8 +115,8 @@ export class SectionFormatter {
   workload(): Lines {
     const { workload, operations } = this.#report
     if (operations === 0) return this.section("WORKLOAD", "none: no client sends a request")
-    const told = workload.slice(-this.#detail.operations)
-    const lines = told.flatMap(({ id, client, at, call, answer, returnedAt }, nth) => {
+    const shown = workload.slice(-this.#detail.operations)
+    const lines = shown.flatMap(({ id, client, at, call, answer, returnedAt }, nth) => {
       const end = answer === undefined || returnedAt === undefined ? "no response yet" : `${answer} (${ms(returnedAt)})`
       return this.section(
         nth === 0 ? "WORKLOAD" : "",
@@ -124,8 +124,8 @@ export class SectionFormatter {
         2,
       )
     })
-    const others = operations - told.length
-    if (told.length === 0)
+    const others = operations - shown.length
+    if (shown.length === 0)
       return this.section("WORKLOAD", `${plural(operations, "operation")}, none of them in the diagram`)
     return others === 0 ? lines : [...lines, ...this.section("", `and ${others} more`)]
   }
@@ -133,19 +133,19 @@ export class SectionFormatter {
   faults(): Lines {
     const { faults } = this.#report
     if (faults.length === 0) return this.section("FAULTS", "none")
-    const told = faults.filter(({ matters }) => matters).slice(0, this.#detail.faults)
-    const others = faults.length - told.length
+    const shown = faults.filter(({ matters }) => matters).slice(0, this.#detail.faults)
+    const others = faults.length - shown.length
     return [
-      ...told.flatMap(({ number, words, description }, nth) =>
+      ...shown.flatMap(({ number, words, description }, nth) =>
         this.section(nth === 0 ? "FAULTS" : "", `${circled(number)} ${words}: ${description}`, 2),
       ),
-      ...(others === 0 ? [] : this.section(told.length === 0 ? "FAULTS" : "", `and ${others} more`)),
+      ...(others === 0 ? [] : this.section(shown.length === 0 ? "FAULTS" : "", `and ${others} more`)),
     ]
   }
 
-  diagram(most: number): Lines {
+  diagram(max: number): Lines {
     const { cast, diagram } = this.#report
-    const rows = topRows(diagram.rows, most)
+    const rows = topRows(diagram.rows, max)
     const lanes = lanesOf(cast, rows)
     const quiet = cast.filter((id) => !lanes.includes(id))
     const out = diagram.past - rows.filter(({ drawn }) => drawn !== "broken").length
@@ -273,8 +273,8 @@ const endings: Readonly<Record<LivenessCutoff["ended"], string>> = {
 }
 
 /** Advice on whether a longer deadline would satisfy a liveness invariant. */
-const waiting = (calmAt: number, patience: LivenessCutoff | undefined): string => {
-  const { later } = patience ?? {}
+const waiting = (calmAt: number, cutoff: LivenessCutoff | undefined): string => {
+  const { later } = cutoff ?? {}
   if (later === undefined) return ""
   return later.isTrue
     ? `. It becomes true by ${ms(later.at)}: set within: "${Math.ceil((later.at - calmAt) / 1_000_000)} seconds" to allow for that`
@@ -294,9 +294,9 @@ const formatDesign = (design: Readonly<Record<string, string>>): string =>
     .join(" ")
 
 /** The `max` rows with the highest priority, in their original order. */
-const topRows = (rows: readonly ReportRow[], most: number): readonly ReportRow[] => {
-  if (rows.length <= most) return rows
-  const kept = new Set(rows.toSorted((a, b) => a.rank - b.rank || b.entry - a.entry).slice(0, most))
+const topRows = (rows: readonly ReportRow[], max: number): readonly ReportRow[] => {
+  if (rows.length <= max) return rows
+  const kept = new Set(rows.toSorted((a, b) => a.rank - b.rank || b.entry - a.entry).slice(0, max))
   return rows.filter((row) => kept.has(row))
 }
 
@@ -308,24 +308,25 @@ export const colourise = (line: string): string =>
     .replace(headings, (heading) => `\u001b[1m${heading}\u001b[22m`)
     .replace(/✗ .*$|^(replay|build) /, (words) => (words.startsWith("✗") ? `\u001b[31m${words}\u001b[39m` : words))
 
+/** Formats a report as lines of text, with as much detail as fits in `height` lines. */
 export const formatReport = (report: Report, options: ReportOptions = {}): readonly string[] => {
   const { width = defaultReportWidth, height = defaultHeight } = options
   const page = (detail: DetailLevel) => {
-    const teller = new SectionFormatter(report, width, detail)
-    const above = [...teller.head(), ...teller.found(), "", ...teller.workload(), ...teller.faults(), ""]
+    const formatter = new SectionFormatter(report, width, detail)
+    const above = [...formatter.head(), ...formatter.found(), "", ...formatter.workload(), ...formatter.faults(), ""]
     const below = [
       "",
-      ...teller.rule(),
-      ...teller.why(),
-      ...teller.nearest(),
-      ...teller.otherwise(),
-      ...teller.coverage(),
+      ...formatter.rule(),
+      ...formatter.why(),
+      ...formatter.nearest(),
+      ...formatter.otherwise(),
+      ...formatter.coverage(),
       "",
     ]
-    const end = teller.end(options.version)
+    const end = formatter.end(options.version)
     // The 3 lines are the diagram's header, legend and note.
     const room = height - above.length - below.length - end.length - 3
-    return { room, lines: () => [...above, ...teller.diagram(Math.max(minRows, room)), ...below, ...end] }
+    return { room, lines: () => [...above, ...formatter.diagram(Math.max(minRows, room)), ...below, ...end] }
   }
   const wanted = Math.min(minRows, report.diagram.rows.length)
   const { lines } = detailLevels.map(page).find(({ room }) => room >= wanted) ?? page(minDetail)
@@ -334,7 +335,6 @@ export const formatReport = (report: Report, options: ReportOptions = {}): reado
   return options.colour === true ? drawn.map(colourise) : drawn
 }
 
-
 const slideHeight = 21
 /** The lines for the diagram's header, legend and note. */
 const diagramOverhead = 3
@@ -342,15 +342,16 @@ const diagramOverhead = 3
 /** A slide has 4 steps of the explanation, with 2 lines each if the diagram leaves room, or else 1. */
 const slideDetailLevels = [2, 1].map((lines) => ({ ...minDetail, reasons: 4, lines }))
 
+/** Formats a report for a slide: only the diagram, the explanation and the nearest passing run. */
 export const formatSlide = (report: Report, options: Omit<ReportOptions, "version"> = {}): readonly string[] => {
   const { width = defaultReportWidth, height = slideHeight, ascii, colour } = options
   const { nearest, diagram } = report
   const slides = slideDetailLevels.map((detail) => {
-    const teller = new SectionFormatter(report, width, detail)
-    const passes = nearest === undefined ? [] : teller.section("NEAREST", `The run passes if ${nearest.change}.`, 1)
-    const below = ["", ...teller.why(), ...passes]
+    const formatter = new SectionFormatter(report, width, detail)
+    const passes = nearest === undefined ? [] : formatter.section("NEAREST", `The run passes if ${nearest.change}.`, 1)
+    const below = ["", ...formatter.why(), ...passes]
     const room = height - diagramOverhead - below.length
-    return { room, lines: () => [...teller.diagram(room), ...below] }
+    return { room, lines: () => [...formatter.diagram(room), ...below] }
   })
   const lines = (slides.find(({ room }) => room >= diagram.rows.length) ?? slides.at(-1))?.lines().map(printable) ?? []
   const drawn = ascii === true ? asciiOnly(lines) : lines

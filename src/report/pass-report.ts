@@ -53,8 +53,8 @@ interface PassOptions {
 const fewRuns = 0.1
 
 /** The text of the VERDICT section. */
-const verdictOf = (held: Held, invariant?: string): string => {
-  const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = held
+const verdictOf = (batch: Held, invariant?: string): string => {
+  const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = batch
   if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
   if (verdict === "unknown") {
     return `no violation, but the result is inconclusive: ${inconclusive}`
@@ -88,34 +88,35 @@ const targetedLines = ({ steps = {} }: Held): readonly string[] => {
   const all = Object.entries(steps).sort(([, a], [, b]) => b - a)
   const never = all.filter(([, times]) => times === 0).map(([step]) => step)
   if (never.length === all.length) return []
-  const most = all.slice(0, Math.min(3, all.length - never.length)).map(([step, times]) => `${step} ${times}`)
+  const max = all.slice(0, Math.min(3, all.length - never.length)).map(([step, times]) => `${step} ${times}`)
   return [
-    `at ${all.length - never.length} of ${plural(all.length, "kind")} of step; most often: ${most.join("; ")}`,
+    `at ${all.length - never.length} of ${plural(all.length, "kind")} of step; most often: ${max.join("; ")}`,
     ...(never.length === 0 ? [] : [`never aimed at: ${never.join("; ")}`]),
   ]
 }
 
-export const formatPass = (held: Held, options: PassOptions = {}): readonly string[] => {
-  const { scenario, seed, verdict, runs, exercised, faultsFired, design, closest = {} } = held
-  const { every, planned = runs } = held
+/** Formats the report of a batch without violations, in lines of at most 80 columns. */
+export const formatPass = (batch: Held, options: PassOptions = {}): readonly string[] => {
+  const { scenario, seed, verdict, runs, exercised, faultsFired, design, closest = {} } = batch
+  const { every, planned = runs } = batch
   const { ascii, invariant } = options
-  const section = (heading: string, words: string, most?: number) => beside(` ${heading}`, words, width, left, most)
+  const section = (heading: string, words: string, max?: number) => beside(` ${heading}`, words, width, left, max)
   const all = Object.entries(scenario.parts).flatMap(([as, { system }]) =>
     system.invariants.map(({ name, kind }) => ({ name: inPart(as, name), kind })),
   )
   // A run does not list the invariants that do not apply to its design, nor those that `--invariant` leaves out.
   const names = all.map(({ name }) => name).filter((name) => runs === 0 || Object.hasOwn(exercised, name))
-  const told = invariant === undefined ? names : [invariant]
-  const others = names.filter((name) => !told.includes(name))
+  const shown = invariant === undefined ? names : [invariant]
+  const others = names.filter((name) => !shown.includes(name))
   const fewest = Math.min(...others.map((name) => exercised[name] ?? 0))
-  const thin = every === undefined ? rarelyChecked(scenario, held, requiredIn(scenario, held)) : []
-  const evidence = told.map((name) => {
-    const needs = thin.find((each) => each.name === name)?.needs
+  const rare = every === undefined ? rarelyChecked(scenario, batch, requiredIn(scenario, batch)) : []
+  const evidence = shown.map((name) => {
+    const needs = rare.find((each) => each.name === name)?.needs
     return `${plural(exercised[name] ?? 0, "run").padStart(12)}  ${name}${needs === undefined ? "" : `   unknown: needs ${needs}`}`
   })
   // A coverage goal (`sometimes`) is met by a single run.
-  const promises = told.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
-  const caution = verdict === "holds" ? cautionOf(held, promises) : undefined
+  const invariants = shown.filter((name) => all.find((each) => each.name === name)?.kind !== "sometimes")
+  const caution = verdict === "holds" ? cautionOf(batch, invariants) : undefined
   const fired = Object.entries(faultsFired)
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a)
@@ -127,7 +128,7 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     `${signs[verdict]} ${scenario.name} ${verdict === "holds" ? "holds" : "is unknown"} in ${plural(runs, "run")}, seed ${seed}`,
     ...beside("", scenario.summary, width, 2),
     ...(chosen.length === 0 ? [] : section("DESIGN", chosen.join(" "))),
-    ...section("VERDICT", verdictOf(held, invariant)),
+    ...section("VERDICT", verdictOf(batch, invariant)),
     ...(caution === undefined ? [] : section("CAUTION", caution)),
     ...(every === undefined ? [] : section("COVERED", coveredBy(every, runs, planned))),
     "",
@@ -147,11 +148,11 @@ export const formatPass = (held: Held, options: PassOptions = {}): readonly stri
     ...(every !== undefined || fired.length === 0 || never.length === 0 || invariant !== undefined
       ? []
       : section("", `never injected: ${never.map(nameOfFault).join(", ")}`)),
-    ...(invariant === undefined ? targetedLines(held) : []).flatMap((words, nth) =>
+    ...(invariant === undefined ? targetedLines(batch) : []).flatMap((words, nth) =>
       section(nth === 0 ? "AIMED" : "", words, 4),
     ),
     ...Object.entries(closest)
-      .filter(([name]) => told.includes(name))
+      .filter(([name]) => shown.includes(name))
       .flatMap(([name, margin], nth) => section(nth === 0 ? "CLOSEST" : "", formatMargin(name, margin))),
   ].map(printable)
   return ascii === true ? asciiOnly(lines) : lines

@@ -22,11 +22,19 @@ import {
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultKinds, faultShape, strikesOneMessage } from "#world"
 import { type ReportRow, RowSelector } from "./analysis/diagram-rows.ts"
-import { effectsOf, type ExplanationStep, explanationOf } from "./analysis/explanation.ts"
-import { type ViolatedInvariant, type CausalPast, causalPastOf, proofOf, causalChainOf, wholePast, withOmissionFaults } from "./analysis/happened-before.ts"
-import { checkWithDefaultDesign, type Search, findNearestPassing } from "./analysis/nearest-passing.ts"
-import { type LivenessCutoff, partingOf, livenessCutoffOf } from "./analysis/reruns.ts"
-import { circled, maxLanes, defaultReportWidth } from "./analysis/space-time-diagram.ts"
+import { type ExplanationStep, effectsOf, explanationOf } from "./analysis/explanation.ts"
+import {
+  type CausalPast,
+  causalChainOf,
+  causalPastOf,
+  proofOf,
+  type ViolatedInvariant,
+  wholePast,
+  withOmissionFaults,
+} from "./analysis/happened-before.ts"
+import { checkWithDefaultDesign, findNearestPassing, type Search } from "./analysis/nearest-passing.ts"
+import { type LivenessCutoff, livenessCutoffOf, partingOf } from "./analysis/reruns.ts"
+import { circled, defaultReportWidth, maxLanes } from "./analysis/space-time-diagram.ts"
 import { formatSharedEntry } from "./diff/format.ts"
 import type { Batch, Finding } from "./finding.ts"
 
@@ -167,8 +175,8 @@ const operationsOf = (
   rows: readonly ReportRow[],
   last: number,
 ): readonly ReportedOperation[] => {
-  const say = entryDescriber(result)
-  const timed = legible(input)
+  const format = entryDescriber(result)
+  const sanitize = legible(input)
   const parts = resolve(scenario, input)
   const drawn = new Set(rows.map(({ entry }) => entry))
   const answers = new Map<string, { readonly answer: string; readonly returnedAt: number }>()
@@ -180,7 +188,7 @@ const operationsOf = (
     const { id } = entry.value as Returned
     if (drawn.has(index)) seen.add(id)
     if (entry.kind === Kind.return)
-      answers.set(id, { answer: say(entry).slice(operationName(id).length + 2), returnedAt: entry.at })
+      answers.set(id, { answer: format(entry).slice(operationName(id).length + 2), returnedAt: entry.at })
     else calledAt.set(id, entry.at)
   }
   const { operations } = input
@@ -190,11 +198,21 @@ const operationsOf = (
     .toSorted((a, b) => a.at - b.at)
   return inTime.slice(-maxOperations).map(({ id, client, at, call }) => {
     const part = parts.find(({ clients }) => clients.some((each) => each.id === client))
-    return { id, client, at, call: timed(part?.system.say(call, undefined, part.parameters) ?? ""), ...answers.get(id) }
+    return {
+      id,
+      client,
+      at,
+      call: sanitize(part?.system.say(call, undefined, part.parameters) ?? ""),
+      ...answers.get(id),
+    }
   })
 }
 
-const faultEffectsOf = ({ input }: Finding, cone: CausalPast, effects: ReadonlyMap<string, string>): readonly FaultEffect[] =>
+const faultEffectsOf = (
+  { input }: Finding,
+  cone: CausalPast,
+  effects: ReadonlyMap<string, string>,
+): readonly FaultEffect[] =>
   input.faults.map((fault: Fault, nth) => ({
     number: nth + 1,
     id: fault.id,
@@ -266,11 +284,11 @@ const nearestOf = (
   }
   if (neighbour === undefined) return counted
   const { change, result, first } = neighbour
-  const told = (which: "a" | "b") => {
+  const sideOf = (which: "a" | "b") => {
     const each = first?.[which]
     return each === undefined ? undefined : { at: each.at, what: formatSharedEntry(each) }
   }
-  const [here, there] = [told("a"), told("b")]
+  const [here, there] = [sideOf("a"), sideOf("b")]
   const [ours, theirs] = [tokenOfRun(finding.result, finding.invariant), tokenOfRun(result)]
   return {
     ...counted,
@@ -302,34 +320,35 @@ const changeOf = (
 export const reportOf = (finding: Finding, options: { readonly alone?: boolean } = {}): Report => {
   const { scenario, input, result, invariant } = finding
   const alone = options.alone === true || result.outcome === "stopped"
-  const broken = result.invariants.find(
+  const violated = result.invariants.find(
     (each): each is ViolatedInvariant => inPart(each.part, each.name) === invariant && each.violation !== undefined,
   )
-  if (broken === undefined) throw new Error(`This run does not violate ${invariant}: there is nothing to report.`)
-  const { violation } = broken
+  if (violated === undefined) throw new Error(`This run does not violate ${invariant}: there is nothing to report.`)
+  const { violation } = violated
   const { trace } = result
-  const timed = legible(input)
-  const proof = proofOf(broken)
-  const past = proof.length === 0 ? wholePast(result, violation.entry) : causalPastOf(result, [...proof, violation.entry])
+  const sanitize = legible(input)
+  const proof = proofOf(violated)
+  const past =
+    proof.length === 0 ? wholePast(result, violation.entry) : causalPastOf(result, [...proof, violation.entry])
   const played = alone ? {} : checkDeterminism(result)
   // Runs near a busy loop usually loop too, and each takes 1 s to detect.
-  const isSearched = !alone && broken.name !== builtInInvariants.busy.name
+  const isSearched = !alone && violated.name !== builtInInvariants.busy.name
   const { needed, ...near } = isSearched ? nearestOf(finding, past, causalChainOf(trace, proof)) : { searched: 0 }
   // After shrinking, every fault matters. Without shrinking, any fault may matter if none is in the causal past.
   const mayMatter = finding.batch !== undefined || past.faults.size === 0
   const cone = withOmissionFaults(result, past, violation.entry, (fault) => needed?.has(fault) ?? mayMatter)
   const numbers = new Map(input.faults.map(({ id }, nth) => [id, nth + 1]))
   const effects = effectsOf(result, cone, violation.entry)
-  const rows = new RowSelector(result, broken, cone, numbers).choose(maxRows, maxLanes(defaultReportWidth))
+  const rows = new RowSelector(result, violated, cone, numbers).choose(maxRows, maxLanes(defaultReportWidth))
   const replay = replayCommand(result, finding.invariant)
   return {
     scenario: scenario.name,
     seed: input.seed,
     invariant,
-    kind: broken.kind,
-    description: broken.description,
-    because: timed(violation.because),
-    ...(broken.untolerated !== undefined && { untolerated: sayUntolerated(broken.untolerated) }),
+    kind: violated.kind,
+    description: violated.description,
+    because: sanitize(violation.because),
+    ...(violated.untolerated !== undefined && { untolerated: sayUntolerated(violated.untolerated) }),
     design: designChoicesOf(finding),
     size: input.size,
     ...foundOf(finding),
@@ -339,14 +358,17 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
     cast: result.world.nodes.map(({ id }) => id),
     diagram: { rows, past: cone.size },
     rule: {
-      ...(violation.required !== undefined && { required: timed(violation.required) }),
-      ...(violation.seen !== undefined && { seen: timed(violation.seen) }),
+      ...(violation.required !== undefined && { required: sanitize(violation.required) }),
+      ...(violation.seen !== undefined && { seen: sanitize(violation.seen) }),
       at: violation.at,
       ...(violation.since !== undefined && { since: trace.entry(violation.since).at }),
-      told: broken.kind === "always" && trace.entry(violation.entry).kind === Kind.return,
-      ...(broken.kind === "eventually" && { calmAt: input.calmAt, patience: livenessCutoffOf(result, broken, alone) }),
+      told: violated.kind === "always" && trace.entry(violation.entry).kind === Kind.return,
+      ...(violated.kind === "eventually" && {
+        calmAt: input.calmAt,
+        patience: livenessCutoffOf(result, violated, alone),
+      }),
     },
-    why: explanationOf(result, broken, cone, numbers, effects),
+    why: explanationOf(result, violated, cone, numbers, effects),
     ...near,
     ...otherwiseOf(finding),
     ...(replay !== undefined && { replay }),
@@ -364,8 +386,8 @@ const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "pa
 
 /** Appends `--load` flags for the user's files to every command in a report. */
 export const loading = (report: Report, load: readonly string[]): Report => {
-  const loaded = <A extends { readonly replay?: string }>(told: A): A =>
-    told.replay === undefined ? told : { ...told, replay: withLoaded(told.replay, load) }
+  const loaded = <A extends { readonly replay?: string }>(section: A): A =>
+    section.replay === undefined ? section : { ...section, replay: withLoaded(section.replay, load) }
   const { nearest, otherwise } = report
   return {
     ...loaded(report),

@@ -60,7 +60,7 @@ export interface Telemetry {
  */
 export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const { trace, world, scenario, input, digest, virtualMicros } = result
-  const say = entryDescriber(result)
+  const format = entryDescriber(result)
   const nodeOf = (index: number): string => world.nodes[index]?.id ?? "faults"
   const nanos = (micros: number): string => `${Math.round(endsAt * 1000 + micros - virtualMicros)}000`
   const hex = (index: number): string => (index + 1).toString(16).padStart(16, "0")
@@ -74,12 +74,15 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const requests = new Map<number, number>()
 
   const series = new Map<string, Series>()
-  const points: { readonly series: Series; readonly at: number; readonly told: Omit<Series, "node" | "attributes"> }[] =
-    []
+  const points: {
+    readonly series: Series
+    readonly at: number
+    readonly snapshot: Omit<Series, "node" | "attributes">
+  }[] = []
   const changed = new Set<Series>()
-  const tell = (at: number) => {
+  const flush = (at: number) => {
     for (const each of changed) {
-      points.push({ series: each, at, told: { buckets: [...each.buckets], count: each.count, sum: each.sum } })
+      points.push({ series: each, at, snapshot: { buckets: [...each.buckets], count: each.count, sum: each.sum } })
     }
     changed.clear()
   }
@@ -97,7 +100,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
 
   const open = (entry: Entry, kind: OpenSpan["kind"], name: string, parent: OpenSpan | undefined): OpenSpan => {
     const { index, node, at } = entry
-    const attributes = { "snowglobe.says": say(entry) }
+    const attributes = { "snowglobe.says": format(entry) }
     const root = parent?.root ?? index
     const span = { node: nodeOf(node), name, kind, root, entry: index, parent: parent?.entry, at, attributes }
     spans.push(span)
@@ -119,10 +122,10 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
     return undefined
   }
 
-  let told = second
+  let nextFlush = second
   for (const entry of trace) {
     const { index, at, kind, detail, node, cause, value } = entry
-    for (; at >= told; told += second) tell(told)
+    for (; at >= nextFlush; nextFlush += second) flush(nextFlush)
     const outer = cause < 0 ? undefined : within[cause]
     let inner = outer
     if (kind === Kind.call) {
@@ -155,7 +158,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
     }
     within[index] = inner
   }
-  tell(virtualMicros)
+  flush(virtualMicros)
 
   const scope = { name: "snowglobe" }
   const resource = (serviceName: string) =>
@@ -199,7 +202,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
                   unit: "s",
                   histogram: {
                     aggregationTemporality: cumulative,
-                    dataPoints: own.map(({ series: { attributes }, at, told: { buckets, count, sum } }) => ({
+                    dataPoints: own.map(({ series: { attributes }, at, snapshot: { buckets, count, sum } }) => ({
                       attributes: entriesToAttributes(Object.entries(attributes)),
                       startTimeUnixNano: nanos(0),
                       timeUnixNano: nanos(at),

@@ -83,7 +83,7 @@ class Tally {
  * The timeline of a run up to `at` (microseconds): one line per key event, with a summary of the calls between them.
  */
 export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
-  const say = entryDescriber(result)
+  const format = entryDescriber(result)
   const notable = isNotable(result)
   const violations = Map.groupBy(
     result.invariants.filter((each) => each.violation !== undefined),
@@ -103,7 +103,7 @@ export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): r
     tally.see(entry)
     if (notable(entry)) {
       summary()
-      line(`${formatInstant(entry.at)} ms`, result.world.nodes[entry.node]?.id ?? "", say(entry))
+      line(`${formatInstant(entry.at)} ms`, result.world.nodes[entry.node]?.id ?? "", format(entry))
     }
     for (const { part, name, violation } of violations.get(entry.index) ?? []) {
       summary()
@@ -116,7 +116,7 @@ export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): r
 
 /** One line per trace entry, with its time, node and label, and the peer of a message. */
 const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
-  const say = entryDescriber(result)
+  const format = entryDescriber(result)
   const nameOf = (node: number) => result.world.nodes[node]?.id ?? ""
   const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
   const lines: string[] = []
@@ -124,7 +124,7 @@ const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): reado
     const { at, kind, node, peer } = entry
     if (at > until) break
     const other = kind === Kind.send ? ` → ${nameOf(peer)}` : kind === Kind.deliver ? ` ← ${nameOf(peer)}` : ""
-    lines.push(`${`${formatInstant(at)} ms`.padStart(10)}  ${padEnd(nameOf(node), width)}${say(entry)}${other}`)
+    lines.push(`${`${formatInstant(at)} ms`.padStart(10)}  ${padEnd(nameOf(node), width)}${format(entry)}${other}`)
   }
   return lines
 }

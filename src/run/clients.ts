@@ -95,7 +95,7 @@ export class Clients {
     }
     const { id, call } = operation
     this.calls.started++
-    this.#do(queue, { id, call, ordinal, program: part.system.perform(call, session, id) }, (returned) => {
+    this.#perform(queue, { id, call, ordinal, program: part.system.perform(call, session, id) }, (returned) => {
       if (returned.outcome._tag === "ok") this.calls.succeeded++
       this.#histories.get(part.as)?.push(returned)
       this.#next(queue)
@@ -108,7 +108,7 @@ export class Clients {
   }
 
   /** Runs an action on a client, and records its call and return in the trace. */
-  #do(queue: Queue, { id, call, ordinal, program }: ClientAction, then: (returned: Returned) => void): void {
+  #perform(queue: Queue, { id, call, ordinal, program }: ClientAction, then: (returned: Returned) => void): void {
     const { simulation } = this.#world
     const { trace } = simulation
     const node = this.#world.nodes[queue.node]
@@ -136,7 +136,7 @@ export class Clients {
       const program = part.system.check?.(session, this.#histories.get(part.as) ?? [])
       const id = inPart(part.as, "check")
       if (program !== undefined)
-        this.#do(queue, { id, call: { _tag: "check" }, ordinal: firstCheckOrdinal + nth, program }, () => {})
+        this.#perform(queue, { id, call: { _tag: "check" }, ordinal: firstCheckOrdinal + nth, program }, () => {})
     }
     return true
   }

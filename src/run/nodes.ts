@@ -65,13 +65,13 @@ export const nodesOf = (
   ]
 }
 
-
 // Messages between parts belong to no system, so they have their own Schema.
 const ForwardMessage = Schema.Union([Forward, Forwarded])
 const isForwardMessage = Schema.is(ForwardMessage)
 const encode = Schema.encodeUnknownSync(ForwardMessage)
 const decode = Schema.decodeUnknownSync(ForwardMessage)
 
+/** Returns a function that deep-copies a message by encoding and decoding it with its part's Schema. */
 export const messageCopier = (parts: readonly ResolvedPart[]): ((part: string, message: unknown) => unknown) => {
   const codecs = new Map(
     parts.map(({ as, system }) => [
@@ -104,35 +104,35 @@ export interface ProxyOptions {
 export const proxy = ({ part, id, simulation, node, ordinal }: ProxyOptions): Effect.Effect<void, never, Network> => {
   const { system, parameters: size, design } = part
   const session = system.session({ id, peers: part.nodes.map((each) => each.id), parameters: size, design })
-  const told = new Map<string, Outcome>()
-  const one = Semaphore.makeUnsafe(1)
+  const outcomes = new Map<string, Outcome>()
+  const lock = Semaphore.makeUnsafe(1)
 
-  const make = (asked: Forward): Effect.Effect<Outcome, never, Machine> =>
+  const make = (request: Forward): Effect.Effect<Outcome, never, Machine> =>
     Effect.suspend(() => {
       const { trace } = simulation
       const index = node()
       const nth = ordinal()
-      const { call } = asked
+      const { call } = request
       const caused = simulation.runningCause().parent
-      const entry = trace.append(simulation.now, Kind.call, 0, index, -1, nth, caused, { id: asked.id, call })
-      const account = new Cause(join(hashText(part.as), hashText(asked.id)), entry, asked.id)
-      return Effect.map(withCause(account)(system.perform(call, session, asked.id)), (outcome) => {
-        const said = { id: asked.id, call, outcome }
-        trace.append(simulation.now, Kind.return, 0, index, -1, nth, entry, said)
-        told.set(asked.id, outcome)
+      const entry = trace.append(simulation.now, Kind.call, 0, index, -1, nth, caused, { id: request.id, call })
+      const cause = new Cause(join(hashText(part.as), hashText(request.id)), entry, request.id)
+      return Effect.map(withCause(cause)(system.perform(call, session, request.id)), (outcome) => {
+        const returned = { id: request.id, call, outcome }
+        trace.append(simulation.now, Kind.return, 0, index, -1, nth, entry, returned)
+        outcomes.set(request.id, outcome)
         return outcome
       })
     })
 
   return Effect.flatMap(Network, (network) =>
     network.serve((message) => {
-      const asked = message as Forward
-      const answer = Effect.suspend(() => {
-        const known = told.get(asked.id)
-        return known === undefined ? make(asked) : Effect.succeed(known)
+      const request = message as Forward
+      const response = Effect.suspend(() => {
+        const known = outcomes.get(request.id)
+        return known === undefined ? make(request) : Effect.succeed(known)
       })
-      return Effect.map(one.withPermits(1)(answer), (outcome) => {
-        return { _tag: "Forwarded", id: asked.id, outcome } as Forwarded
+      return Effect.map(lock.withPermits(1)(response), (outcome) => {
+        return { _tag: "Forwarded", id: request.id, outcome } as Forwarded
       }).pipe(Effect.provideService(Network, network))
     }),
   )

@@ -41,6 +41,7 @@ const ofPart = <A>(as: string, all: Readonly<Record<string, A>>): Record<string,
 const currentName = ({ values }: Choice, name: string): string | undefined =>
   Object.hasOwn(values, name) ? name : Object.keys(values).find((value) => values[value]?.aliases?.includes(name))
 
+/** The parts of a scenario, with an input's overrides of the design and the parameters applied. */
 export const resolve = (
   scenario: Pick<Scenario, "parts">,
   input: Pick<Input, "design" | "size">,

@@ -22,20 +22,20 @@ export const checkTime = (): void => {
 }
 
 /** Calls a function, and limits the runs inside it to `millis` milliseconds of CPU time. */
-export const withinTime = <A>(millis: number, tell: () => A): A => {
+export const withinTime = <A>(millis: number, work: () => A): A => {
   const before = end
   end = processorMillis() + millis
   try {
-    return tell()
+    return work()
   } finally {
     end = before
   }
 }
 
 /** Calls a function that executes runs. Returns undefined if they exceed the time limit. */
-export const ifTimeAllows = <A>(play: () => A): A | undefined => {
+export const ifTimeAllows = <A>(work: () => A): A | undefined => {
   try {
-    return play()
+    return work()
   } catch (error) {
     if (error instanceof TimeIsUp) return undefined
     throw error

@@ -1,6 +1,6 @@
 /** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
-import { emptyTally, inputOfBatch, judgeVariant, filesToLoad, sweep, usualMatrixRuns, variantsOf } from "#explore"
+import { emptyTally, filesToLoad, inputOfBatch, judgeVariant, sweep, usualMatrixRuns, variantsOf } from "#explore"
 import { type Design, spellDesign } from "#kit"
 import {
   type AnySystem,

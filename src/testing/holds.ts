@@ -7,19 +7,19 @@ import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import {
   addTallies,
-  targetedRun,
   type Break,
+  checkOneRun,
   type EveryKind,
   emptyTally,
+  filesToLoad,
   formatOutside,
   keepInCorpus,
-  signatureOf,
-  filesToLoad,
-  checkOneRun,
   readCorpus,
   repeating,
   shake,
   shrink,
+  signatureOf,
+  targetedRun,
   underBatch,
   unrepeatable,
   whyInconclusive,
@@ -127,7 +127,8 @@ class PropertyState {
       throw new Error(this.error)
     }
     if (this.violation === undefined) this.tally = addTallies(this.tally, tally)
-    if (finding === undefined || (this.violation !== undefined && signatureOf(finding) !== signatureOf(this.violation))) return
+    if (finding === undefined || (this.violation !== undefined && signatureOf(finding) !== signatureOf(this.violation)))
+      return
     this.violation ??= finding
     this.found ??= this.withDesign(drawn)
     throw new Error(`${this.#scenario.name} violates ${finding.invariant}`)
@@ -157,30 +158,31 @@ interface Checked {
 }
 
 /** Throws the report of a violation, or an error if the runs exercised the invariants too rarely to count as a pass. */
-const report = (scenario: Scenario, options: HoldsOptions, judgement: PropertyState, { details, error }: Checked): void => {
+const report = (scenario: Scenario, options: HoldsOptions, state: PropertyState, { details, error }: Checked): void => {
   // One of the user's plugins has thrown.
   if (details === undefined || (!details.failed && error !== undefined)) throw error
-  if (!judgement.isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
+  if (!state.isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
   const replaysOne = options.token !== undefined || options.path !== undefined
   if (!details.failed) {
-    const { inconclusive } = judgement
-    if (inconclusive !== undefined && !replaysOne) throw new Error(`${scenario.name}: ${inconclusive} (seed ${details.seed})`)
+    const { inconclusive } = state
+    if (inconclusive !== undefined && !replaysOne)
+      throw new Error(`${scenario.name}: ${inconclusive} (seed ${details.seed})`)
     return
   }
   const again = `fast-check { seed: ${details.seed}, path: "${details.counterexamplePath}", endOnFailure: true }`
-  const { violation: broken, found, error: mistake } = judgement
+  const { violation: broken, found, error: mistake } = state
   if (mistake !== undefined) throw new Error(`${mistake}\n${again}`)
   if (broken === undefined || found === undefined || details.counterexample === null) throw error
   // fast-check shrinks parameters before faults, which can be a dead end. Shrink both inputs, and keep the smaller
   // result.
   const { invariant } = broken
-  const { input, steps, otherwise } = [found, judgement.withDesign(details.counterexample[0])]
+  const { input, steps, otherwise } = [found, state.withDesign(details.counterexample[0])]
     .map((from) => shrink(scenario, from, invariant))
     .reduce((left, right) => (linesOf(right.input) < linesOf(left.input) ? right : left))
   const only = options.invariant === undefined ? {} : { only: options.invariant }
   const result = traced(() => run(scenario, input, only))
   if (options.corpus !== undefined) orThrow(keepInCorpus(options.corpus, input, invariant, result.digest))
-  const { tally } = judgement
+  const { tally } = state
   const finding = {
     scenario,
     input,
@@ -190,7 +192,7 @@ const report = (scenario: Scenario, options: HoldsOptions, judgement: PropertySt
       seed: details.seed,
       run: tally.runs - 1,
       runs: tally.runs,
-      millis: performance.now() - judgement.startedAt,
+      millis: performance.now() - state.startedAt,
       steps: details.numShrinks + steps,
       exercised: tally.exercised,
       faultsFired: tally.faultsFired,
@@ -253,13 +255,13 @@ const assertExhaustive = (scenario: Scenario, every: EveryKind, options: HoldsOp
   const isRepeatable = repeating(scenario, underBatch(scenario, scenario.story(seed), design))
   const startedAt = performance.now()
   const batch = { seed, design, every, ...(invariant !== undefined && { invariant }) }
-  const shaken = shake(scenario, { ...batch, runs: Number.POSITIVE_INFINITY })
-  const { violation, defect, verdict, runs } = shaken
+  const outcome = shake(scenario, { ...batch, runs: Number.POSITIVE_INFINITY })
+  const { violation, defect, verdict, runs } = outcome
   if (!isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
   if (defect !== undefined) throw new Error(`${scenario.name}: ${defect.line}`)
   if (violation !== undefined) {
     const { result, input, shrinks: steps } = violation
-    const found = { ...shaken, ...violation, steps, seed, runs, millis: performance.now() - startedAt }
+    const found = { ...outcome, ...violation, steps, seed, runs, millis: performance.now() - startedAt }
     throw new Error(
       reported({ scenario, input, result, invariant: violation.invariant, batch: found }, options).join("\n"),
     )
@@ -279,18 +281,18 @@ const maxRecordings = 6
  */
 class HalfTargeted extends fc.Arbitrary<Input> {
   readonly #storms: fc.Arbitrary<Input>
-  readonly #aimed: (recording: number, nth: number) => Input
+  readonly #targeted: (recording: number, nth: number) => Input
 
-  constructor(storms: fc.Arbitrary<Input>, aimed: (recording: number, nth: number) => Input) {
+  constructor(storms: fc.Arbitrary<Input>, targeted: (recording: number, nth: number) => Input) {
     super()
     this.#storms = storms
-    this.#aimed = aimed
+    this.#targeted = targeted
   }
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<Input> {
-    const die = random.nextInt(0, 0x7fff_ffff)
-    if (die % 2 === 0) return this.#storms.generate(random, bias)
-    return new fc.Value(this.#aimed(random.nextInt(0, maxRecordings - 1), die >> 1), undefined)
+    const choice = random.nextInt(0, 0x7fff_ffff)
+    if (choice % 2 === 0) return this.#storms.generate(random, bias)
+    return new fc.Value(this.#targeted(random.nextInt(0, maxRecordings - 1), choice >> 1), undefined)
   }
 
   canShrinkWithoutContext(value: unknown): value is Input {
@@ -303,11 +305,11 @@ class HalfTargeted extends fc.Arbitrary<Input> {
 }
 
 /** Runs the scenario's inputs as a fast-check property. */
-const check = async (scenario: Scenario, options: HoldsOptions, judgement: PropertyState): Promise<Checked> => {
+const check = async (scenario: Scenario, options: HoldsOptions, state: PropertyState): Promise<Checked> => {
   const { design, invariant, unknown, token, corpus, save, every, queue, ...parameters } = options
   const { seed = fc.readConfigureGlobal().seed ?? Math.floor(Math.random() * 0x7fff_ffff) } = options
-  const under = (drawn: Input) => judgement.withDesign(drawn)
-  const aimed = (recording: number, nth: number): Input =>
+  const under = (drawn: Input) => state.withDesign(drawn)
+  const targeted = (recording: number, nth: number): Input =>
     targetedRun(scenario, under, JSON.stringify(design), seed, recording, nth).input
   const recorded = corpus === undefined ? [] : orThrow(readCorpus(corpus, scenario))
   const first: Input[] =
@@ -322,7 +324,7 @@ const check = async (scenario: Scenario, options: HoldsOptions, judgement: Prope
   })
   const error = await fc
     .assert(
-      fc.property(new HalfTargeted(scenario.inputs, aimed), (input) => judgement.check(input)),
+      fc.property(new HalfTargeted(scenario.inputs, targeted), (input) => state.check(input)),
       {
         ...parameters,
         seed,
@@ -340,7 +342,7 @@ const assertHolds = async (scenario: Scenario, options: HoldsOptions): Promise<v
   expectDesign(scenario, design)
   if (queue !== undefined && token === undefined) return assertRemote(scenario, queue, options)
   if (every !== undefined) return simulate(() => assertExhaustive(scenario, every, options))
-  const judgement = await simulate(() => new PropertyState(scenario, options))
-  const checked = await simulate(() => check(scenario, options, judgement))
-  await simulate(() => report(scenario, options, judgement, checked))
+  const state = await simulate(() => new PropertyState(scenario, options))
+  const checked = await simulate(() => check(scenario, options, state))
+  await simulate(() => report(scenario, options, state, checked))
 }

@@ -6,7 +6,7 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
-import { type EveryKind, keepInCorpus, filesToLoad } from "#explore"
+import { type EveryKind, filesToLoad, keepInCorpus } from "#explore"
 import type { Design } from "#kit"
 import type { Finding } from "#report"
 import type { Scenario } from "#run"
@@ -49,7 +49,6 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
   const [last = ""] = stderr.trimEnd().split("\n").slice(-1)
   throw new Error(status === 1 || status === 2 ? stdout.trimEnd() : last)
 }
-
 
 /**
  * Saves a counterexample and its HTML replay page in a folder. Returns the report's line with the page's path, or with

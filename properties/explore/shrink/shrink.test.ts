@@ -25,20 +25,20 @@ const register = scenarioOf(oneNode)
 
 const storm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
 
-const faultsOf = (spelled: string): Input["faults"] => {
-  const parsed = parseFaults(spelled)
+const faultsOf = (text: string): Input["faults"] => {
+  const parsed = parseFaults(text)
   if (parsed._tag === "Failure") throw new Error(parsed.failure)
   return parsed.success
 }
 
 /** Shrinks an input for the first invariant that it violates. */
-const left = (scenario: Scenario, input: Input, more: { readonly most?: number } = {}) => {
+const shrunk = (scenario: Scenario, input: Input, more: { readonly most?: number } = {}) => {
   const broken = firstViolated(run(scenario, input))
   if (broken === undefined) throw new Error("Nothing is broken.")
   return shrink(scenario, input, inPart(broken.part, broken.name), more)
 }
 
-const asked = (...times: readonly number[]): Input["operations"] =>
+const callsAt = (...times: readonly number[]): Input["operations"] =>
   times.map((at, i) => ({
     id: `o${i}`,
     client: i % 2 === 0 ? "c1" : "c2",
@@ -50,7 +50,7 @@ const asked = (...times: readonly number[]): Input["operations"] =>
 const stormy = (faults: string, ...times: readonly number[]): Input => ({
   ...register.story(1),
   design: { write: "in-memory" },
-  operations: asked(...times),
+  operations: callsAt(...times),
   faults: faultsOf(faults),
   calmAt: 4_000_000,
   until: 8_000_000,
@@ -62,7 +62,7 @@ describe("shrinking", () => {
       "latency:*->*=20ms@0+3s,pause:server@900+200,power:east@1520+20,loss:c2->server=20%@2s+1s,full:server@3s+100",
       ...Array.from({ length: 24 }, (_, i) => 100 + i * 137),
     )
-    const { input, steps, tried } = left(register, many)
+    const { input, steps, tried } = shrunk(register, many)
     expect(input.operations).toHaveLength(2)
     expect(input.faults).toHaveLength(1)
     expect(["crash", "bounce"]).toContain(input.faults[0]?.kind)
@@ -72,14 +72,14 @@ describe("shrinking", () => {
 
   it("keeps ids and the seed, which key the random draws", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
-    const { input } = left(register, many)
+    const { input } = shrunk(register, many)
     expect(input.seed).toBe(many.seed)
     for (const { id } of input.operations) expect(many.operations.map((each) => each.id)).toContain(id)
     for (const { id } of input.faults) expect(many.faults.map((each) => each.id)).toContain(id)
   })
 
   it("rounds times, and moves them earlier", () => {
-    const { input } = left(register, stormy("crash:server@2713+217", 2349, 3391))
+    const { input } = shrunk(register, stormy("crash:server@2713+217", 2349, 3391))
     for (const { at } of [...input.operations, ...input.faults]) expect(at % 10_000).toBe(0)
     expect(Math.min(...input.operations.map(({ at }) => at))).toBeLessThan(1_000_000)
   })
@@ -99,7 +99,7 @@ describe("shrinking", () => {
     })
     const turned = (parameters: StormOptions["parameters"]) => {
       const scenario = defineScenario({ system, storm: { parameters } })
-      return left(scenario, scenario.story(1)).input.size
+      return shrunk(scenario, scenario.story(1)).input.size
     }
     expect(turned([])).toEqual({})
     expect(turned(["clients"])).toEqual({ clients: 1 })
@@ -108,7 +108,7 @@ describe("shrinking", () => {
 
   it("preserves the length of the recovery phase", () => {
     const many = stormy("crash:server@700+200", 100, 1500)
-    const { input } = left(register, many)
+    const { input } = shrunk(register, many)
     expect(input.until - input.calmAt).toBe(many.until - many.calmAt)
     expect(input.calmAt).toBeLessThan(many.calmAt)
   })
@@ -135,14 +135,16 @@ describe("shrinking", () => {
       expect(drops.length).toBeGreaterThan(0)
       for (const { target } of drops) expect(target).toMatch(/^n1->n[23]#[0-9a-f]+$/)
       for (const gone of drops) {
-        expect(reduction.tryCandidate({ ...reduction.smallest, faults: faults.filter((each) => each !== gone) })).toBe(false)
+        expect(reduction.tryCandidate({ ...reduction.smallest, faults: faults.filter((each) => each !== gone) })).toBe(
+          false,
+        )
       }
     }
   })
 
   it("stops when its budget is used up, and returns the smallest input so far", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
-    const some = left(register, many, { most: 3 })
+    const some = shrunk(register, many, { most: 3 })
     // Restoring the recovery phase ignores the budget.
     expect(some.tried).toBeLessThanOrEqual(24)
     expect(firstViolated(run(register, some.input))?.name).toBe("linearizable")
@@ -150,7 +152,7 @@ describe("shrinking", () => {
 
   it("is deterministic", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200,latency:*->*=9ms@0", 100, 300, 500, 1500)
-    expect(left(register, many)).toEqual(left(register, many))
+    expect(shrunk(register, many)).toEqual(shrunk(register, many))
   })
 
   it("throws for an input that does not violate the invariant", () => {

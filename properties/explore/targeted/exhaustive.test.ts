@@ -15,10 +15,10 @@ import { type Step, stepsOf } from "../../../src/explore/targeted/trace-analysis
 import { isThorough, runs } from "../../thorough.ts"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
-const calm = (name: string): Input => ({ ...scenario(name).story(1), faults: [] })
+const faultFree = (name: string): Input => ({ ...scenario(name).story(1), faults: [] })
 
 /** Scenarios with different behaviour to interrupt: elections, long waits, handoffs, caches and pipelines. */
-const stories = [
+const names = [
   "replication/storm",
   "replication/read-your-writes",
   "queue/storm",
@@ -28,13 +28,13 @@ const stories = [
 ]
 
 /** The trace entries after a time, and the verdicts. */
-const toldAfter = ({ trace, invariants }: RunResult, instant: number): readonly unknown[] => {
+const eventsAfter = ({ trace, invariants }: RunResult, instant: number): readonly unknown[] => {
   const same = ({ at, kind, detail, node, peer, n, value }: Entry) =>
     // The two faults have different start times, so their values are not compared.
     kind === Kind.heal || kind === Kind.fault ? [at, kind] : [at, kind, detail, node, peer, n, value]
-  const told = [...trace].filter(({ at }) => at > instant).map(same)
+  const events = [...trace].filter(({ at }) => at > instant).map(same)
   trace.release()
-  return [...told, ...invariants.map(({ name, verdict }) => [name, verdict])]
+  return [...events, ...invariants.map(({ name, verdict }) => [name, verdict])]
 }
 
 interface Gap {
@@ -53,8 +53,8 @@ const gapsOf = (steps: readonly Step[], calmAt: number): readonly Gap[] => {
 }
 
 describe("crashes with no step between them", () => {
-  const recorded = stories.map((name) => {
-    const input = calm(name)
+  const recorded = names.map((name) => {
+    const input = faultFree(name)
     return { name, input, gaps: gapsOf(stepsOf(run(scenario(name), input)), input.calmAt) }
   })
 
@@ -63,11 +63,11 @@ describe("crashes with no step between them", () => {
       fc.property(fc.constantFrom(...recorded), fc.nat(), fc.nat(), fc.nat(), ({ name, input, gaps }, nth, a, b) => {
         const { node, after, until } = gaps[nth % gaps.length] as Gap
         const [one = 0, other = 0] = [a, b].map((each) => after + 1 + (each % (until - after))).sort((x, y) => x - y)
-        const told = (at: number) => {
+        const events = (at: number) => {
           const fault: Fault = { id: "f1", kind: "crash", target: node, at, for: other + 500_000 - at }
-          return toldAfter(run(scenario(name), { ...input, faults: [fault] }), other)
+          return eventsAfter(run(scenario(name), { ...input, faults: [fault] }), other)
         }
-        expect(told(one)).toEqual(told(other))
+        expect(events(one)).toEqual(events(other))
       }),
       { numRuns: runs(10), ...(!isThorough && { seed: 1 }) },
     )
@@ -76,7 +76,7 @@ describe("crashes with no step between them", () => {
 
 describe("an exhaustive search", () => {
   const name = "replication/storm"
-  const input = calm(name)
+  const input = faultFree(name)
 
   it("crashes each node between any two steps, and drops each message once", () => {
     const crashes = exhaustiveFaults(scenario(name), input, "crash").flatMap((faults) => faults())
@@ -117,10 +117,10 @@ describe("an exhaustive search", () => {
     ...scenario(name),
     story: () => ({ ...input, operations: input.operations.slice(0, 4), calmAt: 500_000 }),
   }
-  const unsound = { promote: "latest" }
+  const flawed = { promote: "latest" }
 
   it("is a batch whose runs can execute in any order and in chunks", () => {
-    const options = { seed: 1, every: "crash", design: unsound, keepGoing: true } as const
+    const options = { seed: 1, every: "crash", design: flawed, keepGoing: true } as const
     const whole = sweep(short, options, 0, 60)
     const pieces = [sweep(short, options, 20, 60), sweep(short, options, 0, 20)]
     expect(pieces.flatMap(({ findings }) => findings).sort((a, b) => a.run - b.run)).toEqual(whole.findings)
@@ -140,7 +140,7 @@ describe("an exhaustive search", () => {
 
   it("works in holds, which reports violations and rejects conflicting options", { tags: "slow" }, async () => {
     await holds(short, { every: "crash" })
-    await expect(holds(short, { every: "crash", design: unsound })).rejects.toThrow(
+    await expect(holds(short, { every: "crash", design: flawed })).rejects.toThrow(
       /acknowledged-writes-survive[\s\S]*crash n\d[\s\S]*replay sg1\./,
     )
     await expect(holds(short, { every: "drop", numRuns: 5 })).rejects.toThrow(

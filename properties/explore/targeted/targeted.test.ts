@@ -40,15 +40,17 @@ describe("targeted runs", () => {
   })
 
   it.each([
-    ["leads", usual],
-    ["is asked, where nobody leads", scenarioOf(bank)],
+    ["is the leader", usual],
+    ["receives requests, if there is no leader", scenarioOf(bank)],
   ])("chase the node that %s, with faults that give the same trace on replay", (_, scenario) => {
-    const calm = { ...scenario.story(3), faults: [] }
-    const told = ({ trace }: RunResult) =>
-      [...trace].filter(({ at }) => at < calm.calmAt).map(({ at, kind, node, peer, n }) => [at, kind, node, peer, n])
-    const pursued = runChase(scenario, calm, "any-outage", "everything", new Prng(5)).result()
-    expect(pursued.input.faults.length).toBeGreaterThan(1)
-    expect(told(run(scenario, pursued.input))).toEqual(told(pursued))
+    const faultFree = { ...scenario.story(3), faults: [] }
+    const events = ({ trace }: RunResult) =>
+      [...trace]
+        .filter(({ at }) => at < faultFree.calmAt)
+        .map(({ at, kind, node, peer, n }) => [at, kind, node, peer, n])
+    const chased = runChase(scenario, faultFree, "any-outage", "everything", new Prng(5)).result()
+    expect(chased.input.faults.length).toBeGreaterThan(1)
+    expect(events(run(scenario, chased.input))).toEqual(events(chased))
   })
 
   const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
@@ -60,18 +62,18 @@ describe("targeted runs", () => {
       faultsFired,
     })
     for (let seed = 1; seed <= runs(2); seed++) {
-      const pursued = runOfBatch(scenario, { seed }, 4)
-      expect(pursued.begun).toBeDefined()
-      expect(ending(playOfBatch(scenario, pursued))).toEqual(ending(run(scenario, pursued.input)))
+      const chased = runOfBatch(scenario, { seed }, 4)
+      expect(chased.begun).toBeDefined()
+      expect(ending(playOfBatch(scenario, chased))).toEqual(ending(run(scenario, chased.input)))
     }
   })
 
   it("outlast a client's timeout, so that it retries", () => {
     const scenario = scenarioOf(bank)
     const seeds = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
-    const pursued = seeds.map((seed) => runOfBatch(scenario, { seed }, 4))
-    expect(new Set(pursued.map(({ how }) => how))).toEqual(new Set(["faults aimed at nodes that receive requests"]))
-    const verdicts = pursued.map(({ input }) => run(scenario, input, { keep: "nothing" }).verdict)
+    const chased = seeds.map((seed) => runOfBatch(scenario, { seed }, 4))
+    expect(new Set(chased.map(({ how }) => how))).toEqual(new Set(["faults aimed at nodes that receive requests"]))
+    const verdicts = chased.map(({ input }) => run(scenario, input, { keep: "nothing" }).verdict)
     expect(verdicts.filter((verdict) => verdict === "violated").length).toBeGreaterThan(2)
   })
 

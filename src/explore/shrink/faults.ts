@@ -110,16 +110,15 @@ export const mergeFaults = (reduction: Reduction): void => {
   }
   const once = (): boolean =>
     pairs().some(({ kept, gone, i, j }) => {
-      const { for: _, ...forGood } = kept
-      const longer = { ...forGood, at: Math.min(kept.at, gone.at) }
+      const { for: _, ...permanent } = kept
+      const longer = { ...permanent, at: Math.min(kept.at, gone.at) }
       const rest = (fault: Fault) => replaceAt(reduction.smallest.faults, i, fault).filter((_, at) => at !== j)
-      return [{ ...forGood }, longer, { ...kept, at: gone.at }].some((fault) =>
+      return [{ ...permanent }, longer, { ...kept, at: gone.at }].some((fault) =>
         reduction.tryCandidate({ ...reduction.smallest, faults: rest(fault) }),
       )
     })
   while (reduction.smallest.faults.length > 1 && once());
 }
-
 
 /** A rate that hit more messages than this is easier to read than the list of messages. */
 const maxMessages = 40
@@ -153,11 +152,11 @@ const hitsOf = (fault: Fault, { trace, keyOf, world, input }: RunResult): readon
         sent.set(n, { at, from, to, key })
       continue
     }
-    const struck =
+    const isHit =
       fault.kind === "duplicate"
         ? kind === Kind.duplicate
         : (kind === Kind.drop || kind === Kind.hold) && reasons[detail] === reasonOf[fault.kind]
-    const message = struck ? sent.get(n) : undefined
+    const message = isHit ? sent.get(n) : undefined
     if (message !== undefined) hit.push(message)
   }
   return hit
@@ -181,9 +180,9 @@ const isRate = ({ kind, value, for: lasts }: Fault): boolean =>
  */
 export const replaceRatesWithMessages = (reduction: Reduction): void => {
   for (const fault of reduction.smallest.faults.filter(isRate)) {
-    const played = reduction.replay()
-    const hits = hitsOf(fault, played)
-    played.trace.release()
+    const result = reduction.replay()
+    const hits = hitsOf(fault, result)
+    result.trace.release()
     if (hits.length === 0 || hits.length > maxMessages) continue
     const input = reduction.smallest
     const faults = input.faults.flatMap((each) => (each.id === fault.id ? perMessageFaults(fault, hits) : [each]))

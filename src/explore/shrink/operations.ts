@@ -74,7 +74,10 @@ export const simplifyCalls = (reduction: Reduction): void => {
       if (arbitrary === undefined || !arbitrary.canShrinkWithoutContext(operation.call)) continue
       for (const { value } of arbitrary.shrink(operation.call, undefined)) {
         const call = value as Operation["call"]
-        simpler = reduction.tryCandidate({ ...reduction.smallest, operations: operations.with(i, { ...operation, call }) })
+        simpler = reduction.tryCandidate({
+          ...reduction.smallest,
+          operations: operations.with(i, { ...operation, call }),
+        })
         if (simpler) break
       }
     }

@@ -23,7 +23,12 @@ interface VariedParameter {
 const parametersOf = ({ scenario, parameters }: Reduction): readonly VariedParameter[] =>
   resolve(scenario, { design: {}, size: {} }).flatMap(({ as, system, parameters: size }) =>
     Object.entries(system.parameters)
-      .map(([parameter, { min, max }]) => ({ name: inPart(as, parameter), min, max, ordinary: size[parameter] ?? min }))
+      .map(([parameter, { min, max }]) => ({
+        name: inPart(as, parameter),
+        min,
+        max,
+        defaultValue: size[parameter] ?? min,
+      }))
       .filter(({ name }) => parameters.has(name)),
   )
 
@@ -83,13 +88,17 @@ export const tradeForParameters = (reduction: Reduction): void => {
     return reduction.smallest[list].some((_, gone) =>
       choices.some((some) => {
         const input = reduction.smallest
-        return reduction.tryCandidate({ ...withMaxParameters(input, some), [list]: input[list].filter((_, i) => i !== gone) })
+        return reduction.tryCandidate({
+          ...withMaxParameters(input, some),
+          [list]: input[list].filter((_, i) => i !== gone),
+        })
       }),
     )
   }
   while (once("faults") || once("operations"));
 }
 
+/** Tries to heal all nodes in the recovery phase, and to use the `fifo` scheduler. */
 export const simplifyRest = (reduction: Reduction): void => {
   const nodes = resolve(reduction.scenario, reduction.smallest).flatMap((part) => part.nodes.map(({ id }) => id))
   if (reduction.smallest.core.length < nodes.length) reduction.tryCandidate({ ...reduction.smallest, core: nodes })

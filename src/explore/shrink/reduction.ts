@@ -43,12 +43,12 @@ export class Reduction {
   tried = 0
   /** The reason of the original violation, and the smallest input so far with that reason. */
   readonly #reason: string
-  #faithful: Input
+  #smallestWithSameReason: Input
   readonly #isStrict: boolean
   #smallest: Input
-  #broken: Violated
+  #violated: Violated
   #events: number
-  #most: number
+  #maxCandidates: number
   readonly #seen = new Set<string>()
   readonly #onTry: () => void
 
@@ -58,27 +58,27 @@ export class Reduction {
     this.invariant = invariant
     this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
     this.#smallest = input
-    this.#faithful = input
+    this.#smallestWithSameReason = input
     this.#isStrict = isStrict
-    this.#most = most
+    this.#maxCandidates = most
     this.#onTry = onTry
-    const result = this.#play(input, {})
-    const broken = this.#brokenIn(result)
-    if (broken === undefined) throw new Error(`The input does not break ${invariant}.`)
-    this.#broken = broken
-    this.#reason = broken.reason
+    const result = this.#run(input, {})
+    const violated = this.#violationIn(result)
+    if (violated === undefined) throw new Error(`The input does not break ${invariant}.`)
+    this.#violated = violated
+    this.#reason = violated.reason
     this.#events = result.events
     this.#seen.add(JSON.stringify(input))
   }
 
   /** The smallest input so far that violates the invariant for the original reason. */
   get smallestWithSameReason(): Input {
-    return this.#faithful
+    return this.#smallestWithSameReason
   }
 
   /** The explanation of the violation in the smallest input. */
   get because(): string {
-    return this.#broken.result.violation?.because ?? ""
+    return this.#violated.result.violation?.because ?? ""
   }
 
   get smallest(): Input {
@@ -87,12 +87,12 @@ export class Reduction {
 
   /** The time of the violation in the smallest input, in microseconds. */
   get violatedAt(): number {
-    return this.#broken.result.violation?.at ?? this.#smallest.until
+    return this.#violated.result.violation?.at ?? this.#smallest.until
   }
 
   /** Whether the invariant is a liveness invariant. */
   get isEventual(): boolean {
-    return this.#broken.result.kind === "eventually"
+    return this.#violated.result.kind === "eventually"
   }
 
   /**
@@ -106,12 +106,12 @@ export class Reduction {
     this.#seen.add(key)
     this.tried++
     this.#onTry()
-    const result = this.#play(input, { budget: Math.max(minEventBudget, this.#events * eventBudgetFactor) })
-    const broken = this.#brokenIn(result)
-    if (broken === undefined || (this.#isStrict && broken.reason !== this.#reason)) return false
-    if (broken.reason === this.#reason) this.#faithful = input
+    const result = this.#run(input, { budget: Math.max(minEventBudget, this.#events * eventBudgetFactor) })
+    const violated = this.#violationIn(result)
+    if (violated === undefined || (this.#isStrict && violated.reason !== this.#reason)) return false
+    if (violated.reason === this.#reason) this.#smallestWithSameReason = input
     this.#smallest = input
-    this.#broken = broken
+    this.#violated = violated
     this.#events = result.events
     this.steps++
     return true
@@ -119,33 +119,33 @@ export class Reduction {
 
   /** Runs an input with its full trace. The default is the smallest input. */
   replay(input = this.#smallest): RunResult {
-    return this.#play(input, { keep: "everything" })
+    return this.#run(input, { keep: "everything" })
   }
 
   /** Whether an input's run checks the invariant at all. */
   exercises(input: Input): boolean {
-    const { invariants } = this.#play(input, {})
+    const { invariants } = this.#run(input, {})
     return invariants.some(({ part, name, exercised }) => inPart(part, name) === this.invariant && exercised > 0)
   }
 
   /** Limits one search to `max` candidates of the budget. */
-  within<A>(most: number, search: () => A): A {
-    const all = this.#most
-    this.#most = Math.min(all, this.tried + most)
+  within<A>(max: number, search: () => A): A {
+    const all = this.#maxCandidates
+    this.#maxCandidates = Math.min(all, this.tried + max)
     try {
       return search()
     } finally {
-      this.#most = all
+      this.#maxCandidates = all
     }
   }
 
   /** Whether the budget allows another candidate. */
   get hasBudget(): boolean {
-    return this.tried < this.#most
+    return this.tried < this.#maxCandidates
   }
 
-  #play(input: Input, options: RunOptions): RunResult {
-    const play = () =>
+  #run(input: Input, options: RunOptions): RunResult {
+    const execute = () =>
       run(this.scenario, input, {
         keep: "nothing",
         digest: false,
@@ -156,14 +156,14 @@ export class Reduction {
         ...options,
       })
     // A defect's reason is its source location, which needs stack traces.
-    return this.invariant.endsWith(builtInInvariants.defect.name) ? traced(play) : play()
+    return this.invariant.endsWith(builtInInvariants.defect.name) ? traced(execute) : execute()
   }
 
-  #brokenIn(result: RunResult): Violated | undefined {
+  #violationIn(result: RunResult): Violated | undefined {
     if (result.outcome === "escape") return undefined
-    const broken = result.invariants.find(
+    const violated = result.invariants.find(
       ({ part, name, verdict }) => inPart(part, name) === this.invariant && verdict === "violated",
     )
-    return broken && { result: broken, reason: reasonOf(result, broken) }
+    return violated && { result: violated, reason: reasonOf(result, violated) }
   }
 }

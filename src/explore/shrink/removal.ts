@@ -5,7 +5,11 @@ import { Kind } from "#sim"
 import type { Reduction } from "./reduction.ts"
 
 /** Removes faults or operations in chunks of decreasing size, until no single one can be removed. */
-export const removeUnneeded = (reduction: Reduction, list: "faults" | "operations", effort?: "whatever it takes"): void => {
+export const removeUnneeded = (
+  reduction: Reduction,
+  list: "faults" | "operations",
+  effort?: "whatever it takes",
+): void => {
   for (let size = reduction.smallest[list].length; size >= 1; ) {
     let removed = false
     for (let end = reduction.smallest[list].length; end > 0; end -= size) {
@@ -55,14 +59,14 @@ export const restoreRecovery = (reduction: Reduction, { calmAt, until }: Input):
 /** Sets each operation's time to when it was actually called, so that the operations that delayed it can be removed. */
 export const useActualCallTimes = (reduction: Reduction): void => {
   const { trace } = reduction.replay()
-  const asked = new Map<string, number>()
+  const calledAt = new Map<string, number>()
   for (const { kind, at, value } of trace) {
-    if (kind === Kind.call) asked.set((value as { readonly id: string }).id, at)
+    if (kind === Kind.call) calledAt.set((value as { readonly id: string }).id, at)
   }
   trace.release()
   const input = reduction.smallest
   const operations = input.operations.flatMap((operation) => {
-    const at = asked.get(operation.id)
+    const at = calledAt.get(operation.id)
     return at === undefined ? [] : [{ ...operation, at }]
   })
   reduction.tryCandidate({ ...input, operations })

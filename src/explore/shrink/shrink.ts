@@ -6,11 +6,11 @@
  * draws are keyed by their cause, so a removal does not change unrelated draws.
  */
 import type { Input, Scenario } from "#run"
-import { halveDurations, simplifyFaults, mergeFaults, replaceRatesWithMessages } from "./faults.ts"
+import { halveDurations, mergeFaults, replaceRatesWithMessages, simplifyFaults } from "./faults.ts"
 import { mergeOperations, simplifyCalls } from "./operations.ts"
 import { lowerSize, simplifyRest, tradeForParameters } from "./parameters.ts"
-import { type ShrinkBudget, Reduction } from "./reduction.ts"
-import { truncateAtViolation, restoreRecovery, removeUnneeded, useActualCallTimes } from "./removal.ts"
+import { Reduction, type ShrinkBudget } from "./reduction.ts"
+import { removeUnneeded, restoreRecovery, truncateAtViolation, useActualCallTimes } from "./removal.ts"
 import { findSingleFault } from "./single-fault.ts"
 import { roundTimes, shiftEarlier } from "./times.ts"
 
@@ -72,13 +72,13 @@ const runToFixpoint = (reduction: Reduction, passes: readonly Pass[]): void => {
 }
 
 /** Applies all passes within a budget of `max` candidates. */
-const reduce = (reduction: Reduction, most: number, input: Input): void => {
+const reduce = (reduction: Reduction, max: number, input: Input): void => {
   const search = () => reduction.within(maxSearchCandidates, () => findSingleFault(reduction))
   runToFixpoint(reduction, removalPasses)
-  // The single-fault search runs early, because its result makes most other passes unnecessary.
+  // The single-fault search runs early, because its result makes max other passes unnecessary.
   while (search()) runToFixpoint(reduction, removalPasses)
   const all = [...removalPasses, ...simplificationPasses]
-  reduction.within(most - reduction.tried - maxSearchCandidates, () => runToFixpoint(reduction, all))
+  reduction.within(max - reduction.tried - maxSearchCandidates, () => runToFixpoint(reduction, all))
   while (search()) runToFixpoint(reduction, all)
   restoreRecovery(reduction, input)
 }
@@ -94,13 +94,13 @@ const reduce = (reduction: Reduction, most: number, input: Input): void => {
  */
 export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
   const { most = defaultMaxCandidates, onTry = () => {}, anyReason = false } = options
-  const patience = { most, onTry }
-  const first = new Reduction(scenario, input, invariant, patience)
+  const budget = { most, onTry }
+  const first = new Reduction(scenario, input, invariant, budget)
   reduce(first, most, input)
   const { smallest, because, steps, tried } = first
   if (anyReason || first.smallestWithSameReason === smallest) return { input: smallest, because, steps, tried }
   // Shrinking slipped to a simpler bug. Resume from the last input with the original reason, and preserve that reason.
-  const second = new Reduction(scenario, first.smallestWithSameReason, invariant, patience, true)
+  const second = new Reduction(scenario, first.smallestWithSameReason, invariant, budget, true)
   reduce(second, most, input)
   return {
     input: second.smallest,

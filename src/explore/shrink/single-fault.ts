@@ -6,7 +6,7 @@
 import { type Input, resolve } from "#run"
 import { Kind } from "#sim"
 import { type Fault, type FaultKind, faultShape } from "#world"
-import { clusterOf, affectedNodes } from "./faults.ts"
+import { affectedNodes, clusterOf } from "./faults.ts"
 import { callsOf } from "./operations.ts"
 import { withMinParameters, withRaisedParameters } from "./parameters.ts"
 import type { Reduction } from "./reduction.ts"
@@ -42,7 +42,7 @@ const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
   const until = isEventual ? smallest.until : smallest.until + extraTime
   const quiet: Input = { ...smallest, until, calmAt: isEventual ? smallest.calmAt : until, faults: [] }
   const silent = { ...quiet, operations: [] }
-  const asked = (input: Input): readonly Input[] => {
+  const withOneCall = (input: Input): readonly Input[] => {
     const [client] = resolve(reduction.scenario, input)[0]?.clients ?? []
     const [first] = operations
     return first === undefined || client === undefined
@@ -56,8 +56,8 @@ const faultFreeInputs = (reduction: Reduction): readonly Input[] => {
     operations.length + faults.length < 3
       ? []
       : [
-          ...asked(withRaisedParameters(reduction, quiet)),
-          ...asked(withMinParameters(reduction, quiet)),
+          ...withOneCall(withRaisedParameters(reduction, quiet)),
+          ...withOneCall(withMinParameters(reduction, quiet)),
           ...operations.map((each) => ({ ...quiet, operations: [each] })),
         ]
   const candidates = [
@@ -83,7 +83,7 @@ interface Start {
  */
 const startOf = (reduction: Reduction, input: Input): Start => {
   const { trace, world } = reduction.replay(input)
-  const answers: number[] = []
+  const responses: number[] = []
   const moments: number[] = []
   const writes: number[] = []
   let begun = input.operations.length === 0
@@ -93,14 +93,14 @@ const startOf = (reduction: Reduction, input: Input): Start => {
   for (const { kind, at, peer } of trace) {
     begun ||= kind === Kind.call
     if (!begun) continue
-    if (kind === Kind.send && world.nodes[peer]?.client === true) note(answers, at, minWriteGap)
+    if (kind === Kind.send && world.nodes[peer]?.client === true) note(responses, at, minWriteGap)
     if (kind === Kind.call || kind === Kind.return || kind === Kind.write) note(moments, at, minMomentGap)
     if (kind === Kind.write) note(writes, at, minWriteGap)
   }
   trace.release()
   return {
     input,
-    moments: [...answers.slice(0, maxResponses), ...moments.slice(0, maxMoments)],
+    moments: [...responses.slice(0, maxResponses), ...moments.slice(0, maxMoments)],
     writes: writes.slice(0, maxWrites),
   }
 }
@@ -137,7 +137,9 @@ export const findSingleFault = (reduction: Reduction): boolean => {
   const lines = faults.length + operations.length
   if (lines < 2 || operations.length > maxOperations || (lines === 2 && faults.length === 0)) return false
   const cluster = clusterOf(reduction)
-  const targets = [...new Set([...cluster.nodes.slice(0, 1), ...faults.flatMap((each) => affectedNodes(each, cluster))])]
+  const targets = [
+    ...new Set([...cluster.nodes.slice(0, 1), ...faults.flatMap((each) => affectedNodes(each, cluster))]),
+  ]
   const ids = [...new Set([...faults.map(({ id }) => id), "f1", "f2", "f3"])].slice(0, maxTorn)
   const [id = "f1"] = ids
   const isTorn = faults.some(({ kind, mode }) => mode !== undefined || faultShape(kind).family === "disk")

@@ -45,6 +45,7 @@ export const shiftEarlier = (reduction: Reduction): void => {
   }
 }
 
+/** Rounds the times of operations and faults, and removes or rounds the durations of faults. */
 export const roundTimes = (reduction: Reduction): void => {
   for (let i = 0; i < reduction.smallest.operations.length; i++) {
     const at = reduction.smallest.operations[i]?.at ?? 0
@@ -56,9 +57,9 @@ export const roundTimes = (reduction: Reduction): void => {
     const { at, for: lasts } = reduction.smallest.faults[i] ?? { at: 0 }
     for (const other of rounder(at)) if (reduction.tryCandidate(withFault(reduction.smallest, i, { at: other }))) break
     if (lasts === undefined) continue
-    const { for: _, ...forGood } = reduction.smallest.faults[i] as Input["faults"][number]
+    const { for: _, ...permanent } = reduction.smallest.faults[i] as Input["faults"][number]
     const input = reduction.smallest
-    if (reduction.tryCandidate({ ...input, faults: input.faults.with(i, forGood) })) continue
+    if (reduction.tryCandidate({ ...input, faults: input.faults.with(i, permanent) })) continue
     for (const other of rounder(lasts)) {
       if (other > 0 && reduction.tryCandidate(withFault(reduction.smallest, i, { for: other }))) break
     }

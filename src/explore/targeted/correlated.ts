@@ -55,10 +55,10 @@ const absenceDisruptions: readonly Disruption[] = [
 
 const faultsFor = (
   base: Pick<Fault, "id" | "target" | "at">,
-  blow: Disruption,
+  disruption: Disruption,
   millis: number,
   { nodes, clients, pace }: Participants,
-  dice: Prng,
+  prng: Prng,
 ): readonly Fault[] => {
   const lasts = { for: millis * 1000 * pace }
   const { target } = base
@@ -66,15 +66,15 @@ const faultsFor = (
     others.length === 0
       ? []
       : [{ ...base, kind: "partition", target: `${side.join("+")}|${others.join("+")}`, ...lasts }]
-  switch (blow) {
+  switch (disruption) {
     case "bounce":
     case "crash": {
-      const power = dice.below(3) === 0 ? { mode: dice.pick(["torn", "scattered"]) } : {}
-      return [{ ...base, kind: blow, ...power, ...(blow === "crash" && lasts) }]
+      const power = prng.below(3) === 0 ? { mode: prng.pick(["torn", "scattered"]) } : {}
+      return [{ ...base, kind: disruption, ...power, ...(disruption === "crash" && lasts) }]
     }
     case "cut off with clients": {
       // A node that still receives client requests may not notice the partition.
-      const side = [target, ...clients.filter(() => dice.below(2) === 0)]
+      const side = [target, ...clients.filter(() => prng.below(2) === 0)]
       return part(
         side,
         [...nodes, ...clients].filter((each) => !side.includes(each)),
@@ -83,24 +83,27 @@ const faultsFor = (
     case "cut off from one": {
       // A partial partition: two nodes cannot reach each other, but the others reach both (Alquraan et al., 2018).
       const others = nodes.filter((each) => each !== target)
-      return part([target], others.length === 0 ? [] : [dice.pick(others)])
+      return part([target], others.length === 0 ? [] : [prng.pick(others)])
     }
     default:
-      return [{ ...base, kind: blow, ...lasts }]
+      return [{ ...base, kind: disruption, ...lasts }]
   }
 }
 
 /** Draws a way to make a node unavailable for long enough to cause a failover. */
-export const drawAbsence = (dice: Prng, millis = dice.pick(absences)) => ({ blow: dice.pick(absenceDisruptions), millis })
+export const drawAbsence = (prng: Prng, millis = prng.pick(absences)) => ({
+  disruption: prng.pick(absenceDisruptions),
+  millis,
+})
 /** A duration that causes a failover even with slow disks, in milliseconds. */
 export const longAbsence = 2000
 
 export const makeUnavailable = (
   base: Pick<Fault, "id" | "target" | "at">,
-  { blow, millis }: ReturnType<typeof drawAbsence>,
-  cast: Participants,
-  dice: Prng,
-): readonly Fault[] => faultsFor(base, blow, millis, cast, dice)
+  { disruption, millis }: ReturnType<typeof drawAbsence>,
+  participants: Participants,
+  prng: Prng,
+): readonly Fault[] => faultsFor(base, disruption, millis, participants, prng)
 
 /** Makes the nodes in `gone` unavailable, and restarts the others, which lose their unsynced data. */
 export const removeAndRestartOthers = (
@@ -108,15 +111,15 @@ export const removeAndRestartOthers = (
   nodes: readonly string[],
   start: number,
   name: string,
-  cast: Participants,
-  dice: Prng,
+  participants: Participants,
+  prng: Prng,
   absence?: number,
 ): readonly Fault[] =>
   nodes.flatMap((target, nth) => {
     const base = { id: `${name}${nth}`, target, at: start + nth }
     return gone.includes(target)
-      ? makeUnavailable(base, drawAbsence(dice, absence), cast, dice)
-      : faultsFor(base, "bounce", 0, cast, dice)
+      ? makeUnavailable(base, drawAbsence(prng, absence), participants, prng)
+      : faultsFor(base, "bounce", 0, participants, prng)
   })
 
 /**
@@ -127,15 +130,15 @@ export const correlatedFaults = (
   nodes: readonly string[],
   start: number,
   name: string,
-  cast: Participants,
-  dice: Prng,
+  participants: Participants,
+  prng: Prng,
 ): readonly Fault[] => {
-  const manner = dice.pick(["each", "one away", "one away", "one"] as const)
-  const one = dice.pick(nodes)
-  if (manner === "one away") return removeAndRestartOthers([one], nodes, start, name, cast, dice)
+  const manner = prng.pick(["each", "one away", "one away", "one"] as const)
+  const one = prng.pick(nodes)
+  if (manner === "one away") return removeAndRestartOthers([one], nodes, start, name, participants, prng)
   return nodes.flatMap((target, nth) => {
     const base = { id: `${name}${nth}`, target, at: start + nth }
-    const isSpared = manner === "one" ? target !== one : dice.below(6) === 0
-    return isSpared ? [] : faultsFor(base, dice.pick(allDisruptions), dice.pick(lengths), cast, dice)
+    const isSpared = manner === "one" ? target !== one : prng.below(6) === 0
+    return isSpared ? [] : faultsFor(base, prng.pick(allDisruptions), prng.pick(lengths), participants, prng)
   })
 }

@@ -40,7 +40,13 @@ const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoin
       next.set(node, at)
       const times = Math.ceil((until - at) / faultDuration)
       return Array.from({ length: times }, (_, nth): InjectionPoint => {
-        const fault = { id: "f1", kind: "crash", target: node, at: at + 1 + nth * faultDuration, for: faultDuration } as const
+        const fault = {
+          id: "f1",
+          kind: "crash",
+          target: node,
+          at: at + 1 + nth * faultDuration,
+          for: faultDuration,
+        } as const
         const idle = nth > 0
         const name = `${node}: ${before} > ${what}${idle ? ", idle" : ""}`
         return { name, after: idle ? "" : what, faults: () => [fault] }
@@ -53,8 +59,8 @@ const crashes = (steps: readonly Step[], calmAt: number): readonly InjectionPoin
  * As many simultaneous faults as the design tolerates: one node crashes or loses its disk, others crash too, and clock
  * errors are at their maximum.
  */
-const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
-  const parts = resolve(scenario, calm)
+const burst = (scenario: Scenario, faultFree: Input, nodes: readonly string[], at: number, first: "crash" | "wipe") => {
+  const parts = resolve(scenario, faultFree)
   const budgets = parts.map(({ system, parameters, design }) => system.tolerates(parameters, design))
   const [drift, jump] = [Math.max(...budgets.map((each) => each.drift)), Math.max(...budgets.map((each) => each.jump))]
   const faults = nodes.flatMap((target, nth): readonly Fault[] => {
@@ -65,13 +71,13 @@ const burst = (scenario: Scenario, calm: Input, nodes: readonly string[], at: nu
       { id: `j${nth}`, kind: "jump", target, at, value: sign * jump },
     ]
   })
-  return withinBudget(parts, { ...calm, faults }, "survivable")
+  return withinBudget(parts, { ...faultFree, faults }, "survivable")
 }
 
 /** The faults to inject right after step number `nth`. The first node is the one that took the step. */
 const faultsAfterStep = (
   scenario: Scenario,
-  calm: Input,
+  faultFree: Input,
   kind: Exclude<EveryKind, "crash" | "drop">,
   [node = "", ...others]: readonly string[],
   at: number,
@@ -81,13 +87,18 @@ const faultsAfterStep = (
     case "blackout":
       return [node, ...others].map((target, each) => ({ id: `f${each + 1}`, kind: "bounce", target, at }))
     case "burst":
-      return burst(scenario, calm, [node, ...others], at, nth % 2 === 0 ? "wipe" : "crash")
+      return burst(scenario, faultFree, [node, ...others], at, nth % 2 === 0 ? "wipe" : "crash")
     default:
       return [{ id: "f1", kind, target: node, at, for: faultDuration }]
   }
 }
 
-const injectionPointsOf = (scenario: Scenario, calm: Input, kind: EveryKind, steps: readonly Step[]): readonly InjectionPoint[] => {
+const injectionPointsOf = (
+  scenario: Scenario,
+  faultFree: Input,
+  kind: EveryKind,
+  steps: readonly Step[],
+): readonly InjectionPoint[] => {
   if (kind === "drop") {
     return steps.flatMap(({ at, sent }) =>
       sent.map(({ name, target }) => {
@@ -97,22 +108,23 @@ const injectionPointsOf = (scenario: Scenario, calm: Input, kind: EveryKind, ste
     )
   }
   const own = steps.filter(({ isClient }) => !isClient)
-  if (kind === "crash") return crashes(own, calm.calmAt)
+  if (kind === "crash") return crashes(own, faultFree.calmAt)
   const nodes = [...new Set(own.map(({ node }) => node))]
   return own
-    .filter(({ at }) => at + 1 < calm.calmAt)
+    .filter(({ at }) => at + 1 < faultFree.calmAt)
     .map(({ node, at, before, what }, nth) => ({
       name: `${node}: ${before} > ${what}`,
       after: what,
-      faults: () => faultsAfterStep(scenario, calm, kind, [node, ...nodes.filter((each) => each !== node)], at + 1, nth),
+      faults: () =>
+        faultsAfterStep(scenario, faultFree, kind, [node, ...nodes.filter((each) => each !== node)], at + 1, nth),
     }))
 }
 
 /** Orders injection points round-robin by class, so that every class is tried before any is repeated. */
-const roundRobinByClass = (places: readonly InjectionPoint[]): readonly InjectionPoint["faults"][] => {
+const roundRobinByClass = (points: readonly InjectionPoint[]): readonly InjectionPoint["faults"][] => {
   const seen = new Map<string, number>()
   const rounds: InjectionPoint["faults"][][] = []
-  for (const { name, faults } of places) {
+  for (const { name, faults } of points) {
     const round = seen.get(name) ?? 0
     seen.set(name, round + 1)
     rounds[round] ??= []
@@ -127,14 +139,14 @@ const roundRobinByClass = (places: readonly InjectionPoint[]): readonly Injectio
  */
 export const exhaustiveFaults = (
   scenario: Scenario,
-  calm: Input,
+  faultFree: Input,
   kind: EveryKind,
   after = "",
 ): readonly InjectionPoint["faults"][] => {
-  const recorded = run(scenario, calm, { digest: false, figures: false })
-  const places = injectionPointsOf(scenario, calm, kind, stepsOf(recorded))
+  const recorded = run(scenario, faultFree, { digest: false, figures: false })
+  const points = injectionPointsOf(scenario, faultFree, kind, stepsOf(recorded))
   recorded.trace.release()
-  return roundRobinByClass(places.filter((place) => place.after.includes(after)))
+  return roundRobinByClass(points.filter((point) => point.after.includes(after)))
 }
 
 const length = sayTime(faultDuration)

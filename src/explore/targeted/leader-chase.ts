@@ -10,7 +10,7 @@
 import { type Input, Run, type Scenario, type StormMode, turningPointsOf, withinBudget } from "#run"
 import { type Entry, type Keep, Kind } from "#sim"
 import type { Fault } from "#world"
-import { participantsOf, drawAbsence, removeAndRestartOthers, rolesOf, makeUnavailable } from "./correlated.ts"
+import { drawAbsence, makeUnavailable, participantsOf, removeAndRestartOthers, rolesOf } from "./correlated.ts"
 import type { Prng } from "./random.ts"
 
 /**
@@ -57,33 +57,33 @@ export interface Chase {
 const whenLeading = (
   run: Run,
   within: () => number,
-  blows: (leader: string, at: number, id: string) => readonly Fault[],
+  faultsAt: (leader: string, at: number, id: string) => readonly Fault[],
 ): Chase => {
-  const leads = leaderDetector(run)
+  const isElected = leaderDetector(run)
   let leader = ""
-  let struckAt = 0
+  let injectedAt = 0
   return {
     isTrigger: (entry) => {
       // Ignore elections until the previous fault has begun.
-      if (!leads(entry) || entry.at < struckAt) return false
+      if (!isElected(entry) || entry.at < injectedAt) return false
       leader = run.cast[entry.node]?.id ?? ""
       return true
     },
     nextFaults: (id) => {
-      struckAt = run.now + 1 + within()
-      return blows(leader, struckAt, id)
+      injectedAt = run.now + 1 + within()
+      return faultsAt(leader, injectedAt, id)
     },
   }
 }
 
-const replaceLeaders = (run: Run, dice: Prng): Chase => {
+const replaceLeaders = (run: Run, prng: Prng): Chase => {
   const cast = participantsOf(run.cast, run.input)
   // Swarm testing: in half of the runs, every leader gets the same fault.
-  const always = dice.below(2) === 0 ? drawAbsence(dice) : undefined
+  const always = prng.below(2) === 0 ? drawAbsence(prng) : undefined
   return whenLeading(
     run,
-    () => dice.below(dice.pick(delays)) * cast.pace,
-    (target, at, id) => makeUnavailable({ id, target, at }, always ?? drawAbsence(dice), cast, dice),
+    () => prng.below(prng.pick(delays)) * cast.pace,
+    (target, at, id) => makeUnavailable({ id, target, at }, always ?? drawAbsence(prng), cast, prng),
   )
 }
 
@@ -91,19 +91,19 @@ const replaceLeaders = (run: Run, dice: Prng): Chase => {
  * Removes each new leader and restarts the other nodes. From the first fault on, two nodes are also partitioned from
  * each other, so they may follow different leaders.
  */
-const restartOthers = (run: Run, dice: Prng): Chase => {
+const restartOthers = (run: Run, prng: Prng): Chase => {
   const cast = participantsOf(run.cast, run.input)
-  const one = dice.pick(cast.nodes)
+  const one = prng.pick(cast.nodes)
   const others = cast.nodes.filter((each) => each !== one)
-  let deaf = others.length < 2 ? [] : [`${one}|${dice.pick(others)}`]
+  let deaf = others.length < 2 ? [] : [`${one}|${prng.pick(others)}`]
   return whenLeading(
     run,
-    () => dice.below(2000) * cast.pace,
+    () => prng.below(2000) * cast.pace,
     (leader, at, id) => {
       const lasts = run.input.calmAt - at
       const cut = deaf.map((target): Fault => ({ id: "deaf", kind: "partition", target, at, for: lasts }))
       deaf = []
-      return [...cut, ...removeAndRestartOthers([leader], cast.nodes, at, `${id}n`, cast, dice)]
+      return [...cut, ...removeAndRestartOthers([leader], cast.nodes, at, `${id}n`, cast, prng)]
     },
   )
 }
@@ -111,18 +111,18 @@ const restartOthers = (run: Run, dice: Prng): Chase => {
 /**
  * Partitions the leader when a client sends it a request, and heals the previous partition, so that the logs diverge.
  */
-const forkHistories = (run: Run, dice: Prng): Chase => {
+const forkHistories = (run: Run, prng: Prng): Chase => {
   const { nodes, clients } = participantsOf(run.cast, run.input)
-  const leads = leaderDetector(run)
+  const isElected = leaderDetector(run)
   let leader = -1
-  let asker = ""
+  let requester = ""
   let last: string | undefined
   return {
     isTrigger: (entry) => {
-      if (leads(entry)) leader = entry.node
+      if (isElected(entry)) leader = entry.node
       const from = run.cast[entry.node]
       if (leader < 0 || entry.kind !== Kind.send || entry.peer !== leader || from?.client !== true) return false
-      asker = from.id
+      requester = from.id
       return true
     },
     nextFaults: (id) => {
@@ -131,8 +131,8 @@ const forkHistories = (run: Run, dice: Prng): Chase => {
       const target = run.cast[leader]?.id ?? ""
       leader = -1
       // Either the requesting client joins the leader's side, or all clients reach both sides.
-      const goesAlong = dice.below(2) === 0
-      const side = goesAlong ? [target, asker] : [target]
+      const goesAlong = prng.below(2) === 0
+      const side = goesAlong ? [target, requester] : [target]
       const others = [...nodes, ...(goesAlong ? clients : [])].filter((each) => !side.includes(each))
       // Start after the previous partition has healed, so that the two do not overlap.
       const at = run.now + 2
@@ -148,26 +148,26 @@ const forkHistories = (run: Run, dice: Prng): Chase => {
 const maxInitialSkips = 12
 
 /** Makes a node unavailable while it serves a request, until just after a timer on another node fires. */
-const outlastTimeout = (run: Run, dice: Prng): Chase => {
+const outlastTimeout = (run: Run, prng: Prng): Chase => {
   const cast = participantsOf(run.cast, run.input)
-  let asked = -1
+  let server = -1
   let until = 0
-  let mostSpared = maxInitialSkips
-  let spared = dice.below(mostSpared)
+  let maxSkips = maxInitialSkips
+  let skips = prng.below(maxSkips)
   return {
     isTrigger: ({ at, kind, node }) => {
-      if (at < until || !requestWork.has(kind) || run.cast[node]?.client !== false || spared-- > 0) return false
-      asked = node
+      if (at < until || !requestWork.has(kind) || run.cast[node]?.client !== false || skips-- > 0) return false
+      server = node
       return true
     },
     nextFaults: (id) => {
       const at = run.now + 1
-      const waits = run.world.simulation.waitsBeside(asked).filter((each) => each > at && each < run.input.calmAt)
-      const end = waits.length === 0 ? at : dice.pick(waits)
-      until = end + 1 + dice.below(Math.ceil((end - at) / 4) + 1000)
-      mostSpared *= 2
-      spared = dice.below(mostSpared)
-      const absence = makeUnavailable({ id, target: run.cast[asked]?.id ?? "", at }, drawAbsence(dice), cast, dice)
+      const waits = run.world.simulation.waitsBeside(server).filter((each) => each > at && each < run.input.calmAt)
+      const end = waits.length === 0 ? at : prng.pick(waits)
+      until = end + 1 + prng.below(Math.ceil((end - at) / 4) + 1000)
+      maxSkips *= 2
+      skips = prng.below(maxSkips)
+      const absence = makeUnavailable({ id, target: run.cast[server]?.id ?? "", at }, drawAbsence(prng), cast, prng)
       return absence.map((fault) => ({ ...fault, for: until - at }))
     },
   }
@@ -177,8 +177,8 @@ const outlastTimeout = (run: Run, dice: Prng): Chase => {
 export const hasLeader = ({ parts }: Scenario): boolean =>
   Object.values(parts).some(({ system }) => system.isTurningPoint !== undefined)
 
-const anyChase = (run: Run, dice: Prng): Chase =>
-  dice.pick(hasLeader(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastTimeout])(run, dice)
+const anyChase = (run: Run, prng: Prng): Chase =>
+  prng.pick(hasLeader(run.scenario) ? [replaceLeaders, forkHistories, restartOthers] : [outlastTimeout])(run, prng)
 
 /**
  * Runs an input up to the recovery phase while a chase injects faults. Returns the unfinished run, whose input includes
@@ -189,11 +189,11 @@ export const runChase = (
   input: Input,
   mode: StormMode,
   keep: Keep,
-  dice: Prng,
+  prng: Prng,
   chase = anyChase,
 ): Run => {
   const run = new Run(scenario, input, { keep, digest: false, figures: false, toleratedOnly: true })
-  const { isTrigger, nextFaults } = chase(run, dice)
+  const { isTrigger, nextFaults } = chase(run, prng)
   let isDue = false
   run.awaits = (entry) => {
     if (entry.at >= input.calmAt || !isTrigger(entry)) return false
@@ -211,7 +211,6 @@ export const runChase = (
   return run
 }
 
-
 /** A long outage begins within this share of the time before the recovery phase, and lasts until that phase. */
 const outageStartShare = 1 / 4
 
@@ -223,25 +222,25 @@ const outageStartShare = 1 / 4
  * clock also jumps back as far as the design tolerates, so that a wall-clock lease does not expire. Otherwise a random
  * node crashes.
  */
-export const longOutage = (run: Run, dice: Prng): Chase => {
+export const longOutage = (run: Run, prng: Prng): Chase => {
   const { calmAt } = run.input
-  const peers = dice.pick(rolesOf(run.parts))
-  let from = dice.below(Math.ceil(calmAt * outageStartShare))
-  let asked: (typeof peers)[number] | undefined
+  const peers = prng.pick(rolesOf(run.parts))
+  let from = prng.below(Math.ceil(calmAt * outageStartShare))
+  let server: (typeof peers)[number] | undefined
   return {
     isTrigger: ({ at, kind, node, peer }) => {
       if (kind === Kind.send && run.cast[peer]?.client)
-        asked = peers.find(({ id }) => id === run.cast[node]?.id) ?? asked
+        server = peers.find(({ id }) => id === run.cast[node]?.id) ?? server
       return at >= from
     },
     nextFaults: (id): readonly Fault[] => {
       from = calmAt
       const at = run.now + 1
       const base = { id, at, for: calmAt - at }
-      if (asked === undefined || peers.length === 1 || dice.below(4) === 0) {
-        return [{ ...base, kind: "crash", target: dice.pick(peers).id }]
+      if (server === undefined || peers.length === 1 || prng.below(4) === 0) {
+        return [{ ...base, kind: "crash", target: prng.pick(peers).id }]
       }
-      const { id: target, part } = asked
+      const { id: target, part } = server
       const others = participantsOf(run.cast, run.input).nodes.filter((each) => each !== target)
       const cut: Fault = { ...base, kind: "partition", target: `${target}|${others.join("+")}` }
       const { jump } = part.system.tolerates(part.parameters, part.design)

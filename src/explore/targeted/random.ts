@@ -3,7 +3,7 @@ import { below, join } from "#sim"
 /** Random choices for targeted runs. This counter-based PRNG hashes its key with the number of each draw. */
 export class Prng {
   readonly #key: number
-  #thrown = 0
+  #draws = 0
 
   constructor(...names: readonly number[]) {
     this.#key = names.reduce(join)
@@ -11,7 +11,7 @@ export class Prng {
 
   /** An integer in [0, bound). */
   below(bound: number): number {
-    return below(join(this.#key, this.#thrown++), bound)
+    return below(join(this.#key, this.#draws++), bound)
   }
 
   pick<A>(all: readonly A[]): A {

@@ -8,10 +8,17 @@ import { type Input, inPart, normalise, Run, resolve, type Scenario, type StormM
 import { hashText } from "#sim"
 import type { Fault } from "#world"
 import { inputOfRun, variedIn } from "../random-input.ts"
-import { type Participants, participantsOf, removeAndRestartOthers, longAbsence, rolesOf, correlatedFaults } from "./correlated.ts"
+import {
+  correlatedFaults,
+  longAbsence,
+  type Participants,
+  participantsOf,
+  removeAndRestartOthers,
+  rolesOf,
+} from "./correlated.ts"
 import { hasLeader, longOutage, runChase } from "./leader-chase.ts"
 import { byClass, Prng } from "./random.ts"
-import { type Step, type ResponseLineage, stepsOf, lineagesOf } from "./trace-analysis.ts"
+import { lineagesOf, type ResponseLineage, type Step, stepsOf } from "./trace-analysis.ts"
 
 /** The maximum length of a workload, so that a targeted run costs no more than a random one. */
 const maxOperations = 40
@@ -51,15 +58,15 @@ type ApplyDesign = (drawn: Input) => Input
  */
 const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = false): Input => {
   const drawn = inputOfRun(scenario, seed, nth)
-  const dice = new Prng(seed, streams.size, nth)
+  const prng = new Prng(seed, streams.size, nth)
   const names = variedIn(scenario, drawn)
-  const extreme = (dice.below(3) === 0 || isExtreme) && names.length > 0 ? dice.pick(names) : undefined
+  const extreme = (prng.below(3) === 0 || isExtreme) && names.length > 0 ? prng.pick(names) : undefined
   const size = Object.fromEntries(
     Object.entries(scenario.parts).flatMap(([as, { system, parameters }]) =>
-      Object.entries(system.parameters).map(([name, { default: usual, max }]) => {
+      Object.entries(system.parameters).map(([name, { default: defaultValue, max }]) => {
         const whole = inPart(as, name)
         const large = isExtreme || names.length > 1 ? max : drawn.size[whole]
-        return [whole, whole === extreme ? large : (parameters[name] ?? usual)] as const
+        return [whole, whole === extreme ? large : (parameters[name] ?? defaultValue)] as const
       }),
     ),
   )
@@ -76,11 +83,11 @@ const workloadOf = (scenario: Scenario, seed: number, nth: number, isExtreme = f
  * Slows the disks in 2 of 3 workloads, which widens the window between acknowledging and syncing. One node of each role
  * stays fast, because the window is widest when one node is ahead.
  */
-const withSlowDisks = (scenario: Scenario, input: Input, dice: Prng): Input => {
-  if (dice.below(3) === 0) return input
+const withSlowDisks = (scenario: Scenario, input: Input, prng: Prng): Input => {
+  if (prng.below(3) === 0) return input
   const slow = rolesOf(resolve(scenario, input)).flatMap((all) => {
-    const fast = dice.pick(all)
-    return all.length === 1 && dice.below(2) === 0 ? all : all.filter((each) => each !== fast)
+    const fast = prng.pick(all)
+    return all.length === 1 && prng.below(2) === 0 ? all : all.filter((each) => each !== fast)
   })
   const faults = slow.map(({ id: target }, nth): Fault => {
     return { id: `s${nth}`, kind: "slow", target, at: 0, for: input.calmAt, value: 10 }
@@ -94,19 +101,19 @@ const runUntilRecovery = (scenario: Scenario, input: Input): Run => {
   return run
 }
 
-const record = (scenario: Scenario, workload: Input, dice: Prng): Recording => {
-  const input = withSlowDisks(scenario, workload, dice)
-  const played =
-    dice.below(4) > 0 ? runUntilRecovery(scenario, input) : runChase(scenario, input, "any-outage", "everything", dice)
-  const result = played.result()
+const record = (scenario: Scenario, workload: Input, prng: Prng): Recording => {
+  const input = withSlowDisks(scenario, workload, prng)
+  const started =
+    prng.below(4) > 0 ? runUntilRecovery(scenario, input) : runChase(scenario, input, "any-outage", "everything", prng)
+  const result = started.result()
   const steps = stepsOf(result)
   const relied = steps.filter(({ isObservable, isClient }) => isObservable && !isClient)
   const recording = {
     input: result.input,
-    cast: participantsOf(result.world.nodes, input),
+    participants: participantsOf(result.world.nodes, input),
     steps,
     classes: byClass(relied.map((step) => [step.what, step])),
-    supports: lineagesOf(result),
+    lineages: lineagesOf(result),
   }
   result.trace.release()
   return recording
@@ -123,13 +130,13 @@ interface Failure {
 }
 
 /** Injects faults into the nodes that are active around a random step. */
-const atStep = ({ steps, classes, participants }: Recording, dice: Prng, name: string): Failure => {
-  const step = dice.pick(dice.pick([...classes.values()]))
+const atStep = ({ steps, classes, participants }: Recording, prng: Prng, name: string): Failure => {
+  const step = prng.pick(prng.pick([...classes.values()]))
   const place = steps.indexOf(step)
   const around = steps.slice(Math.max(0, place - stepsBefore), place + 1 + stepsAfter)
   const nodes = [...new Set(around.filter(({ isClient }) => !isClient).map(({ node }) => node))]
   return {
-    faults: correlatedFaults(nodes, step.at + 1, name, participants, dice),
+    faults: correlatedFaults(nodes, step.at + 1, name, participants, prng),
     words: `${step.node} (${step.what})`,
     hit: [step.what],
   }
@@ -140,7 +147,7 @@ const atStep = ({ steps, classes, participants }: Recording, dice: Prng, name: s
  * removes those nodes and restarts the others. If the cluster then continues without the write, the response came too
  * early.
  */
-const atResponse = ({ lineages, participants }: Recording, dice: Prng, name: string): Failure => {
+const atResponse = ({ lineages, participants }: Recording, prng: Prng, name: string): Failure => {
   const classes = [...lineages.values()]
   const failure = ({ operation }: ResponseLineage, faults: readonly Fault[]): Failure => ({
     faults,
@@ -149,12 +156,23 @@ const atResponse = ({ lineages, participants }: Recording, dice: Prng, name: str
   })
   const disksOf = ([one]: readonly ResponseLineage[]) => one?.synced.length ?? 0
   const fewest = Math.min(...classes.map(disksOf).filter((disks) => disks > 0))
-  if (dice.below(2) === 0 && fewest < participants.nodes.length) {
-    const weak = dice.pick(dice.pick(classes.filter((each) => disksOf(each) === fewest)))
-    return failure(weak, removeAndRestartOthers(weak.synced, participants.nodes, weak.respondedAt + 1, name, participants, dice, longAbsence))
+  if (prng.below(2) === 0 && fewest < participants.nodes.length) {
+    const weak = prng.pick(prng.pick(classes.filter((each) => disksOf(each) === fewest)))
+    return failure(
+      weak,
+      removeAndRestartOthers(
+        weak.synced,
+        participants.nodes,
+        weak.respondedAt + 1,
+        name,
+        participants,
+        prng,
+        longAbsence,
+      ),
+    )
   }
-  const any = dice.pick(dice.pick(classes))
-  return failure(any, correlatedFaults(any.nodes, dice.pick(any.instants) + 1, name, participants, dice))
+  const any = prng.pick(prng.pick(classes))
+  return failure(any, correlatedFaults(any.nodes, prng.pick(any.instants) + 1, name, participants, prng))
 }
 
 /**
@@ -210,27 +228,27 @@ export const targetedRun = (
     const input = under(workloadOf(scenario, new Prng(seed, streams.calm).below(2 ** 32), nth + 1, true))
     return { input, how: "no faults" }
   }
-  const dice = new Prng(seed, streams.aimed, nth)
+  const prng = new Prng(seed, streams.aimed, nth)
   if ((nth + 1) % outagePeriod === 0 && hasLeader(scenario)) {
-    const story = { ...under(scenario.story(dice.below(2 ** 32))), faults: [] }
-    const played = runChase(scenario, story, "any-outage", "nothing", dice, longOutage)
-    return { input: played.input, how: "the scenario's workload with one long outage", begun: played }
+    const script = { ...under(scenario.story(prng.below(2 ** 32))), faults: [] }
+    const started = runChase(scenario, script, "any-outage", "nothing", prng, longOutage)
+    return { input: started.input, how: "the scenario's workload with one long outage", begun: started }
   }
   const way = targetingModes[nth % targetingModes.length]
   // Few designs tolerate correlated faults, so most runs may exceed the budget of unavailable nodes.
-  const mode: StormMode = dice.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "any-outage"
+  const mode: StormMode = prng.below(way === "pursuit" ? 3 : 6) === 0 ? "survivable" : "any-outage"
   if (way === "pursuit") {
     const drawn = workloadOf(scenario, new Prng(seed, streams.pursuit).below(2 ** 32), nth + 1)
-    const played = runChase(scenario, withSlowDisks(scenario, under(drawn), dice), mode, "nothing", dice)
+    const started = runChase(scenario, withSlowDisks(scenario, under(drawn), prng), mode, "nothing", prng)
     const how = `faults aimed at ${hasLeader(scenario) ? "the leader" : "nodes that receive requests"}`
-    return { input: played.input, how, begun: played }
+    return { input: started.input, how, begun: started }
   }
   const recording = recordingOf(scenario, under, batch, seed, recorded)
   const { input, classes, lineages } = recording
   const known = [...classes.keys()]
   if (known.length === 0) return { input, how: "no step to aim a fault at" }
-  const strike = way === "answer" && lineages.size > 0 ? atResponse : atStep
-  const failures = ["a", "b"].slice(dice.below(2)).map((name) => strike(recording, dice, name))
+  const inject = way === "answer" && lineages.size > 0 ? atResponse : atStep
+  const failures = ["a", "b"].slice(prng.below(2)).map((name) => inject(recording, prng, name))
   const whole = normalise(scenario, {
     ...input,
     faults: [...input.faults, ...failures.flatMap(({ faults }) => faults)],

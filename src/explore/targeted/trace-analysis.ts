@@ -84,9 +84,9 @@ export const stepsOf = (result: RunResult): readonly Step[] => {
       before: before === undefined ? "" : joinWords(before.words),
       words: new Set<string>(),
       sent: [],
-      onlyHears: true,
-      isSaid: false,
-      isTurn: false,
+      onlyReceives: true,
+      isObservable: false,
+      isKeyEvent: false,
     }
     latest[node] = step
     steps.push(step)
@@ -109,7 +109,6 @@ export const stepsOf = (result: RunResult): readonly Step[] => {
   return steps.map(({ words, ...step }) => ({ ...step, what: joinWords(words) }))
 }
 
-
 /** The maximum number of responses in a recording that are traced. */
 const maxResponses = 100
 
@@ -126,11 +125,11 @@ export interface ResponseLineage {
 /** The lineages of a run's responses, grouped by the contributing nodes and the synced disks. */
 export const lineagesOf = ({ trace, world, input }: RunResult): ReadonlyMap<string, readonly ResponseLineage[]> => {
   const nameOf = ({ node }: Entry): string => world.nodes[node]?.id ?? ""
-  const answers = [...trace].filter(({ kind, at }) => kind === Kind.return && at < input.calmAt)
+  const responses = [...trace].filter(({ kind, at }) => kind === Kind.return && at < input.calmAt)
   const syncs = [...trace].filter(({ kind }) => kind === Kind.sync)
-  const stride = Math.ceil(answers.length / maxResponses)
+  const stride = Math.ceil(responses.length / maxResponses)
   return byClass(
-    answers
+    responses
       .filter((_, nth) => nth % stride === 0)
       .flatMap(({ index, at }): readonly (readonly [string, ResponseLineage])[] => {
         const operation = traceOperation(trace, index, index + 1)
@@ -140,8 +139,8 @@ export const lineagesOf = ({ trace, world, input }: RunResult): ReadonlyMap<stri
         const instants = [...new Set([...steps.map(({ entry }) => entry.at), at])]
         const respondedAt = steps.findLast(({ awaited }) => awaited)?.entry.at ?? at
         const synced = nodes.filter((id) => {
-          const heardAt = steps.find(({ entry }) => nameOf(entry) === id)?.entry.at ?? at
-          return syncs.some((sync) => nameOf(sync) === id && sync.at > heardAt && sync.at <= respondedAt)
+          const firstSeenAt = steps.find(({ entry }) => nameOf(entry) === id)?.entry.at ?? at
+          return syncs.some((sync) => nameOf(sync) === id && sync.at > firstSeenAt && sync.at <= respondedAt)
         })
         return [[`${nodes} ${synced}`, { operation: operation.id, nodes, instants, respondedAt, synced }]]
       }),

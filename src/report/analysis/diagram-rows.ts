@@ -3,11 +3,11 @@
  * causes, faults and crashes, and the outcomes of calls.
  */
 import type { Called } from "#consistency"
-import { callOf, entryDescriber, isNotable, nameOfFault, mentionsOperation, type RunResult, sayFault } from "#run"
+import { callOf, entryDescriber, isNotable, mentionsOperation, nameOfFault, type RunResult, sayFault } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import type { Fault } from "#world"
 import { FaultAttribution } from "./fault-attribution.ts"
-import { type ViolatedInvariant, type CausalPast, proofOf, causalChainOf } from "./happened-before.ts"
+import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
 
 /** How a row is drawn. */
 export type RowKind =
@@ -76,30 +76,30 @@ const undrawn = new Set<number>([Kind.send, Kind.write, Kind.log, Kind.duplicate
 
 export class RowSelector {
   readonly #result: RunResult
-  readonly #broken: ViolatedInvariant
-  readonly #cone: CausalPast
-  readonly #strikes: FaultAttribution
+  readonly #violated: ViolatedInvariant
+  readonly #past: CausalPast
+  readonly #attribution: FaultAttribution
   readonly #numbers: ReadonlyMap<string, number>
 
   /** `numbers` maps fault ids to their numbers in the report. */
-  constructor(result: RunResult, broken: ViolatedInvariant, cone: CausalPast, numbers: ReadonlyMap<string, number>) {
+  constructor(result: RunResult, violated: ViolatedInvariant, past: CausalPast, numbers: ReadonlyMap<string, number>) {
     this.#result = result
-    this.#broken = broken
-    this.#cone = cone
+    this.#violated = violated
+    this.#past = past
     this.#numbers = numbers
-    this.#strikes = new FaultAttribution(result)
+    this.#attribution = new FaultAttribution(result)
   }
 
   /** The rows with the highest priority, in order of time, within the limits on rows and lanes. */
-  choose(most: number, lanes: number): readonly ReportRow[] {
-    const fits = this.#within(most, lanes)
+  choose(max: number, lanes: number): readonly ReportRow[] {
+    const fits = this.#within(max, lanes)
     const kept = this.#condensed(this.#once(this.#ranked()))
       .sort((a, b) => a.rank - b.rank || b.entry.index - a.entry.index)
       .filter(fits)
       .sort((a, b) => a.entry.index - b.entry.index)
     const rows = [...kept, ...this.#ofSilent(kept).filter(fits)].map((chosen) => this.#row(chosen))
-    const broken = this.#brokenRow()
-    return [...this.#departures(kept), ...rows, broken].sort((a, b) => a.entry - b.entry || order(a) - order(b))
+    const violated = this.#violationRow()
+    return [...this.#departures(kept), ...rows, violated].sort((a, b) => a.entry - b.entry || order(a) - order(b))
   }
 
   /** The node of an entry, or both ends of a message. */
@@ -128,7 +128,7 @@ export class RowSelector {
   /** All candidate entries, with their ranks. */
   #ranked(): RankedEntry[] {
     const { trace } = this.#result
-    const last = this.#broken.violation.entry
+    const last = this.#violated.violation.entry
     const fates = new Map<number, number>()
     const fromCall = new Set<number>()
     for (let index = 0; index <= last; index++) {
@@ -138,17 +138,17 @@ export class RowSelector {
     }
     /** Maps a send to its delivery or drop, where the message is drawn. */
     const shown = (index: number) => (trace.entry(index).kind === Kind.send ? (fates.get(index) ?? index) : index)
-    const proof = new Set(proofOf(this.#broken).map(shown))
+    const proof = new Set(proofOf(this.#violated).map(shown))
     const trail = new Set([...causalChainOf(trace, [...proof])].map(shown))
     const notable = isNotable(this.#result)
     const awaited = this.#awaited(last)
     const chosen: RankedEntry[] = []
     for (let index = 0; index <= last; index++) {
       const entry = trace.entry(index)
-      if (undrawn.has(entry.kind) || !(this.#cone.has(index) || trail.has(index))) continue
+      if (undrawn.has(entry.kind) || !(this.#past.has(index) || trail.has(index))) continue
       const isFromCall = fromCall.has(index)
-      const usual = this.#rank(entry, isFromCall, notable(entry))
-      const rank = proof.has(index) ? 0 : trail.has(index) ? 1 : isFromCall && awaited.has(index) ? 3 : usual
+      const defaultRank = this.#rank(entry, isFromCall, notable(entry))
+      const rank = proof.has(index) ? 0 : trail.has(index) ? 1 : isFromCall && awaited.has(index) ? 3 : defaultRank
       if (rank !== undefined && !this.#isBeginning(entry, rank)) chosen.push({ entry, rank })
     }
     return chosen
@@ -163,14 +163,14 @@ export class RowSelector {
     const absences = new Set(ofKind(absence).map(({ entry }) => entry.cause))
     const returns = new Set(ofKind(presence).map(({ entry }) => `${entry.node} ${entry.at}`))
     const fates = new Set(ofKind(fate).map(({ entry }) => entry.cause))
-    const isTold = ({ kind, index, node, at, cause, detail }: Entry): boolean => {
+    const isRedundant = ({ kind, index, node, at, cause, detail }: Entry): boolean => {
       if (kind === Kind.fault) return node >= 0 && absences.has(index)
       if (kind === Kind.heal) return node >= 0 && absences.has(cause) && returns.has(`${node} ${at}`)
       return kind === Kind.hold && reasons[detail] === "receiver paused" && fates.has(cause)
     }
     const ranks = new Map(all.map(({ entry, rank }) => [entry.index, rank]))
     return all
-      .filter(({ entry }) => !isTold(entry))
+      .filter(({ entry }) => !isRedundant(entry))
       .map((chosen) => {
         const { entry, rank } = chosen
         return absence.has(entry.kind) ? { ...chosen, rank: Math.min(rank, ranks.get(entry.cause) ?? rank) } : chosen
@@ -180,19 +180,19 @@ export class RowSelector {
   /** For nodes without a row, their last facts that precede the proof or mention one of its operations. */
   #ofSilent(kept: readonly RankedEntry[]): readonly RankedEntry[] {
     const { trace, world } = this.#result
-    const proof = proofOf(this.#broken)
+    const proof = proofOf(this.#violated)
     const ids = new Set(proof.map((index) => callOf(trace, index)).filter((call) => call >= 0))
     const operations = [...ids].map((call) => (trace.entry(call).value as Called).id)
     const spoke = new Set(kept.flatMap(({ entry }) => this.#nodesOf(entry)))
     const more = new Map(
       world.nodes.flatMap(({ client }, node) => (client || spoke.has(node) ? [] : [[node, [] as RankedEntry[]]])),
     )
-    for (let index = this.#broken.violation.entry; index >= 0 && proof.length > 0; index--) {
+    for (let index = this.#violated.violation.entry; index >= 0 && proof.length > 0; index--) {
       const entry = trace.entry(index)
       const own = entry.kind === Kind.fact ? more.get(entry.node) : undefined
       if (own === undefined || own.length === maxRepeats) continue
       // For a liveness violation the causal past is too broad to select facts.
-      const isPast = this.#broken.kind !== "eventually" && this.#cone.has(index)
+      const isPast = this.#violated.kind !== "eventually" && this.#past.has(index)
       if (isPast || operations.some((id) => mentionsOperation(entry.value, id))) own.push({ entry, rank: 6 })
     }
     return [...more.values()].flat()
@@ -201,7 +201,7 @@ export class RowSelector {
   /** The first successful deliveries of messages that were dropped earlier because the receiver was down. */
   #awaited(last: number): ReadonlySet<number> {
     const { trace } = this.#result
-    const say = entryDescriber(this.#result)
+    const format = entryDescriber(this.#result)
     const missed = new Set<string>()
     const arrivals = new Set<number>()
     for (let index = 0; index <= last; index++) {
@@ -209,7 +209,7 @@ export class RowSelector {
       const isMissed = kind === Kind.drop && reasons[detail] === "receiver down"
       if (!isMissed && (kind !== Kind.deliver || missed.size === 0)) continue
       const sent = trace.entry(cause)
-      const message = `${sent.node} ${sent.peer} ${say(sent)}`
+      const message = `${sent.node} ${sent.peer} ${format(sent)}`
       if (isMissed) missed.add(message)
       else if (missed.delete(message)) arrivals.add(index)
     }
@@ -224,29 +224,29 @@ export class RowSelector {
   /** The rank of an entry outside the causal chain; undefined if it is not worth a row. */
   #rank(entry: Entry, isFromCall: boolean, isNotable: boolean): number | undefined {
     const { kind } = entry
-    if (kind === Kind.fault && this.#cone.faults.size <= fewFaults) return 1
+    if (kind === Kind.fault && this.#past.faults.size <= fewFaults) return 1
     if (kind === Kind.fact) return isNotable ? 3 : isFromCall ? 5 : undefined
     if (isNotable) return 2
     if (kind === Kind.call || kind === Kind.return) return 4
     if (kind === Kind.drop || kind === Kind.hold) {
-      const isStruck = this.#strikes.behind(entry).length > 0 || reasons[entry.detail] === "receiver down"
-      return isStruck ? (isFromCall ? 2 : 4) : isFromCall ? 5 : undefined
+      const isAffected = this.#attribution.behind(entry).length > 0 || reasons[entry.detail] === "receiver down"
+      return isAffected ? (isFromCall ? 2 : 4) : isFromCall ? 5 : undefined
     }
     if (kind === Kind.deliver) return isFromCall ? 5 : undefined
     if (kind === Kind.refuse || kind === Kind.damage || kind === Kind.defect) return 2
-    return kind === Kind.sync && this.#strikes.behind(entry).length > 0 ? 2 : undefined
+    return kind === Kind.sync && this.#attribution.behind(entry).length > 0 ? 2 : undefined
   }
 
   /** Replaces repeated entries by a count. The proof and its causal chain are never condensed. */
   #condensed(all: readonly RankedEntry[]): RankedEntry[] {
     const { trace } = this.#result
-    const say = entryDescriber(this.#result)
+    const format = entryDescriber(this.#result)
     const alike = Map.groupBy(all, ({ entry, rank }) => {
       const { kind, node, peer, detail, cause } = entry
       if (rank < 2) return `${entry.index}`
       // Drops are grouped by link, reason and rank, regardless of the message.
       if (kind === Kind.drop) return `${kind} ${trace.entry(cause).node} ${trace.entry(cause).peer} ${detail} ${rank}`
-      return `${kind} ${node} ${peer} ${detail} ${say(entry)}`
+      return `${kind} ${node} ${peer} ${detail} ${format(entry)}`
     })
     const kept: RankedEntry[] = []
     for (const group of alike.values()) {
@@ -270,7 +270,7 @@ export class RowSelector {
     const drawn = drawnAs.get(kind) ?? "did"
     const isFate = kind === Kind.drop || kind === Kind.hold
     const sent = isFate || kind === Kind.deliver ? trace.entry(cause) : undefined
-    const behind = kind === Kind.deliver ? [] : this.#strikes.behind(entry)
+    const behind = kind === Kind.deliver ? [] : this.#attribution.behind(entry)
     const fault = behind.map(({ id }) => this.#numbers.get(id)).find((number) => number !== undefined)
     return {
       entry: index,
@@ -287,18 +287,18 @@ export class RowSelector {
   }
 
   #words(entry: Entry): string {
-    const say = entryDescriber(this.#result)
+    const format = entryDescriber(this.#result)
     const { kind, cause } = entry
     if (kind === Kind.fault || kind === Kind.heal) {
       const fault = entry.value as Fault
       const what = this.#id(entry.node) === "" ? sayFault(fault) : nameOfFault(fault.kind)
       return `${what} ${kind === Kind.fault ? "begins" : "ends"}`
     }
-    return say(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)
+    return format(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)
   }
 
-  #brokenRow(): ReportRow {
-    const { name, kind, violation } = this.#broken
+  #violationRow(): ReportRow {
+    const { name, kind, violation } = this.#violated
     // A liveness violation belongs to no node: the node of the last entry is arbitrary.
     const node = kind === "eventually" ? "" : this.#id(this.#result.trace.entry(violation.entry).node)
     return { entry: violation.entry, at: violation.at, drawn: "broken", node, words: name, rank: 0 }

@@ -6,7 +6,7 @@
 import { entryDescriber, isNotable, legible, type RunResult, sayFault } from "#run"
 import { type Entry, Kind } from "#sim"
 import { FaultAttribution } from "./fault-attribution.ts"
-import { type ViolatedInvariant, type CausalPast, proofOf, causalChainOf } from "./happened-before.ts"
+import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
 import { circled } from "./space-time-diagram.ts"
 
 export interface ExplanationStep {
@@ -23,38 +23,38 @@ const maxSteps = 8
 /** The decisive steps of a violation, in order of time. `numbers` and `effects` are keyed by fault id. */
 export const explanationOf = (
   result: RunResult,
-  broken: ViolatedInvariant,
-  cone: CausalPast,
+  violated: ViolatedInvariant,
+  past: CausalPast,
   numbers: ReadonlyMap<string, number>,
   effects: ReadonlyMap<string, string>,
 ): readonly ExplanationStep[] => {
   const { trace, world } = result
-  const say = entryDescriber(result)
-  const strikes = new FaultAttribution(result)
-  const { steps = [], entry: last, because } = broken.violation
+  const format = entryDescriber(result)
+  const attribution = new FaultAttribution(result)
+  const { steps = [], entry: last, because } = violated.violation
   const named = new Map(steps.map(({ entry, what }) => [entry, what]))
   const reasons: { readonly reason: ExplanationStep; readonly rank: number }[] = []
   const add = (entry: number, what: string, rank: number) =>
     reasons.push({ reason: { entry, at: trace.entry(entry).at, what }, rank })
-  const timed = legible(result.input)
-  for (const { entry, what } of steps) add(entry, timed(what), 0)
+  const sanitize = legible(result.input)
+  for (const { entry, what } of steps) add(entry, sanitize(what), 0)
   const notable = isNotable(result)
-  const proof = proofOf(broken)
+  const proof = proofOf(violated)
   const trail = causalChainOf(trace, proof)
   for (let index = 0; index <= last; index++) {
-    if (named.has(index) || !(cone.has(index) || trail.has(index))) continue
+    if (named.has(index) || !(past.has(index) || trail.has(index))) continue
     const entry = trace.entry(index)
     if (entry.kind === Kind.fault) {
-      const fault = strikes.begunBy(entry)
+      const fault = attribution.begunBy(entry)
       const number = fault && numbers.get(fault.id)
       if (fault === undefined || number === undefined) continue
       const effect = effects.get(fault.id) || undefined
       add(index, `fault ${circled(number)} (${sayFault(fault)})${effect === undefined ? " begins" : `: ${effect}`}`, 1)
     } else if (entry.kind === Kind.fact && (proof.includes(index) || notable(entry))) {
       const rank = proof.includes(index) ? 1 : trail.has(index) ? 2 : 3
-      add(index, `${world.nodes[entry.node]?.id} ${say(entry)}`, rank)
+      add(index, `${world.nodes[entry.node]?.id} ${format(entry)}`, rank)
     } else if (steps.length === 0 && proof.includes(index)) {
-      const what = say(entry)
+      const what = format(entry)
       if (!what.endsWith(because)) add(index, `${world.nodes[entry.node]?.id ?? ""} ${what}`.trimStart(), 1)
     }
   }
@@ -68,7 +68,6 @@ export const explanationOf = (
     .sort((a, b) => a.entry - b.entry)
 }
 
-
 interface Effect {
   readonly dead: Entry[]
   readonly actions: Set<string>
@@ -77,19 +76,19 @@ interface Effect {
 }
 
 /** Describes what happened to a node or its disk; undefined if the fault's name already says it. */
-const actionOf = (entry: Entry, who: string, say: (entry: Entry) => string): string | undefined => {
+const actionOf = (entry: Entry, who: string, format: (entry: Entry) => string): string | undefined => {
   switch (entry.kind) {
     case Kind.crash:
-      return say(entry) === "down" ? undefined : `${who} is ${say(entry)}`
+      return format(entry) === "down" ? undefined : `${who} is ${format(entry)}`
     case Kind.stopped:
     case Kind.pause:
-      return `${who} ${say(entry)}`
+      return `${who} ${format(entry)}`
     case Kind.damage:
-      return `${who}'s ${say(entry)}`
+      return `${who}'s ${format(entry)}`
     case Kind.refuse:
       return `${who}'s disk rejects writes`
     case Kind.sync:
-      return `${who} ${say(entry)}, but it is not`
+      return `${who} ${format(entry)}, but it is not`
     default:
       return undefined
   }
@@ -99,27 +98,27 @@ const actionOf = (entry: Entry, who: string, say: (entry: Entry) => string): str
  * A short description of each fault's effects on the causal past of a violation, by fault id. Faults without a trace
  * entry there are absent.
  */
-export const effectsOf = (result: RunResult, cone: CausalPast, last: number): ReadonlyMap<string, string> => {
+export const effectsOf = (result: RunResult, past: CausalPast, last: number): ReadonlyMap<string, string> => {
   const { trace, world } = result
-  const strikes = new FaultAttribution(result)
-  const say = entryDescriber(result)
+  const attribution = new FaultAttribution(result)
+  const format = entryDescriber(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
   const effects = new Map<string, Effect>()
   for (let index = 0; index <= last; index++) {
-    if (!cone.has(index)) continue
+    if (!past.has(index)) continue
     const entry = trace.entry(index)
-    for (const fault of strikes.behind(entry)) {
+    for (const fault of attribution.behind(entry)) {
       const effect = effects.get(fault.id) ?? { dead: [], actions: new Set(), held: 0, copied: 0 }
       effects.set(fault.id, effect)
       if (entry.kind === Kind.drop) effect.dead.push(trace.entry(entry.cause))
       if (entry.kind === Kind.hold) effect.held++
       if (entry.kind === Kind.duplicate) effect.copied++
-      const action = actionOf(entry, id(entry.node), say)
+      const action = actionOf(entry, id(entry.node), format)
       if (action !== undefined) effect.actions.add(action)
     }
   }
-  const message = (sent: Entry) => `“${say(sent)}” from ${id(sent.node)} to ${id(sent.peer)}`
-  const told = ({ dead, actions, held, copied }: Effect): string => {
+  const message = (sent: Entry) => `“${format(sent)}” from ${id(sent.node)} to ${id(sent.peer)}`
+  const formatEffect = ({ dead, actions, held, copied }: Effect): string => {
     const latest = dead.at(-1)
     return [
       ...actions,
@@ -131,5 +130,5 @@ export const effectsOf = (result: RunResult, cone: CausalPast, last: number): Re
       ...(copied === 0 ? [] : [copied === 1 ? "1 message arrives twice" : `${copied} messages arrive twice`]),
     ].join("; ")
   }
-  return new Map([...effects].map(([fault, effect]) => [fault, told(effect)]))
+  return new Map([...effects].map(([fault, effect]) => [fault, formatEffect(effect)]))
 }

@@ -46,7 +46,7 @@ export const causalPastOf = (result: RunResult, tips: readonly number[]): Causal
   /** The dropped, held and duplicated messages to each node, in order, with a cursor. */
   const noted = new Map<number, { readonly entries: number[]; next: number }>()
   const latest = new Map<number, number>()
-  const befell = new Map<number, number>()
+  const lastDisruption = new Map<number, number>()
   for (let index = 0; index <= last; index++) {
     const { kind, node, cause } = trace.entry(index)
     if (networkEvents.has(kind)) {
@@ -59,7 +59,7 @@ export const causalPastOf = (result: RunResult, tips: readonly number[]): Causal
     }
     previous[index] = node < 0 ? -1 : (latest.get(node) ?? -1)
     if (node >= 0) latest.set(node, index)
-    if (node >= 0 && disruptions.has(kind)) befell.set(node, index)
+    if (node >= 0 && disruptions.has(kind)) lastDisruption.set(node, index)
   }
 
   const open = [...tips]
@@ -70,7 +70,7 @@ export const causalPastOf = (result: RunResult, tips: readonly number[]): Causal
     open.push(cause, previous[index] ?? -1)
     if (networkEvents.has(kind)) continue
     // The last disruption is enough, because the earlier ones are in its past.
-    open.push(befell.get(node) ?? -1)
+    open.push(lastDisruption.get(node) ?? -1)
     const notes = noted.get(node)
     if (notes === undefined) continue
     for (; (notes.entries[notes.next] ?? Number.POSITIVE_INFINITY) < index; notes.next++) {
@@ -111,61 +111,60 @@ export const wholePast = ({ trace, input }: RunResult, last: number): CausalPast
  */
 export const withOmissionFaults = (
   result: RunResult,
-  cone: CausalPast,
+  past: CausalPast,
   last: number,
   isNeeded: (fault: string) => boolean,
 ): CausalPast => {
   const { trace, input } = result
   const until = trace.entry(last).at
   const missing = new Set(
-    input.faults.filter(({ id, at }) => at <= until && !cone.faults.has(id) && isNeeded(id)).map(({ id }) => id),
+    input.faults.filter(({ id, at }) => at <= until && !past.faults.has(id) && isNeeded(id)).map(({ id }) => id),
   )
-  if (missing.size === 0) return cone
-  const strikes = new FaultAttribution(result)
+  if (missing.size === 0) return past
+  const attribution = new FaultAttribution(result)
   const more = new Set<number>()
   for (let index = 0; index <= last; index++) {
-    const isStruck = strikes.behind(trace.entry(index)).some(({ id }) => missing.has(id))
-    if (isStruck && !cone.has(index)) more.add(index)
+    const isAffected = attribution.behind(trace.entry(index)).some(({ id }) => missing.has(id))
+    if (isAffected && !past.has(index)) more.add(index)
   }
   return {
-    has: (entry) => cone.has(entry) || more.has(entry),
-    size: cone.size + more.size,
-    faults: new Set([...cone.faults, ...missing]),
-    operations: cone.operations,
+    has: (entry) => past.has(entry) || more.has(entry),
+    size: past.size + more.size,
+    faults: new Set([...past.faults, ...missing]),
+    operations: past.operations,
   }
 }
 
 /** The faults up to `until` that affected a member entry, its node, or a message in flight between members. */
 const faultsOf = (result: RunResult, members: ReadonlySet<number>, until: number): ReadonlySet<string> => {
   const { trace, input } = result
-  const strikes = new FaultAttribution(result)
+  const attribution = new FaultAttribution(result)
   const found = new Set<string>()
   const ended = new Map<number, number>()
   const nodes = new Set<number>()
   for (const index of members) {
     const entry: Entry = trace.entry(index)
     nodes.add(entry.node)
-    for (const { id } of strikes.behind(entry)) found.add(id)
+    for (const { id } of attribution.behind(entry)) found.add(id)
     if (networkEvents.has(entry.kind) || entry.kind === Kind.deliver) {
       ended.set(entry.cause, Math.max(ended.get(entry.cause) ?? 0, entry.at))
     }
   }
   // A fault on a node that is already down leaves no entry, but keeps the node down for longer.
-  const inCone = result.world.nodes.filter(({ client }, node) => !client && nodes.has(node))
+  const inPast = result.world.nodes.filter(({ client }, node) => !client && nodes.has(node))
   for (const fault of input.faults) {
     const { id, kind, target, at } = fault
     if (at > until) continue
-    if (kind === "power" && inCone.some(({ region }) => region === target)) found.add(id)
-    if (kind === "upgrade" && inCone.some((node) => nodesOf(target, [node.id]).includes(node.id))) found.add(id)
+    if (kind === "power" && inPast.some(({ region }) => region === target)) found.add(id)
+    if (kind === "upgrade" && inPast.some((node) => nodesOf(target, [node.id]).includes(node.id))) found.add(id)
   }
   if (found.size === input.faults.length) return found
   for (const [sent, at] of ended) {
     const { node, peer, at: since } = trace.entry(sent)
-    for (const { id } of strikes.touching({ from: node, to: peer, sent: since, ended: at })) found.add(id)
+    for (const { id } of attribution.touching({ from: node, to: peer, sent: since, ended: at })) found.add(id)
   }
   return found
 }
-
 
 export type ViolatedInvariant = InvariantResult & { readonly violation: NonNullable<InvariantResult["violation"]> }
 

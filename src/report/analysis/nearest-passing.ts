@@ -71,7 +71,7 @@ interface Move {
 const formatMove = (verb: string, from: number, delta: number): string =>
   `${verb} ${formatTime(from + delta)} instead of ${formatTime(from)}`
 
-const movesOf = ({ scenario, input }: Finding, cone: CausalPast, asked: ReadonlySet<string>): readonly Move[] => {
+const movesOf = ({ scenario, input }: Finding, past: CausalPast, called: ReadonlySet<string>): readonly Move[] => {
   const targets = targetsOf(scenario, input)
   const within = (at: number) => at >= 0 && at < input.calmAt
   const changed = (old: Fault, fresh: Fault): Input | undefined =>
@@ -79,8 +79,8 @@ const movesOf = ({ scenario, input }: Finding, cone: CausalPast, asked: Readonly
       ? { ...input, faults: input.faults.map((each) => (each === old ? fresh : each)) }
       : undefined
   const last = <A extends { readonly id: string; readonly at: number }>(all: readonly A[]) =>
-    all.toSorted((a, b) => Number(asked.has(b.id)) - Number(asked.has(a.id)) || b.at - a.at).slice(0, maxMoved)
-  const faults = last(input.faults.filter(({ id }) => cone.faults.has(id))).flatMap((fault): readonly Move[] => {
+    all.toSorted((a, b) => Number(called.has(b.id)) - Number(called.has(a.id)) || b.at - a.at).slice(0, maxMoved)
+  const faults = last(input.faults.filter(({ id }) => past.faults.has(id))).flatMap((fault): readonly Move[] => {
     const { id, at } = fault
     const lasts = fault.for
     const start: Move = {
@@ -98,7 +98,7 @@ const movesOf = ({ scenario, input }: Finding, cone: CausalPast, asked: Readonly
     }
     return [start, length]
   })
-  const operations = last(input.operations.filter(({ id }) => cone.operations.has(id))).map(
+  const operations = last(input.operations.filter(({ id }) => past.operations.has(id))).map(
     (operation): Move => ({
       id: operation.id,
       of: "operation",
@@ -132,7 +132,7 @@ class NeighbourSearch {
     this.#only = finding.result.invariants.length === 1 ? finding.invariant : undefined
   }
 
-  #play(input: Input): RunResult {
+  #run(input: Input): RunResult {
     this.runs++
     const only = this.#only === undefined ? {} : { only: this.#only }
     return run(this.#finding.scenario, input, { keep: "nothing", digest: false, stopAtViolation: true, ...only })
@@ -140,13 +140,13 @@ class NeighbourSearch {
 
   /** Whether the run has no violation, and checked the invariant. */
   passes(input: Input): boolean {
-    const { verdict, outcome, invariants } = this.#play(input)
+    const { verdict, outcome, invariants } = this.#run(input)
     const invariant = invariants.find(({ part, name }) => inPart(part, name) === this.#finding.invariant)
     return verdict !== "violated" && (outcome === "done" || outcome === "horizon") && invariant?.verdict === "holds"
   }
 
   violates(input: Input): boolean {
-    return this.#play(input).invariants.some(
+    return this.#run(input).invariants.some(
       ({ part, name, verdict }) => inPart(part, name) === this.#finding.invariant && verdict === "violated",
     )
   }
@@ -204,11 +204,11 @@ const idIn = ({ kind, value }: Entry): readonly string[] =>
  * Finds the nearest passing run, and checks that the input is minimal. `trail` is the causal chain of the violation's
  * proof.
  */
-export const findNearestPassing = (finding: Finding, cone: CausalPast, trail: ReadonlySet<number>): Search => {
+export const findNearestPassing = (finding: Finding, past: CausalPast, trail: ReadonlySet<number>): Search => {
   const { scenario, input, result } = finding
   const searching = new NeighbourSearch(finding)
-  const asked = new Set([...trail].flatMap((index) => idIn(result.trace.entry(index))))
-  const moved = ifTimeAllows(() => searching.move(movesOf(finding, cone, asked)))
+  const called = new Set([...trail].flatMap((index) => idIn(result.trace.entry(index))))
+  const moved = ifTimeAllows(() => searching.move(movesOf(finding, past, called)))
   const all = input.faults.length + input.operations.length <= maxRemovals ? removals(input) : undefined
   const needless = all && ifTimeAllows(() => all.filter((each) => searching.violates(each.input)))
   const found = ((): (Pick<Neighbour, "change"> & { readonly input: Input }) | undefined => {
@@ -268,14 +268,14 @@ export const checkWithDefaultDesign = ({ scenario, input, invariant }: Finding):
     resolve(scenario, input).flatMap(({ as, system, design: chosen }) =>
       Object.entries(chosen)
         .map(([choice, value]) => [choice, value, system.designs[choice]?.default ?? value] as const)
-        .filter(([, value, sound]) => value !== sound)
-        .map(([choice, , sound]) => [inPart(as, choice), sound] as const),
+        .filter(([, value, correct]) => value !== correct)
+        .map(([choice, , correct]) => [inPart(as, choice), correct] as const),
     ),
   )
   if (Object.keys(design).length === 0) return undefined
   const applied = applyDesign(scenario, input, design)
   if (applied._tag === "bad") return undefined
   const { invariants } = run(scenario, applied.input, { keep: "nothing", digest: false })
-  const judged = invariants.find(({ part, name }) => inPart(part, name) === invariant)
-  return { design, verdict: judged?.verdict ?? "unknown" }
+  const checked = invariants.find(({ part, name }) => inPart(part, name) === invariant)
+  return { design, verdict: checked?.verdict ?? "unknown" }
 }

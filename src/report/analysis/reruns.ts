@@ -9,6 +9,7 @@ import { formatSharedEntry } from "../diff/format.ts"
 import { firstSignificantRow, readable } from "../diff/rows.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
 
+/** Why a liveness wait ended: its deadline passed, no events were left (`silence`), or the run ended (`time`). */
 export interface LivenessCutoff {
   readonly ended: "deadline" | "silence" | "time"
   /** The end of the extended run, in microseconds, and whether the invariant had become true by then. */
@@ -19,7 +20,11 @@ export interface LivenessCutoff {
 const extensionFactor = 10
 const maxExtraEvents = 1_000_000
 
-export const livenessCutoffOf = (result: RunResult, { part, name, violation }: ViolatedInvariant, alone: boolean): LivenessCutoff => {
+export const livenessCutoffOf = (
+  result: RunResult,
+  { part, name, violation }: ViolatedInvariant,
+  alone: boolean,
+): LivenessCutoff => {
   const { scenario, input, outcome, events } = result
   const invariant = scenario.parts[part]?.system.invariants.find((each) => each.name === name)
   if (invariant?.within !== undefined && violation.at >= input.calmAt + invariant.within) return { ended: "deadline" }
@@ -32,7 +37,6 @@ export const livenessCutoffOf = (result: RunResult, { part, name, violation }: V
   const { invariants, virtualMicros: at } = longerRun
   return { ended: "time", later: { at, isTrue: invariants.some(({ verdict }) => verdict === "holds") } }
 }
-
 
 /** Repeats a run. Returns where the two traces diverge and a likely cause, or undefined if they are equal. */
 export const partingOf = (result: RunResult): string | undefined => {

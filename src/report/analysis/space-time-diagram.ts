@@ -25,9 +25,9 @@ export const circled = (number: number): string =>
   number >= 1 && number <= 20 ? String.fromCodePoint(0x2460 + number - 1) : `(${number})`
 
 /** The nodes and clients that appear in any row, in their original order. */
-export const lanesOf = (cast: readonly string[], rows: readonly ReportRow[]): readonly string[] => {
+export const lanesOf = (nodeIds: readonly string[], rows: readonly ReportRow[]): readonly string[] => {
   const seen = new Set(rows.flatMap(({ node, from }) => [node, from ?? node]))
-  return cast.filter((id) => seen.has(id))
+  return nodeIds.filter((id) => seen.has(id))
 }
 
 const glyphs: Partial<Record<ReportRow["drawn"], string>> = {
@@ -87,8 +87,8 @@ class Diagram {
     if (row.node === "" || widthOf(sign) + 1 + widthOf(words) <= after || after >= before) {
       write(chars, at, cut(`${sign} ${words}`, after))
     } else {
-      const said = cut(words, before - 2)
-      write(chars, at - widthOf(said) - 1, `${said} ${sign}`)
+      const text = cut(words, before - 2)
+      write(chars, at - widthOf(text) - 1, `${text} ${sign}`)
     }
   }
 
@@ -113,7 +113,7 @@ class Diagram {
 
   /** The longest label that fits on an arrow: the reason and the message, the reason alone, or nothing. */
   #label({ words, reason }: ReportRow, room: number): string {
-    const fits = (said: string) => (widthOf(said) + 4 <= room ? ` ${said} ` : widthOf(said) <= room ? said : undefined)
+    const fits = (text: string) => (widthOf(text) + 4 <= room ? ` ${text} ` : widthOf(text) <= room ? text : undefined)
     if (reason === undefined) return fits(words) ?? ""
     const why = sayReason(reason)
     return fits(`${why}: ${words}`) ?? fits(why) ?? cut(why, room)
@@ -128,13 +128,17 @@ const write = (chars: string[], from: number, text: string): void => {
 }
 
 /** The lines of the diagram: a header, and one line per row. */
-export const drawRows = (cast: readonly string[], rows: readonly ReportRow[], columns: number): readonly string[] => {
-  const page = new Diagram(lanesOf(cast, rows), columns)
+export const drawRows = (
+  nodeIds: readonly string[],
+  rows: readonly ReportRow[],
+  columns: number,
+): readonly string[] => {
+  const diagram = new Diagram(lanesOf(nodeIds, rows), columns)
   return [
-    page.head,
+    diagram.head,
     ...rows.map((row) => {
-      page.mark(row)
-      return page.line(row)
+      diagram.mark(row)
+      return diagram.line(row)
     }),
   ]
 }

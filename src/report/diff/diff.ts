@@ -15,7 +15,7 @@ import {
   type RunResult,
   tokenOfRun,
 } from "#run"
-import { sharedEntriesOf, type SharedEntry } from "./entry-identity.ts"
+import { type SharedEntry, sharedEntriesOf } from "./entry-identity.ts"
 
 /** One of the two runs. */
 export interface Side {
@@ -49,7 +49,7 @@ export interface Difference {
 
 const sideOf = (result: RunResult): Side => {
   const { scenario, input, digest, trace, verdict } = result
-  const broken = firstViolated(result)
+  const violated = firstViolated(result)
   const token = tokenOfRun(result)
   return {
     scenario: scenario.name,
@@ -57,11 +57,11 @@ const sideOf = (result: RunResult): Side => {
     digest,
     entries: trace.length,
     verdict,
-    ...(broken?.violation !== undefined && {
+    ...(violated?.violation !== undefined && {
       violation: {
-        invariant: inPart(broken.part, broken.name),
-        at: broken.violation.at,
-        because: broken.violation.because,
+        invariant: inPart(violated.part, violated.name),
+        at: violated.violation.at,
+        because: violated.violation.because,
       },
     }),
     ...(token !== undefined && { token }),
@@ -89,6 +89,7 @@ const compare = (a: RunResult, b: RunResult): Pick<Difference, "common" | "befor
   return { common, before, rows: align(ours.slice(common), theirs.slice(common)) }
 }
 
+/** Compares two runs. Both must have kept their full traces. */
 export const diff = (a: RunResult, b: RunResult): Difference => {
   const inputs = inputDifferences(a.input, b.input)
   const sides = { a: sideOf(a), b: sideOf(b), inputs }
@@ -113,7 +114,6 @@ export const diff = (a: RunResult, b: RunResult): Difference => {
   const first = { ...(one !== undefined && { a: one }), ...(other !== undefined && { b: other }) }
   return { same: false, ...sides, common, before, first, rows, counts }
 }
-
 
 /** A row of the alignment: an entry of both runs, or of only one. */
 export interface Pair {
@@ -169,7 +169,6 @@ export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): rea
   return rows
 }
 
-
 const diffRecords = (
   noun: string,
   a: Readonly<Record<string, string | number>>,
@@ -185,18 +184,20 @@ const diffLists = <A extends { readonly id: string }>(
   noun: string,
   a: readonly A[],
   b: readonly A[],
-  say: (thing: A) => string,
+  format: (thing: A) => string,
 ): readonly string[] => {
   const [inA, inB] = [a, b].map((all) => new Map(all.map((each) => [each.id, each])))
   const gone = a.filter(({ id }) => inB?.has(id) !== true)
   const come = b.filter(({ id }) => inA?.has(id) !== true)
   const changed = a.flatMap((each) => {
     const other = inB?.get(each.id)
-    return other === undefined || say(each) === say(other) ? [] : [`${noun} ${say(each)} → ${say(other)}`]
+    return other === undefined || format(each) === format(other) ? [] : [`${noun} ${format(each)} → ${format(other)}`]
   })
   const some = (word: string, all: readonly A[]) => {
     if (all.length === 0) return []
-    return all.length > 2 ? [`${word} ${plural(all.length, noun)}`] : all.map((each) => `${word} ${noun} ${say(each)}`)
+    return all.length > 2
+      ? [`${word} ${plural(all.length, noun)}`]
+      : all.map((each) => `${word} ${noun} ${format(each)}`)
   }
   return [
     ...(changed.length > 2 ? [`${plural(changed.length, noun)} changed`] : changed),

@@ -41,13 +41,13 @@ const ends = (entry: Entry, result: RunResult): readonly [from: number, to: numb
 /** The entries of a run, in order. Set `keyed` if the other run has the same seed, and so the same message keys. */
 export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly SharedEntry[] => {
   const { trace, world } = result
-  const say = entryDescriber(result)
+  const format = entryDescriber(result)
   const notable = isNotable(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
   /** A drop, hold or duplicate uses the label of its message. */
   const wordsFor = (entry: Entry): string => {
     const fate = entry.kind === Kind.drop || entry.kind === Kind.hold || entry.kind === Kind.duplicate
-    return say(fate ? trace.entry(entry.cause) : entry)
+    return format(fate ? trace.entry(entry.cause) : entry)
   }
   const times = new Map<string, number>()
   return Array.from(trace, (entry): SharedEntry => {
@@ -62,9 +62,9 @@ export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly Sha
     const isFault = kind === Kind.fault || kind === Kind.heal
     // Faults at different times are different faults, even if their labels are equal.
     const own = isFault ? formatFault(entry.value as Fault) : words
-    const said = message === undefined ? `${id(entry.node)} ${own}` : `${message} ${words} ${reason}`
+    const identity = message === undefined ? `${id(entry.node)} ${own}` : `${message} ${words} ${reason}`
     const subject = kind === Kind.return ? `return of ${(entry.value as Returned).id}` : message
-    const meaning = `${name} ${said}`
+    const meaning = `${name} ${identity}`
     const nth = (times.get(meaning) ?? 0) + 1
     times.set(meaning, nth)
     return {

@@ -46,13 +46,13 @@ export const differingPart = (words: string, others: readonly string[]): string 
   return `${cut(words, opening + 1)}${cells.slice(from).join("")}`
 }
 
-const half = (told: SharedEntry | undefined, others: readonly (SharedEntry | undefined)[]): string => {
-  if (told === undefined) return "".padEnd(cell)
+const half = (entry: SharedEntry | undefined, others: readonly (SharedEntry | undefined)[]): string => {
+  if (entry === undefined) return "".padEnd(cell)
   const words = differingPart(
-    formatSharedEntry(told),
+    formatSharedEntry(entry),
     others.flatMap((each) => (each === undefined ? [] : formatSharedEntry(each))),
   )
-  return padEnd(cut(`${formatInstant(told.at).padStart(8)} ${words}`, cell), cell)
+  return padEnd(cut(`${formatInstant(entry.at).padStart(8)} ${words}`, cell), cell)
 }
 
 /** Formats a row. It needs the other rows, because the counterpart of an entry may be in another row. */
@@ -94,7 +94,7 @@ export const formatDiff = (difference: Difference, options: { readonly ascii?: b
   const shown = before
     .filter(({ kind }) => kind !== "send" && kind !== "write" && kind !== "sync")
     .slice(-rowsBefore)
-    .map((told): DiffRow => ({ mark: "=", a: told, b: told }))
+    .map((entry): DiffRow => ({ mark: "=", a: entry, b: entry }))
   const start = Math.max(
     0,
     rows.findIndex(({ mark }) => mark !== "="),

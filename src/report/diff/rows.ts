@@ -75,11 +75,11 @@ const completed = (rows: readonly DiffRow[], row: DiffRow): DiffRow => {
  */
 export const firstSignificantRow = (
   rows: readonly DiffRow[],
-  isChanged: (told: SharedEntry) => boolean,
+  isChanged: (entry: SharedEntry) => boolean,
 ): DiffRow | undefined => {
   const differing = rows.filter(({ mark, a, b }) => {
-    const told = a ?? b
-    return mark !== "=" && mark !== "~" && told !== undefined && !isChanged(told)
+    const entry = a ?? b
+    return mark !== "=" && mark !== "~" && entry !== undefined && !isChanged(entry)
   })
   const first =
     differing.find(({ mark, a, b }) => mark === "≠" || (a ?? b)?.notable || decisive.has((a ?? b)?.kind ?? "")) ??

@@ -96,11 +96,11 @@ const absences = (faults: readonly Fault[], part: ResolvedPart, calmAt: number):
 /**
  * The active faults at the first time at which more than `max` nodes are unavailable; empty if there is no such time.
  */
-const tooManyAbsent = (all: readonly Absence[], most: number): readonly Fault[] => {
+const tooManyAbsent = (all: readonly Absence[], max: number): readonly Fault[] => {
   let current: Absence[] = []
   for (const absence of all.toSorted((one, other) => one.from - other.from)) {
     current = [...current.filter(({ until }) => until >= absence.from), absence]
-    if (new Set(current.flatMap(({ nodes }) => nodes)).size > most)
+    if (new Set(current.flatMap(({ nodes }) => nodes)).size > max)
       return [...new Set(current.map(({ fault }) => fault))]
   }
   return []
@@ -160,8 +160,8 @@ export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode:
   const kept: Fault[] = []
   for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
     const fits = parts.every((part) => {
-      const beyond = exceeded(part, [...kept, fault], input.calmAt)
-      return !beyond.has("damage") && !beyond.has("time") && (mode === "any-outage" || !beyond.has("absence"))
+      const excess = exceeded(part, [...kept, fault], input.calmAt)
+      return !excess.has("damage") && !excess.has("time") && (mode === "any-outage" || !excess.has("absence"))
     })
     if (fits) kept.push(fault)
   }

@@ -88,15 +88,15 @@ const editDistance = (from: string, to: string): number => {
     const here = [row]
     for (let column = 1; column <= to.length; column++) {
       const same = from[row - 1] === to[column - 1]
-      let least = Math.min(
+      let min = Math.min(
         (above[column] as number) + 1,
         (here[column - 1] as number) + 1,
         (above[column - 1] as number) + (same ? 0 : 1),
       )
       if (row > 1 && column > 1 && from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1]) {
-        least = Math.min(least, (before[column - 2] as number) + 1)
+        min = Math.min(min, (before[column - 2] as number) + 1)
       }
-      here.push(least)
+      here.push(min)
     }
     before = above
     above = here
@@ -113,7 +113,7 @@ export const nearest = (word: string, names: readonly string[]): string | undefi
   if (begun !== undefined) return begun
   const near = names
     .map((name) => [far(name), name] as const)
-    .filter(([much, name]) => much <= Math.max(1, Math.floor(Math.max(word.length, name.length) / 3)))
+    .filter(([edits, name]) => edits <= Math.max(1, Math.floor(Math.max(word.length, name.length) / 3)))
     .sort(([left], [right]) => left - right)[0]
   return near?.[1] ?? matchBySegment(lower, names)
 }
@@ -132,8 +132,8 @@ const matchBySegment = (word: string, names: readonly string[]): string | undefi
  * …`.
  */
 export const instead = (word: string, names: readonly string[], noun: string, where = ""): string => {
-  const meant = nearest(word, names)
-  const hint = meant === undefined ? "" : `did you mean ${meant}? `
+  const suggestion = nearest(word, names)
+  const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
   return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
 }
 
@@ -217,11 +217,12 @@ const parseValue = (text: string, unit: Unit): number | undefined => {
   return value !== undefined && negative && value !== 0 ? -value : value
 }
 
+/** Formats a fault in the syntax of `--faults`, such as `crash:n1@2s+1s`. */
 export const formatFault = (fault: Fault): string => {
   const value = fault.value === undefined ? undefined : formatValue(fault.value, faultShape(fault.kind).unit)
-  const said = [fault.mode, value].filter((word) => word !== undefined).join("/")
+  const setting = [fault.mode, value].filter((word) => word !== undefined).join("/")
   const duration = fault.for === undefined ? "" : `+${formatTime(fault.for)}`
-  return `${fault.kind}:${fault.target}${said === "" ? "" : `=${said}`}@${formatTime(fault.at)}${duration}`
+  return `${fault.kind}:${fault.target}${setting === "" ? "" : `=${setting}`}@${formatTime(fault.at)}${duration}`
 }
 
 /** Formats faults as the value of `--faults`. An empty list is `none`. */
@@ -255,31 +256,31 @@ const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
 /** Checks a fault's target, mode, value and duration independently of any scenario. Returns the error, or undefined. */
 const shapeError = (fault: Fault): string | undefined => {
   const { aim, unit, modes, instant, optional } = faultShape(fault.kind)
-  const wrong = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
+  const error = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
   if (namesIn(fault.target, aim) === undefined)
-    return wrong(`${quote(fault.target)} is not a valid target for ${fault.kind}`)
+    return error(`${quote(fault.target)} is not a valid target for ${fault.kind}`)
   if (fault.mode !== undefined && !modes.includes(fault.mode)) {
     const may = modes.length === 0 ? `${fault.kind} has no modes` : `${fault.kind} has the modes ${modes.join(", ")}`
     return `unknown mode ${quote(fault.mode)} in ${quote(formatFault(fault))}; ${may}`
   }
   if (unit === "none") {
-    if (fault.value !== undefined) return wrong(`${fault.kind} takes no value`)
+    if (fault.value !== undefined) return error(`${fault.kind} takes no value`)
   } else {
     const [min, max] = ranges[unit]
-    if (fault.value === undefined && !optional) return wrong(`${fault.kind} needs a value`)
+    if (fault.value === undefined && !optional) return error(`${fault.kind} needs a value`)
     if (fault.value !== undefined && (fault.value < min || fault.value > max)) {
       const bounds = `it must be from ${formatValue(min, unit)} to ${formatValue(max, unit)}`
       return `${quote(formatValue(fault.value, unit))} is out of range in ${quote(formatFault(fault))}; ${bounds}`
     }
   }
-  if (instant && fault.for !== undefined) return wrong(`${fault.kind} is instantaneous and takes no duration`)
+  if (instant && fault.for !== undefined) return error(`${fault.kind} is instantaneous and takes no duration`)
   return undefined
 }
 
 /** Checks a fault against the nodes, clients and regions of a scenario. Returns a one-line error, or undefined. */
 export const checkFault = (fault: Fault, world: Targets): string | undefined => {
-  const wrong = shapeError(fault)
-  if (wrong !== undefined) return wrong
+  const error = shapeError(fault)
+  if (error !== undefined) return error
   const { aim, family } = faultShape(fault.kind)
   const where = `in ${quote(formatFault(fault))}`
   // A client has no disk or clock of its own, and is never restarted.
@@ -316,20 +317,20 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const when = rest.lastIndexOf("@")
   if (when < 0) return Result.fail(`missing start time ${where}; ${like}`)
 
-  const aimed = rest.slice(0, when)
-  const equals = aimed.indexOf("=")
-  const target = equals < 0 ? aimed : aimed.slice(0, equals)
+  const targetAndValue = rest.slice(0, when)
+  const equals = targetAndValue.indexOf("=")
+  const target = equals < 0 ? targetAndValue : targetAndValue.slice(0, equals)
   if (target === "") return Result.fail(`missing target ${where}; ${like}`)
 
   const { unit, modes } = faultShape(word)
-  const said = equals < 0 ? undefined : aimed.slice(equals + 1)
-  const slash = said?.indexOf("/") ?? -1
-  const bare = said !== undefined && slash < 0
-  const onlyMode = bare && (unit === "none" || modes.includes(said))
-  const mode = onlyMode ? said : slash < 0 ? undefined : said?.slice(0, slash)
-  const valueText = onlyMode ? undefined : said?.slice(slash + 1)
+  const setting = equals < 0 ? undefined : targetAndValue.slice(equals + 1)
+  const slash = setting?.indexOf("/") ?? -1
+  const bare = setting !== undefined && slash < 0
+  const onlyMode = bare && (unit === "none" || modes.includes(setting))
+  const mode = onlyMode ? setting : slash < 0 ? undefined : setting?.slice(0, slash)
+  const valueText = onlyMode ? undefined : setting?.slice(slash + 1)
   const value = valueText === undefined ? undefined : parseValue(valueText, unit)
-  if (said === "") return Result.fail(`missing value after = ${where}; ${like}`)
+  if (setting === "") return Result.fail(`missing value after = ${where}; ${like}`)
   if (valueText !== undefined && value === undefined) {
     return Result.fail(`${quote(valueText)} is not a valid value for ${word} ${where}; ${like}`)
   }
@@ -350,8 +351,8 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
     ...(value === undefined ? {} : { value }),
     ...(mode === undefined ? {} : { mode }),
   }
-  const wrong = shapeError(fault)
-  return wrong === undefined ? Result.succeed(fault) : Result.fail(wrong)
+  const error = shapeError(fault)
+  return error === undefined ? Result.succeed(fault) : Result.fail(error)
 }
 
 /** The number for the next fault id: one more than the highest `fN` among these faults. */

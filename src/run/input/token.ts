@@ -136,12 +136,12 @@ const same = (left: Fault, right: Fault): boolean =>
  */
 const faultColumns = (faults: readonly Fault[]): readonly [faults: unknown, ids: unknown] => {
   if (faults.length === 0) return ["", ""]
-  const spelled = faults
+  const formatted = faults
     .map((fault) => formatFault(fault).replace(/@[^@]*$/, (times) => times.replaceAll("ms", "")))
     .join(",")
-  const again = Result.getOrUndefined(parseFaults(spelled, 1))
+  const again = Result.getOrUndefined(parseFaults(formatted, 1))
   const exact = again?.length === faults.length && again.every((fault, index) => same(fault, faults[index] as Fault))
-  return exact ? [spelled, numbered(faults) ? "" : column(faults.map((fault) => fault.id))] : [faults, ""]
+  return exact ? [formatted, numbered(faults) ? "" : column(faults.map((fault) => fault.id))] : [faults, ""]
 }
 const fromFaultColumns = (faults: unknown, ids: unknown): unknown => {
   if (typeof faults !== "string") return faults
@@ -159,8 +159,7 @@ const stamp = (seed: number, digest: string): string => {
   return bytes.toString("base64url")
 }
 
-const orZero = (record: Readonly<Record<string, unknown>>): unknown =>
-  Object.keys(record).length === 0 ? 0 : record
+const orZero = (record: Readonly<Record<string, unknown>>): unknown => (Object.keys(record).length === 0 ? 0 : record)
 
 /** The operations of a scenario's script, extended to the input's `calmAt`; undefined if that exceeds the limits. */
 const scriptOperations = (scenario: Scenario | undefined, { seed, calmAt }: Input): Input["operations"] | undefined => {
@@ -171,8 +170,8 @@ const scriptOperations = (scenario: Scenario | undefined, { seed, calmAt }: Inpu
 }
 
 const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: string): readonly unknown[] => {
-  const asTold = isDeepStrictEqual(scriptOperations(scenario, input), input.operations)
-  const operations = asTold ? [] : input.operations
+  const isScript = isDeepStrictEqual(scriptOperations(scenario, input), input.operations)
+  const operations = isScript ? [] : input.operations
   const [faults, faultIds] = faultColumns(input.faults)
   const row = [
     [stamp(input.seed, digest), versions.snowglobe, versions.effect].concat(invariant ?? []).join(" "),
@@ -180,7 +179,7 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
     [input.until, input.calmAt, ...operations.map((operation) => operation.at)].map(shortTime).join(" "),
     column(operations.map((operation) => operation.id)),
     column(operations.map((operation) => operation.client)),
-    asTold ? scriptMarker : operations.map((operation) => operation.call),
+    isScript ? scriptMarker : operations.map((operation) => operation.call),
     faults,
     column(input.core),
     orZero(input.size),
@@ -197,7 +196,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   const [
     stamped,
     scenario,
-    spelled,
+    formatted,
     opIds,
     opClients,
     opCalls,
@@ -209,7 +208,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     ids,
     node,
   ] = row
-  const [until, calmAt, ...times] = typeof spelled === "string" ? spelled.split(" ").map(fromShortTime) : []
+  const [until, calmAt, ...times] = typeof formatted === "string" ? formatted.split(" ").map(fromShortTime) : []
   const [seedAndDigest = "", snowglobe, effect, ...words] = typeof stamped === "string" ? stamped.split(" ") : []
   const bytes = Buffer.from(seedAndDigest, "base64url")
   const origin = decodeOrigin({
@@ -219,8 +218,8 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   if (Result.isFailure(origin)) return Result.fail("invalid version information")
   const names = fromColumn(opIds)
   const clients = fromColumn(opClients)
-  const asTold = opCalls === scriptMarker
-  const calls = asTold ? [] : (opCalls ?? [])
+  const isScript = opCalls === scriptMarker
+  const calls = isScript ? [] : (opCalls ?? [])
   if (bytes.length !== 8 || !Array.isArray(names) || !Array.isArray(clients) || !Array.isArray(calls)) {
     return Result.fail("invalid input")
   }
@@ -241,7 +240,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
   })
   return Result.flatMap(input, (whole) => {
     const known = named(scenarios, whole.scenario)
-    const operations = asTold ? scriptOperations(known, whole) : whole.operations
+    const operations = isScript ? scriptOperations(known, whole) : whole.operations
     return operations === undefined
       ? Result.fail(
           `the script of ${quote(whole.scenario)} up to ${formatTime(whole.calmAt)} is unknown or too long; load your own scenario with --load FILE`,
@@ -392,7 +391,6 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
   }
 }
 
-
 /** Quotes a command-line argument for a POSIX shell, if necessary. */
 export const shellWord = (text: string): string =>
   /^[\w:@=+.,%/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
@@ -410,8 +408,8 @@ export const parameterFlags = ({ fixed = {} }: Pick<Scenario, "fixed">): string 
 export const replayCommand = (result: RunResult, invariant?: string): string | undefined => {
   const { scenario, input } = result
   const story = scenario.story(input.seed)
-  const { node: _, ...asked } = input
-  if (isDeepStrictEqual({ ...story, design: input.design, faults: input.faults }, asked)) {
+  const { node: _, ...given } = input
+  if (isDeepStrictEqual({ ...story, design: input.design, faults: input.faults }, given)) {
     const design = Object.entries(input.design).map(([choice, value]) => ` --design ${choice}=${value}`)
     const run = `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}`
     if (input.faults.length === 0 && story.faults.length > 0) return `${run} --faults none`

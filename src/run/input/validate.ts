@@ -12,8 +12,8 @@ const maxFaults = 400
 
 /** Checks that an input is valid for a scenario. Returns a one-line error, or undefined. */
 export const wrongInput = (scenario: Scenario, input: Input): string | undefined => {
-  const wrong = wrongWith(scenario, input)
-  if (wrong !== undefined) return wrong
+  const error = wrongWith(scenario, input)
+  if (error !== undefined) return error
   if (input.faults.length > maxFaults)
     return `the input has ${input.faults.length} faults, but the limit is ${maxFaults}`
   const targets = targetsOf(scenario, input)
@@ -21,9 +21,9 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
     const line = checkFault(fault, targets)
     if (line !== undefined) return line
   }
-  const stranger = input.core.find((node) => !targets.nodes.includes(node))
-  if (stranger !== undefined)
-    return instead(stranger, targets.nodes, "node", " in the input's core (the nodes that recover)")
+  const unknownNode = input.core.find((node) => !targets.nodes.includes(node))
+  if (unknownNode !== undefined)
+    return instead(unknownNode, targets.nodes, "node", " in the input's core (the nodes that recover)")
   const calls = new Map(
     resolve(scenario, input).flatMap(({ system, clients }) =>
       clients.map(({ id }) => [id, Schema.decodeUnknownOption(system.call)] as const),
@@ -39,7 +39,6 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
     : undefined
 }
 
-
 /** How long the recovery phase is postponed for a late fault without a duration, in microseconds. */
 const defaultLateFaultDuration = 1_000_000
 
@@ -50,17 +49,17 @@ const defaultLateFaultDuration = 1_000_000
 export const withFaults = (
   scenario: Scenario,
   input: Input,
-  spelled: string,
+  text: string,
   endIsGiven = false,
 ): Result.Result<Input, string> => {
-  if (spelled.trim() === "none") return Result.succeed({ ...input, faults: [] })
-  const parsed = parseFaults(spelled, nextOrdinal(input.faults))
+  if (text.trim() === "none") return Result.succeed({ ...input, faults: [] })
+  const parsed = parseFaults(text, nextOrdinal(input.faults))
   if (Result.isFailure(parsed)) return Result.fail(parsed.failure)
   const faults = parsed.success
   const targets = targetsOf(scenario, input)
   for (const fault of faults) {
-    const wrong = checkFault(fault, targets)
-    if (wrong !== undefined) return Result.fail(wrong)
+    const error = checkFault(fault, targets)
+    if (error !== undefined) return Result.fail(error)
     const { kind, at } = fault
     if (at > latest) return Result.fail(`${kind} at ${formatTime(at)} is too late; a run lasts at most 24 hours`)
     if (endIsGiven && at >= input.until) {
@@ -70,7 +69,10 @@ export const withFaults = (
     }
   }
   const late = faults.filter(({ at }) => at >= input.calmAt)
-  const calmAt = Math.max(input.calmAt, ...late.map((fault) => Math.min(fault.at + (fault.for ?? defaultLateFaultDuration), latest)))
+  const calmAt = Math.max(
+    input.calmAt,
+    ...late.map((fault) => Math.min(fault.at + (fault.for ?? defaultLateFaultDuration), latest)),
+  )
   const until = endIsGiven ? input.until : input.until + calmAt - input.calmAt
   return Result.succeed({ ...input, faults: [...input.faults, ...faults], calmAt: Math.min(calmAt, until), until })
 }

@@ -28,11 +28,11 @@ export const resized = (scenario: Scenario, input: Input, fixed = scenario.fixed
 }
 
 /** What the script refers to that does not exist at this size, if anything. */
-const missingAt = (scenario: Scenario, story: Input, size: Size): string | undefined => {
-  const targets = targetsOf(scenario, { ...story, size: { ...story.size, ...size } })
-  const client = story.operations.find(({ client }) => !targets.clients.includes(client))?.client
+const missingAt = (scenario: Scenario, script: Input, size: Size): string | undefined => {
+  const targets = targetsOf(scenario, { ...script, size: { ...script.size, ...size } })
+  const client = script.operations.find(({ client }) => !targets.clients.includes(client))?.client
   if (client !== undefined) return `client ${client}`
-  const fault = story.faults.find((each) => checkFault(each, targets) !== undefined)
+  const fault = script.faults.find((each) => checkFault(each, targets) !== undefined)
   return fault && `the fault ${formatFault(fault)}`
 }
 
@@ -64,26 +64,28 @@ export const withParameters = (scenario: Scenario, fixed: Size = {}): Result.Res
   for (const [name, value] of Object.entries(fixed)) {
     const parameter = known.find((each) => each.name === name)
     if (parameter === undefined) {
-      const meant = nearest(
+      const suggestion = nearest(
         name,
         known.map((each) => each.name),
       )
-      return Result.fail(`unknown parameter ${quote(name)}; ${meant ? `did you mean ${meant}? ` : ""}${valid}`)
+      return Result.fail(
+        `unknown parameter ${quote(name)}; ${suggestion ? `did you mean ${suggestion}? ` : ""}${valid}`,
+      )
     }
     if (value < parameter.min || value > parameter.max) return Result.fail(`${name}=${value} is out of range; ${valid}`)
   }
-  const story = scenario.story(1)
-  const missing = missingAt(scenario, story, fixed)
+  const script = scenario.story(1)
+  const missing = missingAt(scenario, script, fixed)
   if (missing !== undefined) {
     const lowered = known.filter(({ name, value }) => (fixed[name] ?? value) < value)
     const { name, value } = lowered.find(
-      (each) => !missingAt(scenario, story, { ...fixed, [each.name]: each.value }),
+      (each) => !missingAt(scenario, script, { ...fixed, [each.name]: each.value }),
     ) ??
       lowered[0] ?? { name: Object.keys(fixed)[0] ?? "", value: 0 }
-    let least = (fixed[name] ?? value) + 1
-    while (least < value && missingAt(scenario, story, { ...fixed, [name]: least })) least++
+    let minimum = (fixed[name] ?? value) + 1
+    while (minimum < value && missingAt(scenario, script, { ...fixed, [name]: minimum })) minimum++
     return Result.fail(
-      `${name}=${fixed[name]} is too small for ${scenario.name}, whose script has ${missing}; use ${name}=${least} or more`,
+      `${name}=${fixed[name]} is too small for ${scenario.name}, whose script has ${missing}; use ${name}=${minimum} or more`,
     )
   }
   const { inputs } = scenario

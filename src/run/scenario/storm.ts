@@ -48,8 +48,8 @@ const mostlyFifo: readonly Strategy[] = ["fifo", "fifo", "fifo", "fifo", "yield/
 const id = (prefix: string) => fc.noShrink(fc.nat({ max: 0xff_ffff })).map((n) => `${prefix}${n.toString(36)}`)
 
 /** A value in a parameter's range. If the default is the minimum, about half of the values are the default. */
-const parameterArbitrary = ({ min, max, default: usual }: { min: number; max: number; default: number }) => {
-  if (usual !== min) return fc.integer({ min, max })
+const parameterArbitrary = ({ min, max, default: defaultValue }: { min: number; max: number; default: number }) => {
+  if (defaultValue !== min) return fc.integer({ min, max })
   return fc.nat({ max: (max - min) * 2 }).map((n) => (n > max - min ? min : min + n))
 }
 
@@ -60,8 +60,8 @@ const targetNode = (nodes: readonly string[], a: number, victim: number): string
   pick(nodes, (a & 1) === 0 ? victim : a >> 1)
 
 /** A target for a kind of fault, selected by the random numbers `a` and `b`. */
-const target = (kind: FaultKind, places: Targets, a: number, b: number, victim: number): string => {
-  const { nodes, clients, regions } = places
+const target = (kind: FaultKind, targets: Targets, a: number, b: number, victim: number): string => {
+  const { nodes, clients, regions } = targets
   switch (faultShape(kind).aim) {
     case "node":
       return targetNode(nodes, a, victim)
@@ -125,8 +125,8 @@ const families: readonly Family[] = [...new Set(stormKinds.map((kind) => faultSh
 const bits = fc.integer({ min: 1, max: (1 << families.length) - 1 })
 
 /** A fault, as a function of the storm's victim node. */
-const faultArbitrary = (places: Targets, options: StormOptions): fc.Arbitrary<(victim: number) => Fault> => {
-  const kinds = weightedKinds(places)
+const faultArbitrary = (targets: Targets, options: StormOptions): fc.Arbitrary<(victim: number) => Fault> => {
+  const kinds = weightedKinds(targets)
   return fc
     .record({
       id: id("f"),
@@ -150,7 +150,7 @@ const faultArbitrary = (places: Targets, options: StormOptions): fc.Arbitrary<(v
       return {
         id,
         kind,
-        target: target(kind, places, a, b, victim),
+        target: target(kind, targets, a, b, victim),
         at: at * thousand,
         ...(!shape.instant && { for: lasts * thousand }),
         ...(amount !== undefined && { value: amount }),
@@ -255,7 +255,7 @@ const stormsOf = (
   const whole = scenario as Scenario
   const biggest = { ...largest(whole, options), ...fixed }
   const parts = resolve(whole, { design: {}, size: biggest })
-  const places = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
+  const targets = targetsOf(whole, { design: {}, size: biggest } as unknown as Input)
   const calmAt = options.millis * thousand
 
   const operation = fc.oneof(
@@ -284,7 +284,7 @@ const stormsOf = (
       fc.record({
         operations: fc.array(operation, { maxLength: options.operations, size: "max" }),
         size,
-        faults: fc.array(faultArbitrary(places, options), { maxLength: options.faults, size: "max" }),
+        faults: fc.array(faultArbitrary(targets, options), { maxLength: options.faults, size: "max" }),
         victim: fc.noShrink(fc.nat({ max: 0xffff })),
         // Selects the kinds of calls that are dropped.
         silent: fc.noShrink(fc.nat({ max: 0xffff })),
@@ -297,8 +297,8 @@ const stormsOf = (
       }),
     )
     .map((drawn): Input => {
-      const blowing = drawn.faults
-        .map((aimed) => aimed(drawn.victim))
+      const enabled = drawn.faults
+        .map((withVictim) => withVictim(drawn.victim))
         .filter(({ kind }) => ((drawn.families >> families.indexOf(faultShape(kind).family)) & 1) === 1)
       const core = resolve(whole, { design: {}, size: drawn.size }).flatMap((part) =>
         pick(part.system.cores(part.parameters), drawn.core).map((each) => inPart(part.as, each)),
@@ -311,7 +311,7 @@ const stormsOf = (
         size: drawn.size,
         strategy: drawn.strategy,
         operations: withoutSomeCalls(drawn.operations as Input["operations"], drawn.silent),
-        faults: blowing,
+        faults: enabled,
         calmAt,
         core,
         until: calmAt + options.settleMillis * thousand,

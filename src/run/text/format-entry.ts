@@ -54,37 +54,37 @@ export const legible =
 /** Returns a function that formats the trace entries of one run. */
 export const entryDescriber = (result: Describable): ((entry: Entry) => string) => {
   const parts = new Map(resolve(result.scenario, result.input).map((part) => [part.as, part]))
-  const timed = legible(result.input)
-  const said = (node: number, thing: unknown, call?: unknown): string => {
+  const sanitize = legible(result.input)
+  const label = (node: number, thing: unknown, call?: unknown): string => {
     const part = parts.get(result.world.nodes[node]?.part ?? "")
-    return part === undefined ? "" : timed(part.system.say(thing, call, part.parameters))
+    return part === undefined ? "" : sanitize(part.system.say(thing, call, part.parameters))
   }
   /** Formats a message. A message between parts uses the labels of the system that is called. */
-  const passed = (from: number, to: number, { detail, value }: Entry): string => {
-    const asked = detail === MessageKind.answer || to < 0 ? from : to
-    const word = value as Forward | Forwarded | undefined
-    if (word?._tag === "Forward") return `${operationName(word.id)}: ${said(asked, word.call)}?`
-    if (word?._tag !== "Forwarded") return said(asked, value)
-    const outcome = word.outcome as Outcome
-    return `${operationName(word.id)}: ${outcome._tag === "ok" ? said(asked, outcome) : `${outcome._tag}, ${outcome.reason}`}`
+  const formatMessage = (from: number, to: number, { detail, value }: Entry): string => {
+    const callee = detail === MessageKind.answer || to < 0 ? from : to
+    const message = value as Forward | Forwarded | undefined
+    if (message?._tag === "Forward") return `${operationName(message.id)}: ${label(callee, message.call)}?`
+    if (message?._tag !== "Forwarded") return label(callee, value)
+    const outcome = message.outcome as Outcome
+    return `${operationName(message.id)}: ${outcome._tag === "ok" ? label(callee, outcome) : `${outcome._tag}, ${outcome.reason}`}`
   }
-  const say = (entry: Entry): string => {
+  const format = (entry: Entry): string => {
     const { kind, node, value } = entry
     switch (kind) {
       case Kind.send:
-        return passed(node, entry.peer, entry)
+        return formatMessage(node, entry.peer, entry)
       case Kind.deliver:
-        return passed(entry.peer, node, entry)
+        return formatMessage(entry.peer, node, entry)
       case Kind.fact:
-        return said(node, value)
+        return label(node, value)
       case Kind.call: {
         const { id, call } = value as Called
-        return `${operationName(id)}: ${said(node, call)}`
+        return `${operationName(id)}: ${label(node, call)}`
       }
       case Kind.return: {
         const { id, call, outcome } = value as Returned
         return outcome._tag === "ok"
-          ? `${operationName(id)}: ${said(node, outcome, call)}`
+          ? `${operationName(id)}: ${label(node, outcome, call)}`
           : `${operationName(id)}: ${outcome._tag}, ${outcome.reason}`
       }
       case Kind.fault:
@@ -118,11 +118,11 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
       case Kind.damage:
         return `disk damaged: ${nameOfFault((value as { readonly how?: string }).how ?? "rot")}`
       case Kind.drop:
-        return `${say(result.trace.entry(entry.cause))}: ${sayReason(reasons[entry.detail])}`
+        return `${format(result.trace.entry(entry.cause))}: ${sayReason(reasons[entry.detail])}`
       case Kind.hold:
-        return `${say(result.trace.entry(entry.cause))}: ${formatHoldReason(reasons[entry.detail])}`
+        return `${format(result.trace.entry(entry.cause))}: ${formatHoldReason(reasons[entry.detail])}`
       case Kind.duplicate:
-        return `${say(result.trace.entry(entry.cause))}: duplicated`
+        return `${format(result.trace.entry(entry.cause))}: duplicated`
       case Kind.write: {
         const { path, bytes = 0, how } = value as DiskAction
         return how === undefined ? `writes ${bytes} bytes to ${path}` : `${how} ${path}`
@@ -136,12 +136,12 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
         return `disk error on ${path}: ${how}`
       }
       case Kind.log:
-        return timed((value as { readonly words: readonly string[] }).words.join(" "))
+        return sanitize((value as { readonly words: readonly string[] }).words.join(" "))
       case Kind.defect:
         return entry.detail === DefectKind.busy ? "is in an endless loop" : "crashes with an error"
     }
   }
-  return say
+  return format
 }
 
 const toAscii: Readonly<Record<string, string>> = {
@@ -183,7 +183,6 @@ export const asciiOnly = (lines: readonly string[]): readonly string[] =>
     ),
   )
 
-
 /** Escapes the control characters in the message and stack of an error and of its causes. */
 export const escapeMessages = (error: unknown): void => {
   const seen = new Set<Error>()
@@ -194,7 +193,6 @@ export const escapeMessages = (error: unknown): void => {
     if (each.stack !== undefined) Reflect.set(each, "stack", escapeControls(each.stack))
   }
 }
-
 
 type RunContext = Pick<RunResult, "scenario" | "input" | "world">
 

@@ -88,7 +88,9 @@ const descendants = (trace: Trace, call: number, id: string, end: number): Reado
     const { kind, node, at, cause, value } = entry
     const parent = ties.get(cause)
     if (parent === undefined && (kind === Kind.call || isForeign(cause))) continue
-    const isNamed = mayMention.has(kind) ? mentionsOperation(value, id) : kind === Kind.deliver && parent?.isNamed === true
+    const isNamed = mayMention.has(kind)
+      ? mentionsOperation(value, id)
+      : kind === Kind.deliver && parent?.isNamed === true
     const waker = woken.get(node)
     const before = parent !== undefined ? cause : waker?.at === at ? waker.index : -1
     if (before < 0 && !isNamed) continue
