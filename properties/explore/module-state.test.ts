@@ -51,10 +51,10 @@ describe("module-level state", () => {
 
   it("turns a pass into unknown, even if no run differs", async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
-    const told = /`badges` \(badge\.ts:10\) is defined outside the nodes: it survives crashes/
+    const warning = /`badges` \(badge\.ts:10\) is defined outside the nodes: it survives crashes/
     const { code, out } = await ask("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)
-    expect({ code, out: out.replace(/\s+/g, " ") }).toEqual({ code: 2, out: expect.stringMatching(told) })
-    await expect(holds(badge, { numRuns: 20 })).rejects.toThrow(told)
+    expect({ code, out: out.replace(/\s+/g, " ") }).toEqual({ code: 2, out: expect.stringMatching(warning) })
+    await expect(holds(badge, { numRuns: 20 })).rejects.toThrow(warning)
     await holds(badge, { numRuns: 20, unknown: "allow" })
     expect(scenarioOf(badge).file).toMatch(/badge\.ts$/)
   })

@@ -1,6 +1,7 @@
+/** Random choices for targeted runs: a keyed PRNG, and grouping for stratified sampling. */
 import { below, join } from "#sim"
 
-/** Random choices for targeted runs. This counter-based PRNG hashes its key with the number of each draw. */
+/** A counter-based PRNG: each draw hashes the key with the number of the draw. */
 export class Prng {
   readonly #key: number
   #draws = 0
