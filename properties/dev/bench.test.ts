@@ -1,5 +1,6 @@
 // @module-tag slow
 /** The benches do what they claim to measure; how long it takes is nobody's business here. */
+
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
@@ -8,13 +9,13 @@ import { groupNames } from "../../src/dev/bench/bench.ts"
 import { median, quick, type Rounds, sideBySide, times, type Workload } from "../../src/dev/bench/measure.ts"
 import { figure, type Report, reachedOf, row, table } from "../../src/dev/bench/table.ts"
 import { callsOnBareEffect, ringOnBareEffect, sleepersOnBareEffect } from "../../src/dev/bench/workloads/bare-effect.ts"
-import { callsHere, callsOnFakeTimers, callsOnTestClock } from "../../src/dev/bench/workloads/calls.ts"
+import { callsHere, callsOnTestClock } from "../../src/dev/bench/workloads/calls.ts"
 import { busyCrowd, idleCrowd } from "../../src/dev/bench/workloads/crowd.ts"
 import { heartbeats, messagesPerHour } from "../../src/dev/bench/workloads/heartbeats.ts"
-import { rawHeap, timeline } from "../../src/dev/bench/workloads/raw.ts"
+import { rawHeap } from "../../src/dev/bench/workloads/raw.ts"
 import { largeRuns, passes, smallRuns, swept, told, withoutFaults } from "../../src/dev/bench/workloads/replication.ts"
-import { ringHere, ringOnFakeTimers, ringOnTestClock, ringWorld } from "../../src/dev/bench/workloads/ring.ts"
-import { sleepersHere, sleepersOnFakeTimers, sleepersOnTestClock } from "../../src/dev/bench/workloads/sleepers.ts"
+import { ringHere, ringOnTestClock, ringWorld } from "../../src/dev/bench/workloads/ring.ts"
+import { sleepersHere, sleepersOnTestClock } from "../../src/dev/bench/workloads/sleepers.ts"
 import { Countdown } from "../../src/dev/bench/workloads/uniform-world.ts"
 import { isThorough } from "../thorough.ts"
 
@@ -23,7 +24,6 @@ const ring = { nodes: 10, peers: 1, record: "all" } as const
 /** Each counts what it does and throws if that is not what it claims; these can do any number of operations. */
 const exact: readonly Workload[] = [
   rawHeap,
-  timeline,
   sleepersHere,
   callsHere,
   sleepersOnBareEffect,
@@ -36,14 +36,7 @@ const exact: readonly Workload[] = [
 ]
 
 /** These share the work out among ten. */
-const inTens: readonly Workload[] = [
-  sleepersOnTestClock,
-  sleepersOnFakeTimers,
-  ringOnTestClock,
-  ringOnFakeTimers,
-  callsOnTestClock,
-  callsOnFakeTimers,
-]
+const inTens: readonly Workload[] = [sleepersOnTestClock, ringOnTestClock, callsOnTestClock]
 
 describe("a workload", () => {
   it.each(exact)("$name does as many operations as it is asked for", async (workload) => {

@@ -12,33 +12,22 @@ import { type Effort, median, type Rounds, sideBySide, times } from "./measure.t
 import { type BenchRow, figure, row } from "./table.ts"
 import { callsOnBareEffect, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/bare-effect.ts"
 import { bareRaft } from "./workloads/bare-raft.ts"
-import { callsHere, callsOnFakeTimers, callsOnTestClock } from "./workloads/calls.ts"
+import { callsHere, callsOnTestClock } from "./workloads/calls.ts"
 import { busyCrowd, idleCrowd } from "./workloads/crowd.ts"
 import { judged, shrinkSeeds, startUp, twoJobs } from "./workloads/exploring.ts"
 import { heartbeats, messagesPerHour } from "./workloads/heartbeats.ts"
 import { quorumByHand, quorumOnKit, quorumSharing } from "./workloads/kit.ts"
 import { largeLists, largeRegister } from "./workloads/large.ts"
-import { casRegisters, checked, decided, longCasRegister, replayed, uniqueRegister } from "./workloads/linearizable.ts"
+import { casRegisters, checked, decided, uniqueRegister } from "./workloads/linearizable.ts"
 import { growing, served } from "./workloads/load.ts"
 import { bytesPerEntry, megabytesPerMinute } from "./workloads/memory.ts"
-import {
-  changesHere,
-  changesInEffect,
-  changesInPackage,
-  lookupsHere,
-  lookupsInEffect,
-  lookupsInPackage,
-} from "./workloads/placement.ts"
-import { folded } from "./workloads/projection.ts"
-import { throughBroker, virtualRate } from "./workloads/queue.ts"
-import { rawHeap, timeline } from "./workloads/raw.ts"
+import { rawHeap } from "./workloads/raw.ts"
 import { realHistories } from "./workloads/recorded.ts"
 import { ordinaryDay } from "./workloads/regions.ts"
 import { largeRuns, passes, smallRuns, swept, told, withoutFaults } from "./workloads/replication.ts"
-import { ringHere, ringOnFakeTimers, ringOnTestClock } from "./workloads/ring.ts"
+import { ringHere, ringOnTestClock } from "./workloads/ring.ts"
 import { changedPast, screenOf, watchScreen } from "./workloads/screen.ts"
-import { sleepersHere, sleepersOnFakeTimers, sleepersOnTestClock } from "./workloads/sleepers.ts"
-import { transactionsChecked } from "./workloads/transactions.ts"
+import { sleepersHere, sleepersOnTestClock } from "./workloads/sleepers.ts"
 
 type Budget = readonly [first: number, goal: number]
 
@@ -65,17 +54,15 @@ const costRow = (name: string, rounds: Rounds, raw: Rounds, limit?: number): Ben
 const against = (
   id: keyof typeof kernelLimits,
   description: string,
-  rounds: Readonly<Record<"raw" | "here" | "bare" | "testClock" | "fakeTimers", Rounds>>,
+  rounds: Readonly<Record<"raw" | "here" | "bare" | "testClock", Rounds>>,
 ): readonly BenchRow[] => {
-  const { raw, here, bare, testClock, fakeTimers } = rounds
+  const { raw, here, bare, testClock } = rounds
   const limits = kernelLimits[id]
   return [
     costRow(`${id} ${description}`, here, raw, limits.ofRaw),
     costRow(`${id} on bare Effect`, bare, raw),
     costRow(`${id} on Effect's TestClock`, testClock, raw),
-    costRow(`${id} on fake-timers`, fakeTimers, raw),
     row(`${id} against TestClock`, times(testClock, here), "×", { limit: limits.overTestClock }),
-    row(`${id} against fake-timers`, times(fakeTimers, here), "×"),
   ]
 }
 
@@ -83,19 +70,13 @@ const time = async (effort: Effort) => {
   const rounds = await sideBySide(
     {
       raw: rawHeap,
-      timeline,
       here: sleepersHere,
       bare: sleepersOnBareEffect,
       testClock: sleepersOnTestClock,
-      fakeTimers: sleepersOnFakeTimers,
     },
     effort,
   )
-  return [
-    costRow("raw heap, an event", rounds.raw, rounds.raw),
-    costRow("timeline of the kernel, an event", rounds.timeline, rounds.raw),
-    ...against("W1", "sleepers, a wake-up", rounds),
-  ]
+  return [costRow("raw heap, an event", rounds.raw, rounds.raw), ...against("W1", "sleepers, a wake-up", rounds)]
 }
 
 const messages = async (effort: Effort) => {
@@ -110,7 +91,6 @@ const messages = async (effort: Effort) => {
       plain,
       bare: ringOnBareEffect,
       testClock: ringOnTestClock,
-      fakeTimers: ringOnFakeTimers,
     },
     effort,
   )
@@ -130,7 +110,6 @@ const calls = async (effort: Effort) => {
       here: callsHere,
       bare: callsOnBareEffect,
       testClock: callsOnTestClock,
-      fakeTimers: callsOnFakeTimers,
     },
     effort,
   )
@@ -190,7 +169,6 @@ const runs = async (effort: Effort) => {
       bare: bareRaft(5, writes),
       storm: passes("storm", large, told, "virtual second"),
       stormSwept: passes("storm, swept", large, swept, "virtual second"),
-      calm: passes("calm", calm, told, "virtual second"),
       calmSwept: passes("calm, swept", calm, swept, "virtual second"),
       small: passes("small runs", small, told, "run"),
       smallSwept: passes("small runs, swept", small, swept, "run"),
@@ -202,7 +180,6 @@ const runs = async (effort: Effort) => {
   return [
     row("replication 5 + 4 in storms, × real time", perSecond(rounds.storm), "×", { budget: speed }),
     row("replication 5 + 4 in storms, as shake sweeps", perSecond(rounds.stormSwept), "×", { budget: speed }),
-    row("replication 5 + 4 without faults, × real time", perSecond(rounds.calm), "×"),
     row("replication 5 + 4 without faults, as shake sweeps", perSecond(rounds.calmSwept), "×"),
     row("the same, against a Raft of bare callbacks", times(rounds.calmSwept, rounds.bare), "×", {
       budget: [16, 12],
@@ -229,72 +206,22 @@ const kit = async (effort: Effort) => {
 /** A busy service: two virtual minutes of it are 288,000 requests. */
 const load = async (effort: Effort) => {
   const days = effort.thorough ? 12 : 6
-  const rounds = await sideBySide({ cohorts: served(50), singles: served(0.4), days: growing(days) }, effort)
+  const rounds = await sideBySide({ cohorts: served, days: growing(days) }, effort)
   const requests = 288_000
   return [
     row("288,000 requests to a service, in cohorts", (median(rounds.cohorts) * requests) / 1e9, "s", {
       budget: [0.2, 0.1],
     }),
-    row("the same, each a message of its own", (median(rounds.singles) * requests) / 1e9, "s"),
     row(`the first ${days} days of a growing site`, median(rounds.days) * nano, "s", {
       ...(days === 12 && { budget: [2, 1] }),
     }),
   ]
 }
 
-/** A hundred nodes of a hundred vnodes: a million lookups, a hundred times a node that joins and leaves. */
-const placing = async (effort: Effort) => {
-  const rounds = await sideBySide(
-    {
-      lookups: lookupsHere(),
-      effectsLookups: lookupsInEffect(),
-      packagesLookups: lookupsInPackage(),
-      changes: changesHere(),
-      effectsChanges: changesInEffect(),
-      packagesChanges: changesInPackage(),
-    },
-    effort,
-  )
-  const line = (what: string, its: Rounds, many: number) => row(what, (median(its) * many) / 1e6, "ms")
-  return [
-    line("ring of 100 × 100 vnodes, a million lookups", rounds.lookups, 1e6),
-    line("the same on Effect's HashRing", rounds.effectsLookups, 1e6),
-    line("the same on the package consistent-hash", rounds.packagesLookups, 1e6),
-    line("ring of 100 × 100 vnodes, 100 joins and leaves", rounds.changes, 100),
-    line("a hundred joins and leaves on Effect's HashRing", rounds.effectsChanges, 100),
-    line("a hundred joins and leaves on consistent-hash", rounds.packagesChanges, 100),
-  ]
-}
-
-/** Messages through the broker, by the wall clock and by their own. */
-const messaging = async (effort: Effort) => {
-  const messages = effort.thorough ? 1000 : 20
-  const crowds = [1, 10, 100]
-  const contenders = crowds.map((workers) => [String(workers), throughBroker(workers, messages)] as const)
-  const rounds = await sideBySide(Object.fromEntries(contenders), effort)
-  return crowds.flatMap((workers) => {
-    const broker = `broker with ${workers} ${workers === 1 ? "consumer" : "consumers"}`
-    return [
-      row(`${broker}, messages`, perSecond(rounds[workers] as Rounds), "/s"),
-      row(`${broker}, a virtual second`, virtualRate(workers, messages), "messages"),
-    ]
-  })
-}
-
 /** A day of a name and its four regions. */
 const regions = async (effort: Effort) => {
   const { day } = await sideBySide({ day: ordinaryDay }, effort)
   return [row("four regions, a name, ten users, a virtual day", median(day) * 24 * nano, "s", { budget: [10, 3] })]
-}
-
-/** Events from the command that leads to them to the disks of those who fold them. */
-const folding = async (effort: Effort) => {
-  const events = effort.thorough ? 500 : 20
-  const rounds = await sideBySide({ one: folded(1, events), three: folded(3, events) }, effort)
-  return [
-    row("events folded by one projection", perSecond(rounds.one), "/s"),
-    row("events folded by three projections", perSecond(rounds.three), "/s"),
-  ]
 }
 
 /** The real screen over a real terminal, in a process of its own, by the wall clock; and looking back over ten minutes. */
@@ -330,11 +257,7 @@ const checkers = async (effort: Effort) => {
   const rounds = await sideBySide(
     {
       unique: checked("unique values", register(), [unique]),
-      replayed: replayed("unique values, replayed", register(), unique),
-      long: checked("cas on five values", casRegister(), [longCasRegister(many)]),
       decided: decided("short histories", casRegister(), short),
-      checked: checked("short histories with proofs", casRegister(), short),
-      transactions: transactionsChecked,
     },
     effort,
   )
@@ -348,11 +271,7 @@ const checkers = async (effort: Effort) => {
       many,
       effort.thorough ? [50, 25] : undefined,
     ),
-    line("of that, the order replayed", rounds.replayed, many),
-    line(`linearizability of ${figure(many)} with cas, proved`, rounds.long, many),
     line(`linearizability of ${few} × 84 with cas`, rounds.decided, operations, effort.thorough ? [4, 2] : undefined),
-    line(`linearizability of ${few} × 84 with cas, proved`, rounds.checked, operations),
-    row("anomalies of transactions, a transaction", median(rounds.transactions) / 1000, "µs"),
     ...(await besidePorcupine(effort)),
   ]
 }
@@ -360,12 +279,9 @@ const checkers = async (effort: Effort) => {
 /** Real histories judged and proved, within what Porcupine takes for the verdict alone; and with all that put into words. */
 const besidePorcupine = async (effort: Effort) => {
   const rows: BenchRow[] = []
-  for (const { name, proved, explained, porcupine } of realHistories()) {
-    const rounds = await sideBySide({ proved, explained }, effort)
-    rows.push(
-      row(`${name}, proved`, median(rounds.proved) / 1000, "µs", { budget: [porcupine, porcupine / 2] }),
-      row(`${name}, explained`, median(rounds.explained) / 1000, "µs"),
-    )
+  for (const { name, proved, porcupine } of realHistories()) {
+    const rounds = await sideBySide({ proved }, effort)
+    rows.push(row(`${name}, proved`, median(rounds.proved) / 1000, "µs", { budget: [porcupine, porcupine / 2] }))
   }
   return rows
 }
@@ -447,10 +363,7 @@ const groups = {
   runs,
   kit,
   load,
-  placing,
-  messaging,
   regions,
-  folding,
   checkers,
   histories,
   exploring,

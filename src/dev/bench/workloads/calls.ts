@@ -2,7 +2,6 @@
  * W3: ten clients, each asking the next node again and again over links of 1 to 7 ms, each call under a deadline of 100 ms
  * that does not pass. An operation is a call.
  */
-import { createClock } from "@sinonjs/fake-timers"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
@@ -81,40 +80,6 @@ export const callsOnTestClock: Workload = {
     })
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))
     claim("calls on TestClock", seen, share * clients)
-    return seen
-  },
-}
-
-export const callsOnFakeTimers: Workload = {
-  name: "W3 on fake-timers",
-  play: async (calls) => {
-    const share = shareOf(calls)
-    const clock = createClock()
-    let seen = 0
-    const sleep = (millis: number) => new Promise<void>((resolve) => clock.setTimeout(() => resolve(), millis))
-    const serve = async (ask: number, nth: number): Promise<Ask> => {
-      await sleep(delayOf(nth, ask))
-      await sleep(delayOf(nth + 3, ask))
-      return { ask }
-    }
-    const call = (ask: number, nth: number) =>
-      new Promise<Ask>((resolve, reject) => {
-        const timeout = clock.setTimeout(() => reject(new Error("no answer came in time")), deadline)
-        serve(ask, nth).then((answer) => {
-          clock.clearTimeout(timeout)
-          resolve(answer)
-        }, reject)
-      })
-    const client = async (nth: number): Promise<void> => {
-      for (let ask = 0; ask < share; ask++) {
-        await call(ask, nth)
-        seen++
-      }
-    }
-    const all = Promise.all(Array.from({ length: clients }, (_, nth) => client(nth)))
-    await clock.tickAsync(share * 2 * most)
-    await all
-    claim("calls on fake-timers", seen, share * clients)
     return seen
   },
 }

@@ -7,11 +7,9 @@ import {
   checkLinearizable,
   decideLinearizable,
   type History,
-  type Linearizable,
   type Model,
   ok,
   type RegisterInput,
-  replays,
   unknown,
 } from "#consistency"
 import { below, chance, draw, hashText } from "#sim"
@@ -134,13 +132,3 @@ export const checked = <Input>(
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
 ): Workload => judged(name, model, histories, checkLinearizable)
-
-/** The proof of a history that holds, checked once more. */
-export const replayed = <Input>(
-  name: string,
-  model: Model<unknown, Input, unknown>,
-  history: History<Input>,
-): Workload => {
-  const { witness } = checkLinearizable(model, history) as Linearizable
-  return judged(name, model, [history], () => ({ verdict: replays(model, history, witness) ? "holds" : "violated" }))
-}

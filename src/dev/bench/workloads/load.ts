@@ -58,17 +58,17 @@ export const serviceOf = ({ work, retry, rate, slice, ...station }: Service) =>
   })
 
 /** 2,400 requests a second, of which a service can answer 3,000. */
-export const served = (slice: number): Workload => ({
-  name: slice > 1 ? "requests in cohorts" : "requests one by one",
+export const served: Workload = {
+  name: "requests in cohorts",
   play: (requests) => {
-    const rate = 2400
+    const [rate, slice] = [2400, 50]
     const system = serviceOf({ workers: 30, work: 10, patience: 500, retry: "budget", rate, slice })
     const until = Math.max(slice, (requests * 1000) / rate)
     const scenario = defineScenario({ system, story: { lines: [], calmAt: until, until } })
     run(scenario, scenario.story(1), { keep: "nothing", digest: false })
     return requests
   },
-})
+}
 
 /**
  * A site on which all is built. An operation is its first so many days, with a second of each hour: twelve have almost three million

@@ -4,7 +4,6 @@
  * It is not the timeline of `#sim`, so that it stays the same when that changes. Delays are fractions, as drawn latencies
  * are: with whole numbers it is twice as fast, and says nothing about a simulator.
  */
-import { Timeline } from "#sim"
 import { claim, type Workload } from "../measure.ts"
 
 export const inFlight = 10
@@ -107,34 +106,6 @@ export const rawHeap: Workload = {
       due?.()
     }
     claim("raw events", seen, events)
-    return seen
-  },
-}
-
-/** The same on the timeline of `#sim`: what its pooled records gain or lose. */
-export const timeline: Workload = {
-  name: "timeline",
-  least: 4_000_000,
-  play: (events) => {
-    const future = new Timeline()
-    const delays = new Delays()
-    let now = 0
-    let seen = 0
-    const again = {
-      run: () => {
-        seen++
-        future.set(now + delays.next(), undefined, again, undefined)
-      },
-    }
-    for (let i = 0; i < inFlight; i++) future.set(delays.next(), undefined, again, undefined)
-    while (seen < events && future.peek() !== undefined) {
-      const timer = future.pop()
-      const { target, payload } = timer
-      now = timer.at
-      future.release(timer)
-      target?.run(payload)
-    }
-    claim("events of the timeline", seen, events)
     return seen
   },
 }

@@ -2,6 +2,7 @@
  * Real histories with known verdicts, beside what Porcupine (Go) takes for the verdict alone. They belong to others: the
  * environment variable SNOWGLOBE_HISTORIES names their folder, and without it there are none. An operation is a history.
  */
+
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
@@ -39,7 +40,6 @@ const judged = (
 export interface RealHistories {
   readonly name: string
   readonly proved: Workload
-  readonly explained: Workload
   /** What Porcupine took for one, in microseconds: the median, warm, on the machine on which the budgets were set. */
   readonly porcupine: number
 }
@@ -52,7 +52,6 @@ export const realHistories = (): readonly RealHistories[] => {
     return {
       name,
       proved: judged(name, recordings, prove),
-      explained: judged(name, recordings, judgeRecording),
       porcupine,
     }
   }

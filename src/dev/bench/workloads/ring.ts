@@ -2,7 +2,6 @@
  * W2: ten messages that circulate among nodes over links of 1 to 7 ms; each node handles what arrives and sends it on. An
  * operation is a delivery.
  */
-import { createClock } from "@sinonjs/fake-timers"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Queue from "effect/Queue"
@@ -92,27 +91,6 @@ export const ringOnTestClock: Workload = {
     })
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))
     claim("deliveries on TestClock", seen, far * inFlight)
-    return seen
-  },
-}
-
-export const ringOnFakeTimers: Workload = {
-  name: "W2 on fake-timers",
-  play: async (deliveries) => {
-    const far = hopsOf(deliveries)
-    const clock = createClock()
-    let seen = 0
-    const handle = async (nth: number, { hops }: Token): Promise<void> => {
-      seen++
-      if (hops + 1 === far) return
-      await send((nth + 1) % inFlight, { hops: hops + 1 }, delayOf(nth, hops))
-    }
-    const send = async (to: number, token: Token, millis: number): Promise<void> => {
-      clock.setTimeout(() => handle(to, token), millis)
-    }
-    for (let nth = 0; nth < inFlight; nth++) await send(nth, { hops: 0 }, 0)
-    await clock.tickAsync(far * most)
-    claim("deliveries on fake-timers", seen, far * inFlight)
     return seen
   },
 }

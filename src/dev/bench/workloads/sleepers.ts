@@ -1,5 +1,4 @@
 /** W1: ten fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up. */
-import { createClock } from "@sinonjs/fake-timers"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
@@ -53,27 +52,6 @@ export const sleepersOnTestClock: Workload = {
     })
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))
     claim("wake-ups on TestClock", seen, share * sleepers.length)
-    return seen
-  },
-}
-
-export const sleepersOnFakeTimers: Workload = {
-  name: "W1 on fake-timers",
-  play: async (wakes) => {
-    const share = shareOf(wakes)
-    const clock = createClock()
-    let seen = 0
-    const sleep = (millis: number) => new Promise<void>((resolve) => clock.setTimeout(() => resolve(), millis))
-    const sleeper = async (nth: number): Promise<void> => {
-      for (let round = 0; round < share; round++) {
-        await sleep(restOf(nth + round))
-        seen++
-      }
-    }
-    const all = Promise.all(sleepers.map(sleeper))
-    await clock.tickAsync(share * most)
-    await all
-    claim("wake-ups on fake-timers", seen, share * sleepers.length)
     return seen
   },
 }

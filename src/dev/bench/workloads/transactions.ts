@@ -2,15 +2,8 @@
  * Histories of a store of lists that snapshots isolate, checked against every level: some clients, up to four reads and
  * appends in a transaction, a key left alone after so many appends. An operation is a transaction.
  */
-import {
-  checkTransactions,
-  type Element,
-  type MicroOperation,
-  type RecordedTransaction,
-  type TransactionHistory,
-} from "#check"
+import type { Element, MicroOperation, RecordedTransaction, TransactionHistory } from "#check"
 import { below, draw, hashText } from "#sim"
-import { claim, type Workload } from "../measure.ts"
 
 const clients = 10
 
@@ -74,19 +67,4 @@ export const snapshotHistory = (transactions: number, { keys = 20, appendsOfKey 
     running[client] = run === undefined && begun < transactions ? begin(now) : undefined
   }
   return history
-}
-
-const histories = new Map<number, TransactionHistory>()
-
-/** Write skew is all that such a store allows, so everything is searched: cycles, and an order of begins and commits. */
-export const transactionsChecked: Workload = {
-  name: "transactions checked",
-  least: 10_000,
-  play: (transactions) => {
-    const history = histories.get(transactions) ?? snapshotHistory(transactions)
-    histories.set(transactions, history)
-    const { anomalies } = checkTransactions(history, { level: "strong-snapshot-isolation" })
-    claim("anomalies besides write skew", anomalies.filter(({ name }) => !name.startsWith("G2")).length, 0)
-    return transactions
-  },
 }
