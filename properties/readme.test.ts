@@ -11,7 +11,7 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { faultKinds } from "#world"
 import { oneNode } from "../demos/register.ts"
-import { pages, placeOf, read, renewed } from "../src/dev/tools/parts.ts"
+import { pages, placeOf, read, renewed } from "../src/dev/tools/docs/sections.ts"
 import * as snowglobe from "../src/index.ts"
 import { ask } from "./cli/ask.ts"
 

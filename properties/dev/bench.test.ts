@@ -5,18 +5,30 @@ import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
-import { groupNames } from "../../src/dev/bench/bench.ts"
+import { groupNames } from "../../src/dev/bench/groups.ts"
 import { median, quick, type Rounds, sideBySide, times, type Workload } from "../../src/dev/bench/measure.ts"
 import { figure, type Report, reachedOf, row, table } from "../../src/dev/bench/table.ts"
-import { callsOnBareEffect, ringOnBareEffect, sleepersOnBareEffect } from "../../src/dev/bench/workloads/bare-effect.ts"
-import { callsHere, callsOnTestClock } from "../../src/dev/bench/workloads/calls.ts"
-import { busyCrowd, idleCrowd } from "../../src/dev/bench/workloads/crowd.ts"
-import { heartbeats, messagesPerHour } from "../../src/dev/bench/workloads/heartbeats.ts"
-import { rawHeap } from "../../src/dev/bench/workloads/raw.ts"
+import {
+  callsOnBareEffect,
+  rawHeap,
+  ringOnBareEffect,
+  sleepersOnBareEffect,
+} from "../../src/dev/bench/workloads/baselines.ts"
+import {
+  busyCrowd,
+  Countdown,
+  callsHere,
+  callsOnTestClock,
+  heartbeats,
+  idleCrowd,
+  messagesPerHour,
+  ringHere,
+  ringOnTestClock,
+  ringWorld,
+  sleepersHere,
+  sleepersOnTestClock,
+} from "../../src/dev/bench/workloads/kernel.ts"
 import { largeRuns, passes, smallRuns, swept, told, withoutFaults } from "../../src/dev/bench/workloads/replication.ts"
-import { ringHere, ringOnTestClock, ringWorld } from "../../src/dev/bench/workloads/ring.ts"
-import { sleepersHere, sleepersOnTestClock } from "../../src/dev/bench/workloads/sleepers.ts"
-import { Countdown } from "../../src/dev/bench/workloads/uniform-world.ts"
 import { isThorough } from "../thorough.ts"
 
 const ring = { nodes: 10, peers: 1, record: "all" } as const

@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { shake, type ViolationFound } from "#explore"
 import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { fewest, linesOf, seedsInTests, shrunk, smallStorm, unsound } from "../../../src/dev/bench/shrinking/known.ts"
+import { fewest, linesOf, seedsInTests, shrunk, smallStorm, unsound } from "../../../src/dev/bench/shrinking/cases.ts"
 import { withoutStacks } from "../../systems/play.ts"
 import { isThorough, sample } from "../../thorough.ts"
 

@@ -38,3 +38,21 @@ export const costOf = (args: readonly string[]): Cost => {
   const [seconds, cpuSeconds, megabytes] = lines.pop()?.split(" ") ?? []
   return { code: status, lines, seconds: Number(seconds), cpuSeconds: Number(cpuSeconds), megabytes: Number(megabytes) }
 }
+
+/** The real seconds that a command takes. */
+const secondsOf = (args: readonly string[]): number => secondsOfNode([bin, ...args])
+
+/** How many times as long as Node by itself the shortest command takes. */
+export const startUp = (rounds: number): readonly number[] =>
+  Array.from({ length: rounds }, () => secondsOf(["list"]) / secondsOfNode(["-e", "0"]))
+
+/** How long it takes to judge all designs of some systems, in real seconds. */
+export const judged = (systems: readonly string[]): number =>
+  systems.reduce((seconds, system) => seconds + secondsOf(["matrix", system, "--json"]), 0)
+
+/** How many times as fast two processes are as one, in so many runs. */
+export const twoJobs = (runs: number): number => {
+  const shake = (jobs: number) =>
+    secondsOf(["shake", "replication/storm", "--runs", `${runs}`, "--jobs", `${jobs}`, "--json"])
+  return shake(1) / shake(2)
+}

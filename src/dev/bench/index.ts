@@ -5,7 +5,7 @@
  */
 import { availableParallelism, cpus } from "node:os"
 import { parseArgs } from "node:util"
-import { bench, groupNames } from "./bench.ts"
+import { bench, groupNames } from "./groups.ts"
 import { quick, thorough } from "./measure.ts"
 import { type Report, table } from "./table.ts"
 

@@ -7,6 +7,7 @@
  * shrunk token for each. `--add` stores the violations of a run that was found in another way. A token that no longer shows its
  * violation is replaced if the search finds a new one. Otherwise it stays, and the exit code is 1: delete it by hand if the design was fixed.
  */
+
 import { execFileSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"

@@ -2,6 +2,7 @@
  * `npm run pages FOLDER [SYSTEM]` writes every lesson and every story as a page into a folder, with an index: a site for any host of files.
  * With the name of a system, only what is about that one.
  */
+
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type * as Result from "effect/Result"

@@ -3,6 +3,7 @@
  * that shows what a person would see. The process runs under a shell that outlives it and tells how the terminal was left, so
  * that a test can ask whether a crash took it along.
  */
+
 import { spawn } from "@lydell/node-pty"
 import xterm from "@xterm/headless"
 import { type Cells, cellsOf } from "./cells.ts"

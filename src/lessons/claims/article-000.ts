@@ -1,7 +1,6 @@
 /** When the first architecture stops being enough. */
-import { figure, ratio, violations } from "../measures.ts"
-import { type Article, about, atLeast, atMost, exactly } from "./claim.ts"
-import { sum } from "./sums.ts"
+import { figure, ratio, violations } from "../lesson.ts"
+import { type Article, about, atLeast, atMost, exactly, sum } from "./claim.ts"
 
 export const article: Article = {
   number: "000",

@@ -1,7 +1,6 @@
 /** Why architecture matters: lessons from a production outage. */
-import { figure, violations } from "../measures.ts"
-import { type Article, about, atLeast, exactly } from "./claim.ts"
-import { sum } from "./sums.ts"
+import { figure, violations } from "../lesson.ts"
+import { type Article, about, atLeast, exactly, sum } from "./claim.ts"
 
 export const article: Article = {
   number: "001",

@@ -1,7 +1,6 @@
 /** Scaling data: from single database to distributed architecture. */
-import { figure, violations } from "../measures.ts"
-import { type Article, about, atMost, exactly } from "./claim.ts"
-import { sum } from "./sums.ts"
+import { figure, violations } from "../lesson.ts"
+import { type Article, about, atMost, exactly, sum } from "./claim.ts"
 
 export const article: Article = {
   number: "002",

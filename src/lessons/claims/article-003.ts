@@ -1,7 +1,6 @@
 /** Scaling the database. */
-import { figure, violations } from "../measures.ts"
-import { type Article, about, atLeast, atMost, exactly } from "./claim.ts"
-import { donorsTo, hitRate, largestOf, movedBy, sum } from "./sums.ts"
+import { figure, violations } from "../lesson.ts"
+import { type Article, about, atLeast, atMost, donorsTo, exactly, hitRate, largestOf, movedBy, sum } from "./claim.ts"
 
 const own = figure("stale reads of one's own write")
 

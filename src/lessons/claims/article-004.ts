@@ -1,7 +1,6 @@
 /** From a single server to many data centres. */
-import { figure, violations } from "../measures.ts"
-import { type Article, about, atLeast, atMost, exactly } from "./claim.ts"
-import { hitRate, movedBy, sum } from "./sums.ts"
+import { figure, violations } from "../lesson.ts"
+import { type Article, about, atLeast, atMost, exactly, hitRate, movedBy, sum } from "./claim.ts"
 
 const unread = figure("carts that lack an item")
 const restarted = { scenario: "balancer/dead-server", faults: "crash:server1@1s+2s" }

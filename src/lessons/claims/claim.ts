@@ -2,6 +2,8 @@
  * What the articles claim, and what decides whether it is so. A claim is data: its verdict is computed from runs, or from the article's
  * own numbers. The one that is written down is the latest one known, so that a change is noticed which alters what a system teaches.
  */
+
+import { modulo, movement, type Placement, ring, skew } from "#systems/ring/placement"
 import type { Measure, Play, Reading } from "../lesson.ts"
 
 /** What must be measured for a sentence to be right. */
@@ -61,3 +63,45 @@ export interface Article {
   readonly title: string
   readonly claims: readonly (Claim | Unmeasured)[]
 }
+
+const reading = (value: number, unit: string): Reading => {
+  const rounded = Number(value.toPrecision(3))
+  return { value: rounded, says: `${rounded.toLocaleString("en")}${unit === "" ? "" : ` ${unit}`}` }
+}
+
+export const sum = (value: number, unit = ""): Sum => ({ workOut: () => reading(value, unit) })
+
+const keyCount = 20_000
+const keys = () => Array.from({ length: keyCount }, (_, nth) => `user/${nth}`)
+const shards = (count: number) => Array.from({ length: count }, (_, nth) => `s${nth + 1}`)
+
+const placements = {
+  modulo,
+  ring: (nodes: readonly string[]) => ring(nodes, { vnodes: 100 }),
+  "a ring with one point each": (nodes: readonly string[]) => ring(nodes, { vnodes: 1 }),
+} as const satisfies Readonly<Record<string, (nodes: readonly string[]) => Placement>>
+
+/** The keys that move when shards join, in per cent. */
+export const movedBy = (placement: keyof typeof placements, from: number, to: number): Sum => ({
+  workOut: () => {
+    const { moved } = movement(placements[placement](shards(from)), placements[placement](shards(to)), keys())
+    return reading((100 * moved) / keyCount, "% of the keys")
+  },
+})
+
+/** How many shards give keys away when one joins. */
+export const donorsTo = (placement: keyof typeof placements, from: number): Sum => ({
+  workOut: () => {
+    const { given } = movement(placements[placement](shards(from)), placements[placement](shards(from + 1)), keys())
+    return reading(given.size, given.size === 1 ? "shard gives keys away" : "shards give keys away")
+  },
+})
+
+/** What the largest of four shards holds, over the mean. */
+export const largestOf = (placement: keyof typeof placements): Sum => ({
+  workOut: () => reading(skew(placements[placement](shards(4)), keys()).ratio, "× the mean"),
+})
+
+/** The hit rate of a key that is asked for so often a second and kept for so many seconds (λT / (1 + λT)). */
+export const hitRate = (perSecond: number, ttl: number): Sum =>
+  sum((100 * perSecond * ttl) / (1 + perSecond * ttl), "% hits")

@@ -1,84 +1,84 @@
 /** The lessons, in the order in which they are best taken. A lesson's number is its place here. */
 import type { Lesson } from "../lesson.ts"
-import { aPassThatProvedNothing } from "./a-pass-that-proved-nothing.ts"
-import { aSlowQuery } from "./a-slow-query.ts"
-import { aTimeoutIsNotAFailure } from "./a-timeout-is-not-a-failure.ts"
-import { backfillBehindTheCursor } from "./backfill-behind-the-cursor.ts"
-import { exactlyOnce } from "./exactly-once.ts"
-import { failoverAtTheSpeedOfDns } from "./failover-at-the-speed-of-dns.ts"
-import { firstWriteLost } from "./first-write-lost.ts"
-import { fourServicesOneQueue } from "./four-services-one-queue.ts"
-import { fourShardsBecomeFive } from "./four-shards-become-five.ts"
-import { oneInterleavingInSix } from "./one-interleaving-in-six.ts"
-import { onePointOrAHundred } from "./one-point-or-a-hundred.ts"
-import { recoveredAndStillDown } from "./recovered-and-still-down.ts"
-import { restartingTheCache } from "./restarting-the-cache.ts"
+import { asynchronousReplication } from "./asynchronous-replication.ts"
+import { cacheAsideRace } from "./cache-aside-race.ts"
+import { cdnInvalidation } from "./cdn-invalidation.ts"
+import { coldCache } from "./cold-cache.ts"
+import { competingConsumers } from "./competing-consumers.ts"
+import { consistentHashing } from "./consistent-hashing.ts"
+import { dnsFailover } from "./dns-failover.ts"
+import { duplicateDelivery } from "./duplicate-delivery.ts"
+import { healthChecks } from "./health-checks.ts"
+import { hotKey } from "./hot-key.ts"
+import { idempotencyKeys } from "./idempotency-keys.ts"
+import { idempotentProjections } from "./idempotent-projections.ts"
+import { lastWriteWins } from "./last-write-wins.ts"
+import { liveResharding } from "./live-resharding.ts"
+import { onlineBackfill } from "./online-backfill.ts"
+import { poolExhaustion } from "./pool-exhaustion.ts"
+import { readYourWrites } from "./read-your-writes.ts"
+import { replicationLag } from "./replication-lag.ts"
+import { retryStorm } from "./retry-storm.ts"
+import { rootCauseAnalysis } from "./root-cause-analysis.ts"
 import { splitBrain } from "./split-brain.ts"
-import { takenDownBySelfHealing } from "./taken-down-by-self-healing.ts"
-import { theCookieThatExpiresTooSoon } from "./the-cookie-that-expires-too-soon.ts"
-import { theCopyThatOvertakes } from "./the-copy-that-overtakes.ts"
-import { theHotKey } from "./the-hot-key.ts"
-import { theMissingDay } from "./the-missing-day.ts"
-import { theOldLogo } from "./the-old-logo.ts"
-import { thePromotionThatForgets } from "./the-promotion-that-forgets.ts"
-import { theStopgap } from "./the-stopgap.ts"
-import { theViewThatCountsTwice } from "./the-view-that-counts-twice.ts"
-import { twoInTheMorning } from "./two-in-the-morning.ts"
-import { yourOwnWriteVanishes } from "./your-own-write-vanishes.ts"
+import { testCoverage } from "./test-coverage.ts"
+import { virtualNodes } from "./virtual-nodes.ts"
+import { walArchiving } from "./wal-archiving.ts"
+import { writeBuffering } from "./write-buffering.ts"
 
 /** Each by its name: a page takes along those that it needs. */
 export {
-  aPassThatProvedNothing,
-  aSlowQuery,
-  aTimeoutIsNotAFailure,
-  backfillBehindTheCursor,
-  exactlyOnce,
-  failoverAtTheSpeedOfDns,
-  firstWriteLost,
-  fourServicesOneQueue,
-  fourShardsBecomeFive,
-  oneInterleavingInSix,
-  onePointOrAHundred,
-  recoveredAndStillDown,
-  restartingTheCache,
+  asynchronousReplication,
+  cacheAsideRace,
+  cdnInvalidation,
+  coldCache,
+  competingConsumers,
+  consistentHashing,
+  dnsFailover,
+  duplicateDelivery,
+  healthChecks,
+  hotKey,
+  idempotencyKeys,
+  idempotentProjections,
+  lastWriteWins,
+  liveResharding,
+  onlineBackfill,
+  poolExhaustion,
+  readYourWrites,
+  replicationLag,
+  retryStorm,
+  rootCauseAnalysis,
   splitBrain,
-  takenDownBySelfHealing,
-  theCookieThatExpiresTooSoon,
-  theCopyThatOvertakes,
-  theHotKey,
-  theMissingDay,
-  theOldLogo,
-  thePromotionThatForgets,
-  theStopgap,
-  theViewThatCountsTwice,
-  twoInTheMorning,
-  yourOwnWriteVanishes,
+  testCoverage,
+  virtualNodes,
+  walArchiving,
+  writeBuffering,
 }
 
 export const lessons: readonly Lesson[] = [
-  yourOwnWriteVanishes,
-  thePromotionThatForgets,
-  theStopgap,
-  fourShardsBecomeFive,
-  aTimeoutIsNotAFailure,
-  theViewThatCountsTwice,
-  failoverAtTheSpeedOfDns,
+  replicationLag,
+  asynchronousReplication,
+  writeBuffering,
+  consistentHashing,
+  idempotencyKeys,
+  idempotentProjections,
+  dnsFailover,
   splitBrain,
-  theCookieThatExpiresTooSoon,
-  fourServicesOneQueue,
-  exactlyOnce,
-  onePointOrAHundred,
-  aSlowQuery,
-  recoveredAndStillDown,
-  takenDownBySelfHealing,
-  oneInterleavingInSix,
-  restartingTheCache,
-  theOldLogo,
-  theMissingDay,
-  twoInTheMorning,
-  theHotKey,
-  backfillBehindTheCursor,
-  theCopyThatOvertakes,
-  firstWriteLost,
-  aPassThatProvedNothing,
+  readYourWrites,
+  competingConsumers,
+  duplicateDelivery,
+  virtualNodes,
+  poolExhaustion,
+  retryStorm,
+  healthChecks,
+  cacheAsideRace,
+  coldCache,
+  cdnInvalidation,
+  walArchiving,
+  rootCauseAnalysis,
+  hotKey,
+  onlineBackfill,
+  liveResharding,
+  lastWriteWins,
+  testCoverage,
 ]

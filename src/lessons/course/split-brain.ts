@@ -1,7 +1,6 @@
 /** "If the master fails …" (004:104). And if it only seems so? Nobody mentions the old master. */
 import { Kind } from "#world"
-import type { Lesson, Measure } from "../lesson.ts"
-import { violations } from "../measures.ts"
+import { type Lesson, type Measure, violations } from "../lesson.ts"
 
 /** How many nodes have become primary. */
 const primaries: Measure = ({ trace }) => {

@@ -1,12 +1,10 @@
 /** Leads somebody through a lesson, step by step, and remembers what they give. It reads no wall clock. */
 import { parseTime } from "#run"
-import { isPuzzle } from "../challenge.ts"
-import { after, beginning, type Notes, type Step } from "../given.ts"
-import { type Act, type Course, gap, type Hint, hint, type Line } from "./act.ts"
-import { ChallengeAct } from "./challenge.ts"
-import { PuzzleAct } from "./puzzle.ts"
-import { QuestionAct } from "./question.ts"
-import { RepairAct } from "./repair.ts"
+import { isPuzzle } from "../grading.ts"
+import { after, beginning, type Notes, type Step } from "../progress.ts"
+import { ChallengeAct, PuzzleAct } from "./challenge.ts"
+import { QuestionAct, RepairAct } from "./multiple-choice.ts"
+import { type Act, type Course, gap, type Hint, hint, type Line } from "./step.ts"
 
 export interface TutorOptions extends Course {
   readonly notes: Notes

@@ -3,8 +3,7 @@ import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { scenarios } from "#scenarios"
 import { Session } from "#ui/session"
-import { ringWorld } from "./ring.ts"
-import { Countdown, type Record } from "./uniform-world.ts"
+import { Countdown, type Record, ringWorld } from "./kernel.ts"
 
 setFlagsFromString("--expose-gc")
 const collect = runInNewContext("gc") as () => void

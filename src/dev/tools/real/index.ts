@@ -2,6 +2,7 @@
  * `npm run real [-- --seconds 60] [--design read=any]... [--save FILE]`: the replicated log on real disks and sockets. Three processes keep it, clients
  * write and read, and `kill -9` strikes one process after the other. `snowglobe check` judges what clients were told.
  */
+
 import { type ChildProcess, spawn, spawnSync } from "node:child_process"
 import { createSocket } from "node:dgram"
 import { once } from "node:events"

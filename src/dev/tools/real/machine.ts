@@ -1,4 +1,5 @@
 /** A machine on real hardware, for programs that are written for a simulated one: datagrams on loopback, and a folder as its disk. */
+
 import { createSocket } from "node:dgram"
 import { join } from "node:path"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"

@@ -1,0 +1,401 @@
+/**
+ * What is measured, in groups of workloads that belong side by side, and what is wanted of each.
+ *
+ * Budgets and regression limits are printed, and never fail a test: times depend on the machine and on its load. Ratios within one
+ * run vary less, by about 15 % on a busy machine.
+ */
+import { casRegister, register } from "#consistency"
+import { run } from "#run"
+import { scenarios } from "#scenarios"
+import { judged, startUp, twoJobs } from "./command.ts"
+import { countsOf, mostOf } from "./counts.ts"
+import { type Effort, median, type Rounds, sideBySide, times } from "./measure.ts"
+import { shrinkSeeds } from "./shrinking/cases.ts"
+import { type BenchRow, figure, row } from "./table.ts"
+import { bareRaft, callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/baselines.ts"
+import {
+  casRegisters,
+  checked,
+  decided,
+  largeLists,
+  largeRegister,
+  realHistories,
+  uniqueRegister,
+} from "./workloads/histories.ts"
+import {
+  busyCrowd,
+  callsHere,
+  callsOnTestClock,
+  heartbeats,
+  idleCrowd,
+  messagesPerHour,
+  ringHere,
+  ringOnTestClock,
+  sleepersHere,
+  sleepersOnTestClock,
+} from "./workloads/kernel.ts"
+import { growing, ordinaryDay, served } from "./workloads/load.ts"
+import { bytesPerEntry, megabytesPerMinute } from "./workloads/memory.ts"
+import { largeRuns, passes, smallRuns, swept, told, withoutFaults } from "./workloads/replication.ts"
+import { quorumByHand, quorumOnKit, quorumSharing } from "./workloads/rpc.ts"
+import { changedPast, screenOf, watchScreen } from "./workloads/terminal.ts"
+
+type Budget = readonly [first: number, goal: number]
+
+/** What it may cost to keep a trace and a digest. */
+const recording: Budget = [1.25, 1.1]
+
+const nano = 1e-9
+
+/**
+ * Regression limits of the kernel, each 20 % below the measured figure. Each is a speed relative to the raw heap, to Effect's TestClock
+ * or to a run without trace and digest. To renew them, run `npm run bench -- --only time --only messages --only calls` on a quiet machine.
+ */
+const kernelLimits = {
+  W1: { ofRaw: 0.049, overTestClock: 5.9 },
+  W2: { ofRaw: 0.021, overTestClock: 11.2, plainOfRaw: 0.058, ofUntraced: 0.58 },
+  W3: { ofRaw: 0.0115, overTestClock: 9.7 },
+} as const
+
+/** The cost of an operation, and its speed relative to the raw heap. */
+const costRow = (name: string, rounds: Rounds, raw: Rounds, limit?: number): BenchRow =>
+  row(name, median(rounds), "ns", { ofRaw: 1 / times(rounds, raw), ...(limit !== undefined && { limit }) })
+
+/** A workload on the kernel, followed by the same workload on bare Effect and on other virtual clocks. */
+const against = (
+  id: keyof typeof kernelLimits,
+  description: string,
+  rounds: Readonly<Record<"raw" | "here" | "bare" | "testClock", Rounds>>,
+): readonly BenchRow[] => {
+  const { raw, here, bare, testClock } = rounds
+  const limits = kernelLimits[id]
+  return [
+    costRow(`${id} ${description}`, here, raw, limits.ofRaw),
+    costRow(`${id} on bare Effect`, bare, raw),
+    costRow(`${id} on Effect's TestClock`, testClock, raw),
+    row(`${id} against TestClock`, times(testClock, here), "×", { limit: limits.overTestClock }),
+  ]
+}
+
+const time = async (effort: Effort) => {
+  const rounds = await sideBySide(
+    {
+      raw: rawHeap,
+      here: sleepersHere,
+      bare: sleepersOnBareEffect,
+      testClock: sleepersOnTestClock,
+    },
+    effort,
+  )
+  return [costRow("raw heap, an event", rounds.raw, rounds.raw), ...against("W1", "sleepers, a wake-up", rounds)]
+}
+
+const messages = async (effort: Effort) => {
+  const here = ringHere("W2 ring", { nodes: 10, peers: 1, record: "all" })
+  const off = ringHere("W2 ring, no trace", { nodes: 10, peers: 1, record: "nothing" })
+  const plain = ringHere("W2 ring, plain handlers", { nodes: 10, peers: 1, record: "all", isPlain: true })
+  const rounds = await sideBySide(
+    {
+      raw: rawHeap,
+      here,
+      off,
+      plain,
+      bare: ringOnBareEffect,
+      testClock: ringOnTestClock,
+    },
+    effort,
+  )
+  return [
+    ...against("W2", "mailbox ring, a delivery", rounds),
+    costRow("W2 with plain functions as handlers", rounds.plain, rounds.raw, kernelLimits.W2.plainOfRaw),
+    row("W2 speed with trace and digest against without", times(rounds.off, rounds.here), "×", {
+      limit: kernelLimits.W2.ofUntraced,
+    }),
+  ]
+}
+
+const calls = async (effort: Effort) => {
+  const rounds = await sideBySide(
+    {
+      raw: rawHeap,
+      here: callsHere,
+      bare: callsOnBareEffect,
+      testClock: callsOnTestClock,
+    },
+    effort,
+  )
+  return against("W3", "call with a deadline, a call", rounds)
+}
+
+const long = async (effort: Effort) => {
+  const { beats } = await sideBySide({ beats: heartbeats }, effort)
+  return [
+    row("W4 five nodes with heartbeats, a virtual hour", median(beats) * messagesPerHour * nano, "s", {
+      budget: [1.4, 0.8],
+    }),
+  ]
+}
+
+const wide = async (effort: Effort) => {
+  const nodes = effort.thorough ? 1000 : 100
+  const few = ringHere("few nodes", { nodes: 10, peers: 8, record: "all" })
+  const many = ringHere("many nodes", { nodes, peers: 8, record: "all" })
+  const rounds = await sideBySide({ idle: idleCrowd(nodes), busy: busyCrowd(nodes), few, many }, effort)
+  const line = (what: string, value: number, unit: string, budget: Budget) =>
+    row(what, value, unit, effort.thorough ? { budget } : {})
+  const count = nodes === 1000 ? "1,000" : `${nodes}`
+  return [
+    line(`${count} nodes that sleep, 10 virtual s`, median(rounds.idle) * nano, "s", [0.05, 0.01]),
+    line(`${count} nodes with a 50 ms timer, 10 virtual s`, median(rounds.busy) * nano, "s", [0.3, 0.15]),
+    line(`a delivery among ${count} nodes against 10`, times(rounds.many, rounds.few), "×", [1.7, 1.3]),
+  ]
+}
+
+const memory = async (effort: Effort) => {
+  // Whole chunks, else what is left of the last one is counted too.
+  const deliveries = effort.thorough ? 2 ** 19 : 2 ** 16
+  // The past is dropped after some two minutes.
+  const minutes = effort.thorough ? 12 : 3
+  return [
+    row("an entry of the trace", bytesPerEntry("all", deliveries), "bytes", { budget: [48, 24] }),
+    row("an entry without its message", bytesPerEntry("rows", deliveries), "bytes", { budget: [48, 24] }),
+    row("a screen held open, a virtual minute", megabytesPerMinute("replication/failover", minutes), "MB", {
+      budget: [5, 2],
+    }),
+  ]
+}
+
+const perSecond = (rounds: Rounds): number => 1 / (median(rounds) * nano)
+
+const runs = async (effort: Effort) => {
+  const count = effort.thorough ? 12 : 1
+  const large = largeRuns(count)
+  const calm = withoutFaults(large)
+  const small = smallRuns(count)
+  /** Writes a virtual second, as often as its clients do something. */
+  const seconds = calm.inputs.reduce((sum, input) => sum + run(calm.scenario, input, swept).virtualMicros, 0) / 1e6
+  const writes = calm.inputs.reduce((sum, { operations }) => sum + operations.length, 0) / seconds
+  const rounds = await sideBySide(
+    {
+      bare: bareRaft(5, writes),
+      storm: passes("storm", large, told, "virtual second"),
+      stormSwept: passes("storm, swept", large, swept, "virtual second"),
+      calmSwept: passes("calm, swept", calm, swept, "virtual second"),
+      small: passes("small runs", small, told, "run"),
+      smallSwept: passes("small runs, swept", small, swept, "run"),
+    },
+    effort,
+  )
+  const speed: Budget = [1600, 2000]
+  const rate: Budget = [450, 700]
+  return [
+    row("replication 5 + 4 in storms, × real time", perSecond(rounds.storm), "×", { budget: speed }),
+    row("replication 5 + 4 in storms, as shake sweeps", perSecond(rounds.stormSwept), "×", { budget: speed }),
+    row("replication 5 + 4 without faults, as shake sweeps", perSecond(rounds.calmSwept), "×"),
+    row("the same, against a Raft of bare callbacks", times(rounds.calmSwept, rounds.bare), "×", {
+      budget: [16, 12],
+    }),
+    row("replication with trace and digest against without", times(rounds.storm, rounds.stormSwept), "×", {
+      budget: recording,
+    }),
+    row("small runs in storms", perSecond(rounds.small), "/s", { budget: rate }),
+    row("small runs in storms, as shake sweeps", perSecond(rounds.smallSwept), "/s", { budget: rate }),
+  ]
+}
+
+/** What requests of the kit cost beside calls by hand. */
+const kit = async (effort: Effort) => {
+  const rounds = await sideBySide({ kit: quorumOnKit, sharing: quorumSharing, byHand: quorumByHand }, effort)
+  return [
+    row("a quorum register on the kit, runs in storms", perSecond(rounds.kit), "/s"),
+    row("the same with calls by hand", perSecond(rounds.byHand), "/s"),
+    row("the kit against calls by hand", times(rounds.kit, rounds.byHand), "×", { budget: [1, 0.9] }),
+    row("copying messages against sharing them", times(rounds.kit, rounds.sharing), "×", { budget: [1.05, 1.02] }),
+  ]
+}
+
+/** A busy service: two virtual minutes of it are 288,000 requests. */
+const load = async (effort: Effort) => {
+  const days = effort.thorough ? 12 : 6
+  const rounds = await sideBySide({ cohorts: served, days: growing(days) }, effort)
+  const requests = 288_000
+  return [
+    row("288,000 requests to a service, in cohorts", (median(rounds.cohorts) * requests) / 1e9, "s", {
+      budget: [0.2, 0.1],
+    }),
+    row(`the first ${days} days of a growing site`, median(rounds.days) * nano, "s", {
+      ...(days === 12 && { budget: [2, 1] }),
+    }),
+  ]
+}
+
+/** A day of a name and its four regions. */
+const regions = async (effort: Effort) => {
+  const { day } = await sideBySide({ day: ordinaryDay }, effort)
+  return [row("four regions, a name, ten users, a virtual day", median(day) * 24 * nano, "s", { budget: [10, 3] })]
+}
+
+/** The real screen over a real terminal, in a process of its own, by the wall clock; and looking back over ten minutes. */
+const screen = async (effort: Effort) => {
+  const millis = effort.thorough ? 8000 : 300
+  const seen = await watchScreen(millis, effort.thorough ? 600 : 5)
+  const shop = await screenOf("shop/end-to-end", millis)
+  const virtualSeconds = effort.thorough ? 600 : 20
+  const past = changedPast("shop/end-to-end", virtualSeconds)
+  return [
+    ...seen.cpu.map(({ speed, percent }) =>
+      row(`screen 120×40 at ${speed}×, CPU`, percent, "% of a core", { budget: [8, 4] }),
+    ),
+    row("the whole shop on it at 1×, CPU", shop, "% of a core", { budget: [8, 4] }),
+    row("screen, bytes a frame", seen.bytesPerFrame, "bytes", { budget: [4096, 2048] }),
+    row("screen, frames a second", seen.framesPerSecond, "/s"),
+    row("screen, from a key to the terminal, p95", seen.keyMillis, "ms", { budget: [25, 10] }),
+    row("screen, bytes while paused", seen.bytesWhilePaused, "bytes", { budget: [0, 0] }),
+    row("screen, memory after ten virtual minutes", seen.megabytes, "MB"),
+    row("screen, of which those ten minutes took", seen.megabytesGrown, "MB", { budget: [10, 0] }),
+    row("shop, looking back over ten minutes, p95", past.look, "ms", { budget: [100, 20] }),
+    row("shop, something else after ten minutes", past.branch, "ms", { budget: [5000, 2000] }),
+    row("shop, executed again, × real time", (virtualSeconds * 1000) / past.branch, "×", { budget: [200, 1000] }),
+  ]
+}
+
+/** Linearizability with all its proofs: unique values by their order, others by a search. */
+const checkers = async (effort: Effort) => {
+  const many = effort.thorough ? 100_000 : 1000
+  const few = effort.thorough ? 52 : 4
+  const unique = uniqueRegister(many)
+  const short = casRegisters(few)
+  const rounds = await sideBySide(
+    {
+      unique: checked("unique values", register(), [unique]),
+      decided: decided("short histories", casRegister(), short),
+    },
+    effort,
+  )
+  const line = (what: string, its: Rounds, operations: number, budget?: Budget) =>
+    row(what, (median(its) * operations) / 1e6, "ms", budget && { budget })
+  const operations = short.reduce((sum, { length }) => sum + length, 0)
+  return [
+    line(
+      `linearizability of ${figure(many)} unique values, proved`,
+      rounds.unique,
+      many,
+      effort.thorough ? [50, 25] : undefined,
+    ),
+    line(`linearizability of ${few} × 84 with cas`, rounds.decided, operations, effort.thorough ? [4, 2] : undefined),
+    ...(await besidePorcupine(effort)),
+  ]
+}
+
+/** Real histories judged and proved, within what Porcupine takes for the verdict alone; and with all that put into words. */
+const besidePorcupine = async (effort: Effort) => {
+  const rows: BenchRow[] = []
+  for (const { name, proved, porcupine } of realHistories()) {
+    const rounds = await sideBySide({ proved }, effort)
+    rows.push(row(`${name}, proved`, median(rounds.proved) / 1000, "µs", { budget: [porcupine, porcupine / 2] }))
+  }
+  return rows
+}
+
+/** Large files, from the start of the command to its verdict. */
+const histories = async ({ thorough }: Effort) => {
+  const [share, rounds] = thorough ? [1, 3] : [0.001, 1]
+  const lines = (size: number, what: string, check: typeof largeRegister) => {
+    const { megabytes, rounds: costs } = check(size * share, rounds)
+    const name = `check ${figure(size * share)} ${what}`
+    return [
+      row(`${name}, ${figure(megabytes)} MB`, median(costs.map((each) => each.seconds)), "s", { budget: [5, 3.5] }),
+      row(`${name}, memory`, Math.max(...costs.map((each) => each.megabytes)), "MB", { budget: [600, 500] }),
+    ]
+  }
+  return [...lines(1_000_000, "operations", largeRegister), ...lines(100_000, "transactions", largeLists)]
+}
+
+/** Shrinking, as a person at a terminal waits for it. */
+const exploring = async (effort: Effort) => {
+  const ends = shrinkSeeds(effort.thorough ? 500 : 1)
+  const quantile = (share: number) => ends.millis[Math.floor((ends.millis.length - 1) * share)] ?? 0
+  return [
+    row("shrinks that end at the fewest lines known", ends.atFewest * 100, "%", { budget: [95, 99] }),
+    row("a shrink, median", quantile(0.5), "ms"),
+    row("a shrink, p95", quantile(0.95), "ms"),
+    ...ends.distribution.flatMap(({ name, lines }) =>
+      lines.map(([count, seeds]) => row(`${name} ends with ${count} line${count === 1 ? "" : "s"}`, seeds, "seeds")),
+    ),
+  ]
+}
+
+/** What somebody waits for who types a command. */
+const commands = async (effort: Effort) => {
+  const old = ["replication", "ring", "queue", "checkout", "partitioned-log", "list", "projection", "geodns"]
+  const systems = effort.thorough ? old : ["list"]
+  return [
+    row("list, against node -e 0", median(startUp(effort.thorough ? 9 : 1)), "×", { budget: [3.5, 2.5] }),
+    row(
+      "shake --jobs 2 over --jobs 1",
+      twoJobs(effort.thorough ? 20_000 : 4),
+      "×",
+      effort.thorough ? { budget: [1.7, 1.9] } : {},
+    ),
+    row(
+      `matrix of ${systems.length === 1 ? systems[0] : `${systems.length} systems`}`,
+      judged(systems),
+      "s",
+      effort.thorough ? { budget: [120, 60] } : {},
+    ),
+  ]
+}
+
+/** What is the same on every machine, and a test as well. */
+const counts = async () =>
+  scenarios.flatMap((scenario) => {
+    const [system = "", story] = scenario.name.split("/")
+    const most = mostOf[system]
+    if (story !== "storm" || most === undefined) return []
+    const { operations, fibers, contexts, events } = countsOf(scenario)
+    const line = (what: string, value: number, first: number) =>
+      row(`a storm of ${system}, ${what}`, value, "", { budget: [first, Math.ceil(first / 2)] })
+    return [
+      line("Effect operations", operations, most[0]),
+      line("fibers", fibers, most[1]),
+      line("contexts", contexts, most[2]),
+      line("events", events, most[3]),
+    ]
+  })
+
+const groups = {
+  counts,
+  memory,
+  time,
+  messages,
+  calls,
+  long,
+  wide,
+  runs,
+  kit,
+  load,
+  regions,
+  checkers,
+  histories,
+  exploring,
+  commands,
+  screen,
+}
+
+/** The names of what can be measured by itself. */
+export const groupNames = Object.keys(groups)
+
+/** Measures everything, or some groups alone; `onGroup` hears the name of each as it begins. */
+export const bench = async (
+  effort: Effort,
+  onGroup: (name: string) => void = () => {},
+  only: readonly string[] = groupNames,
+): Promise<readonly BenchRow[]> => {
+  const rows: BenchRow[] = []
+  for (const [name, group] of Object.entries(groups)) {
+    if (!only.includes(name)) continue
+    onGroup(name)
+    rows.push(...(await group(effort)))
+  }
+  return rows
+}

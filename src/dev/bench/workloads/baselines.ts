@@ -1,0 +1,393 @@
+/**
+ * The yardstick: a binary heap of timers that drive bare callbacks, ten of them in flight. No fibers, no nodes, no record.
+ *
+ * It is not the timeline of `#sim`, so that it stays the same when that changes. Delays are fractions, as drawn latencies
+ * are: with whole numbers it is twice as fast, and says nothing about a simulator.
+ */
+import * as Clock from "effect/Clock"
+import * as Context from "effect/Context"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import type * as Fiber from "effect/Fiber"
+import * as Ref from "effect/Ref"
+import * as Scheduler from "effect/Scheduler"
+import { claim, type Workload } from "../measure.ts"
+
+/** How many fibers, messages or calls are active at a time. */
+export const inFlight = 10
+
+/** The longest sleep or link latency, in milliseconds. */
+export const maxDelay = 7
+
+/** How long a sleeper of W1 sleeps in a round: 1 to 7 ms. */
+export const restOf = (round: number): number => 1 + (round % maxDelay)
+
+/** A delay in [1, 7), other than the last: Marsaglia's xorshift, for a table would be learnt by the branch predictor. */
+export class Delays {
+  #state = 0x2545f491
+
+  next(): number {
+    let x = this.#state
+    x ^= x << 13
+    x ^= x >>> 17
+    x ^= x << 5
+    this.#state = x
+    return 1 + ((x >>> 0) / 0x1_0000_0000) * 6
+  }
+}
+
+class Timer {
+  /** Starts as a fraction so that the engine keeps the field a double from birth. */
+  at = 0.5
+  seq = 0
+  callback: (() => void) | undefined = undefined
+}
+
+/** Records are pooled: fresh ones would make the yardstick half as long again. */
+export class Heap {
+  readonly #timers: Timer[] = []
+  readonly #pool: Timer[] = []
+  #seq = 0
+
+  set(at: number, callback: () => void): void {
+    const timers = this.#timers
+    const timer = this.#pool.pop() ?? new Timer()
+    timer.at = at
+    timer.seq = this.#seq++
+    timer.callback = callback
+    let hole = timers.length
+    timers.push(timer)
+    while (hole > 0) {
+      const above = (hole - 1) >> 1
+      const parent = timers[above] as Timer
+      if (parent.at <= at) break
+      timers[hole] = parent
+      hole = above
+    }
+    timers[hole] = timer
+  }
+
+  take(): Timer {
+    const timers = this.#timers
+    const first = timers[0] as Timer
+    const last = timers.pop() as Timer
+    const length = timers.length
+    if (length === 0) return first
+    let hole = 0
+    for (;;) {
+      let below = 2 * hole + 1
+      if (below >= length) break
+      let child = timers[below] as Timer
+      if (below + 1 < length) {
+        const right = timers[below + 1] as Timer
+        if (right.at < child.at || (right.at === child.at && right.seq < child.seq)) {
+          below++
+          child = right
+        }
+      }
+      if (last.at < child.at || (last.at === child.at && last.seq < child.seq)) break
+      timers[hole] = child
+      hole = below
+    }
+    timers[hole] = last
+    return first
+  }
+
+  release(timer: Timer): void {
+    timer.callback = undefined
+    this.#pool.push(timer)
+  }
+}
+
+export const rawHeap: Workload = {
+  name: "raw heap",
+  least: 4_000_000,
+  play: (events) => {
+    const heap = new Heap()
+    const delays = new Delays()
+    let now = 0
+    let seen = 0
+    const callback = (): void => {
+      seen++
+      heap.set(now + delays.next(), callback)
+    }
+    for (let i = 0; i < inFlight; i++) heap.set(delays.next(), callback)
+    while (seen < events) {
+      const timer = heap.take()
+      const due = timer.callback
+      now = timer.at
+      heap.release(timer)
+      due?.()
+    }
+    claim("raw events", seen, events)
+    return seen
+  },
+}
+
+/**
+ * W1, W2 and W3 on bare Effect: the raw heap drives a minimal Clock and Scheduler. There are no nodes, seeded random numbers, trace,
+ * digest or deadlines. The kernel runs the same fibers, so these figures show how much of its cost is Effect's.
+ */
+
+const dispatcher: Scheduler.SchedulerDispatcher = { scheduleTask: (task) => task(), flush: () => {} }
+
+/** Runs every task at once, and never makes a fiber yield. */
+const scheduler: Scheduler.Scheduler = {
+  executionMode: "sync",
+  shouldYield: () => false,
+  makeDispatcher: () => dispatcher,
+}
+
+/** An event loop in virtual milliseconds, which is also the Clock of its fibers. */
+class Loop implements Clock.Clock {
+  readonly #heap = new Heap()
+  readonly #delays = new Delays()
+  #now = 0
+  /** How many operations the workload has completed. */
+  completed = 0
+
+  readonly fork: <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A> = Effect.runForkWith(
+    Context.add(Context.make(Scheduler.Scheduler, scheduler), Clock.Clock, this),
+  )
+
+  readonly currentTimeMillis = Effect.sync(() => this.currentTimeMillisUnsafe())
+  readonly currentTimeNanos = Effect.sync(() => this.currentTimeNanosUnsafe())
+  readonly monotonicTimeNanos = this.currentTimeNanos
+
+  currentTimeMillisUnsafe(): number {
+    return this.#now
+  }
+
+  currentTimeNanosUnsafe(): bigint {
+    return BigInt(Math.round(this.#now * 1e6))
+  }
+
+  monotonicTimeNanosUnsafe(): bigint {
+    return this.currentTimeNanosUnsafe()
+  }
+
+  sleep(duration: Duration.Duration): Effect.Effect<void> {
+    return Effect.callback((resume) => {
+      this.#heap.set(this.#now + Duration.toMillis(duration), () => resume(Exit.void))
+    })
+  }
+
+  /** Calls back after the latency of a link: 1 to 7 ms. */
+  afterLatency(callback: () => void): void {
+    this.#heap.set(this.#now + this.#delays.next(), callback)
+  }
+
+  runUntil(operations: number): void {
+    while (this.completed < operations) {
+      const timer = this.#heap.take()
+      const { at, callback } = timer
+      this.#now = at
+      this.#heap.release(timer)
+      callback?.()
+    }
+  }
+}
+
+/** A workload of 10 concurrent activities. `programOf` returns the program that starts each of them. */
+const onBareEffect = (name: string, programOf: (loop: Loop) => (nth: number) => Effect.Effect<void>): Workload => ({
+  name: `${name} on bare Effect`,
+  play: (operations) => {
+    const loop = new Loop()
+    const program = programOf(loop)
+    for (let nth = 0; nth < inFlight; nth++) loop.fork(program(nth))
+    loop.runUntil(operations)
+    claim(`operations of ${name} on bare Effect`, loop.completed, operations)
+    return loop.completed
+  },
+})
+
+export const sleepersOnBareEffect = onBareEffect("W1", (loop) =>
+  Effect.fnUntraced(function* (nth) {
+    for (let round = nth; ; round++) {
+      yield* Effect.sleep(restOf(round))
+      loop.completed++
+    }
+  }),
+)
+
+export const ringOnBareEffect = onBareEffect("W2", (loop) => {
+  const send = (token: { readonly hops: number }): Effect.Effect<void> =>
+    Effect.sync(() => loop.afterLatency(() => loop.fork(handle(token))))
+  const handle = Effect.fnUntraced(function* ({ hops }: { readonly hops: number }) {
+    loop.completed++
+    yield* send({ hops: hops + 1 })
+  })
+  return () => send({ hops: 0 })
+})
+
+export const callsOnBareEffect = onBareEffect("W3", (loop) => {
+  const served = Ref.makeUnsafe(0)
+  const handle = Effect.fnUntraced(function* ({ ask }: { readonly ask: number }) {
+    const before = yield* Ref.getAndUpdate(served, (n) => n + 1)
+    return { answer: ask, before }
+  })
+  const call = (request: { readonly ask: number }) =>
+    Effect.callback<unknown>((resume) => {
+      loop.afterLatency(() => {
+        loop.fork(handle(request)).addObserver((response) => loop.afterLatency(() => resume(response)))
+      })
+    })
+  return Effect.fnUntraced(function* () {
+    for (let ask = 0; ; ask++) {
+      yield* call({ ask })
+      loop.completed++
+    }
+  })
+})
+
+/**
+ * Raft (Ongaro and Ousterhout, 2014) as bare callbacks on the raw heap: elections, replication and commits, and nothing else. No fibers,
+ * disks, faults, judges or record: what those cost is the ratio to it.
+ */
+
+/** In milliseconds. */
+const [heartbeat, election] = [50, 250]
+
+interface Entry {
+  readonly term: number
+  readonly request: number
+}
+
+class Cluster {
+  readonly heap = new Heap()
+  readonly delays = new Delays()
+  readonly nodes: readonly Replica[]
+  now = 0
+  answered = 0
+
+  constructor(size: number) {
+    this.nodes = Array.from({ length: size }, (_, id) => new Replica(this, id))
+  }
+
+  after(millis: number, callback: () => void): void {
+    this.heap.set(this.now + millis, callback)
+  }
+
+  send(callback: () => void): void {
+    this.after(this.delays.next(), callback)
+  }
+
+  playUntil(millis: number): void {
+    while (this.now < millis) {
+      const timer = this.heap.take()
+      const { callback } = timer
+      this.now = timer.at
+      this.heap.release(timer)
+      callback?.()
+    }
+  }
+}
+
+class Replica {
+  readonly #cluster: Cluster
+  readonly #id: number
+  readonly #log: Entry[] = []
+  readonly #known: number[] = []
+  #term = 0
+  #votes = 0
+  #votedIn = 0
+  #committed = 0
+  #heardAt = 0
+  isLeader = false
+
+  constructor(cluster: Cluster, id: number) {
+    this.#cluster = cluster
+    this.#id = id
+    this.#watch()
+  }
+
+  #watch(): void {
+    const { after, delays } = this.#cluster
+    after.call(this.#cluster, election + 40 * delays.next(), () => {
+      if (!this.isLeader && this.#cluster.now - this.#heardAt > election) this.#stand()
+      this.#watch()
+    })
+  }
+
+  #others(act: (node: Replica) => void): void {
+    for (const node of this.#cluster.nodes) if (node !== this) act(node)
+  }
+
+  get #majority(): number {
+    return (this.#cluster.nodes.length >> 1) + 1
+  }
+
+  #stand(): void {
+    const term = ++this.#term
+    this.#votedIn = term
+    this.#votes = 1
+    const last = this.#log.length
+    this.#others((node) =>
+      this.#cluster.send(() => {
+        if (term <= node.#votedIn || last < node.#log.length) return
+        node.#votedIn = term
+        node.#term = term
+        this.#cluster.send(() => {
+          if (term !== this.#term || ++this.#votes !== this.#majority) return
+          this.isLeader = true
+          this.#known.length = 0
+          this.#beat(term)
+        })
+      }),
+    )
+  }
+
+  #beat(term: number): void {
+    if (!this.isLeader || term !== this.#term) return
+    this.#others((node) => this.#replicate(node))
+    this.#cluster.after(heartbeat, () => this.#beat(term))
+  }
+
+  #replicate(node: Replica): void {
+    const [term, from, committed] = [this.#term, this.#known[node.#id] ?? 0, this.#committed]
+    const entries = this.#log.slice(from)
+    this.#cluster.send(() => {
+      if (term < node.#term) return
+      node.#term = term
+      node.isLeader = false
+      node.#heardAt = this.#cluster.now
+      node.#log.length = from
+      node.#log.push(...entries)
+      node.#committed = committed
+      const has = node.#log.length
+      this.#cluster.send(() => this.#hear(node.#id, has))
+    })
+  }
+
+  #hear(id: number, has: number): void {
+    this.#known[id] = Math.max(this.#known[id] ?? 0, has)
+    const ranked = [...this.#known].map((known = 0) => known).sort((a, b) => b - a)
+    const committed = ranked[this.#majority - 2] ?? 0
+    for (; this.#committed < committed; this.#committed++) this.#cluster.send(() => this.#cluster.answered++)
+  }
+
+  write(request: number): void {
+    this.#log.push({ term: this.#term, request })
+    this.#others((node) => this.#replicate(node))
+  }
+}
+
+/** Virtual seconds of a cluster that is elected, and then writes so often a second. */
+export const bareRaft = (nodes: number, writes: number): Workload => ({
+  name: "bare Raft",
+  play: (seconds) => {
+    const cluster = new Cluster(nodes)
+    let asked = 0
+    const ask = () => {
+      cluster.nodes.find(({ isLeader }) => isLeader)?.write(asked++)
+      cluster.after(1000 / writes, ask)
+    }
+    // The first election takes less than a second.
+    cluster.after(1000, ask)
+    cluster.playUntil((seconds + 1) * 1000)
+    const lately = Math.ceil(writes / 20)
+    claim("writes of the bare Raft that were answered, but for the last", Number(asked - cluster.answered <= lately), 1)
+    return seconds
+  },
+})

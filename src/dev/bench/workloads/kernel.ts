@@ -1,0 +1,343 @@
+import * as Deferred from "effect/Deferred"
+/** A world for a workload: nodes alike, links of 1 to 7 ms, all that a run keeps kept, stopped after so many operations. */
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
+import * as Queue from "effect/Queue"
+import * as Ref from "effect/Ref"
+import * as TestClock from "effect/testing/TestClock"
+import type { Keep } from "#sim"
+import { Network, named, type Program, World } from "#world"
+import { claim, type Workload } from "../measure.ts"
+import { inFlight, maxDelay, restOf } from "./baselines.ts"
+
+/** What is recorded: all, as `snowglobe run` does, or neither trace nor digest. */
+export type Record = "all" | "rows" | "nothing"
+
+const keepOf: { readonly [R in Record]: Keep } = { all: "everything", rows: "rows", nothing: "nothing" }
+
+export const idsOf = (nodes: number): readonly string[] => Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
+
+export const worldOf = (
+  ids: readonly string[],
+  program: (nth: number) => ReturnType<Program>,
+  record: Record = "all",
+): World => {
+  const topology = { local: [1000, 7000], remote: [1000, 7000], clients: ["east"], sync: [1000, 6000] } as const
+  const world = new World({
+    seed: 1,
+    strategy: "fifo",
+    calmAt: Number.MAX_SAFE_INTEGER,
+    keep: keepOf[record],
+    nodes: ids.map((id, nth) => ({
+      id,
+      region: "east",
+      client: false,
+      part: "",
+      topology,
+      program: () => program(nth),
+    })),
+  })
+  world.simulation.trace.digesting = record !== "nothing"
+  return world
+}
+
+/** Counts operations, and halts the world at the last. */
+export class Countdown {
+  #total = 0
+  #left = 0
+
+  /** Another operation is done. */
+  count(world: World): void {
+    if (--this.#left === 0) world.simulation.halt()
+  }
+
+  /** Lets a world that was booted go on for so many operations, and returns how many there were in all. */
+  play(world: World, operations: number): number {
+    this.#left += operations
+    this.#total += operations
+    const outcome = world.advance(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
+    if (outcome !== "halted") throw new Error(`A workload ended ${outcome}: ${world.defects[0]?.text ?? "no defect"}`)
+    claim("operations left", this.#left, 0)
+    return this.#total
+  }
+}
+
+/** A TestClock cannot be halted after a number of operations, so each of the 10 activities does an equal share of them. */
+const perActivity = (operations: number): number => Math.ceil(operations / inFlight)
+
+const delayOf = (nth: number, round: number): number => restOf(nth + round)
+
+/** W1: ten fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up. */
+
+const sleepers = Array.from({ length: 10 }, (_, nth) => nth)
+
+export const sleepersHere: Workload = {
+  name: "W1 sleepers",
+  play: (wakes) => {
+    const countdown = new Countdown()
+    const sleeper = Effect.fnUntraced(function* (nth: number) {
+      for (let round = nth; ; round++) {
+        yield* Effect.sleep(restOf(round))
+        countdown.count(world)
+      }
+    })
+    const program = Effect.forEach(sleepers, (nth) => named(`sleeper ${nth}`, sleeper(nth)), {
+      concurrency: "unbounded",
+      discard: true,
+    })
+    const world: World = worldOf(["n1"], () => program)
+    world.boot()
+    return countdown.play(world, wakes)
+  },
+}
+
+export const sleepersOnTestClock: Workload = {
+  name: "W1 on TestClock",
+  play: async (wakes) => {
+    const share = perActivity(wakes)
+    let seen = 0
+    const sleeper = Effect.fnUntraced(function* (nth: number) {
+      for (let round = 0; round < share; round++) {
+        yield* Effect.sleep(restOf(nth + round))
+        seen++
+      }
+    })
+    const program = Effect.gen(function* () {
+      const fibers = yield* Effect.forEach(sleepers, (nth) => Effect.forkChild(sleeper(nth)))
+      yield* TestClock.adjust(share * maxDelay)
+      yield* Fiber.joinAll(fibers)
+    })
+    await Effect.runPromise(Effect.provide(program, TestClock.layer()))
+    claim("wake-ups on TestClock", seen, share * sleepers.length)
+    return seen
+  },
+}
+
+/**
+ * W2: ten messages that circulate among nodes over links of 1 to 7 ms; each node handles what arrives and sends it on. An
+ * operation is a delivery.
+ */
+
+export interface Ring {
+  readonly nodes: number
+  /** To how many neighbours in turn a node sends. */
+  readonly peers: number
+  readonly record: Record
+  /** Whether handlers are plain functions that return an `Exit`. The kernel starts no fiber for those. */
+  readonly isPlain?: boolean
+}
+
+interface Token {
+  readonly hops: number
+}
+
+/** A world in which the messages go round, as long as the countdown lets them. */
+export const ringWorld = ({ nodes, peers, record, isPlain }: Ring, countdown: Countdown): World => {
+  const ids = idsOf(nodes)
+  const program = Effect.fnUntraced(function* (nth: number) {
+    const network = yield* Network
+    const next = Array.from({ length: peers }, (_, i) => ids[(nth + 1 + i) % nodes] as string)
+    const handle = Effect.fnUntraced(function* (message: unknown) {
+      const { hops } = message as Token
+      countdown.count(world)
+      yield* network.send(next[hops % peers] as string, { hops: hops + 1 } satisfies Token)
+    })
+    const plainHandler = (message: unknown) => {
+      const { hops } = message as Token
+      countdown.count(world)
+      network.sendUnsafe(next[hops % peers] as string, { hops: hops + 1 } satisfies Token)
+      return Exit.void
+    }
+    yield* network.serve(isPlain === true ? plainHandler : handle)
+    for (let token = 0; token < inFlight; token++) {
+      const start = Math.floor((token * nodes) / inFlight)
+      if (start === nth) yield* network.send(next[0] as string, { hops: 0 } satisfies Token)
+    }
+  })
+  const world: World = worldOf(ids, program, record)
+  world.boot()
+  return world
+}
+
+export const ringHere = (name: string, ring: Ring): Workload => ({
+  name,
+  play: (deliveries) => {
+    const countdown = new Countdown()
+    return countdown.play(ringWorld(ring, countdown), deliveries)
+  },
+})
+
+export const ringOnTestClock: Workload = {
+  name: "W2 on TestClock",
+  play: async (deliveries) => {
+    const hopsEach = perActivity(deliveries)
+    let seen = 0
+    const program = Effect.gen(function* () {
+      const mailboxes = yield* Effect.forEach(idsOf(inFlight), () => Queue.unbounded<Token>())
+      const node = Effect.fnUntraced(function* (mailbox: Queue.Queue<Token>, nth: number) {
+        const next = mailboxes[(nth + 1) % mailboxes.length] as Queue.Queue<Token>
+        while (true) {
+          const { hops } = yield* Queue.take(mailbox)
+          seen++
+          if (hops + 1 === hopsEach) continue
+          yield* Effect.forkDetach(Effect.delay(Queue.offer(next, { hops: hops + 1 }), delayOf(nth, hops)))
+        }
+      })
+      for (const [nth, mailbox] of mailboxes.entries()) {
+        yield* Effect.forkChild(node(mailbox, nth))
+        yield* Queue.offer(mailbox, { hops: 0 })
+      }
+      yield* TestClock.adjust(hopsEach * maxDelay)
+    })
+    await Effect.runPromise(Effect.provide(program, TestClock.layer()))
+    claim("deliveries on TestClock", seen, hopsEach * inFlight)
+    return seen
+  },
+}
+
+/**
+ * W3: ten clients, each asking the next node again and again over links of 1 to 7 ms, each call under a deadline of 100 ms
+ * that does not pass. An operation is a call.
+ */
+
+const clients = inFlight
+const deadline = 100
+
+interface Ask {
+  readonly ask: number
+}
+
+export const callsHere: Workload = {
+  name: "W3 calls",
+  play: (calls) => {
+    const countdown = new Countdown()
+    const ids = idsOf(clients)
+    const program = Effect.fnUntraced(function* (nth: number) {
+      const network = yield* Network
+      const served = yield* Ref.make(0)
+      const handle = Effect.fnUntraced(function* (message: unknown) {
+        const { ask } = message as Ask
+        const before = yield* Ref.getAndUpdate(served, (n) => n + 1)
+        return { answer: ask, before }
+      })
+      yield* network.serve(handle)
+      const next = ids[(nth + 1) % clients] as string
+      for (let ask = 0; ; ask++) {
+        yield* network.call(next, { ask } satisfies Ask, { timeout: deadline })
+        countdown.count(world)
+      }
+    }, Effect.orDie)
+    const world: World = worldOf(ids, program)
+    world.boot()
+    return countdown.play(world, calls)
+  },
+}
+
+export const callsOnTestClock: Workload = {
+  name: "W3 on TestClock",
+  play: async (calls) => {
+    const share = perActivity(calls)
+    let seen = 0
+    const program = Effect.gen(function* () {
+      const served = yield* Ref.make(0)
+      const serve = Effect.fnUntraced(function* (ask: number, nth: number, reply: Deferred.Deferred<Ask>) {
+        yield* Effect.sleep(delayOf(nth, ask))
+        yield* Ref.update(served, (n) => n + 1)
+        yield* Effect.sleep(delayOf(nth + 3, ask))
+        yield* Deferred.succeed(reply, { ask })
+      })
+      const call = Effect.fnUntraced(function* (ask: number, nth: number) {
+        const reply = yield* Deferred.make<Ask>()
+        yield* Effect.forkDetach(serve(ask, nth, reply))
+        return yield* Effect.timeout(Deferred.await(reply), deadline)
+      })
+      const client = Effect.fnUntraced(function* (nth: number) {
+        for (let ask = 0; ask < share; ask++) {
+          yield* call(ask, nth)
+          seen++
+        }
+      })
+      const fibers = yield* Effect.forEach(idsOf(clients), (_, nth) => Effect.forkChild(client(nth)))
+      yield* TestClock.adjust(share * 2 * maxDelay)
+      yield* Fiber.joinAll(fibers)
+    })
+    await Effect.runPromise(Effect.provide(program, TestClock.layer()))
+    claim("calls on TestClock", seen, share * clients)
+    return seen
+  },
+}
+
+/** W4: five nodes that tell all others every 50 ms that they live. An operation is a message that arrives. */
+
+const heartbeatNodes = 5
+const heartbeatMillis = 50
+
+/** How many messages one virtual hour has. */
+export const messagesPerHour = ((3600 * 1000) / heartbeatMillis) * heartbeatNodes * (heartbeatNodes - 1)
+
+export const heartbeats: Workload = {
+  name: "W4 heartbeats",
+  play: (messages) => {
+    const countdown = new Countdown()
+    const ids = idsOf(heartbeatNodes)
+    const program = Effect.fnUntraced(function* (nth: number) {
+      const network = yield* Network
+      const lastBeat = new Map<string, number>()
+      yield* network.serve((message, from) =>
+        Effect.sync(() => {
+          lastBeat.set(from, (message as { readonly beat: number }).beat)
+          countdown.count(world)
+        }),
+      )
+      const others = ids.filter((_, other) => other !== nth)
+      for (let beat = 0; ; beat++) {
+        for (const other of others) yield* network.send(other, { beat })
+        yield* Effect.sleep(heartbeatMillis)
+      }
+    })
+    const world: World = worldOf(ids, program)
+    world.boot()
+    return countdown.play(world, messages)
+  },
+}
+
+/** Many nodes for ten virtual seconds, with nothing to do or with a timer each. An operation is the whole of it, with the boot. */
+
+const crowdMillis = 10_000
+
+const crowd =
+  (nodes: number, program: (wake: () => void) => Effect.Effect<void>, wakes: number): Workload["play"] =>
+  (repeats) => {
+    for (let repeat = 0; repeat < repeats; repeat++) {
+      let seen = 0
+      const same = program(() => seen++)
+      const world = worldOf(idsOf(nodes), () => same)
+      world.boot()
+      world.advance(crowdMillis * 1000, Number.MAX_SAFE_INTEGER)
+      claim("wake-ups of a crowd", seen, nodes * wakes)
+    }
+    return repeats
+  }
+
+export const idleCrowd = (nodes: number): Workload => ({
+  name: "nodes that sleep",
+  play: crowd(nodes, () => Effect.sleep("1 hour"), 0),
+})
+
+const timerMillis = 50
+
+export const busyCrowd = (nodes: number): Workload => ({
+  name: "nodes with a timer",
+  play: crowd(
+    nodes,
+    (wake) =>
+      Effect.gen(function* () {
+        while (true) {
+          yield* Effect.sleep(timerMillis)
+          wake()
+        }
+      }),
+    crowdMillis / timerMillis,
+  ),
+})

@@ -1,0 +1,100 @@
+/** The output that the tutorial and the page on property-based testing show. It comes from real runs, which take seconds. */
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { type Input, type Scenario, wrap } from "#run"
+import { holds } from "#testing"
+import { placeOf, read, withPart } from "./sections.ts"
+
+type System = Scenario["parts"][string]["system"]
+
+/** An edit of the tutorial's first version: the text to replace, and its replacement. */
+export type Edit = readonly [from: string, to: string]
+
+const fenced = (text: string): string => `\`\`\`text\n${text}\n\`\`\``
+
+/** Runs the tutorial's test on an edited copy of its system. Returns the error message, or undefined if the test passes. */
+export const failureAfter = async (...edits: readonly Edit[]): Promise<string | undefined> => {
+  const edited = edits.reduce((code, [from, to]) => {
+    if (!code.includes(from)) throw new Error(`The tutorial's system does not contain ${from}.`)
+    return code.replace(from, to)
+  }, read("demos/tutorial/first/invoices.ts"))
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "snowglobe-tutorial-")))
+  const file = join(folder, "invoices.ts")
+  writeFileSync(join(folder, "package.json"), '{ "type": "module" }')
+  writeFileSync(
+    file,
+    edited.replace(/ from "(.+)"$/gm, (_, name) => ` from "${import.meta.resolve(name)}"`),
+  )
+  // A report includes the search time, whose length would change the line breaks.
+  const { now } = performance
+  performance.now = () => 0
+  try {
+    const { invoices }: { invoices: System } = await import(pathToFileURL(file).href)
+    await holds(invoices, { seed: 1 })
+    return undefined
+  } catch (error) {
+    return (error as Error).message
+      .replace(/ \(0 ms\)| after 0 ms/, "")
+      .replaceAll(file, "invoices.ts")
+      .replace(/sg1\.[\w-]+/g, "sg1.…")
+      .replace(/--load \S+/g, "--load invoices.ts")
+  } finally {
+    performance.now = now
+    rmSync(folder, { recursive: true })
+  }
+}
+
+const failure = async (...edits: readonly Edit[]): Promise<string> => {
+  const message = await failureAfter(...edits)
+  if (message === undefined) throw new Error(`The tutorial's test passes after ${JSON.stringify(edits)}.`)
+  return message
+}
+
+/** The tutorial's fix. */
+export const fix: Edit = [", { sync: false }", ""]
+
+/** The message for a mistake in the fixed system. Of a report, only the lines before its first section are kept. */
+const mistake =
+  (...edits: readonly Edit[]) =>
+  async (): Promise<string> => {
+    const [head = ""] = (await failure(fix, ...edits)).split(/\n(?= [A-Z]{3,} |fast-check)/)
+    return fenced(head.includes("\n") ? head : wrap(head, 120).join("\n"))
+  }
+
+const shrinking = async (): Promise<string> => {
+  const demo: { findAndShrink: () => Promise<Record<string, Input>> } = await import(
+    placeOf("demos/property-based/properties.ts").href
+  )
+  const rows = Object.entries(await demo.findAndShrink()).map(
+    ([name, { operations, faults }]) => `| \`${name}\` | ${operations.length} | ${faults.length} |`,
+  )
+  return ["| Input | Operations | Faults |", "|---|---|---|", ...rows].join("\n")
+}
+
+const outputs: Readonly<Record<string, Readonly<Record<string, () => Promise<string>>>>> = {
+  "demos/guide/writing-a-system.md": {
+    report: async () => fenced(await failure()),
+    "async-handler": mistake([
+      "next: Effect.fn(function* () {",
+      "next: async () => 1, unused: Effect.fn(function* () {",
+    ]),
+    "missing-handler": mistake(["next: Effect.fn", "nxet: Effect.fn"]),
+    "wrong-type": mistake(["return 2 * count + index + 1", "return String(count)"]),
+    "module-state": mistake(["const server =", "let total = 0\nconst server ="], ["issued.value", "total++"]),
+    "never-checked": mistake(["check(!seen.has(answer),", "if (seen.has(answer)) check(false,"]),
+    "unknown-node": mistake(["client(Invoices, nodes.server)", 'client(Invoices, "server")']),
+    "real-io": mistake(["const count =", 'yield* Effect.promise(() => fetch("http://localhost")); const count =']),
+  },
+  "demos/guide/property-based-testing.md": { shrinking },
+}
+
+export const pagesWithOutput = Object.keys(outputs)
+
+/** A page with its output regenerated. */
+export const withOutput = async (page: string): Promise<string> => {
+  let text = read(page)
+  for (const [name, make] of Object.entries(outputs[page] ?? {})) text = withPart(page, text, name, await make())
+  return text
+}

@@ -1,0 +1,89 @@
+/** Examples as pages show them: a file of demos/ that the tests run, whole or one declaration of it. */
+import { readFileSync } from "node:fs"
+import { articles } from "#lessons"
+import { catalogue } from "./catalogue.ts"
+import { fullReport, keyList, lessonTable, messageFaults, scenariosOfArticle, shortReport } from "./guide.ts"
+
+const fenced = (code: string): string => `\`\`\`ts\n${code.trimEnd()}\n\`\`\``
+
+const codeOf = (file: string): string => readFileSync(new URL(`../../../../demos/${file}.ts`, import.meta.url), "utf8")
+
+export const example = (file: string): string => fenced(codeOf(file))
+
+/** The import statements of a file. */
+export const imports = (file: string): string =>
+  fenced(
+    codeOf(file)
+      .match(/^import .*?"$/gms)
+      ?.join("\n") ?? "",
+  )
+
+/** A constant up to the next empty line. */
+export const declaration = (file: string, name: string): string => {
+  const [code] = new RegExp(`^(export )?const ${name} = .*?(?=\\n\\n|$(?![^]))`, "ms").exec(codeOf(file)) ?? []
+  if (code === undefined) throw new Error(`demos/${file}.ts has no ${name}.`)
+  return fenced(code)
+}
+
+/** What makes each part, by page and name. */
+const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
+  "README.md": {
+    "short-report": shortReport,
+    test: () => example("register.test"),
+  },
+  "demos/guide/articles.md": Object.fromEntries(
+    articles.map(({ number }) => [`article-${number}`, () => scenariosOfArticle(number)]),
+  ),
+  "demos/guide/faults.md": { "message-faults": messageFaults },
+  "demos/guide/reports.md": { report: fullReport },
+  "demos/guide/teaching.md": { lessons: lessonTable },
+  "demos/guide/terminal.md": { keys: keyList },
+  "demos/README.md": {
+    office: () => declaration("tickets", "office"),
+    orders: () => declaration("tickets", "Orders"),
+    "late-answer": () => declaration("tickets", "lateAnswer"),
+  },
+  "demos/guide/writing-a-system.md": {
+    imports: () => imports("tutorial/first/invoices"),
+    calls: () => declaration("tutorial/first/invoices", "Invoices"),
+    disk: () => declaration("tutorial/first/invoices", "Issued"),
+    server: () => declaration("tutorial/first/invoices", "server"),
+    invariant: () => declaration("tutorial/first/invoices", "unique"),
+    system: () => declaration("tutorial/first/invoices", "invoices"),
+    test: () => example("tutorial/first/invoices.test"),
+    "final-server": () => declaration("tutorial/final/invoices", "server"),
+    "final-system": () => declaration("tutorial/final/invoices", "invoices"),
+    "final-test": () => example("tutorial/final/invoices.test"),
+  },
+  "demos/guide/property-based-testing.md": {
+    calls: () => declaration("property-based/stock", "Warehouse"),
+    stock: () => declaration("property-based/stock", "stock"),
+    imports: () => imports("property-based/properties"),
+    scenario: () => declaration("property-based/properties", "scenario"),
+    "no-violation": () => declaration("property-based/properties", "noViolation"),
+    "one-crash": () => declaration("property-based/properties", "oneCrash"),
+    "survives-one-crash": () => declaration("property-based/properties", "survivesOneCrash"),
+    test: () => example("property-based/properties.test"),
+    "find-and-shrink": () => declaration("property-based/properties", "findAndShrink"),
+  },
+  "src/systems/README.md": { catalogue },
+}
+
+export const pages = Object.keys(parts)
+
+/** Where a page lies that the root knows by this name. */
+export const placeOf = (page: string): URL => new URL(`../../../../${page}`, import.meta.url)
+
+export const read = (page: string): string => readFileSync(placeOf(page), "utf8")
+
+/** Replaces what stands between the marks of one part in the text of a page. */
+export const withPart = (page: string, text: string, name: string, content: string): string => {
+  const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
+  const [from, to] = [text.indexOf(begin), text.indexOf(end)]
+  if (from < 0 || to < from) throw new Error(`${page} has no ${begin} … ${end}.`)
+  return `${text.slice(0, from + begin.length)}\n${content}\n${text.slice(to)}`
+}
+
+/** A page with its parts regenerated. */
+export const renewed = (page: string): string =>
+  Object.entries(parts[page] ?? {}).reduce((text, [name, make]) => withPart(page, text, name, make()), read(page))

@@ -1,0 +1,194 @@
+/**
+ * `npm run record` makes the pictures of the README from a real session, in which the first minute is played: a running
+ * cluster, the broken invariant, a look back at the fault, and the same fault survived. Stills of the four, and a film of it all.
+ * From others there are stills of a map of the world, and of a whole shop, in which one order is followed and another spoiled.
+ */
+import { mkdirSync, writeFileSync } from "node:fs"
+import { type Frame, pictureOf } from "#export"
+import type { Design } from "#kit"
+import { articles, claimsAt, isMeasured, judge, lessons, noNotes, Played, tellClaim } from "#lessons"
+import { scenarios } from "#scenarios"
+import { Controller, frameOf, Game, Guide, growingFrameOf, lessonFrameOf, Player, Session } from "#ui/headless"
+import { Canvas } from "#ui/terminal"
+import { filmedTalk } from "./talk.ts"
+
+const folder = new URL("../../../../demos/pictures/", import.meta.url)
+const size = { columns: 120, rows: 40 }
+
+/** Milliseconds between the frames of the film: few, for each adds to its size. */
+const pace = 200
+
+/** Somebody who looks at an instant of a scenario (microseconds), or at where it opens. */
+const controllerAt = (name: string, at?: number, design: Design = {}): Controller => {
+  const scenario = scenarios.find((each) => each.name === name)
+  if (scenario === undefined) throw new Error(`The catalogue has lost ${name}.`)
+  return new Controller({ session: new Session(scenario, { design }), scenarios, ...(at === undefined ? {} : { at }) })
+}
+
+const controller = controllerAt("replication/lost-write")
+const film: Frame[] = []
+
+const screen = (of = controller, { columns, rows } = size) => frameOf(of, columns, rows, Canvas.floating(columns, rows))
+
+/** Lets so much time go by on the wall (milliseconds), and films it. */
+const wait = (millis: number): void => {
+  for (let passed = 0; passed < millis; passed += pace) {
+    film.push({ canvas: screen(), millis: pace })
+    for (let frame = 0; frame < pace; frame += 40) controller.frame(40)
+  }
+}
+
+/** Presses keys, one after the other as a hand does; what is played again takes no time in a film. */
+const press = (...keys: readonly string[]): void => {
+  for (const key of keys) {
+    controller.press(key)
+    while (controller.session.mode === "working") controller.frame(40)
+  }
+}
+
+/** Shows what is to be seen for so long, without time going by. */
+const hold = (millis: number): void => {
+  film.push({ canvas: screen(), millis })
+}
+
+mkdirSync(folder, { recursive: true })
+const save = (name: string, shown: Canvas | readonly Frame[]): void => {
+  const svg = pictureOf(shown instanceof Canvas ? [{ canvas: shown, millis: 0 }] : shown, "snowglobe")
+  writeFileSync(new URL(name, folder), svg)
+  process.stdout.write(`demos/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
+}
+
+/** The first of what `claims 003` prints. */
+const measuring = new Played(scenarios)
+const claimed = claimsAt(articles, "003")
+  .flatMap(({ claims }) => claims.filter(isMeasured).slice(0, 6))
+  .flatMap((claim) => tellClaim(judge(measuring, claim)))
+const page = new Canvas(82, claimed.length)
+for (const [row, line] of claimed.entries()) page.text(0, row, line)
+save("claims.svg", page)
+
+/** The second lesson, where somebody has answered wrong. */
+const lesson = lessons[1]
+if (lesson === undefined) throw new Error("There is no second lesson.")
+const guide = new Guide({
+  lesson,
+  number: 2,
+  played: new Played(scenarios),
+  scenarios,
+  notes: noNotes,
+  keep: () => {},
+  share: () => "",
+})
+guide.press("b")
+while (guide.frame(100)) {}
+save("lesson.svg", lessonFrameOf(guide, size.columns, size.rows))
+
+press("space")
+wait(1600)
+save("1-running.svg", screen())
+press("x")
+while (controller.scene().broken === undefined) wait(pace)
+wait(controller.scene().playing?.playback.millis ?? 0)
+hold(3600)
+save("2-broken.svg", screen())
+press("{")
+hold(2400)
+save("3-looking-back.svg", screen())
+press("d")
+hold(1800)
+press("enter")
+wait(6400)
+save("4-survived.svg", screen())
+hold(2600)
+save("first-minute.svg", film)
+
+save("talk.svg", filmedTalk())
+
+// A third of those who had the lost region have found another, and the rest still go there.
+const world = controllerAt("geodns/region-lost", 171_000_000)
+world.press("z")
+save("world.svg", screen(world))
+
+/** Plays a scenario until something can be seen, and what broke to its end. */
+const until = (name: string, isSeen: (controller: Controller) => boolean): Controller => {
+  const watched = controllerAt(name)
+  watched.press("space")
+  while (!isSeen(watched)) watched.frame(20)
+  for (let frame = 0; frame < 200; frame++) if (watched.scene().broken !== undefined) watched.frame(40)
+  return watched
+}
+const hasBroken = (watched: Controller): boolean => watched.scene().broken !== undefined
+
+// What goes wrong elsewhere, each as one picture.
+const others = {
+  "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.troubles.length > 0),
+  "keys-that-move.svg": until("ring/join-under-load", ({ session }) => session.at > 1_700_000),
+  "missing-money.svg": until("ring/transfer", hasBroken),
+  "a-deadlock.svg": until("projection/deadlock", ({ session }) => session.at > 900_000),
+  "two-active-regions.svg": until("geodns/split-brain", hasBroken),
+}
+for (const [name, watched] of Object.entries(others)) save(name, screen(watched))
+const beside = controllerAt("replication/lost-write")
+beside.press("space")
+for (let frame = 0; frame < 40; frame++) beside.frame(40)
+beside.press("x")
+while (!hasBroken(beside)) beside.frame(40)
+for (const key of ["d", "enter"]) {
+  beside.press(key)
+  while (beside.session.mode === "working") beside.frame(40)
+}
+for (let frame = 0; frame < 200; frame++) beside.frame(40)
+save("two-designs.svg", screen(beside))
+
+// A few orders have come through, and one is on its way.
+const shop = controllerAt("shop/end-to-end", 6_400_000)
+save("whole-shop.svg", screen(shop, { columns: 200, rows: 60 }))
+
+// One order on its way; then the view no longer hears of events, and a page is older than what it confirms.
+const walk = controllerAt("shop/end-to-end", 6_200_000, { page: "other-session" })
+const wide = { columns: 160, rows: 48 }
+
+/** Presses a key until a row says something. */
+const seek = (key: string, words: RegExp): void => {
+  for (let times = 0; times < 300; times++) {
+    if (words.test(screen(walk, wide).toString())) return
+    walk.press(key)
+  }
+  throw new Error(`Nothing says ${words}.`)
+}
+
+/** Presses keys, and lets time go by until whatever they began is done. */
+const deal = (...keys: readonly string[]): void => {
+  for (const key of keys) {
+    walk.press(key)
+    while (walk.session.mode === "working") walk.frame(40)
+  }
+}
+
+deal("2")
+seek("up", /▸.*: placed in ap-southeast/)
+deal("e")
+save("an-order.svg", screen(walk, wide))
+deal("escape", "1")
+screen(walk, wide)
+deal("right", "up", "right", "up", "shift+down", "f")
+seek("escape", /faults for events\.store→events\.p1/)
+deal("u", "end", "space")
+while (walk.session.playing) walk.frame(40)
+while (walk.moving) walk.frame(40)
+save("an-order-spoiled.svg", screen(walk, wide))
+deal("d")
+seek("down", /▸ page=same-session/)
+deal("enter")
+for (let frame = 0; frame < 50; frame++) walk.frame(40)
+save("an-order-kept.svg", screen(walk, wide))
+
+// Somebody reads four symptoms, and sees the fifth.
+const growing = scenarios.find(({ name }) => name === "site/growing-up")
+if (growing === undefined) throw new Error("The catalogue has lost site/growing-up.")
+const player = new Player(new Game(growing), scenarios)
+for (const key of ["space", "a", "c", "d", "g"]) {
+  player.press(key)
+  while (player.game.step === "play") player.game.goOn()
+}
+save("growing-site.svg", growingFrameOf(player, 80, 24))

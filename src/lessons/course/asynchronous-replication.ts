@@ -1,0 +1,49 @@
+/** "If the master fails: the most up-to-date slave gets promoted" (004:104). Up to date with what? */
+import { figure, type Lesson, violations } from "../lesson.ts"
+
+export const asynchronousReplication: Lesson = {
+  title: "The promotion that forgets",
+  scene: "n1 says “saved” when its own disk has a write, and sends it on 200 ms later.",
+  scenario: "replication/lost-write",
+  faults: "crash:n1@3s",
+  invariant: "acknowledged-writes-survive",
+  questions: [
+    {
+      asks: "n1 loses power now, and the most up-to-date node takes over. How many saved writes are gone?",
+      at: "3s",
+      measured: figure("RPO", (writes) => `${writes} lost`),
+      answers: [
+        { says: "none", figure: 0, rightIf: { parameters: { lag: 0 } }, because: "if n1 sends each write on at once" },
+        { says: "one", figure: 1, rightIf: { parameters: { lag: 60 } }, because: "if n1 sends them on after 60 ms" },
+        { says: "four", figure: 4, because: "a write every 60 ms, and for 200 ms n1 alone has it" },
+        {
+          says: "seven",
+          figure: 7,
+          rightIf: { parameters: { lag: 400 } },
+          because: "if n1 sends them on after 400 ms",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Lose a saved write while every node runs on.",
+    on: { faults: "none" },
+    family: "network",
+    reaches: [violations("acknowledged-writes-survive"), 1],
+    par: "isolate:n2@834+264",
+    hints: ["What makes a node believe that the primary is gone?", "Cut one node off from all others, for a moment."],
+  },
+  repairs: [
+    { says: "a majority elects the next primary", design: { promote: "fenced" } },
+    { says: "“saved” only when a majority has it on disk", design: { ack: "quorum" } },
+    { says: "both", design: { ack: "quorum", promote: "fenced" } },
+  ],
+  storms: [27, 37, 14],
+  cost: figure("write p50"),
+  takeAway: "“Saved” is worth as many disks as have it.",
+  notes: [
+    "Let them vote, talk to a neighbour, and vote again.",
+    "Say nothing until the red mark is on n2.",
+    "Every node is up the whole time. Ask what n2 believes.",
+  ],
+}

@@ -1,0 +1,54 @@
+/** A cache that comes back empty answers nothing, and the database gets all that it has answered (002:51). */
+import { figure, type Lesson, violations } from "../lesson.ts"
+
+export const coldCache: Lesson = {
+  title: "Restarting the cache made it worse",
+  scene: "cache1 answers 87 % of a thousand requests a second. db can answer 300.",
+  scenario: "cache/cold-restart",
+  invariant: "recovers-after-faults",
+  questions: [
+    {
+      asks: "cache1 restarts now, and is empty. When is everybody answered in time again?",
+      at: "10s",
+      measured: figure("late until", (seconds) => `answers are late until ${seconds} s`, 10),
+      answers: [
+        {
+          says: "at once",
+          figure: 10,
+          rightIf: { design: { restart: "warm" } },
+          because: "if it begins with what it had",
+        },
+        {
+          says: "after five seconds",
+          figure: 15,
+          rightIf: { design: { overload: "shed" } },
+          because: "if db refuses what it would answer too late",
+        },
+        {
+          says: "never",
+          figure: 83,
+          because: "db answers when nobody waits any more, and what nobody waits for is not cached",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "It is never restarted. Bring the site down for good all the same.",
+    on: { faults: "none" },
+    reaches: [violations("recovers-after-faults"), 1],
+    par: "crash:cache1@10s+1",
+    hints: ["What does a cache have after a power cut?", "A millisecond without power is enough."],
+  },
+  repairs: [
+    { says: "one query for all who wait for the same key", design: { overload: "queue", miss: "single-flight" } },
+    { says: "a cache that begins with what it had", design: { overload: "queue", restart: "warm" } },
+    { says: "refuse what would be answered too late", design: { overload: "shed" } },
+  ],
+  storms: [1, 2, 3],
+  takeAway: "A cache that the site cannot do without is no cache. It is a database that forgets.",
+  notes: [
+    "Have you tried turning it off and on again?",
+    "87 % of the load has a new home.",
+    "It was off for a millisecond.",
+  ],
+}

@@ -1,0 +1,46 @@
+/** "Process order #12345. Multiple services consume: inventory, payment, shipping, notification" (004:641 to 646). Do they? */
+import { figure, type Lesson, violations } from "../lesson.ts"
+
+export const competingConsumers: Lesson = {
+  title: "Four services, one queue",
+  scene: "Stock, payment, shipping and mail take orders from one queue, and each must act on every order.",
+  scenario: "queue/competing-consumers",
+  invariant: "every-group-gets-every-message",
+  questions: [
+    {
+      asks: "80 orders make 320 tasks for the four. How many are done?",
+      at: "1s",
+      measured: figure("tries", (times) => `${times} tasks`),
+      answers: [
+        { says: "80", figure: 80, because: "a queue gives each message to one of those who ask" },
+        {
+          says: "160",
+          figure: 160,
+          rightIf: { design: { fanout: "queue-per-group" }, parameters: { groups: 2 } },
+          because: "if each service has a queue, and there are two",
+        },
+        {
+          says: "320",
+          figure: 320,
+          rightIf: { design: { fanout: "queue-per-group" } },
+          because: "if each service has a queue",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Each service has its queue now, and messages count as done when handed out. Let one miss an order.",
+    on: { design: { fanout: "queue-per-group", settle: "auto" } },
+    reaches: [violations("every-group-gets-every-message"), 1],
+    par: "crash:w2@1000+1",
+    hints: ["What was handed out is with one worker, and nowhere else.", "Take the power from one that is at work."],
+  },
+  repairs: [
+    { says: "ten workers for each service", parameters: { workers: 10 } },
+    { says: "a queue for each service", design: { fanout: "queue-per-group" } },
+  ],
+  storms: [8, 10, 14],
+  cost: figure("tries"),
+  takeAway: "A queue gives each message to one consumer; a topic gives it to every group.",
+  notes: ["Four teams, one queue: who has that?", "Follow one order: where does it go?", "Handed out is not done."],
+}

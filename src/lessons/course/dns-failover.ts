@@ -1,0 +1,66 @@
+/** "Automatic failover: instant traffic rerouting when issues detected" (004:478). "All other traffic continues normally" (004:468). */
+import { figure, type Lesson } from "../lesson.ts"
+
+export const dnsFailover: Lesson = {
+  title: "Failover at the speed of DNS",
+  scene:
+    "A name leads each user to the nearest region that is up. It is probed every ten seconds, and an answer is good for a minute.",
+  scenario: "geodns/region-lost",
+  parameters: { users: 10 },
+  invariant: "no-region-is-overrun",
+  questions: [
+    {
+      asks: "us-east lost power half a minute ago. How long do its users have no page, on average?",
+      at: "149.5s",
+      measured: figure("outage, mean", (seconds) => `${seconds} s`),
+      answers: [
+        {
+          says: "ten seconds",
+          figure: 10,
+          rightIf: { parameters: { ttl: 1000, probe: 3000 } },
+          because: "if it is probed every three seconds, and answers are good for one",
+        },
+        {
+          says: "half a minute",
+          figure: 33,
+          rightIf: { parameters: { ttl: 1000 } },
+          because: "if answers are good for a second",
+        },
+        { says: "a minute", figure: 57, because: "three probes must fail, and then each cache must run out" },
+        {
+          says: "a minute and a half",
+          figure: 88,
+          rightIf: { parameters: { ttl: 150_000 } },
+          because: "if answers are good for two minutes and a half",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Make the name servers give up a region that is well.",
+    on: { scenario: "geodns/cascading-failure", design: { overload: "shed" }, faults: "none" },
+    family: "network",
+    reaches: [
+      figure("regions taken for healthy or down", (times) => `regions were marked up or down ${times} times`),
+      1,
+    ],
+    par: "isolate:us-west@10000+4063",
+    hints: [
+      "They know of a region what the probers tell them.",
+      "Three silences in a row are believed, and probes come every two seconds.",
+    ],
+  },
+  repairs: [
+    { says: "believe the first probe station that hears nothing", design: { health: "one-prober", overload: "queue" } },
+    { says: "room for twice the load in every region", design: { overload: "queue" }, parameters: { room: 200 } },
+    { says: "turn away whom it could not serve in time", design: { overload: "shed" } },
+  ],
+  storms: [11, 13, 40],
+  takeAway: "DNS fails over as fast as caches expire, and the next region needs room for both.",
+  notes: [
+    "“Instant”, says the article.",
+    "Count the probes, then the minute.",
+    "Silence is all that anybody knows of a region.",
+    "“geodns/drill” is this fault on purpose, region by region, at an hour of one’s own choice (004:516).",
+  ],
+}

@@ -1,0 +1,46 @@
+/** "If processing fails, message stays in queue for retry" (004:607). And if it has not failed? */
+import { figure, type Lesson, violations } from "../lesson.ts"
+
+export const duplicateDelivery: Lesson = {
+  title: "Exactly-once processing",
+  scene: "Each worker remembers what it has done. What the broker hears nothing of for 400 ms, it gives to another.",
+  scenario: "queue/duplicate-delivery",
+  invariant: "effects-happen-once",
+  questions: [
+    {
+      asks: "w1 has just done a message, and for 600 ms nothing that it says arrives. Is anything done twice?",
+      at: "1.5s",
+      measured: violations("effects-happen-once"),
+      answers: [
+        {
+          says: "nothing is",
+          figure: 0,
+          rightIf: { design: { dedupe: "with-effect" } },
+          because: "if what was done is noted together with its effect, where all can see it",
+        },
+        { says: "something is", figure: 1, because: "what w1 remembers, w2 does not know" },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Do a message twice, and leave the network alone.",
+    on: { faults: "none" },
+    family: "node",
+    reaches: [violations("effects-happen-once"), 1],
+    par: "crash:b1@875+1",
+    hints: ["Who else has to know that a message was done?", "Take the power from the broker, for a moment."],
+  },
+  repairs: [
+    { says: "wait two seconds before another gets it", parameters: { lease: 2000 } },
+    { says: "count it as done when it is handed out", design: { settle: "auto" } },
+    { says: "note its id with its effect", design: { dedupe: "with-effect" } },
+  ],
+  storms: [48, 1, 43],
+  cost: figure("drained after"),
+  takeAway: "No queue delivers exactly once. Keep the id of each message with its effect, and skip it the next time.",
+  notes: [
+    "Who has paid for “exactly once”?",
+    "Both workers are right, by what they know.",
+    "A garbage collection is long enough.",
+  ],
+}

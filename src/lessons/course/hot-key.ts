@@ -1,0 +1,45 @@
+/** More points on the ring, more shards, a shard of its own (003:54, 59): none of them helps a key that is too hot for one shard. */
+import { figure, type Lesson } from "../lesson.ts"
+
+const busiest = figure("requests to the busiest shard", (percent) => `${percent} % of all requests`)
+
+export const hotKey: Lesson = {
+  title: "The 15 % key",
+  scene: "One key draws 15 % of all requests. With ten shards, the one that has it is overloaded.",
+  scenario: "ring/hot-key",
+  parameters: { shards: 20 },
+  invariant: "load-is-within-capacity",
+  questions: [
+    {
+      asks: "Ten shards have become twenty. What share of the requests does the busiest have now?",
+      at: "0.6s",
+      measured: busiest,
+      answers: [
+        {
+          says: "a tenth",
+          figure: 10,
+          rightIf: { design: { hot: "single-flight" } },
+          because: "if routers ask once for all who wait",
+        },
+        { says: "a fifth", figure: 19, because: "the key is still on one shard, with the shard's other keys" },
+        { says: "a third", figure: 33, rightIf: { parameters: { shards: 10 } }, because: "if there are still ten" },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Requests for one key are joined now. Let its shard have a fifth of all requests all the same.",
+    on: { design: { hot: "single-flight" }, parameters: { shards: 10 } },
+    reaches: [busiest, 20],
+    par: "duplicate:*->s4=100%@0",
+    hints: ["What arrives twice is asked for twice.", "Double all that reaches s4, which has the key."],
+  },
+  repairs: [
+    { says: "ten times as many points on the ring", design: { hot: "more-vnodes" } },
+    { says: "count it in parts, on several shards", design: { hot: "split" } },
+    { says: "one request for all who wait", design: { hot: "single-flight" } },
+  ],
+  storms: [25, 49, 52],
+  cost: busiest,
+  takeAway: "A key is the smallest thing that a shard can have.",
+  notes: ["Whose celebrity is it today?", "Ten new shards, and none of them helps.", "Retries are requests too."],
+}

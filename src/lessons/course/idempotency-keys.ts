@@ -1,0 +1,50 @@
+/** "Payment service timeout after 1000ms. Checkout failed for user 789" (004:714 to 717). Failed? */
+import { figure, type Lesson, violations } from "../lesson.ts"
+
+export const idempotencyKeys: Lesson = {
+  title: "A timeout is not a failure",
+  scene: "The shop waits a second for a payment, then says that it has failed, and the customer pays again.",
+  scenario: "checkout/charged-twice",
+  invariant: "charged-at-most-once",
+  questions: [
+    {
+      asks: "Four purchases, and one answer takes 1,001 ms. How often is the card charged?",
+      at: "3.9s",
+      measured: figure("charges", (times) => `${times} charges for 4 purchases`),
+      answers: [
+        {
+          says: "four times",
+          figure: 4,
+          rightIf: { design: { payment: "idempotency-key" } },
+          because: "if it is asked again with the same key",
+        },
+        { says: "five times", figure: 5, because: "the answer was late, and the charge was not" },
+        {
+          says: "eight times",
+          figure: 8,
+          rightIf: { faults: "latency:db->c1=1001ms@0" },
+          because: "if every answer takes as long",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "The shop waits five seconds now. Charge somebody twice.",
+    on: { parameters: { patience: 5000 }, faults: "none" },
+    reaches: [violations("charged-at-most-once"), 1],
+    par: "cut:db->c1@3000+3",
+    hints: ["The payment must arrive, and its answer must not.", "Cut the way from db to c1, for a moment."],
+  },
+  repairs: [
+    { says: "wait for five seconds", parameters: { patience: 5000 } },
+    { says: "ask again with the same key", design: { payment: "idempotency-key" } },
+  ],
+  storms: [1, 48, 101],
+  cost: figure("pay p99"),
+  takeAway: "After a timeout nobody knows what has happened. Ask again with the same idempotency key.",
+  notes: [
+    "Ask who has pressed “pay” twice.",
+    "Stop when “paid” is on its way.",
+    "No patience is long enough: cut one answer.",
+  ],
+}

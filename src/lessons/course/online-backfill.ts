@@ -1,0 +1,79 @@
+/** "Add the column nullable. Backfill in batches, with delays between them" (000:89 to 93), while the application goes on writing the old one. */
+import { Kind } from "#world"
+import { type Lesson, type Measure, violations } from "../lesson.ts"
+
+interface Migrated {
+  readonly _tag?: string
+  readonly nth?: number
+  readonly order?: { readonly euros: number; readonly cents: number | null }
+  readonly step?: { readonly does: string }
+}
+
+/** In how many rows the old and the new column differ when all batches are done. */
+const wrongRows: Measure = ({ trace }) => {
+  const wrong = new Set<number>()
+  for (const { kind, value } of trace) {
+    if (kind !== Kind.fact) continue
+    const { _tag, nth = 0, order, step } = value as Migrated
+    if (_tag === "Wrote" && order !== undefined) {
+      if (order.cents === order.euros * 100) wrong.delete(nth)
+      else wrong.add(nth)
+    }
+    if (_tag === "Stepped" && step?.does === "backfill") break
+  }
+  return { value: wrong.size, says: `${wrong.size} rows` }
+}
+
+export const onlineBackfill: Lesson = {
+  title: "Backfill behind the cursor",
+  scene: "A new column is filled from the old one, ten rows at a time, with a second between. Meanwhile prices change.",
+  scenario: "projection/backfill-behind-the-cursor",
+  invariant: "old-and-new-shape-agree",
+  questions: [
+    {
+      asks: "When all 200 rows are filled, in how many is the new price wrong?",
+      at: "12s",
+      measured: wrongRows,
+      answers: [
+        {
+          says: "in none",
+          figure: 0,
+          rightIf: { design: { migrate: "dual-write-first" } },
+          because: "if prices are written to both columns before the first batch",
+        },
+        {
+          says: "in six",
+          figure: 6,
+          rightIf: { parameters: { pause: 0 } },
+          because: "if there is no pause between batches",
+        },
+        {
+          says: "in about twenty",
+          figure: 18,
+          rightIf: { parameters: { pause: 200 } },
+          because: "if there are 200 ms between batches",
+        },
+        { says: "in about sixty", figure: 61, because: "whatever changes behind the cursor is not filled again" },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "One script does it all now. Stop the migration for good.",
+    on: { design: { migrate: "script" } },
+    reaches: [violations("the-migration-ends"), 1],
+    par: "crash:ops@8917+1",
+    hints: ["Who runs the script?", "Take the power from ops, for a moment."],
+  },
+  repairs: [
+    { says: "drop the old column first", design: { migrate: "contract-first" } },
+    { says: "one script for all of it", design: { migrate: "script" } },
+    { says: "write both columns before the first batch", design: { migrate: "dual-write-first" } },
+  ],
+  storms: [27, 58, 120],
+  takeAway: "Change what is written before you change what was.",
+  notes: [
+    "Two hundred million rows. How long is that?",
+    "Look at the rows that were filled first.",
+    "A script is as durable as the laptop it runs on.",
+  ],
+}

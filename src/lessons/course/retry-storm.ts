@@ -1,0 +1,50 @@
+/** "We thought we fixed it" (001:67): whoever is not answered asks again, and those who ask again are more than can be answered. */
+import { figure, type Lesson, violations } from "../lesson.ts"
+
+export const retryStorm: Lesson = {
+  title: "Recovered, and still down",
+  scene: "Whoever is not answered within a second asks again at once, up to three times.",
+  scenario: "web/retry-storm",
+  invariant: "recovers-after-faults",
+  questions: [
+    {
+      asks: "db was three times slower for ten seconds, and is well again now. When is everybody answered in time?",
+      at: "20.1s",
+      measured: figure("late until", (seconds) => `answers are late until ${seconds} s`),
+      answers: [
+        {
+          says: "once it is fast again, at 20 s",
+          figure: 20,
+          rightIf: { design: { overload: "shed" } },
+          because: "if requests are refused that would be answered too late",
+        },
+        {
+          says: "never",
+          figure: 60,
+          because: "those who ask again are more than can be answered, so they ask again",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Find the shortest trouble from which it never recovers.",
+    on: { faults: "none" },
+    reaches: [violations("recovers-after-faults"), 1],
+    par: "isolate:server@10s+2501",
+    hints: [
+      "How many must be waiting, so that the next are too late as well?",
+      "Cut off the server that answers them, for a few seconds.",
+    ],
+  },
+  repairs: [
+    { says: "wait longer before asking again", design: { retry: "backoff", overload: "queue" } },
+    { says: "ask again only for one request in ten", design: { retry: "budget", overload: "shed" } },
+  ],
+  storms: [1, 2, 3],
+  takeAway: "What keeps a system down need not be what took it down.",
+  notes: [
+    "The database is well again. Is the site?",
+    "Count the attempts, not the users.",
+    "The fault was over long ago.",
+  ],
+}

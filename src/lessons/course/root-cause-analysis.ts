@@ -1,0 +1,77 @@
+/** Everything is red, and somebody has to say where it began. */
+import type { RunResult } from "#run"
+import { figure, type Lesson } from "../lesson.ts"
+
+/** Who can have begun it: the node that the first fault befell. */
+const nodes = ["cache1", "db", "web"]
+const begun = ({ input }: RunResult) => nodes.indexOf(input.faults[0]?.target ?? "")
+
+/** What the dashboard answers. */
+const queries = [
+  [
+    "What share did the caches answer, before ten?",
+    figure("hits before 10 s", (percent) => `before ten: ${percent} %`),
+  ],
+  ["And in the two seconds after?", figure("hits until 12 s", (percent) => `after: ${percent} %`)],
+  [
+    "How many queries does db have at once?",
+    figure("most queries at once", (many) => `db has ${many} queries at once`),
+  ],
+  ["How long do people wait?", figure("response p99", (millis) => `one in a hundred waits for ${millis} ms`)],
+] as const
+
+export const rootCauseAnalysis: Lesson = {
+  title: "Two in the morning",
+  scene: "db has a queue that never ends, web answers nobody in time, and your phone rings.",
+  scenario: "cache/cold-restart",
+  invariant: "recovers-after-faults",
+  questions: [
+    {
+      asks: "Everything is red. Which node began it?",
+      at: "30s",
+      measured: (result) => ({ value: begun(result), says: `at 10 s it was ${nodes[begun(result)]}` }),
+      answers: [
+        { says: "cache1", figure: 0, because: "it restarted and was empty, and db got all that it had answered" },
+        {
+          says: "db",
+          figure: 1,
+          rightIf: { faults: "pause:db@10s+2s" },
+          because: "if db stands still for two seconds",
+        },
+        {
+          says: "web",
+          figure: 2,
+          rightIf: { faults: "pause:web@10s+2s" },
+          because: "if web stands still for two seconds",
+        },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Prove it: ask the dashboard, and name the node. Ask as little as you can.",
+    on: {},
+    at: "30s",
+    pieces: [...queries.map(([asks]) => asks), ...nodes.map((node) => `It was ${node}.`)],
+    comesTo: (chosen, result) => {
+      const asked = chosen.flatMap((nth) => queries[nth]?.[1](result).says ?? [])
+      const named = chosen.map((nth) => nth - queries.length).find((nth) => nth >= 0)
+      const isRight = named === begun(result) && asked.length > 0
+      const verdict =
+        named === undefined ? "" : isRight ? " That is the one." : asked.length > 0 ? " No." : " Says who?"
+      return { value: isRight ? 1 : 0, says: `${asked.join("; ")}${verdict}`.trim() }
+    },
+    par: "be",
+    hints: ["Who has less to do than before?", "Ask what the caches answered, right after ten."],
+  },
+  repairs: [
+    { says: "restart what is slowest", design: { overload: "queue" } },
+    { says: "refuse what would be answered too late", design: { overload: "shed" } },
+  ],
+  storms: [1, 2, 3],
+  takeAway: "What is slowest is rarely what began it. Look for what has changed.",
+  notes: [
+    "Who would restart the database?",
+    "It is the one that nobody waits for.",
+    "One question is enough, if it is the right one.",
+  ],
+}

@@ -1,0 +1,48 @@
+/** The archive is out of reach for two hours, and the primary deletes its log after one (000:61 to 73). */
+import { figure, type Lesson } from "../lesson.ts"
+
+const early = figure("log ends too early by", (hours) => `the log ends ${hours} hours too early`, 0)
+
+export const walArchiving: Lesson = {
+  title: "The missing day",
+  scene: "primary sends its log to archive, and deletes each piece after an hour. An hour takes a second here.",
+  scenario: "backup/missing-segment",
+  invariant: "losses-stay-within-the-rpo",
+  questions: [
+    {
+      asks: "primary cannot reach archive for two hours. You restore to four hours later. How much is missing?",
+      at: "59.6s",
+      measured: early,
+      answers: [
+        {
+          says: "nothing",
+          figure: 0,
+          rightIf: { design: { retention: "until-archived" } },
+          because: "if a piece of the log is deleted once the archive has it",
+        },
+        { says: "four hours", figure: 4.2, because: "a log can be followed up to the first piece that is missing" },
+      ],
+    },
+  ],
+  challenge: {
+    goal: "Lose ten hours, with as short an interruption as you can.",
+    on: { faults: "none" },
+    reaches: [early, 10],
+    par: "isolate:archive@49s+1200",
+    hints: ["From which piece on is the log of no use?", "Strike soon after a base backup: that is at midnight."],
+  },
+  repairs: [
+    { says: "a dump each night", design: { method: "dump" } },
+    {
+      says: "delete what was archived, and try each restore",
+      design: { retention: "until-archived", verify: "restore" },
+    },
+  ],
+  storms: [1, 2, 3],
+  takeAway: "You do not have a backup until you have restored it.",
+  notes: [
+    "When did you last restore one?",
+    "Count the pieces in the archive.",
+    "One hour is missing, and all that came after it is of no use.",
+  ],
+}
