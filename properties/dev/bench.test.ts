@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
 import { groupNames } from "../../src/dev/bench/groups.ts"
-import { median, quick, type Rounds, sideBySide, times, type Workload } from "../../src/dev/bench/measure.ts"
-import { figure, type Report, reachedOf, row, table } from "../../src/dev/bench/table.ts"
+import { median, quick, type Rounds, sideBySide, medianRatio, type Workload } from "../../src/dev/bench/measure.ts"
+import { formatNumber, type Report, reachedOf, row, formatTable } from "../../src/dev/bench/table.ts"
 import {
   callsOnBareEffect,
   rawHeap,
@@ -15,20 +15,20 @@ import {
   sleepersOnBareEffect,
 } from "../../src/dev/bench/workloads/baselines.ts"
 import {
-  busyCrowd,
+  busyNodes,
   Countdown,
-  callsHere,
+  callsOnKernel,
   callsOnTestClock,
   heartbeats,
-  idleCrowd,
+  idleNodes,
   messagesPerHour,
-  ringHere,
+  ringOnKernel,
   ringOnTestClock,
   ringWorld,
-  sleepersHere,
+  sleepersOnKernel,
   sleepersOnTestClock,
 } from "../../src/dev/bench/workloads/kernel.ts"
-import { largeRuns, passes, smallRuns, swept, told, withoutFaults } from "../../src/dev/bench/workloads/replication.ts"
+import { largeRuns, passes, smallRuns, shakeOptions, runOptions, withoutFaults } from "../../src/dev/bench/workloads/replication.ts"
 import { isThorough } from "../thorough.ts"
 
 const ring = { nodes: 10, peers: 1, record: "all" } as const
@@ -36,15 +36,15 @@ const ring = { nodes: 10, peers: 1, record: "all" } as const
 /** Each counts what it does and throws if that is not what it claims; these can do any number of operations. */
 const exact: readonly Workload[] = [
   rawHeap,
-  sleepersHere,
-  callsHere,
+  sleepersOnKernel,
+  callsOnKernel,
   sleepersOnBareEffect,
   ringOnBareEffect,
   callsOnBareEffect,
   heartbeats,
-  ringHere("ring", ring),
-  ringHere("ring with plain handlers", { ...ring, isPlain: true }),
-  ringHere("wide ring", { nodes: 40, peers: 8, record: "nothing" }),
+  ringOnKernel("ring", ring),
+  ringOnKernel("ring with plain handlers", { ...ring, isPlain: true }),
+  ringOnKernel("wide ring", { nodes: 40, peers: 8, record: "nothing" }),
 ]
 
 /** These share the work out among ten. */
@@ -54,7 +54,7 @@ describe("a workload", () => {
   it.each(exact)("$name does as many operations as it is asked for", async (workload) => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 300 }), async (size) => {
-        expect(await workload.play(size)).toBe(size)
+        expect(await workload.run(size)).toBe(size)
       }),
       { numRuns: 10 },
     )
@@ -63,21 +63,21 @@ describe("a workload", () => {
   it.each(inTens)("$name does as many operations as it is asked for, rounded up to ten", async (workload) => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 60 }), async (size) => {
-        expect(await workload.play(size)).toBe(Math.ceil(size / 10) * 10)
+        expect(await workload.run(size)).toBe(Math.ceil(size / 10) * 10)
       }),
       { numRuns: 5 },
     )
   })
 
   it("of many nodes wakes each as often as its timer says", () => {
-    expect(idleCrowd(20).play(2)).toBe(2)
-    expect(busyCrowd(20).play(2)).toBe(2)
+    expect(idleNodes(20).run(2)).toBe(2)
+    expect(busyNodes(20).run(2)).toBe(2)
   })
 
   it.each([false, true])("has one trace entry for each message sent and delivered (plain handlers: %s)", (isPlain) => {
     const countdown = new Countdown()
     const world = ringWorld({ ...ring, isPlain }, countdown)
-    countdown.play(world, 500)
+    countdown.run(world, 500)
     const kinds = [...world.simulation.trace].map(({ kind }) => kind)
     const count = (kind: number) => kinds.filter((each) => each === kind).length
     expect(count(8)).toBe(500)
@@ -107,8 +107,8 @@ describe("runs of the replicated log", () => {
   })
 
   it("are counted as runs or as virtual seconds", async () => {
-    expect(await passes("runs", small, swept, "run").play(1)).toBe(2)
-    const seconds = (await passes("seconds", small, told, "virtual second").play(1)) / 2
+    expect(await passes("runs", small, shakeOptions, "run").run(1)).toBe(2)
+    const seconds = (await passes("seconds", small, runOptions, "virtual second").run(1)) / 2
     expect(seconds).toBeGreaterThanOrEqual(4.8)
   })
 })
@@ -118,7 +118,7 @@ describe("a measurement", () => {
     const played: string[] = []
     const contender = (name: string): Workload => ({
       name,
-      play: (size) => {
+      run: (size) => {
         played.push(name)
         for (const until = performance.now() + 2; performance.now() < until; );
         return size
@@ -136,7 +136,7 @@ describe("a measurement", () => {
   it("tells the median, and of ratios the median over the rounds", () => {
     expect(median([3, 1, 2])).toBe(2)
     expect(median([4, 1, 2, 3])).toBe(2.5)
-    expect(times([10, 20, 90], [5, 10, 30])).toBe(2)
+    expect(medianRatio([10, 20, 90], [5, 10, 30])).toBe(2)
   })
 })
 
@@ -150,7 +150,7 @@ describe("the table", () => {
 
   it("marks a figure that falls below its regression limit", () => {
     const rows = [0.04, 0.05].map((ofRaw) => row("kernel", 300, "ns", { ofRaw, limit: 0.05 }))
-    const lines = table({ machine: { node: "24", cpus: 2, model: "any" }, rows }).split("\n")
+    const lines = formatTable({ machine: { node: "24", cpus: 2, model: "any" }, rows }).split("\n")
     expect(lines.slice(3, 5)).toEqual([
       expect.stringMatching(/0\.0400 +≥ 0\.05 +no$/),
       expect.stringMatching(/0\.0500 +≥ 0\.05 +limit$/),
@@ -158,7 +158,7 @@ describe("the table", () => {
   })
 
   it("writes three digits that count", () => {
-    expect([0, 0.0512, 0.512, 5.123, 51.23, 512.3, 51_234.5].map(figure)).toEqual([
+    expect([0, 0.0512, 0.512, 5.123, 51.23, 512.3, 51_234.5].map(formatNumber)).toEqual([
       "0",
       "0.0512",
       "0.512",
@@ -214,7 +214,7 @@ describe("the command", () => {
   })
 
   it("prints plain text in which every row has a line", () => {
-    const text = table(report)
+    const text = formatTable(report)
     for (const { name } of report.rows) expect(text).toContain(`\n${name} `)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: that there are none is the point
     expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/)

@@ -1,6 +1,6 @@
 /** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.test.ts proves every lesson. */
 import { describe, expect, it } from "vitest"
-import { type Lesson, lessons, Played, proveAnswers, proveLeast, provePar, proveTrials } from "#lessons"
+import { type Lesson, lessons, Played, proveAnswers, proveParIsMinimal, provePar, proveTrials } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isThorough } from "../thorough.ts"
 
@@ -29,7 +29,7 @@ describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, less
 
   // This takes hundreds of runs. For lessons with long runs, `npm run lessons -- --par 60` searches for a better par.
   it.runIf(isThorough && isShort)("has a par that no shorter fault beats", () => {
-    expect(wrong(proveLeast(played, lesson, starts))).toEqual([])
+    expect(wrong(proveParIsMinimal(played, lesson, starts))).toEqual([])
   })
 })
 
@@ -53,7 +53,7 @@ describe("a lesson that is wrong", () => {
     const withPar = (par: string) => ({ ...lesson, challenge: { ...lesson.challenge, par } })
     expect(wrong(provePar(played, withPar("isolate:n2@834+50")))).toHaveLength(1)
     expect(wrong(provePar(played, withPar("crash:n1@3s")))).toEqual([expect.stringContaining("crash is no fault")])
-    expect(wrong(proveLeast(played, withPar("isolate:n2@834+900"), 12))).toEqual([
+    expect(wrong(proveParIsMinimal(played, withPar("isolate:n2@834+900"), 12))).toEqual([
       expect.stringContaining("less than par"),
     ])
   })

@@ -2,27 +2,27 @@
 import * as Result from "effect/Result"
 import { beside, type RunResult, replayCommand, wrap } from "#run"
 import { padEnd } from "#text"
-import { type Attempt, attempt, isLess, isPuzzle, parOf, type Reply, replyTo, sayTrouble, scoreOf } from "./grading.ts"
+import { type Attempt, attempt, isBetterScore, isPuzzle, parOf, type GradedAnswer, replyTo, sayTrouble, scoreOf } from "./grading.ts"
 import type { Lesson, Question, Reading, Repair } from "./lesson.ts"
 import { letterOf, type Notes, nameOf, noNotes, type Step } from "./progress.ts"
-import { atPeace, type Fate, isPassed, type Played } from "./runner.ts"
+import { withoutFaults, type Fate, isPassed, type Played } from "./runner.ts"
 
 /** Whether an answer is right, and why. */
-export const sayReply = ({ isRight, right, reading }: Reply): string => {
+export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string => {
   const verdict = isRight === undefined ? "" : isRight ? "Right: " : "Wrong. The answer: "
   return `${verdict}${right.says} (${reading.says}). The reason: ${right.because}.`
 }
 
 /** The run in which an answer is right that was wrong. */
-export const sayRefuted = ({ refuted }: Reply): string | undefined =>
+export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined =>
   refuted && `“${refuted.answer.says}” is right ${refuted.answer.because}: ${refuted.reading.says}.`
 
 /** What a repair costs while nothing goes wrong. */
 export const costOf = (played: Played, lesson: Lesson, repair: Repair): Reading | undefined =>
-  lesson.cost?.(played.run(lesson, atPeace(lesson, repair)))
+  lesson.cost?.(played.run(lesson, withoutFaults(lesson, repair)))
 
 /** How it is said what repairs are put to, and what becomes of one. */
-export const trialWords = ({ flaws }: Lesson) =>
+export const trialLabels = ({ flaws }: Lesson) =>
   flaws === undefined
     ? {
         asks: "Which repair survives three runs with random faults?",
@@ -38,11 +38,11 @@ export const trialWords = ({ flaws }: Lesson) =>
       }
 
 /** How a repair fared in each of its trials, as far as that is known. */
-export const sayFates = (lesson: Lesson, fates: readonly (Fate | undefined)[]): string =>
+export const formatTrialMarks = (lesson: Lesson, fates: readonly (Fate | undefined)[]): string =>
   fates.map((fate) => (fate === undefined ? "·" : isPassed(lesson, fate) ? "✔" : "✗")).join(" ")
 
 /** The first trial in which a repair failed, if it is known by now, and why. */
-export const failureIn = (
+export const firstFailedTrial = (
   lesson: Lesson,
   fates: readonly (Fate | undefined)[],
 ): { readonly nth: number; readonly says: string } | undefined => {
@@ -60,7 +60,7 @@ export const sayNotes = (played: Played, lesson: Lesson, { next, isOver, solutio
   const score = solution === undefined ? undefined : scoreOf(played, lesson, solution)
   return [
     ...(isOver ? ["done"] : next === undefined ? [] : [`at ${nameOf(next)}`]),
-    ...(score === undefined ? [] : [`${sayTrouble(score)}${isLess(parOf(played, lesson), score) ? "" : ": par"}`]),
+    ...(score === undefined ? [] : [`${sayTrouble(score)}${isBetterScore(parOf(played, lesson), score) ? "" : ": par"}`]),
   ].join(", ")
 }
 
@@ -93,24 +93,24 @@ export const tellMenu = (
 
 export const tellStep = (step: Step): Lines => ["", nameOf(step)]
 
-const tellOptions = (options: Lines): Lines =>
+const formatOptions = (options: Lines): Lines =>
   options.flatMap((says, nth) => beside(`  ${letterOf(nth)}  `, says, width, 5))
 
 export const tellQuestion = ({ asks, answers }: Question): Lines => [
   ...tellWords(asks),
-  ...tellOptions(answers.map(({ says }) => says)),
+  ...formatOptions(answers.map(({ says }) => says)),
 ]
 
 /** The command that plays a run, unless it is a token that nobody would read. */
-const tellCommand = (result: RunResult): Lines => {
+const formatReplayCommand = (result: RunResult): Lines => {
   const command = replayCommand(result)
   return command === undefined || command.includes(" replay ") ? [] : [`  ${command}`]
 }
 
-export const tellReply = (reply: Reply): Lines => {
-  const refuted = sayRefuted(reply)
+export const tellReply = (reply: GradedAnswer): Lines => {
+  const refuted = formatAlternative(reply)
   return [
-    ...beside(`  ${reply.isRight === false ? "✗" : "✔"} `, sayReply(reply), width, 4),
+    ...beside(`  ${reply.isRight === false ? "✗" : "✔"} `, formatGrade(reply), width, 4),
     ...(refuted === undefined ? [] : beside("", refuted, width, 4)),
   ]
 }
@@ -122,39 +122,39 @@ export const tellChallenge = (played: Played, lesson: Lesson): Lines => {
   return [
     ...beside("Goal  ", goal, width, 6),
     `Par   ${par}`,
-    ...tellCommand(played.run(lesson, on)),
-    ...(isPuzzle(challenge) ? tellOptions(challenge.pieces) : []),
+    ...formatReplayCommand(played.run(lesson, on)),
+    ...(isPuzzle(challenge) ? formatOptions(challenge.pieces) : []),
   ]
 }
 
-export const tellAttempt = ({ solution, trouble, reading, isMet }: Attempt): Lines =>
+export const tellAttempt = ({ solution, score: trouble, reading, isMet }: Attempt): Lines =>
   beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.says} (${sayTrouble(trouble)})`, width, 4)
 
 export const tellRepairs = (lesson: Lesson): Lines => [
-  trialWords(lesson).asks,
-  ...tellOptions(lesson.repairs.map(({ says }) => says)),
+  trialLabels(lesson).asks,
+  ...formatOptions(lesson.repairs.map(({ says }) => says)),
 ]
 
 /** How a repair fares in its three trials, and what it costs. */
 export const tellFate = (played: Played, lesson: Lesson, nth: number): Lines => {
   const repair = lesson.repairs[nth]
   if (repair === undefined) return []
-  const fates = played.trials(lesson, repair).map((trial) => played.fate(trial))
+  const fates = played.trials(lesson, repair).map((trial) => played.runTrial(trial))
   const cost = costOf(played, lesson, repair)
-  const failure = failureIn(lesson, fates)
+  const failure = firstFailedTrial(lesson, fates)
   const words = [repair.says, ...(failure ? [failure.says] : []), ...(cost ? [cost.says] : [])]
-  return beside(`  ${letterOf(nth)}  ${sayFates(lesson, fates)}  `, words.join("; "), width, 12)
+  return beside(`  ${letterOf(nth)}  ${formatTrialMarks(lesson, fates)}  `, words.join("; "), width, 12)
 }
 
 export const tellFates = (played: Played, lesson: Lesson): Lines =>
   lesson.repairs.flatMap((_, nth) => tellFate(played, lesson, nth))
 
-const tellAll = (played: Played, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
+const stepFormatters = (played: Played, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
   predict: () => lesson.questions.flatMap(tellQuestion),
   watch: () => [
-    ...tellCommand(played.run(lesson, {})),
+    ...formatReplayCommand(played.run(lesson, {})),
     ...lesson.questions.flatMap((question) => {
-      const refuted = question.answers.map((_, nth) => sayRefuted(replyTo(played, lesson, question, nth)))
+      const refuted = question.answers.map((_, nth) => formatAlternative(replyTo(played, lesson, question, nth)))
       return [
         ...tellReply(replyTo(played, lesson, question, undefined)),
         ...refuted.flatMap((words) => (words === undefined ? [] : beside("", words, width, 4))),
@@ -175,9 +175,9 @@ const tellAll = (played: Played, lesson: Lesson): Readonly<Record<Step, () => Li
 })
 
 /** A whole lesson, told to whoever cannot be asked, a step at a time. */
-export function* tellLesson(played: Played, number: number, lesson: Lesson): Generator<Lines> {
+export function* tellLesson(played: Played, number, lesson: Lesson): Generator<Lines> {
   yield tellTitle(number, lesson)
-  for (const [step, tell] of Object.entries(tellAll(played, lesson))) yield [...tellStep(step as Step), ...tell()]
+  for (const [step, tell] of Object.entries(stepFormatters(played, lesson))) yield [...tellStep(step as Step), ...tell()]
 }
 
 /** Headings bold, what broke red, what holds green: nothing that is not there without. */

@@ -8,12 +8,12 @@ import { lettersOf, placeOf } from "./progress.ts"
 import type { Playable, Played } from "./runner.ts"
 
 /** Which of a question's answers is right, in view of what was measured. */
-export const rightOf = ({ answers }: Question, { value }: Reading): number => {
+export const correctAnswerIndex = ({ answers }: Question, { value }: Reading): number => {
   const far = answers.map(({ figure }) => Math.abs(figure - value))
   return far.indexOf(Math.min(...far))
 }
 
-export interface Reply {
+export interface GradedAnswer {
   /** Nobody can say where no answer was given. */
   readonly isRight: boolean | undefined
   /** The answer that is right in the lesson's own run, and what was measured there. */
@@ -23,9 +23,9 @@ export interface Reply {
   readonly refuted?: { readonly answer: Answer; readonly reading: Reading }
 }
 
-export const replyTo = (played: Played, lesson: Lesson, question: Question, given: number | undefined): Reply => {
+export const replyTo = (played: Played, lesson: Lesson, question: Question, given: number | undefined): GradedAnswer => {
   const reading = question.measured(played.run(lesson, {}))
-  const nth = rightOf(question, reading)
+  const nth = correctAnswerIndex(question, reading)
   const [right, answer] = [question.answers[nth], question.answers[given ?? -1]]
   if (right === undefined) throw new Mistake(`${lesson.title}: “${question.asks}” cannot be measured: ${reading.says}`)
   const refuted =
@@ -36,41 +36,41 @@ export const replyTo = (played: Played, lesson: Lesson, question: Question, give
 }
 
 /** How much trouble faults are: how many, and for how long they last together, in microseconds. Choices only count. */
-export interface Trouble {
+export interface Score {
   readonly count: number
-  readonly lasting?: number
+  readonly micros?: number
 }
 
 export const isPuzzle = (challenge: Challenge | Puzzle): challenge is Puzzle => "pieces" in challenge
 
 /** A fault that nobody ends lasts until the calm. */
-export const troubleOf = (faults: readonly Fault[], calmAt: number): Trouble => ({
+export const scoreOfFaults = (faults: readonly Fault[], calmAt: number): Score => ({
   count: faults.length,
-  lasting: faults.reduce(
+  micros: faults.reduce(
     (sum, { kind, at, for: lasting }) => sum + (faultShape(kind).instant ? 0 : (lasting ?? Math.max(0, calmAt - at))),
     0,
   ),
 })
 
 /** Whether one is less than another: fewer faults count more than shorter ones. */
-export const isLess = (one: Trouble, other: Trouble): boolean =>
-  one.count < other.count || (one.count === other.count && (one.lasting ?? 0) < (other.lasting ?? 0))
+export const isBetterScore = (one: Score, other: Score): boolean =>
+  one.count < other.count || (one.count === other.count && (one.micros ?? 0) < (other.micros ?? 0))
 
-export const sayTrouble = ({ count, lasting }: Trouble): string =>
-  lasting === undefined
+export const sayTrouble = ({ count, micros }: Score): string =>
+  micros === undefined
     ? plural(count, "choice")
-    : `${plural(count, "fault")}, ${lasting < 10_000_000 ? `${Math.ceil(lasting / 1000)} ms` : `${Math.round(lasting / 1_000_000)} s`}`
+    : `${plural(count, "fault")}, ${micros < 10_000_000 ? `${Math.ceil(micros / 1000)} ms` : `${Math.round(micros / 1_000_000)} s`}`
 
 export interface Attempt {
   /** Faults as `--faults` has them, or letters. */
   readonly solution: string
-  readonly trouble: Trouble
+  readonly score: Score
   readonly reading: Reading
   readonly isMet: boolean
 }
 
 /** What is wrong with faults for a challenge, in a line that says what would be right. */
-const wrongWith = ({ family }: Challenge, faults: readonly Fault[]): string | undefined => {
+const validateFaults = ({ family }: Challenge, faults: readonly Fault[]): string | undefined => {
   if (faults.length === 0) return "it takes a fault, like crash:n1@2s"
   const stranger = faults.find(({ kind }) => family !== undefined && faultShape(kind).family !== family)
   if (stranger === undefined) return undefined
@@ -79,7 +79,7 @@ const wrongWith = ({ family }: Challenge, faults: readonly Fault[]): string | un
 }
 
 /** What is played where somebody's faults befall a challenge, or what is wrong with them. */
-export const struckBy = (
+export const withStudentFaults = (
   played: Played,
   lesson: Lesson,
   spelled: string,
@@ -89,13 +89,13 @@ export const struckBy = (
   if (isPuzzle(challenge)) return Result.fail("this is for letters, and not for faults")
   return Result.flatMap(withFaults(scenario, input, spelled), (struck) => {
     const faults = struck.faults.slice(input.faults.length)
-    const wrong = wrongWith(challenge, faults)
+    const wrong = validateFaults(challenge, faults)
     return wrong === undefined ? Result.succeed({ scenario, input: struck, faults }) : Result.fail(wrong)
   })
 }
 
 /** The places of letters among the pieces of a puzzle. */
-const chosenIn = ({ pieces }: Puzzle, letters: string): Result.Result<readonly number[], string> => {
+const parseChoices = ({ pieces }: Puzzle, letters: string): Result.Result<readonly number[], string> => {
   const chosen = [...letters].map(placeOf)
   return letters !== "" && chosen.every((each) => pieces[each] !== undefined) && new Set(chosen).size === chosen.length
     ? Result.succeed(chosen)
@@ -106,29 +106,29 @@ const chosenIn = ({ pieces }: Puzzle, letters: string): Result.Result<readonly n
 export const attempt = (played: Played, lesson: Lesson, spelled: string): Result.Result<Attempt, string> => {
   const { challenge } = lesson
   if (isPuzzle(challenge))
-    return Result.map(chosenIn(challenge, spelled), (chosen) => {
+    return Result.map(parseChoices(challenge, spelled), (chosen) => {
       const reading = challenge.comesTo(chosen, played.run(lesson, challenge.plays?.(chosen) ?? challenge.on))
       return { solution: spelled, trouble: { count: chosen.length }, reading, isMet: reading.value >= 1 }
     })
-  return Result.map(struckBy(played, lesson, spelled), ({ faults, ...struck }) => {
+  return Result.map(withStudentFaults(played, lesson, spelled), ({ faults, ...struck }) => {
     const [measure, least] = challenge.reaches
     const reading = measure(played.play(struck))
-    const trouble = troubleOf(faults, struck.input.calmAt)
+    const trouble = scoreOfFaults(faults, struck.input.calmAt)
     return { solution: formatFaults(faults), trouble, reading, isMet: reading.value >= least }
   })
 }
 
 /** How much trouble faults are in a challenge; nothing where they cannot befall it. */
-export const scoreOf = (played: Played, lesson: Lesson, spelled: string): Trouble | undefined => {
+export const scoreOf = (played: Played, lesson: Lesson, spelled: string): Score | undefined => {
   if (isPuzzle(lesson.challenge)) return { count: spelled.length }
-  return Result.match(struckBy(played, lesson, spelled), {
+  return Result.match(withStudentFaults(played, lesson, spelled), {
     onFailure: () => undefined,
-    onSuccess: ({ faults, input }) => troubleOf(faults, input.calmAt),
+    onSuccess: ({ faults, input }) => scoreOfFaults(faults, input.calmAt),
   })
 }
 
 /** The least trouble that is known to reach the goal. */
-export const parOf = (played: Played, lesson: Lesson): Trouble => {
+export const parOf = (played: Played, lesson: Lesson): Score => {
   const { par } = lesson.challenge
   const score = scoreOf(played, lesson, par)
   if (score === undefined) throw new Mistake(`${lesson.title}: par cannot be ${par}`)

@@ -16,12 +16,12 @@ export type { Article, Claim } from "./claims/claim.ts"
 export { lessons } from "./course/index.ts"
 export {
   costOf,
-  failureIn,
+  firstFailedTrial,
   painted,
-  sayFates,
+  formatTrialMarks,
   sayNotes,
-  sayRefuted,
-  sayReply,
+  formatAlternative,
+  formatGrade,
   saySpent,
   tellAttempt,
   tellChallenge,
@@ -35,22 +35,22 @@ export {
   tellStep,
   tellTitle,
   tellWords,
-  trialWords,
+  trialLabels,
 } from "./format.ts"
 export {
   type Attempt,
   attempt,
   isPuzzle,
   parOf,
-  type Reply,
+  type GradedAnswer,
   replyTo,
   sayTrouble,
   scoreOf,
-  struckBy,
-  type Trouble,
-  troubleOf,
+  withStudentFaults,
+  type Score,
+  scoreOfFaults,
 } from "./grading.ts"
-export type { Answer, Challenge, Lesson, Measure, Play, Puzzle, Question, Reading, Repair } from "./lesson.ts"
+export type { Answer, Challenge, Lesson, Measure, RunSpec, Puzzle, Question, Reading, Repair } from "./lesson.ts"
 export { figure, lessonsIn, violations } from "./lesson.ts"
 export {
   after,
@@ -68,13 +68,13 @@ export {
   steps,
 } from "./progress.ts"
 export {
-  type Found,
+  type FieldUpdate,
   findPar,
   findStorms,
   mend,
-  type Proved,
+  type ProofResult,
   proveAnswers,
-  proveLeast,
+  proveParIsMinimal,
   provePar,
   proveTrials,
   type Storms,

@@ -10,7 +10,7 @@ import { endedInError, formatInstant, inPart, type RunResult } from "#run"
 import type { Family } from "#world"
 
 /** A run: that of the lesson, but for what is named here. */
-export interface Play {
+export interface RunSpec {
   readonly scenario?: string
   readonly design?: Design
   readonly parameters?: Size
@@ -33,7 +33,7 @@ export interface Answer {
   /** What is measured where it is right. Of all answers, the one nearest to what is measured is right. */
   readonly figure: number
   /** A run in which it is right. Only the answer that is right in the lesson's own run has none. */
-  readonly rightIf?: Play
+  readonly rightIf?: RunSpec
   /** What is different there, or why it is right in the lesson's own run. */
   readonly because: string
 }
@@ -50,7 +50,7 @@ export interface Question {
 export interface Challenge {
   readonly goal: string
   /** What the faults befall. */
-  readonly on: Play
+  readonly on: RunSpec
   /** The figure to reach. */
   readonly reaches: readonly [measure: Measure, least: number]
   /** The only faults that count, where not all do. */
@@ -64,11 +64,11 @@ export interface Challenge {
 export interface Puzzle {
   readonly goal: string
   /** The run that it is about, and from when on it is shown. */
-  readonly on: Play
+  readonly on: RunSpec
   readonly at?: string
   readonly pieces: readonly string[]
   /** What is played for the chosen pieces, where they change the run. */
-  readonly plays?: (chosen: readonly number[]) => Play
+  readonly plays?: (chosen: readonly number[]) => RunSpec
   /** What the chosen pieces come to, in their order; 1 where that is it. */
   readonly comesTo: (chosen: readonly number[], result: RunResult) => Reading
   /** The fewest letters that are known to do. */
@@ -77,7 +77,7 @@ export interface Puzzle {
 }
 
 /** Another way to build it; or, where a lesson is about tests, another test. */
-export interface Repair extends Omit<Play, "scenario"> {
+export interface Repair extends Omit<RunSpec, "scenario"> {
   readonly says: string
 }
 
@@ -101,9 +101,9 @@ type Trials =
       readonly storms?: undefined
     }
 
-export type Lesson = Course & Trials
+export type Lesson = LessonContent & Trials
 
-interface Course extends Play {
+interface LessonContent extends RunSpec {
   readonly title: string
   /** Who is on the stage, and what they do. */
   readonly scene: string

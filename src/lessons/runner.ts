@@ -14,7 +14,7 @@ import {
   type Scenario,
   withFaults,
 } from "#run"
-import type { Lesson, Play, Repair } from "./lesson.ts"
+import type { Lesson, RunSpec, Repair } from "./lesson.ts"
 
 /** The seed of the runs of lessons, and that from which their storms are drawn. */
 const seeds = { story: 1, storms: 11 } as const
@@ -26,7 +26,7 @@ export interface Playable {
 }
 
 /** Whose run is played: a lesson, or whatever else has one of its own. */
-type Subject = Play & Pick<Lesson, "title" | "scenario">
+type Subject = RunSpec & Pick<Lesson, "title" | "scenario">
 
 /** How the trial of a repair ended: the invariant that it broke, and when (microseconds), if it broke any. */
 export interface Fate {
@@ -38,7 +38,7 @@ export const isPassed = ({ flaws }: Lesson, { broken }: Fate): boolean =>
   flaws === undefined ? broken === undefined : broken !== undefined
 
 /** So many events are played at a time. */
-const slice = 2000
+const eventsPerSlice = 2000
 
 function* inSlices(steps: Generator<unknown, RunResult>): Generator<void, RunResult> {
   for (;;) {
@@ -48,7 +48,7 @@ function* inSlices(steps: Generator<unknown, RunResult>): Generator<void, RunRes
   }
 }
 
-const finished = <A>(steps: Generator<void, A>): A => {
+const runToEnd = <A>(steps: Generator<void, A>): A => {
   for (;;) {
     const { done, value } = steps.next()
     if (done === true) return value
@@ -56,7 +56,7 @@ const finished = <A>(steps: Generator<void, A>): A => {
 }
 
 /** A lesson's own run under a repair, while nothing goes wrong: it shows what the repair costs. */
-export const atPeace = (lesson: Lesson, { design, parameters, operations }: Omit<Repair, "says">): Play => ({
+export const withoutFaults = (lesson: Lesson, { design, parameters, operations }: Omit<Repair, "says">): RunSpec => ({
   ...(operations !== undefined && { operations }),
   design: { ...lesson.design, ...design },
   parameters: { ...lesson.parameters, ...parameters },
@@ -88,11 +88,11 @@ export class Played {
   }
 
   /** What a lesson means by a play. */
-  input(lesson: Subject, play: Play): Playable {
-    return this.#once([lesson.title, play], () => this.#input(lesson, play))
+  input(lesson: Subject, execute: RunSpec): Playable {
+    return this.#once([lesson.title, execute], () => this.#input(lesson, execute))
   }
 
-  #input(lesson: Subject, play: Play): Playable {
+  #input(lesson: Subject, play: RunSpec): Playable {
     const scenario = this.#named(lesson, play.scenario ?? lesson.scenario)
     const size = { ...lesson.parameters, ...play.parameters }
     const input: Input = {
@@ -110,32 +110,32 @@ export class Played {
     return { scenario, input: struck.success }
   }
 
-  run(lesson: Lesson, play: Play): RunResult {
+  run(lesson: Lesson, play: RunSpec): RunResult {
     return this.play(this.input(lesson, play))
   }
 
   play(playable: Playable): RunResult {
-    return finished(this.playing(playable))
+    return runToEnd(this.executeInSlices(playable))
   }
 
   /** The same, a little each time. */
-  *playing({ scenario, input }: Playable): Generator<void, RunResult> {
+  *executeInSlices({ scenario, input }: Playable): Generator<void, RunResult> {
     const key = JSON.stringify(input)
     const known = this.#runs.get(key)
     if (known !== undefined) return known
-    const result = yield* inSlices(runInSteps(scenario, input, { digest: false }, slice))
+    const result = yield* inSlices(runInSteps(scenario, input, { digest: false }, eventsPerSlice))
     this.#runs.set(key, result)
     return result
   }
 
   /** Plays ahead what a lesson will ask for, a little each time, so that nobody has to wait for it. */
-  *ahead(lesson: Lesson): Generator<void> {
+  *prefetch(lesson: Lesson): Generator<void> {
     const { challenge, questions, repairs } = lesson
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? []))
-    for (const play of [{}, ...answers, challenge.on]) yield* this.playing(this.input(lesson, play))
+    for (const play of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, play))
     for (const repair of repairs) {
       for (const trial of this.trials(lesson, repair)) yield* this.#fate(trial)
-      if (lesson.cost !== undefined) yield* this.playing(this.input(lesson, atPeace(lesson, repair)))
+      if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, withoutFaults(lesson, repair)))
     }
   }
 
@@ -156,8 +156,8 @@ export class Played {
       )
       const without = this.input(lesson, { ...repair, design: Object.fromEntries(sound) })
       return (
-        this.fate(without).broken === undefined &&
-        this.trials(lesson, repair).every((trial) => isPassed(lesson, this.fate(trial)))
+        this.runTrial(without).broken === undefined &&
+        this.trials(lesson, repair).every((trial) => isPassed(lesson, this.runTrial(trial)))
       )
     }
     return isCorrect(declarationOf(system, design))
@@ -187,12 +187,12 @@ export class Played {
   }
 
   /** What breaks in a trial, if anything does. */
-  fate(trial: Playable): Fate {
-    return finished(this.#fate(trial))
+  runTrial(trial: Playable): Fate {
+    return runToEnd(this.#fate(trial))
   }
 
   /** The same, if it has been played by now. */
-  knownFate({ input }: Playable): Fate | undefined {
+  cachedTrial({ input }: Playable): Fate | undefined {
     return this.#fates.get(JSON.stringify(input))
   }
 
@@ -207,7 +207,7 @@ export class Played {
       stopAtViolation: true,
       toleratedOnly: true,
     } as const
-    const broken = firstViolated(yield* inSlices(runInSteps(scenario, input, options, slice)))
+    const broken = firstViolated(yield* inSlices(runInSteps(scenario, input, options, eventsPerSlice)))
     const fate =
       broken?.violation === undefined
         ? {}

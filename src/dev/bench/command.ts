@@ -23,14 +23,14 @@ export interface Cost {
 }
 
 /** Has a process say in its last line what it took. */
-const telling = `data:text/javascript,process.on("exit", () => {
+const reportUsageAtExit = `data:text/javascript,process.on("exit", () => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
   console.error([process.uptime(), (userCPUTime + systemCPUTime) / 1e6, maxRSS / 1e3].join(" "))
 })`
 
 /** Of a command that starts no other processes. Figures are NaN where it was killed. */
 export const costOf = (args: readonly string[]): Cost => {
-  const { status, stderr } = spawnSync(process.execPath, ["--import", telling, bin, ...args], {
+  const { status, stderr } = spawnSync(process.execPath, ["--import", reportUsageAtExit, bin, ...args], {
     encoding: "utf8",
     stdio: ["ignore", "ignore", "pipe"],
   })
@@ -43,15 +43,15 @@ export const costOf = (args: readonly string[]): Cost => {
 const secondsOf = (args: readonly string[]): number => secondsOfNode([bin, ...args])
 
 /** How many times as long as Node by itself the shortest command takes. */
-export const startUp = (rounds: number): readonly number[] =>
+export const startUpRatios = (rounds: number): readonly number[] =>
   Array.from({ length: rounds }, () => secondsOf(["list"]) / secondsOfNode(["-e", "0"]))
 
 /** How long it takes to judge all designs of some systems, in real seconds. */
-export const judged = (systems: readonly string[]): number =>
+export const matrixSeconds = (systems: readonly string[]): number =>
   systems.reduce((seconds, system) => seconds + secondsOf(["matrix", system, "--json"]), 0)
 
 /** How many times as fast two processes are as one, in so many runs. */
-export const twoJobs = (runs: number): number => {
+export const twoJobsSpeedup = (runs: number): number => {
   const shake = (jobs: number) =>
     secondsOf(["shake", "replication/storm", "--runs", `${runs}`, "--jobs", `${jobs}`, "--json"])
   return shake(1) / shake(2)

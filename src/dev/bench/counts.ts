@@ -11,20 +11,20 @@ export interface Counts {
 }
 
 /** What Effect's fibers have that is counted; it is no part of their public type. */
-interface Counted {
+interface FiberInternals {
   readonly currentOpCount: number
   readonly cache: object
   evaluate(effect: unknown): void
   runLoop(effect: unknown): unknown
 }
 
-const fibersOfEffect = (): Counted => Object.getPrototypeOf(Effect.runFork(Effect.void)) as Counted
+const fiberPrototype = (): FiberInternals => Object.getPrototypeOf(Effect.runFork(Effect.void)) as FiberInternals
 
 /** Counts what fibers do while something is done. */
-const counting = (play: () => void): Omit<Counts, "events"> => {
-  const fiber = fibersOfEffect()
+const countFiberWork = (play: () => void): Omit<Counts, "events"> => {
+  const fiber = fiberPrototype()
   const { evaluate, runLoop } = fiber
-  const fibers = new Set<Counted>()
+  const fibers = new Set<FiberInternals>()
   const contexts = new Set<object>()
   let operations = 0
   fiber.evaluate = function (effect) {
@@ -47,22 +47,22 @@ const counting = (play: () => void): Omit<Counts, "events"> => {
 }
 
 /** So many storms say more of a system than one. */
-const storms = 5
+const sampleRuns = 5
 
 /** What a storm of a scenario costs, on average over the same few. */
 export const countsOf = (scenario: Scenario): Counts => {
-  const inputs = Array.from({ length: storms }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
+  const inputs = Array.from({ length: sampleRuns }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
   const options = { keep: "nothing", digest: false, figures: false } as const
   const play = () => inputs.reduce((events, input) => events + run(scenario, input, options).events, 0)
   // What is made once in a process is no part of it.
   const events = play()
-  const { operations, fibers, contexts } = counting(play)
-  const each = (sum: number) => Math.round(sum / storms)
+  const { operations, fibers, contexts } = countFiberWork(play)
+  const each = (sum: number) => Math.round(sum / sampleRuns)
   return { operations: each(operations), fibers: each(fibers), contexts: each(contexts), events: each(events) }
 }
 
 /** What a storm of each system may cost: its operations, fibers, contexts and events. */
-export const mostOf: Readonly<
+export const countBudgets: Readonly<
   Record<string, readonly [operations: number, fibers: number, contexts: number, events: number]>
 > = {
   replication: [5700, 105, 9, 1200],

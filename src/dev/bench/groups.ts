@@ -7,38 +7,38 @@
 import { casRegister, register } from "#consistency"
 import { run } from "#run"
 import { scenarios } from "#scenarios"
-import { judged, startUp, twoJobs } from "./command.ts"
-import { countsOf, mostOf } from "./counts.ts"
-import { type Effort, median, type Rounds, sideBySide, times } from "./measure.ts"
+import { matrixSeconds, startUpRatios, twoJobsSpeedup } from "./command.ts"
+import { countsOf, countBudgets } from "./counts.ts"
+import { type Effort, median, type Rounds, sideBySide, medianRatio } from "./measure.ts"
 import { shrinkSeeds } from "./shrinking/cases.ts"
-import { type BenchRow, figure, row } from "./table.ts"
+import { type BenchRow, formatNumber, row } from "./table.ts"
 import { bareRaft, callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/baselines.ts"
 import {
   casRegisters,
-  checked,
-  decided,
+  verdictsWithProofs,
+  verdictsOnly,
   largeLists,
   largeRegister,
   realHistories,
   uniqueRegister,
 } from "./workloads/histories.ts"
 import {
-  busyCrowd,
-  callsHere,
+  busyNodes,
+  callsOnKernel,
   callsOnTestClock,
   heartbeats,
-  idleCrowd,
+  idleNodes,
   messagesPerHour,
-  ringHere,
+  ringOnKernel,
   ringOnTestClock,
-  sleepersHere,
+  sleepersOnKernel,
   sleepersOnTestClock,
 } from "./workloads/kernel.ts"
-import { growing, ordinaryDay, served } from "./workloads/load.ts"
+import { growingSite, faultFreeDay, cohortRequests } from "./workloads/load.ts"
 import { bytesPerEntry, megabytesPerMinute } from "./workloads/memory.ts"
-import { largeRuns, passes, smallRuns, swept, told, withoutFaults } from "./workloads/replication.ts"
+import { largeRuns, passes, smallRuns, shakeOptions, runOptions, withoutFaults } from "./workloads/replication.ts"
 import { quorumByHand, quorumOnKit, quorumSharing } from "./workloads/rpc.ts"
-import { changedPast, screenOf, watchScreen } from "./workloads/terminal.ts"
+import { measureRewind, terminalCpu, measureTerminal } from "./workloads/terminal.ts"
 
 type Budget = readonly [first: number, goal: number]
 
@@ -59,10 +59,10 @@ const kernelLimits = {
 
 /** The cost of an operation, and its speed relative to the raw heap. */
 const costRow = (name: string, rounds: Rounds, raw: Rounds, limit?: number): BenchRow =>
-  row(name, median(rounds), "ns", { ofRaw: 1 / times(rounds, raw), ...(limit !== undefined && { limit }) })
+  row(name, median(rounds), "ns", { ofRaw: 1 / medianRatio(rounds, raw), ...(limit !== undefined && { limit }) })
 
 /** A workload on the kernel, followed by the same workload on bare Effect and on other virtual clocks. */
-const against = (
+const comparisonRows = (
   id: keyof typeof kernelLimits,
   description: string,
   rounds: Readonly<Record<"raw" | "here" | "bare" | "testClock", Rounds>>,
@@ -73,7 +73,7 @@ const against = (
     costRow(`${id} ${description}`, here, raw, limits.ofRaw),
     costRow(`${id} on bare Effect`, bare, raw),
     costRow(`${id} on Effect's TestClock`, testClock, raw),
-    row(`${id} against TestClock`, times(testClock, here), "×", { limit: limits.overTestClock }),
+    row(`${id} against TestClock`, medianRatio(testClock, here), "×", { limit: limits.overTestClock }),
   ]
 }
 
@@ -81,19 +81,19 @@ const time = async (effort: Effort) => {
   const rounds = await sideBySide(
     {
       raw: rawHeap,
-      here: sleepersHere,
+      here: sleepersOnKernel,
       bare: sleepersOnBareEffect,
       testClock: sleepersOnTestClock,
     },
     effort,
   )
-  return [costRow("raw heap, an event", rounds.raw, rounds.raw), ...against("W1", "sleepers, a wake-up", rounds)]
+  return [costRow("raw heap, an event", rounds.raw, rounds.raw), ...comparisonRows("W1", "sleepers, a wake-up", rounds)]
 }
 
 const messages = async (effort: Effort) => {
-  const here = ringHere("W2 ring", { nodes: 10, peers: 1, record: "all" })
-  const off = ringHere("W2 ring, no trace", { nodes: 10, peers: 1, record: "nothing" })
-  const plain = ringHere("W2 ring, plain handlers", { nodes: 10, peers: 1, record: "all", isPlain: true })
+  const here = ringOnKernel("W2 ring", { nodes: 10, peers: 1, record: "all" })
+  const off = ringOnKernel("W2 ring, no trace", { nodes: 10, peers: 1, record: "nothing" })
+  const plain = ringOnKernel("W2 ring, plain handlers", { nodes: 10, peers: 1, record: "all", isPlain: true })
   const rounds = await sideBySide(
     {
       raw: rawHeap,
@@ -106,9 +106,9 @@ const messages = async (effort: Effort) => {
     effort,
   )
   return [
-    ...against("W2", "mailbox ring, a delivery", rounds),
+    ...comparisonRows("W2", "mailbox ring, a delivery", rounds),
     costRow("W2 with plain functions as handlers", rounds.plain, rounds.raw, kernelLimits.W2.plainOfRaw),
-    row("W2 speed with trace and digest against without", times(rounds.off, rounds.here), "×", {
+    row("W2 speed with trace and digest against without", medianRatio(rounds.off, rounds.here), "×", {
       limit: kernelLimits.W2.ofUntraced,
     }),
   ]
@@ -118,13 +118,13 @@ const calls = async (effort: Effort) => {
   const rounds = await sideBySide(
     {
       raw: rawHeap,
-      here: callsHere,
+      here: callsOnKernel,
       bare: callsOnBareEffect,
       testClock: callsOnTestClock,
     },
     effort,
   )
-  return against("W3", "call with a deadline, a call", rounds)
+  return comparisonRows("W3", "call with a deadline, a call", rounds)
 }
 
 const long = async (effort: Effort) => {
@@ -138,16 +138,16 @@ const long = async (effort: Effort) => {
 
 const wide = async (effort: Effort) => {
   const nodes = effort.thorough ? 1000 : 100
-  const few = ringHere("few nodes", { nodes: 10, peers: 8, record: "all" })
-  const many = ringHere("many nodes", { nodes, peers: 8, record: "all" })
-  const rounds = await sideBySide({ idle: idleCrowd(nodes), busy: busyCrowd(nodes), few, many }, effort)
+  const few = ringOnKernel("few nodes", { nodes: 10, peers: 8, record: "all" })
+  const many = ringOnKernel("many nodes", { nodes, peers: 8, record: "all" })
+  const rounds = await sideBySide({ idle: idleNodes(nodes), busy: busyNodes(nodes), few, many }, effort)
   const line = (what: string, value: number, unit: string, budget: Budget) =>
     row(what, value, unit, effort.thorough ? { budget } : {})
   const count = nodes === 1000 ? "1,000" : `${nodes}`
   return [
     line(`${count} nodes that sleep, 10 virtual s`, median(rounds.idle) * nano, "s", [0.05, 0.01]),
     line(`${count} nodes with a 50 ms timer, 10 virtual s`, median(rounds.busy) * nano, "s", [0.3, 0.15]),
-    line(`a delivery among ${count} nodes against 10`, times(rounds.many, rounds.few), "×", [1.7, 1.3]),
+    line(`a delivery among ${count} nodes against 10`, medianRatio(rounds.many, rounds.few), "×", [1.7, 1.3]),
   ]
 }
 
@@ -173,16 +173,16 @@ const runs = async (effort: Effort) => {
   const calm = withoutFaults(large)
   const small = smallRuns(count)
   /** Writes a virtual second, as often as its clients do something. */
-  const seconds = calm.inputs.reduce((sum, input) => sum + run(calm.scenario, input, swept).virtualMicros, 0) / 1e6
+  const seconds = calm.inputs.reduce((sum, input) => sum + run(calm.scenario, input, shakeOptions).virtualMicros, 0) / 1e6
   const writes = calm.inputs.reduce((sum, { operations }) => sum + operations.length, 0) / seconds
   const rounds = await sideBySide(
     {
       bare: bareRaft(5, writes),
-      storm: passes("storm", large, told, "virtual second"),
-      stormSwept: passes("storm, swept", large, swept, "virtual second"),
-      calmSwept: passes("calm, swept", calm, swept, "virtual second"),
-      small: passes("small runs", small, told, "run"),
-      smallSwept: passes("small runs, swept", small, swept, "run"),
+      storm: passes("storm", large, runOptions, "virtual second"),
+      stormSwept: passes("storm, swept", large, shakeOptions, "virtual second"),
+      calmSwept: passes("calm, swept", calm, shakeOptions, "virtual second"),
+      small: passes("small runs", small, runOptions, "run"),
+      smallSwept: passes("small runs, swept", small, shakeOptions, "run"),
     },
     effort,
   )
@@ -192,10 +192,10 @@ const runs = async (effort: Effort) => {
     row("replication 5 + 4 in storms, × real time", perSecond(rounds.storm), "×", { budget: speed }),
     row("replication 5 + 4 in storms, as shake sweeps", perSecond(rounds.stormSwept), "×", { budget: speed }),
     row("replication 5 + 4 without faults, as shake sweeps", perSecond(rounds.calmSwept), "×"),
-    row("the same, against a Raft of bare callbacks", times(rounds.calmSwept, rounds.bare), "×", {
+    row("the same, against a Raft of bare callbacks", medianRatio(rounds.calmSwept, rounds.bare), "×", {
       budget: [16, 12],
     }),
-    row("replication with trace and digest against without", times(rounds.storm, rounds.stormSwept), "×", {
+    row("replication with trace and digest against without", medianRatio(rounds.storm, rounds.stormSwept), "×", {
       budget: recording,
     }),
     row("small runs in storms", perSecond(rounds.small), "/s", { budget: rate }),
@@ -209,15 +209,15 @@ const kit = async (effort: Effort) => {
   return [
     row("a quorum register on the kit, runs in storms", perSecond(rounds.kit), "/s"),
     row("the same with calls by hand", perSecond(rounds.byHand), "/s"),
-    row("the kit against calls by hand", times(rounds.kit, rounds.byHand), "×", { budget: [1, 0.9] }),
-    row("copying messages against sharing them", times(rounds.kit, rounds.sharing), "×", { budget: [1.05, 1.02] }),
+    row("the kit against calls by hand", medianRatio(rounds.kit, rounds.byHand), "×", { budget: [1, 0.9] }),
+    row("copying messages against sharing them", medianRatio(rounds.kit, rounds.sharing), "×", { budget: [1.05, 1.02] }),
   ]
 }
 
 /** A busy service: two virtual minutes of it are 288,000 requests. */
 const load = async (effort: Effort) => {
   const days = effort.thorough ? 12 : 6
-  const rounds = await sideBySide({ cohorts: served, days: growing(days) }, effort)
+  const rounds = await sideBySide({ cohorts: cohortRequests, days: growingSite(days) }, effort)
   const requests = 288_000
   return [
     row("288,000 requests to a service, in cohorts", (median(rounds.cohorts) * requests) / 1e9, "s", {
@@ -231,17 +231,17 @@ const load = async (effort: Effort) => {
 
 /** A day of a name and its four regions. */
 const regions = async (effort: Effort) => {
-  const { day } = await sideBySide({ day: ordinaryDay }, effort)
+  const { day } = await sideBySide({ day: faultFreeDay }, effort)
   return [row("four regions, a name, ten users, a virtual day", median(day) * 24 * nano, "s", { budget: [10, 3] })]
 }
 
 /** The real screen over a real terminal, in a process of its own, by the wall clock; and looking back over ten minutes. */
 const screen = async (effort: Effort) => {
   const millis = effort.thorough ? 8000 : 300
-  const seen = await watchScreen(millis, effort.thorough ? 600 : 5)
-  const shop = await screenOf("shop/end-to-end", millis)
+  const seen = await measureTerminal(millis, effort.thorough ? 600 : 5)
+  const shop = await terminalCpu("shop/end-to-end", millis)
   const virtualSeconds = effort.thorough ? 600 : 20
-  const past = changedPast("shop/end-to-end", virtualSeconds)
+  const past = measureRewind("shop/end-to-end", virtualSeconds)
   return [
     ...seen.cpu.map(({ speed, percent }) =>
       row(`screen 120×40 at ${speed}×, CPU`, percent, "% of a core", { budget: [8, 4] }),
@@ -267,8 +267,8 @@ const checkers = async (effort: Effort) => {
   const short = casRegisters(few)
   const rounds = await sideBySide(
     {
-      unique: checked("unique values", register(), [unique]),
-      decided: decided("short histories", casRegister(), short),
+      unique: verdictsWithProofs("unique values", register(), [unique]),
+      decided: verdictsOnly("short histories", casRegister(), short),
     },
     effort,
   )
@@ -277,18 +277,18 @@ const checkers = async (effort: Effort) => {
   const operations = short.reduce((sum, { length }) => sum + length, 0)
   return [
     line(
-      `linearizability of ${figure(many)} unique values, proved`,
+      `linearizability of ${formatNumber(many)} unique values, proved`,
       rounds.unique,
       many,
       effort.thorough ? [50, 25] : undefined,
     ),
     line(`linearizability of ${few} × 84 with cas`, rounds.decided, operations, effort.thorough ? [4, 2] : undefined),
-    ...(await besidePorcupine(effort)),
+    ...(await againstPorcupine(effort)),
   ]
 }
 
 /** Real histories judged and proved, within what Porcupine takes for the verdict alone; and with all that put into words. */
-const besidePorcupine = async (effort: Effort) => {
+const againstPorcupine = async (effort: Effort) => {
   const rows: BenchRow[] = []
   for (const { name, proved, porcupine } of realHistories()) {
     const rounds = await sideBySide({ proved }, effort)
@@ -302,9 +302,9 @@ const histories = async ({ thorough }: Effort) => {
   const [share, rounds] = thorough ? [1, 3] : [0.001, 1]
   const lines = (size: number, what: string, check: typeof largeRegister) => {
     const { megabytes, rounds: costs } = check(size * share, rounds)
-    const name = `check ${figure(size * share)} ${what}`
+    const name = `check ${formatNumber(size * share)} ${what}`
     return [
-      row(`${name}, ${figure(megabytes)} MB`, median(costs.map((each) => each.seconds)), "s", { budget: [5, 3.5] }),
+      row(`${name}, ${formatNumber(megabytes)} MB`, median(costs.map((each) => each.seconds)), "s", { budget: [5, 3.5] }),
       row(`${name}, memory`, Math.max(...costs.map((each) => each.megabytes)), "MB", { budget: [600, 500] }),
     ]
   }
@@ -316,7 +316,7 @@ const exploring = async (effort: Effort) => {
   const ends = shrinkSeeds(effort.thorough ? 500 : 1)
   const quantile = (share: number) => ends.millis[Math.floor((ends.millis.length - 1) * share)] ?? 0
   return [
-    row("shrinks that end at the fewest lines known", ends.atFewest * 100, "%", { budget: [95, 99] }),
+    row("shrinks that end at the fewest lines known", ends.minimalShare * 100, "%", { budget: [95, 99] }),
     row("a shrink, median", quantile(0.5), "ms"),
     row("a shrink, p95", quantile(0.95), "ms"),
     ...ends.distribution.flatMap(({ name, lines }) =>
@@ -330,16 +330,16 @@ const commands = async (effort: Effort) => {
   const old = ["replication", "ring", "queue", "checkout", "partitioned-log", "list", "projection", "geodns"]
   const systems = effort.thorough ? old : ["list"]
   return [
-    row("list, against node -e 0", median(startUp(effort.thorough ? 9 : 1)), "×", { budget: [3.5, 2.5] }),
+    row("list, against node -e 0", median(startUpRatios(effort.thorough ? 9 : 1)), "×", { budget: [3.5, 2.5] }),
     row(
       "shake --jobs 2 over --jobs 1",
-      twoJobs(effort.thorough ? 20_000 : 4),
+      twoJobsSpeedup(effort.thorough ? 20_000 : 4),
       "×",
       effort.thorough ? { budget: [1.7, 1.9] } : {},
     ),
     row(
       `matrix of ${systems.length === 1 ? systems[0] : `${systems.length} systems`}`,
-      judged(systems),
+      matrixSeconds(systems),
       "s",
       effort.thorough ? { budget: [120, 60] } : {},
     ),
@@ -350,7 +350,7 @@ const commands = async (effort: Effort) => {
 const counts = async () =>
   scenarios.flatMap((scenario) => {
     const [system = "", story] = scenario.name.split("/")
-    const most = mostOf[system]
+    const most = countBudgets[system]
     if (story !== "storm" || most === undefined) return []
     const { operations, fibers, contexts, events } = countsOf(scenario)
     const line = (what: string, value: number, first: number) =>

@@ -7,14 +7,14 @@ import { availableParallelism, cpus } from "node:os"
 import { parseArgs } from "node:util"
 import { bench, groupNames } from "./groups.ts"
 import { quick, thorough } from "./measure.ts"
-import { type Report, table } from "./table.ts"
+import { type Report, formatTable } from "./table.ts"
 
-const refuse = (line: string): never => {
+const usageError = (line: string): never => {
   console.error(line)
   process.exit(3)
 }
 
-const asked = () => {
+const parseFlags = () => {
   try {
     const options = {
       json: { type: "boolean" },
@@ -23,15 +23,15 @@ const asked = () => {
     } as const
     return parseArgs({ options }).values
   } catch {
-    return refuse("bench takes --json, --quick and --only GROUP, and nothing else")
+    return usageError("bench takes --json, --quick and --only GROUP, and nothing else")
   }
 }
 
-const values = asked()
-const stranger = values.only?.find((each) => !groupNames.includes(each))
-if (stranger !== undefined) refuse(`--only ${stranger} is no group; there are ${groupNames.join(", ")}`)
+const values = parseFlags()
+const unknownGroup = values.only?.find((each) => !groupNames.includes(each))
+if (unknownGroup !== undefined) usageError(`--only ${unknownGroup} is no group; there are ${groupNames.join(", ")}`)
 
-const tell = (group: string) => {
+const printProgress = (group: string) => {
   if (process.stderr.isTTY) process.stderr.write(`measuring ${group}\n`)
 }
 
@@ -41,6 +41,6 @@ const report: Report = {
     cpus: availableParallelism(),
     model: cpus()[0]?.model.trim() ?? "unknown",
   },
-  rows: await bench(values.quick ? quick : thorough, tell, values.only),
+  rows: await bench(values.quick ? quick : thorough, printProgress, values.only),
 }
-process.stdout.write(values.json ? `${JSON.stringify(report)}\n` : table(report))
+process.stdout.write(values.json ? `${JSON.stringify(report)}\n` : formatTable(report))

@@ -9,9 +9,9 @@
 export interface Workload {
   readonly name: string
   /** Does work of this size and says how many operations that was; an operation costs the same whatever the size. */
-  readonly play: (size: number) => number | Promise<number>
+  readonly run: (size: number) => number | Promise<number>
   /** The smallest round that says something, where CPU time alone does not tell. */
-  readonly least?: number
+  readonly minSize?: number
 }
 
 export interface Effort {
@@ -37,15 +37,15 @@ const cpuMicros = (): number => {
 
 const timed = async (workload: Workload, size: number): Promise<{ micros: number; nanos: number }> => {
   const before = cpuMicros()
-  const operations = await workload.play(size)
+  const operations = await workload.run(size)
   // What is shorter than a step of the counter took some time all the same.
   const micros = Math.max(1, cpuMicros() - before)
   return { micros, nanos: (micros * 1000) / operations }
 }
 
 /** Plays ever larger rounds until one is long enough and the engine warm, and returns the size. */
-const warm = async (workload: Workload, effort: Effort): Promise<number> => {
-  let size = effort.thorough ? (workload.least ?? 1) : 1
+const warmUp = async (workload: Workload, effort: Effort): Promise<number> => {
+  let size = effort.thorough ? (workload.minSize ?? 1) : 1
   let spent = 0
   for (;;) {
     const { micros } = await timed(workload, size)
@@ -64,7 +64,7 @@ export const sideBySide = async <Name extends string>(
   const all = Object.entries(workloads) as [Name, Workload][]
   const rounds = Object.fromEntries(all.map(([name]) => [name, [] as number[]])) as Record<Name, number[]>
   const sizes = new Map<Name, number>()
-  for (const [name, workload] of all) sizes.set(name, await warm(workload, effort))
+  for (const [name, workload] of all) sizes.set(name, await warmUp(workload, effort))
   for (let round = 0; round < effort.rounds; round++) {
     for (const [name, workload] of all) {
       const { nanos } = await timed(workload, sizes.get(name) as number)
@@ -83,10 +83,10 @@ export const median = (values: readonly number[]): number => {
 }
 
 /** How many times as long `slow` takes as `fast`. */
-export const times = (slow: Rounds, fast: Rounds): number =>
+export const medianRatio = (slow: Rounds, fast: Rounds): number =>
   median(slow.map((nanos, round) => nanos / (fast[round] as number)))
 
 /** A workload that did something else than it claims measures nothing. */
-export const claim = (what: string, actual: number, claimed: number): void => {
+export const assertCount = (what: string, actual: number, claimed: number): void => {
   if (actual !== claimed) throw new Error(`${what}: ${actual}, claimed were ${claimed}`)
 }

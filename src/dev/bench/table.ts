@@ -49,7 +49,7 @@ export const row = (
 }
 
 /** Three digits that count, thousands apart. */
-export const figure = (value: number): string => {
+export const formatNumber = (value: number): string => {
   const size = Math.abs(value)
   const digits = size === 0 || size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 ? 2 : size >= 0.1 ? 3 : 4
   const [whole, fraction] = value.toFixed(digits).split(".") as [string, string?]
@@ -58,30 +58,30 @@ export const figure = (value: number): string => {
 }
 
 const columns = ["", "measured", "", "of raw", "first", "goal", "reached"] as const
-const rightward = [false, true, false, true, true, true, false]
+const isRightAligned = [false, true, false, true, true, true, false]
 
 const cells = ({ name, value, unit, ofRaw, limit, first, goal, reached }: BenchRow): readonly string[] => {
   const budget = first === undefined || goal === undefined ? undefined : { first, goal }
   const sign = budget === undefined ? "" : isFloor(budget.first, budget.goal) ? "≥ " : "≤ "
   return [
     name,
-    figure(value),
+    formatNumber(value),
     unit,
-    ofRaw === undefined ? "" : figure(ofRaw),
+    ofRaw === undefined ? "" : formatNumber(ofRaw),
     limit !== undefined ? `≥ ${limit}` : budget === undefined ? "" : `${sign}${budget.first}`,
     budget === undefined ? "" : `${sign}${budget.goal}`,
     reached ?? "",
   ]
 }
 
-export const table = ({ machine, rows }: Report): string => {
+export const formatTable = ({ machine, rows }: Report): string => {
   const lines = [columns, ...rows.map(cells)]
   const widths = columns.map((_, column) => Math.max(...lines.map((line) => (line[column] as string).length)))
   const text = lines.map((line) =>
     line
       .map((cell, column) => {
         const width = widths[column] as number
-        return rightward[column] ? cell.padStart(width) : cell.padEnd(width)
+        return isRightAligned[column] ? cell.padStart(width) : cell.padEnd(width)
       })
       .join("  ")
       .trimEnd(),

@@ -14,7 +14,7 @@ export interface Cell {
 export type Cells = readonly (readonly Cell[])[]
 
 /** The sixteen colours as xterm has them, which nobody has to agree with. */
-const sixteen = [
+const ansiColours = [
   0x000000, 0xcd0000, 0x00cd00, 0xcdcd00, 0x0000ee, 0xcd00cd, 0x00cdcd, 0xe5e5e5, 0x7f7f7f, 0xff0000, 0x00ff00,
   0xffff00, 0x5c5cff, 0xff00ff, 0x00ffff, 0xffffff,
 ]
@@ -23,7 +23,7 @@ const cubeSteps = [0, 95, 135, 175, 215, 255]
 
 /** The colour behind a number of xterm's 256. */
 export const paletteColour = (index: number): number => {
-  if (index < 16) return sixteen[index] ?? 0
+  if (index < 16) return ansiColours[index] ?? 0
   if (index >= 232) return (8 + 10 * (index - 232)) * 0x010101
   const step = (weight: number): number => cubeSteps[Math.floor((index - 16) / weight) % 6] ?? 0
   return (step(36) << 16) | (step(6) << 8) | step(1)

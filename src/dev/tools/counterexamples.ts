@@ -29,7 +29,7 @@ import { scenarios } from "#scenarios"
 import { inBatch } from "#sim"
 
 /** The number of candidates that shrinking may try for one token. */
-const mostCandidates = 60
+const maxCandidates = 60
 /** The search for the replacement of a stale token gets this many times as many runs. */
 const staleFactor = 10
 
@@ -90,7 +90,7 @@ class Collection {
     for (const { name, verdict } of invariants) {
       const isKnown = declared[name] !== "holds" || this.#tokens[spelled]?.[name] !== undefined
       if (verdict !== "violated" || (isKnown && !this.#stale.has(`${spelled} ${name}`))) continue
-      const small = shrink(this.#storm, input, name, { most: mostCandidates, anyReason: true }).input
+      const small = shrink(this.#storm, input, name, { most: maxCandidates, anyReason: true }).input
       const token = this.#tokenOf(small, name)
       if (token === undefined) continue
       if (spelled === "") {

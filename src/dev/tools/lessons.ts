@@ -3,7 +3,7 @@
  * storms, or to a system. Numbers choose lessons; `--par 60` also looks for a better par, for so many seconds each.
  */
 import { globSync, readFileSync, writeFileSync } from "node:fs"
-import { type Found, type Lesson, lessons, mend, Played } from "#lessons"
+import { type FieldUpdate, type Lesson, lessons, mend, Played } from "#lessons"
 import { scenarios } from "#scenarios"
 
 const course = new URL("../../lessons/course/", import.meta.url)
@@ -11,13 +11,13 @@ const flag = process.argv.indexOf("--par")
 const search = flag < 0 ? {} : { isBetter: true, patience: 1000 * Number(process.argv[flag + 1]) }
 const numbers = process.argv.slice(2, flag < 0 ? undefined : flag).map(Number)
 
-const say = (words: string): void => {
+const print = (words: string): void => {
   process.stdout.write(`${words}\n`)
 }
 const read = (name: string): string => readFileSync(new URL(name, course), "utf8")
 
 /** Writes what was found into the file of its lesson. */
-const write = ({ title }: Lesson, { field, value }: Found): void => {
+const write = ({ title }: Lesson, { field, value }: FieldUpdate): void => {
   const file = globSync("*.ts", { cwd: course }).find((name) => read(name).includes(`title: "${title}"`))
   if (file === undefined) throw new Error(`No file has ${title}.`)
   const now = field === "par" ? /\bpar: "[^"]*"/ : /\bstorms: \[[^\]]*\]/
@@ -26,11 +26,11 @@ const write = ({ title }: Lesson, { field, value }: Found): void => {
 
 for (const [nth, lesson] of lessons.entries()) {
   if (numbers.length > 0 && !numbers.includes(nth + 1)) continue
-  say(`${nth + 1} ${lesson.title}`)
+  print(`${nth + 1} ${lesson.title}`)
   for (const each of mend(new Played(scenarios), lesson, search)) {
     if ("field" in each) {
-      say(`    ${each.field}: ${each.value}`)
+      print(`    ${each.field}: ${each.value}`)
       write(lesson, each)
-    } else if (!each.holds) say(`  ✗ ${each.says}`)
+    } else if (!each.holds) print(`  ✗ ${each.says}`)
   }
 }

@@ -13,10 +13,10 @@ import { firstViolated, inPart, run } from "#run"
 import { folderOf, scenarios } from "#scenarios"
 
 const [folder, system] = process.argv.slice(2)
-const isWanted = (scenario: string): boolean => system === undefined || folderOf(scenario) === system
-const told = scenarios.filter(({ name }) => !name.endsWith("/storm") && isWanted(name))
-const taught = lessons.filter(({ scenario }) => isWanted(scenario))
-if (folder === undefined || told.length === 0) {
+const isSelected = (scenario: string): boolean => system === undefined || folderOf(scenario) === system
+const selectedScenarios = scenarios.filter(({ name }) => !name.endsWith("/storm") && isSelected(name))
+const selectedLessons = lessons.filter(({ scenario }) => isSelected(scenario))
+if (folder === undefined || selectedScenarios.length === 0) {
   process.stderr.write(
     folder === undefined ? "a folder is missing: npm run pages public\n" : `there is no story of ${system}\n`,
   )
@@ -39,10 +39,10 @@ const fileOf = (title: string): string =>
     .replace(/[^a-z0-9]+/g, "-")
     .replace(/-$/, "")}.html`
 
-for (const [nth, lesson] of taught.entries()) {
+for (const [nth, lesson] of selectedLessons.entries()) {
   const { title, questions } = lesson
   const number = lessons.indexOf(lesson) + 1
-  const following = taught[nth + 1]
+  const following = selectedLessons[nth + 1]
   const next = following && fileOf(following.title)
   write(
     { group: "lessons", title: `${number}. ${title}`, says: questions[0]?.asks ?? "", file: fileOf(title) },
@@ -50,7 +50,7 @@ for (const [nth, lesson] of taught.entries()) {
   )
 }
 
-for (const scenario of told) {
+for (const scenario of selectedScenarios) {
   const { name, summary } = scenario
   const result = run(scenario, scenario.story(1))
   const broken = firstViolated(result)
@@ -64,13 +64,13 @@ for (const scenario of told) {
 }
 
 /** What is said of each group. */
-const abouts = Object.fromEntries(
-  told.map(({ name, parts }) => [folderOf(name), Object.values(parts)[0]?.system.description ?? ""]),
+const groupDescriptions = Object.fromEntries(
+  selectedScenarios.map(({ name, parts }) => [folderOf(name), Object.values(parts)[0]?.system.description ?? ""]),
 )
 writeFileSync(
   join(folder, home),
   contentsOf(written, {
-    ...abouts,
+    ...groupDescriptions,
     lessons: "Say what happens next; the run shows whether it does. Then break it yourself, and choose a repair.",
   }),
 )

@@ -27,7 +27,7 @@ export interface Modes {
 }
 
 /** How a process left the terminal. */
-export interface Left extends Modes {
+export interface ExitState extends Modes {
   readonly code: number
   /** The terminal edits lines, echoes and makes signals of keys again. */
   readonly sane: boolean
@@ -53,14 +53,14 @@ export interface Pty extends Disposable {
   readonly kill: (signal: NodeJS.Signals) => void
   /** Closes the terminal's window. */
   readonly hangUp: () => void
-  readonly ended: Promise<Left>
+  readonly ended: Promise<ExitState>
 }
 
 /** Tells, in a sequence that no terminal shows, the modes of the line when the command is over. */
 const shell = `trap : INT TERM HUP; "$@"; code=$?; printf '\\033]777;%s\\007' "$(stty -a | tr '\\n' ' ')"; exit $code`
 
 const pollMillis = 10
-const patience = 30_000
+const defaultTimeout = 30_000
 
 export const openPty = (command: readonly string[], options: PtyOptions = {}): Pty => {
   const { columns = 80, rows = 24, env = {} } = options
@@ -119,7 +119,7 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
     bracketedPaste: terminal.modes.bracketedPasteMode,
     mouse: terminal.modes.mouseTrackingMode !== "none",
   })
-  const ended = new Promise<Left>((resolve) => {
+  const ended = new Promise<ExitState>((resolve) => {
     pty.onExit(async ({ exitCode }) => {
       gone = true
       await shown()
@@ -131,7 +131,7 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
     })
   })
   return {
-    until: async (wanted, millis = patience) => {
+    until: async (wanted, millis = defaultTimeout) => {
       const met = typeof wanted === "string" ? () => text().includes(wanted) : wanted
       const deadline = performance.now() + millis
       while (!met()) {

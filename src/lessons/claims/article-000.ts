@@ -1,6 +1,6 @@
 /** When the first architecture stops being enough. */
 import { figure, ratio, violations } from "../lesson.ts"
-import { type Article, about, atLeast, atMost, exactly, sum } from "./claim.ts"
+import { type Article, about, atLeast, atMost, exactly, calculated } from "./claim.ts"
 
 export const article: Article = {
   number: "000",
@@ -10,8 +10,8 @@ export const article: Article = {
       at: "000:17",
       claims: "twenty connections for each server exceed the database's 200",
       expects: atMost(200),
-      so: sum(10 * 20, "connections of ten servers"),
-      but: { when: "a release starts the eleventh first", ...sum(11 * 20, "connections") },
+      asStated: calculated(10 * 20, "connections of ten servers"),
+      variation: { when: "a release starts the eleventh first", ...calculated(11 * 20, "connections") },
       verdict: "imprecise",
     },
     {
@@ -19,8 +19,8 @@ export const article: Article = {
       claims: "contention makes the slowest answers slower, and leaves the median flat",
       measure: ratio("act p99", "act p50", (times) => `the slowest take ${times.toFixed(1)} times the median`),
       expects: atLeast(3),
-      so: { scenario: "projection/report-on-oltp" },
-      but: { when: "everybody wants the same row", scenario: "projection/hot-counter" },
+      asStated: { scenario: "projection/report-on-oltp" },
+      variation: { when: "everybody wants the same row", scenario: "projection/hot-counter" },
       verdict: "imprecise",
     },
     {
@@ -28,7 +28,7 @@ export const article: Article = {
       claims: "where locks take over a tenth of the time, contention is the problem and not the query",
       measure: figure("act p50", (millis) => `the same action on 64 rows instead of one takes ${millis} ms`),
       expects: atMost(100),
-      so: { scenario: "projection/hot-counter", design: { count: "slots" }, parameters: { slots: 64 } },
+      asStated: { scenario: "projection/hot-counter", design: { count: "slots" }, parameters: { slots: 64 } },
       verdict: "right",
     },
     {
@@ -36,7 +36,7 @@ export const article: Article = {
       claims: "to time out waiting for a connection is another fault than not to connect",
       measure: figure("refused", (many) => `${many} orders get no connection to a database that is in reach`),
       expects: atLeast(1),
-      so: { scenario: "web/leaked-connections", design: { pool: "bounded" }, faults: "slow-cpu:db=20x@1s+10s" },
+      asStated: { scenario: "web/leaked-connections", design: { pool: "bounded" }, faults: "slow-cpu:db=20x@1s+10s" },
       verdict: "right",
     },
     {
@@ -44,8 +44,8 @@ export const article: Article = {
       claims: "connections, reads and writes can each fail independently",
       measure: violations("checkouts-meet-their-deadline"),
       expects: exactly(0),
-      so: { scenario: "web/slow-query", faults: "none" },
-      but: { when: "reads are slow: nobody gets a connection", scenario: "web/slow-query" },
+      asStated: { scenario: "web/slow-query", faults: "none" },
+      variation: { when: "reads are slow: nobody gets a connection", scenario: "web/slow-query" },
       verdict: "imprecise",
     },
     {
@@ -57,12 +57,12 @@ export const article: Article = {
         (share) => `${Math.round(100 * share)} % of the transactions come back`,
       ),
       expects: atMost(0.9),
-      so: {
+      asStated: {
         scenario: "backup/untested",
         design: { method: "dump" },
         faults: "wipe:standby@40s+500,wipe:primary@40s+500",
       },
-      but: {
+      variation: {
         when: "it sends its log to an archive",
         scenario: "backup/untested",
         faults: "wipe:standby@40s+500,wipe:primary@40s+500",
@@ -74,7 +74,7 @@ export const article: Article = {
       claims: "a restart of 28 s fails what comes meanwhile: 1,400 requests at 50 a second",
       measure: figure("errors"),
       expects: about(1400),
-      so: { scenario: "fleet/restart" },
+      asStated: { scenario: "fleet/restart" },
       verdict: "right",
     },
     {
@@ -82,8 +82,8 @@ export const article: Article = {
       claims: "one server after the other, a deploy harms only what is in flight",
       measure: figure("errors"),
       expects: atMost(10),
-      so: { scenario: "fleet/no-headroom", parameters: { machines: 4 } },
-      but: { when: "two servers are 60 % busy", scenario: "fleet/no-headroom" },
+      asStated: { scenario: "fleet/no-headroom", parameters: { machines: 4 } },
+      variation: { when: "two servers are 60 % busy", scenario: "fleet/no-headroom" },
       verdict: "imprecise",
     },
     {
@@ -91,7 +91,7 @@ export const article: Article = {
       claims: "a nightly backup that takes fourteen hours overlaps with the next",
       measure: figure("base backups at once"),
       expects: atLeast(2),
-      so: { scenario: "backup/slow-backup" },
+      asStated: { scenario: "backup/slow-backup" },
       verdict: "wrong",
     },
     {
@@ -99,8 +99,8 @@ export const article: Article = {
       claims: "base backups and the archived log lead back to any point in time",
       measure: figure("log ends too early by", (hours) => `${hours} hours are missing`, 0),
       expects: atMost(0.25),
-      so: { scenario: "backup/missing-segment", design: { retention: "until-archived" } },
-      but: { when: "the primary deletes a segment before it is archived", scenario: "backup/missing-segment" },
+      asStated: { scenario: "backup/missing-segment", design: { retention: "until-archived" } },
+      variation: { when: "the primary deletes a segment before it is archived", scenario: "backup/missing-segment" },
       verdict: "imprecise",
     },
     {
@@ -108,7 +108,7 @@ export const article: Article = {
       claims: "a backup that takes over half of the day is an emergency",
       measure: figure("last base backup, of a day"),
       expects: atLeast(50),
-      so: { scenario: "backup/slow-backup" },
+      asStated: { scenario: "backup/slow-backup" },
       verdict: "right",
     },
     {
@@ -116,8 +116,8 @@ export const article: Article = {
       claims: "a backup that takes longer than the time between two is no backup",
       measure: figure("last base backup", (hours) => `what comes back is ${hours} hours old at least`),
       expects: atLeast(48),
-      so: { scenario: "backup/overlapping-dumps" },
-      but: {
+      asStated: { scenario: "backup/overlapping-dumps" },
+      variation: {
         when: "the next one waits for its end",
         scenario: "backup/overlapping-dumps",
         design: { overlap: "skip" },
@@ -129,7 +129,7 @@ export const article: Article = {
       claims: "one report makes customers wait for the workers that it uses",
       measure: violations("customers-never-wait-for-reports"),
       expects: exactly(1),
-      so: { scenario: "web/heavy-report" },
+      asStated: { scenario: "web/heavy-report" },
       verdict: "right",
     },
     {
@@ -137,7 +137,7 @@ export const article: Article = {
       claims: "add a column, fill it in batches, and then require it",
       measure: violations("old-and-new-shape-agree"),
       expects: exactly(0),
-      so: { scenario: "projection/backfill-behind-the-cursor" },
+      asStated: { scenario: "projection/backfill-behind-the-cursor" },
       verdict: "wrong",
     },
     {
@@ -145,7 +145,7 @@ export const article: Article = {
       claims: "batches with pauses between them keep nobody waiting",
       measure: figure("longest write of a row"),
       expects: atMost(200),
-      so: { scenario: "projection/backfill-behind-the-cursor" },
+      asStated: { scenario: "projection/backfill-behind-the-cursor" },
       verdict: "right",
     },
     {
@@ -153,15 +153,15 @@ export const article: Article = {
       claims: "requiring the column at the end is a fast operation",
       measure: figure("longest write of a row"),
       expects: atMost(200),
-      so: { scenario: "projection/not-null", design: { constraint: "validated" } },
-      but: { when: "nothing has looked at the rows before", scenario: "projection/not-null" },
+      asStated: { scenario: "projection/not-null", design: { constraint: "validated" } },
+      variation: { when: "nothing has looked at the rows before", scenario: "projection/not-null" },
       verdict: "imprecise",
     },
     {
       at: "000:108",
       claims: "one server is good for about 50 requests a second",
       expects: about(50),
-      so: sum(4 / 0.008, "a second: four cores, and queries of 8 ms"),
+      asStated: calculated(4 / 0.008, "a second: four cores, and queries of 8 ms"),
       verdict: "wrong",
     },
     { at: "000:101", claims: "pg_repack changes schemas", because: "it removes dead rows, and changes no column" },

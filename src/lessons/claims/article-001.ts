@@ -1,6 +1,6 @@
 /** Why architecture matters: lessons from a production outage. */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atLeast, exactly, sum } from "./claim.ts"
+import { type Article, about, atLeast, exactly, calculated } from "./claim.ts"
 
 export const article: Article = {
   number: "001",
@@ -11,8 +11,8 @@ export const article: Article = {
       claims: "indexes take more of a write than the row does",
       measure: figure("pages written for an action", (pages) => `a row takes one page, and its indexes ${pages - 1}`),
       expects: atLeast(3),
-      so: { scenario: "table/missing-index", design: { index: "every-column" } },
-      but: { when: "only what is searched has one", scenario: "table/missing-index", design: { index: "searched" } },
+      asStated: { scenario: "table/missing-index", design: { index: "every-column" } },
+      variation: { when: "only what is searched has one", scenario: "table/missing-index", design: { index: "searched" } },
       verdict: "imprecise",
     },
     {
@@ -20,7 +20,7 @@ export const article: Article = {
       claims: "whoever updates one row waits for the others: at 6 ms each, 167 a second",
       measure: figure("actions"),
       expects: about(167),
-      so: { scenario: "projection/hot-counter" },
+      asStated: { scenario: "projection/hot-counter" },
       verdict: "right",
     },
     {
@@ -28,7 +28,7 @@ export const article: Article = {
       claims: "a restart fixes an overload",
       measure: figure("late until"),
       expects: { says: "answered again within 10 s", isMet: (seconds) => seconds <= 40 },
-      so: { scenario: "web/retry-storm", faults: "slow-cpu:db=3x@10s+10s,bounce:server@30s" },
+      asStated: { scenario: "web/retry-storm", faults: "slow-cpu:db=3x@10s+10s,bounce:server@30s" },
       verdict: "wrong",
     },
     {
@@ -36,7 +36,7 @@ export const article: Article = {
       claims: "replicas that are behind lose writes when the primary fails",
       measure: figure("RPO"),
       expects: atLeast(1),
-      so: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
+      asStated: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
       verdict: "right",
     },
     {
@@ -44,7 +44,7 @@ export const article: Article = {
       claims: "read a range of the list, store it, trim it: nothing is lost",
       measure: figure("lost"),
       expects: exactly(0),
-      so: { scenario: "list/trim-race" },
+      asStated: { scenario: "list/trim-race" },
       verdict: "wrong",
     },
     {
@@ -52,7 +52,7 @@ export const article: Article = {
       claims: "and nothing is stored twice",
       measure: figure("stored again"),
       expects: exactly(0),
-      so: { scenario: "list/trim-race" },
+      asStated: { scenario: "list/trim-race" },
       verdict: "wrong",
     },
     {
@@ -60,7 +60,7 @@ export const article: Article = {
       claims: "a batch every five seconds keeps up with what comes",
       measure: figure("stored"),
       expects: about(1100),
-      so: { scenario: "list/trim-race" },
+      asStated: { scenario: "list/trim-race" },
       verdict: "wrong",
     },
     {
@@ -68,7 +68,7 @@ export const article: Article = {
       claims: "who only appends waits for no lock",
       measure: figure("longest queue for a row", (waiting) => `${waiting} wait for the longest`, 0),
       expects: exactly(0),
-      so: { scenario: "projection/hot-counter", design: { count: "append" } },
+      asStated: { scenario: "projection/hot-counter", design: { count: "append" } },
       verdict: "right",
     },
     {
@@ -76,8 +76,8 @@ export const article: Article = {
       claims: "a queue in front absorbs whatever consumers cannot keep up with",
       measure: violations("depth-is-bounded"),
       expects: exactly(0),
-      so: { scenario: "queue/uploads" },
-      but: {
+      asStated: { scenario: "queue/uploads" },
+      variation: {
         when: "there is no limit to it",
         scenario: "queue/uploads",
         design: { full: "grow" },
@@ -89,7 +89,7 @@ export const article: Article = {
       at: "001:165",
       claims: "what serves 100 users collapses under 100,000",
       expects: atLeast(1),
-      so: sum((100_000 * 0.1) / (1000 / 6), "times what one row can take, and 0.06 times with a hundred"),
+      asStated: calculated((100_000 * 0.1) / (1000 / 6), "times what one row can take, and 0.06 times with a hundred"),
       verdict: "right",
     },
     {

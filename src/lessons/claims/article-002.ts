@@ -1,6 +1,6 @@
 /** Scaling data: from single database to distributed architecture. */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atMost, exactly, sum } from "./claim.ts"
+import { type Article, about, atMost, exactly, calculated } from "./claim.ts"
 
 export const article: Article = {
   number: "002",
@@ -11,8 +11,8 @@ export const article: Article = {
       claims: "read from replicas, and mark the queries that need the primary",
       measure: figure("stale reads of one's own write"),
       expects: exactly(0),
-      so: { scenario: "replication/staleness", design: { read: "primary" } },
-      but: { when: "one query is not marked", scenario: "replication/staleness" },
+      asStated: { scenario: "replication/staleness", design: { read: "primary" } },
+      variation: { when: "one query is not marked", scenario: "replication/staleness" },
       verdict: "imprecise",
     },
     {
@@ -20,14 +20,14 @@ export const article: Article = {
       claims: "without the right index, a query takes 400 ms instead of 2",
       measure: figure("find p50"),
       expects: about(400),
-      so: { scenario: "table/missing-index" },
+      asStated: { scenario: "table/missing-index" },
       verdict: "right",
     },
     {
       at: "002:39",
       claims: "a list of 200 orders and their customers takes 201 queries",
       expects: exactly(201),
-      so: sum(1 + 200, "queries"),
+      asStated: calculated(1 + 200, "queries"),
       verdict: "right",
     },
     {
@@ -35,8 +35,8 @@ export const article: Article = {
       claims: "a permission that is cached for 300 s is out of date for 300 s at most",
       measure: figure("longest out of date"),
       expects: atMost(300),
-      so: { scenario: "cache/revoked-permission" },
-      but: {
+      asStated: { scenario: "cache/revoked-permission" },
+      variation: {
         when: "it is cached from a replica that is behind",
         scenario: "cache/revoked-permission",
         design: { source: "replica" },
@@ -48,7 +48,7 @@ export const article: Article = {
       claims: "write to the database and the cache, and every next read is fresh",
       measure: figure("stale entries"),
       expects: exactly(0),
-      so: { scenario: "cache/dual-write" },
+      asStated: { scenario: "cache/dual-write" },
       verdict: "wrong",
     },
     {
@@ -56,7 +56,7 @@ export const article: Article = {
       claims: "with two of ten servers out of date, one page in five is old",
       measure: figure("stale reads"),
       expects: about(20),
-      so: { scenario: "cache/missed-invalidation" },
+      asStated: { scenario: "cache/missed-invalidation" },
       verdict: "right",
     },
     {
@@ -64,7 +64,7 @@ export const article: Article = {
       claims: "nobody can reproduce it",
       measure: figure("clients with a stale read"),
       expects: atMost(50),
-      so: { scenario: "cache/missed-invalidation" },
+      asStated: { scenario: "cache/missed-invalidation" },
       verdict: "wrong",
     },
     {
@@ -72,7 +72,7 @@ export const article: Article = {
       claims: "with ranges of ids, all new users land on the same shard",
       measure: figure("requests to the busiest shard"),
       expects: exactly(100),
-      so: { scenario: "ring/hot-shard" },
+      asStated: { scenario: "ring/hot-shard" },
       verdict: "right",
     },
     {
@@ -80,8 +80,8 @@ export const article: Article = {
       claims: "a directory lets data move between shards",
       measure: violations("acknowledged-writes-are-read"),
       expects: exactly(0),
-      so: { scenario: "ring/cached-directory", design: { check: "epoch" } },
-      but: { when: "routers cache it, and shards do not check", scenario: "ring/cached-directory" },
+      asStated: { scenario: "ring/cached-directory", design: { check: "epoch" } },
+      variation: { when: "routers cache it, and shards do not check", scenario: "ring/cached-directory" },
       verdict: "imprecise",
     },
     {
@@ -89,8 +89,8 @@ export const article: Article = {
       claims: "a trigger, a job or events can keep the read model in step",
       measure: violations("views-are-folds"),
       expects: exactly(0),
-      so: { scenario: "projection/storm", design: { sync: "trigger" } },
-      but: { when: "events are taken as they come", scenario: "projection/storm", design: { order: "on-arrival" } },
+      asStated: { scenario: "projection/storm", design: { sync: "trigger" } },
+      variation: { when: "events are taken as they come", scenario: "projection/storm", design: { order: "on-arrival" } },
       verdict: "imprecise",
     },
     {
@@ -98,7 +98,7 @@ export const article: Article = {
       claims: "a service that shares another team's database stops when that team migrates",
       measure: violations("other-services-work-on"),
       expects: exactly(1),
-      so: { scenario: "projection/shared-table" },
+      asStated: { scenario: "projection/shared-table" },
       verdict: "right",
     },
     {
@@ -106,7 +106,7 @@ export const article: Article = {
       claims: "writing to the old and the new store keeps them consistent",
       measure: figure("products that differ"),
       expects: exactly(0),
-      so: { scenario: "projection/dual-write" },
+      asStated: { scenario: "projection/dual-write" },
       verdict: "wrong",
     },
     { at: "002:24", claims: "replicas are worth it from 20,000 daily users on", because: "it depends on what they do" },

@@ -1,6 +1,6 @@
 /** From a single server to many data centres. */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atLeast, atMost, exactly, hitRate, movedBy, sum } from "./claim.ts"
+import { type Article, about, atLeast, atMost, exactly, hitRate, keysMoved, calculated } from "./claim.ts"
 
 const unread = figure("carts that lack an item")
 const restarted = { scenario: "balancer/dead-server", faults: "crash:server1@1s+2s" }
@@ -14,7 +14,7 @@ export const article: Article = {
       claims: "servers can be added without any limit",
       measure: violations("disks-keep-up-with-orders"),
       expects: exactly(0),
-      so: { scenario: "site/storm", design: { shards: "no" }, parameters: { day: 12 } },
+      asStated: { scenario: "site/storm", design: { shards: "no" }, parameters: { day: 12 } },
       verdict: "wrong",
     },
     {
@@ -22,7 +22,7 @@ export const article: Article = {
       claims: "health checks find a crashed server, and nobody notices",
       measure: figure("unknown", (many) => `${many} pages are not answered`),
       expects: exactly(0),
-      so: { scenario: "balancer/dead-server", design: { failover: "never" } },
+      asStated: { scenario: "balancer/dead-server", design: { failover: "never" } },
       verdict: "wrong",
     },
     {
@@ -30,8 +30,8 @@ export const article: Article = {
       claims: "a server that is back can be sent requests again, and nobody notices",
       measure: figure("page p99"),
       expects: atMost(50),
-      so: { ...restarted, design: { health: "passive" } },
-      but: {
+      asStated: { ...restarted, design: { health: "passive" } },
+      variation: {
         when: "it gets its whole share while it is cold",
         ...restarted,
         design: { health: "passive", rejoin: "at-once" },
@@ -43,8 +43,8 @@ export const article: Article = {
       claims: "slaves are exact copies of the master",
       measure: figure("stale reads of others' writes"),
       expects: atMost(2),
-      so: { scenario: "replication/staleness", faults: "none" },
-      but: { when: "they are 40 ms behind", scenario: "replication/staleness" },
+      asStated: { scenario: "replication/staleness", faults: "none" },
+      variation: { when: "they are 40 ms behind", scenario: "replication/staleness" },
       verdict: "imprecise",
     },
     {
@@ -52,7 +52,7 @@ export const article: Article = {
       claims: "if a slave fails, reads go to the others without an interruption",
       measure: figure("unknown"),
       expects: exactly(0),
-      so: { scenario: "replication/failover", faults: "crash:n3@1500+1500" },
+      asStated: { scenario: "replication/failover", faults: "crash:n3@1500+1500" },
       verdict: "right",
     },
     {
@@ -60,7 +60,7 @@ export const article: Article = {
       claims: "if the master fails, the most up-to-date slave takes over",
       measure: figure("RPO"),
       expects: exactly(0),
-      so: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
+      asStated: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
       verdict: "wrong",
     },
     {
@@ -68,23 +68,23 @@ export const article: Article = {
       claims: "and there is one master again",
       measure: violations("one-primary-per-epoch"),
       expects: exactly(0),
-      so: { scenario: "replication/split-brain", faults: "crash:n1@800+2000" },
-      but: { when: "the old one is alive, but cut off", scenario: "replication/split-brain" },
+      asStated: { scenario: "replication/split-brain", faults: "crash:n1@800+2000" },
+      variation: { when: "the old one is alive, but cut off", scenario: "replication/split-brain" },
       verdict: "imprecise",
     },
     {
       at: "004:130",
       claims: "1 to 5 ms instead of 50 to 100 ms is 10 to 50 times faster",
       expects: atMost(50),
-      so: sum(100 / 1, "times, at best"),
+      asStated: calculated(100 / 1, "times, at best"),
       verdict: "wrong",
     },
     {
       at: "004:167",
       claims: "a time to live of ten seconds is too short to help",
       expects: atMost(50),
-      so: hitRate(1 / 100, 10),
-      but: { when: "a key is wanted ten times a second", ...hitRate(10, 10) },
+      asStated: hitRate(1 / 100, 10),
+      variation: { when: "a key is wanted ten times a second", ...hitRate(10, 10) },
       verdict: "imprecise",
     },
     {
@@ -92,7 +92,7 @@ export const article: Article = {
       claims: "delete what is cached when the database changes",
       measure: figure("stale entries"),
       expects: exactly(0),
-      so: { scenario: "cache/stale-fill" },
+      asStated: { scenario: "cache/stale-fill" },
       verdict: "wrong",
     },
     {
@@ -100,7 +100,7 @@ export const article: Article = {
       claims: "when the only cache dies, all requests hit the database at once",
       measure: figure("hits until 12 s"),
       expects: atMost(5),
-      so: { scenario: "cache/lost-node", parameters: { caches: 1 } },
+      asStated: { scenario: "cache/lost-node", parameters: { caches: 1 } },
       verdict: "right",
     },
     {
@@ -108,16 +108,16 @@ export const article: Article = {
       claims: "with several caches, one that is lost takes little with it",
       measure: figure("hits until 12 s"),
       expects: atLeast(75),
-      so: { scenario: "cache/lost-node", design: { placement: "rendezvous" } },
-      but: { when: "keys are placed by modulo", scenario: "cache/lost-node" },
+      asStated: { scenario: "cache/lost-node", design: { placement: "rendezvous" } },
+      variation: { when: "keys are placed by modulo", scenario: "cache/lost-node" },
       verdict: "imprecise",
     },
     {
       at: "004:211",
       claims: "20 to 30 % more room is enough if one cache fails",
       expects: atMost(30),
-      so: sum(100 / 5, "% more for each of five that are left"),
-      but: { when: "there were three", ...sum(100 / 2, "% more for each") },
+      asStated: calculated(100 / 5, "% more for each of five that are left"),
+      variation: { when: "there were three", ...calculated(100 / 2, "% more for each") },
       verdict: "imprecise",
     },
     {
@@ -125,8 +125,8 @@ export const article: Article = {
       claims: "LRU keeps what will be needed",
       measure: figure("hit rate of scans"),
       expects: atLeast(50),
-      so: { scenario: "cache/lru-thrashing", parameters: { keys: 90 } },
-      but: { when: "a loop is longer than the cache has room", scenario: "cache/lru-thrashing" },
+      asStated: { scenario: "cache/lru-thrashing", parameters: { keys: 90 } },
+      variation: { when: "a loop is longer than the cache has room", scenario: "cache/lru-thrashing" },
       verdict: "imprecise",
     },
     {
@@ -134,7 +134,7 @@ export const article: Article = {
       claims: "evicting at random is less effective than LRU",
       measure: figure("hit rate of scans"),
       expects: exactly(0),
-      so: { scenario: "cache/lru-thrashing", design: { evict: "random" } },
+      asStated: { scenario: "cache/lru-thrashing", design: { evict: "random" } },
       verdict: "wrong",
     },
     {
@@ -142,8 +142,8 @@ export const article: Article = {
       claims: "fifty images from far away take fifty times as long as one",
       measure: figure("images one by one"),
       expects: atLeast(8000),
-      so: { scenario: "cdn/fifty-images" },
-      but: {
+      asStated: { scenario: "cdn/fifty-images" },
+      variation: {
         when: "a browser opens six connections",
         scenario: "cdn/fifty-images",
         measure: figure("images over several connections"),
@@ -155,7 +155,7 @@ export const article: Article = {
       claims: "the first user in Tokyo gets the image in 20 ms",
       measure: figure("image from a cold edge"),
       expects: about(20),
-      so: { scenario: "cdn/cold-edge" },
+      asStated: { scenario: "cdn/cold-edge" },
       verdict: "wrong",
     },
     {
@@ -163,7 +163,7 @@ export const article: Article = {
       claims: "the second one does",
       measure: figure("image from a warm edge"),
       expects: about(20),
-      so: { scenario: "cdn/cold-edge" },
+      asStated: { scenario: "cdn/cold-edge" },
       verdict: "right",
     },
     {
@@ -171,8 +171,8 @@ export const article: Article = {
       claims: "a CDN can cache personal pages",
       measure: violations("personal-pages-stay-private"),
       expects: exactly(0),
-      so: { scenario: "cdn/leaked-page", design: { personal: "per-user" } },
-      but: { when: "the cookie is no part of the key", scenario: "cdn/leaked-page" },
+      asStated: { scenario: "cdn/leaked-page", design: { personal: "per-user" } },
+      variation: { when: "the cookie is no part of the key", scenario: "cdn/leaked-page" },
       verdict: "imprecise",
     },
     {
@@ -180,8 +180,8 @@ export const article: Article = {
       claims: "if the CDN cannot be reached, ask the origin",
       measure: figure("crowds answered in time"),
       expects: atLeast(99),
-      so: { scenario: "cdn/outage", parameters: { load: 20 } },
-      but: { when: "everybody does so at once", scenario: "cdn/outage" },
+      asStated: { scenario: "cdn/outage", parameters: { load: 20 } },
+      variation: { when: "everybody does so at once", scenario: "cdn/outage" },
       verdict: "imprecise",
     },
     {
@@ -189,8 +189,8 @@ export const article: Article = {
       claims: "after a purge nobody sees the old file",
       measure: figure("purged pages are shown for", (millis) => `old pages are shown for ${millis} ms`, 0),
       expects: exactly(0),
-      so: { scenario: "cdn/purge-race", design: { purge: "epoch" } },
-      but: { when: "an old one is on its way to an edge", scenario: "cdn/purge-race" },
+      asStated: { scenario: "cdn/purge-race", design: { purge: "epoch" } },
+      variation: { when: "an old one is on its way to an edge", scenario: "cdn/purge-race" },
       verdict: "imprecise",
     },
     {
@@ -198,7 +198,7 @@ export const article: Article = {
       claims: "a version in the query string makes it a new file",
       measure: violations("urls-are-immutable"),
       expects: exactly(0),
-      so: { scenario: "cdn/stale-origin" },
+      asStated: { scenario: "cdn/stale-origin" },
       verdict: "wrong",
     },
     {
@@ -206,7 +206,7 @@ export const article: Article = {
       claims: "whose session is on one server is logged out by the other half of the time",
       measure: unread,
       expects: about(50),
-      so: { scenario: "balancer/lost-session" },
+      asStated: { scenario: "balancer/lost-session" },
       verdict: "right",
     },
     {
@@ -214,7 +214,7 @@ export const article: Article = {
       claims: "launch a server whenever the processors are over 70 % busy",
       measure: figure("started for the load"),
       expects: exactly(1),
-      so: { scenario: "fleet/autoscaler-overshoot" },
+      asStated: { scenario: "fleet/autoscaler-overshoot" },
       verdict: "wrong",
     },
     {
@@ -222,8 +222,8 @@ export const article: Article = {
       claims: "a session store of its own loses no session",
       measure: unread,
       expects: exactly(0),
-      so: { scenario: "balancer/lost-session", design: { cart: "last-write-wins" } },
-      but: { when: "two tabs of a browser change it at once", scenario: "balancer/lost-cart-update" },
+      asStated: { scenario: "balancer/lost-session", design: { cart: "last-write-wins" } },
+      variation: { when: "two tabs of a browser change it at once", scenario: "balancer/lost-cart-update" },
       verdict: "imprecise",
     },
     {
@@ -231,8 +231,8 @@ export const article: Article = {
       claims: "GeoDNS sees where the user is",
       measure: figure("traffic to us-east", (share) => `${share} % go to us-east, and 40 % live near it`),
       expects: about(40, 1),
-      so: { scenario: "geodns/flapping", faults: "none" },
-      but: {
+      asStated: { scenario: "geodns/flapping", faults: "none" },
+      variation: {
         when: "resolvers do not pass that on",
         scenario: "geodns/flapping",
         faults: "none",
@@ -245,7 +245,7 @@ export const article: Article = {
       claims: "to survive the loss of the primary region, send its users elsewhere",
       measure: figure("no orders taken for"),
       expects: atMost(1),
-      so: { scenario: "geodns/region-lost" },
+      asStated: { scenario: "geodns/region-lost" },
       verdict: "wrong",
     },
     {
@@ -253,7 +253,7 @@ export const article: Article = {
       claims: "if a region is lost, the others go on as usual",
       measure: figure("load of the busiest survivor"),
       expects: atMost(1.2),
-      so: { scenario: "geodns/region-lost" },
+      asStated: { scenario: "geodns/region-lost" },
       verdict: "wrong",
     },
     {
@@ -261,7 +261,7 @@ export const article: Article = {
       claims: "GeoDNS sends users elsewhere at once",
       measure: figure("outage, mean"),
       expects: atMost(1),
-      so: { scenario: "geodns/region-lost" },
+      asStated: { scenario: "geodns/region-lost" },
       verdict: "wrong",
     },
     {
@@ -269,8 +269,8 @@ export const article: Article = {
       claims: "each data centre can take over the traffic of one that fails",
       measure: figure("turned away"),
       expects: exactly(0),
-      so: { scenario: "geodns/drill" },
-      but: {
+      asStated: { scenario: "geodns/drill" },
+      variation: {
         when: "each has room for half as many again as usual",
         scenario: "geodns/drill",
         parameters: { room: 150 },
@@ -282,7 +282,7 @@ export const article: Article = {
       claims: "messages in memory survive temporary failures",
       measure: violations("acknowledged-writes-survive"),
       expects: exactly(0),
-      so: { scenario: "queue/broker-crash" },
+      asStated: { scenario: "queue/broker-crash" },
       verdict: "wrong",
     },
     {
@@ -290,8 +290,8 @@ export const article: Article = {
       claims: "with a queue, an upload is answered within 200 ms",
       measure: figure("fast: publish p50"),
       expects: atMost(250),
-      so: { scenario: "queue/slow-upload" },
-      but: {
+      asStated: { scenario: "queue/slow-upload" },
+      variation: {
         when: "the line has 20 megabits a second",
         scenario: "queue/slow-upload",
         measure: figure("usual: publish p50"),
@@ -303,7 +303,7 @@ export const article: Article = {
       claims: "a queue holds 1,000 uploads of one minute, and none is lost",
       measure: figure("tries"),
       expects: exactly(1000),
-      so: { scenario: "queue/uploads" },
+      asStated: { scenario: "queue/uploads" },
       verdict: "right",
     },
     {
@@ -311,8 +311,8 @@ export const article: Article = {
       claims: "what fails stays in the queue, and is tried again",
       measure: violations("poison-is-parked"),
       expects: exactly(0),
-      so: { scenario: "queue/duplicate-delivery" },
-      but: { when: "it fails every time", scenario: "queue/poison-message" },
+      asStated: { scenario: "queue/duplicate-delivery" },
+      variation: { when: "it fails every time", scenario: "queue/poison-message" },
       verdict: "imprecise",
     },
     {
@@ -320,7 +320,7 @@ export const article: Article = {
       claims: "if the producer fails, no message is lost",
       measure: violations("row-and-event-agree"),
       expects: exactly(0),
-      so: { scenario: "checkout/outbox" },
+      asStated: { scenario: "checkout/outbox" },
       verdict: "wrong",
     },
     {
@@ -328,8 +328,8 @@ export const article: Article = {
       claims: "if consumers stop, the queue grows, and nothing is refused",
       measure: figure("refused", (many) => `${many} uploads are refused`),
       expects: exactly(0),
-      so: { scenario: "queue/uploads" },
-      but: { when: "it has room for 500", scenario: "queue/uploads", parameters: { depth: 500 } },
+      asStated: { scenario: "queue/uploads" },
+      variation: { when: "it has room for 500", scenario: "queue/uploads", parameters: { depth: 500 } },
       verdict: "imprecise",
     },
     {
@@ -337,7 +337,7 @@ export const article: Article = {
       claims: "fifty more consumers drain a backlog six times as fast",
       measure: figure("drained after"),
       expects: atMost(402_000 / 5),
-      so: { scenario: "queue/uploads", parameters: { workers: 60 } },
+      asStated: { scenario: "queue/uploads", parameters: { workers: 60 } },
       verdict: "right",
     },
     {
@@ -345,7 +345,7 @@ export const article: Article = {
       claims: "four services take each order from one queue",
       measure: figure("tries"),
       expects: exactly(320),
-      so: { scenario: "queue/competing-consumers" },
+      asStated: { scenario: "queue/competing-consumers" },
       verdict: "wrong",
     },
     {
@@ -353,8 +353,8 @@ export const article: Article = {
       claims: "a payment that is not answered in time has failed",
       measure: figure("charges"),
       expects: exactly(4),
-      so: { scenario: "checkout/charged-twice", faults: "none" },
-      but: { when: "the answer comes after 1,001 ms", scenario: "checkout/charged-twice" },
+      asStated: { scenario: "checkout/charged-twice", faults: "none" },
+      variation: { when: "the answer comes after 1,001 ms", scenario: "checkout/charged-twice" },
       verdict: "imprecise",
     },
     {
@@ -362,22 +362,22 @@ export const article: Article = {
       claims: "restart the caches, and all is well immediately",
       measure: figure("hits until 12 s"),
       expects: atLeast(80),
-      so: { scenario: "cache/cold-restart" },
+      asStated: { scenario: "cache/cold-restart" },
       verdict: "wrong",
     },
     {
       at: "004:940",
       claims: "five servers fewer below 30 % leave the rest below 70 %",
       expects: atMost(70),
-      so: sum((30 * 15) / 10, "% where fifteen become ten"),
+      asStated: calculated((30 * 15) / 10, "% where fifteen become ten"),
       verdict: "right",
     },
     {
       at: "004:945",
       claims: "five servers more bring 75 % down to 60 %",
       expects: about(60, 1),
-      so: sum((75 * 20) / 25, "% with twenty before"),
-      but: { when: "there were ten", ...sum((75 * 10) / 15, "%") },
+      asStated: calculated((75 * 20) / 25, "% with twenty before"),
+      variation: { when: "there were ten", ...calculated((75 * 10) / 15, "%") },
       verdict: "imprecise",
     },
     {
@@ -385,17 +385,17 @@ export const article: Article = {
       claims: "replace every server that fails its health check",
       measure: figure("replaced for their health"),
       expects: atMost(5),
-      so: { scenario: "fleet/self-healing-outage" },
+      asStated: { scenario: "fleet/self-healing-outage" },
       verdict: "wrong",
     },
     {
       at: "004:1015",
       claims: "user_id % 4 spreads users over four shards",
       expects: exactly(4),
-      so: sum(new Set([0, 1, 2, 3, 4, 5, 6, 7].map((id) => id % 4)).size, "shards are used"),
-      but: {
+      asStated: calculated(new Set([0, 1, 2, 3, 4, 5, 6, 7].map((id) => id % 4)).size, "shards are used"),
+      variation: {
         when: "all ids are even",
-        ...sum(new Set([0, 2, 4, 6, 8, 10].map((id) => id % 4)).size, "shards are used"),
+        ...calculated(new Set([0, 2, 4, 6, 8, 10].map((id) => id % 4)).size, "shards are used"),
       },
       verdict: "imprecise",
     },
@@ -403,37 +403,37 @@ export const article: Article = {
       at: "004:1080",
       claims: "64 shards take 64 times as many writes",
       expects: atLeast(64),
-      so: sum(64, "times"),
-      but: { when: "one key has 15 % of them", ...sum(1 / 0.15, "times, and its shard is full") },
+      asStated: calculated(64, "times"),
+      variation: { when: "one key has 15 % of them", ...calculated(1 / 0.15, "times, and its shard is full") },
       verdict: "imprecise",
     },
     {
       at: "004:1082",
       claims: "a quarter of the rows makes a lookup faster",
       expects: atMost(3),
-      so: sum(Math.ceil(Math.log(250e6) / Math.log(300)), "levels of an index, as with all the rows"),
+      asStated: calculated(Math.ceil(Math.log(250e6) / Math.log(300)), "levels of an index, as with all the rows"),
       verdict: "wrong",
     },
     {
       at: "004:1086",
       claims: "users ask the shard that is nearest",
       expects: atLeast(90),
-      so: sum((100 * 2) / 4, "% of them do: their id decides, not where they are"),
+      asStated: calculated((100 * 2) / 4, "% of them do: their id decides, not where they are"),
       verdict: "wrong",
     },
     {
       at: "004:1091",
       claims: "ten servers for $10,000 are cheaper than one for $100,000",
       expects: { says: "less than 100,000", isMet: (dollars) => dollars < 100_000 },
-      so: sum(10 * 10_000, "dollars"),
+      asStated: calculated(10 * 10_000, "dollars"),
       verdict: "wrong",
     },
     {
       at: "004:1110",
       claims: "it does not matter to how many shards one goes: half of the keys move",
       expects: about(50, 5),
-      so: movedBy("modulo", 4, 8),
-      but: { when: "four become six", ...movedBy("modulo", 4, 6) },
+      asStated: keysMoved("modulo", 4, 8),
+      variation: { when: "four become six", ...keysMoved("modulo", 4, 6) },
       verdict: "imprecise",
     },
     {
@@ -441,35 +441,35 @@ export const article: Article = {
       claims: "change the hash function, then move the data",
       measure: violations("acknowledged-writes-are-read"),
       expects: exactly(0),
-      so: { scenario: "ring/flip-first" },
+      asStated: { scenario: "ring/flip-first" },
       verdict: "wrong",
     },
     {
       at: "004:1137",
       claims: "with modulo, 75 % of the data move from four shards to eight",
       expects: about(75),
-      so: movedBy("modulo", 4, 8),
+      asStated: keysMoved("modulo", 4, 8),
       verdict: "wrong",
     },
     {
       at: "004:1137",
       claims: "and 25 % on a ring",
       expects: about(25),
-      so: movedBy("ring", 4, 8),
+      asStated: keysMoved("ring", 4, 8),
       verdict: "wrong",
     },
     {
       at: "004:1201",
       claims: "a join of two tables that are sharded alike takes eight queries or more",
       expects: atLeast(8),
-      so: sum(4, "queries: rows of a user lie together"),
+      asStated: calculated(4, "queries: rows of a user lie together"),
       verdict: "wrong",
     },
     {
       at: "004:1201",
       claims: "who asks all shards waits much longer",
       expects: atMost(60),
-      so: sum(100 * 0.99 ** 64, "% of 64 answers are all as fast as 99 % of single ones"),
+      asStated: calculated(100 * 0.99 ** 64, "% of 64 answers are all as fast as 99 % of single ones"),
       verdict: "right",
     },
     {
@@ -477,8 +477,8 @@ export const article: Article = {
       claims: "there is no single point of failure anywhere",
       measure: figure("unknown", (many) => `${many} pages are not answered`),
       expects: exactly(0),
-      so: { scenario: "balancer/dead-server", faults: "crash:balancer1@1s+5s" },
-      but: {
+      asStated: { scenario: "balancer/dead-server", faults: "crash:balancer1@1s+5s" },
+      variation: {
         when: "the load balancer that fails is the only one",
         scenario: "balancer/dead-server",
         faults: "crash:balancer2@0,crash:balancer1@1s+5s",

@@ -9,7 +9,7 @@ import { article as outage } from "./article-001.ts"
 import { article as data } from "./article-002.ts"
 import { article as database } from "./article-003.ts"
 import { article as regions } from "./article-004.ts"
-import type { Article, Claim, Experiment, Sum, Unmeasured, Verdict } from "./claim.ts"
+import type { Article, Claim, Experiment, Calculation, Unmeasured, Verdict } from "./claim.ts"
 
 export const articles: readonly Article[] = [first, outage, data, database, regions]
 
@@ -30,20 +30,20 @@ export interface JudgedClaim {
 export const isMeasured = (claim: Claim | Unmeasured): claim is Claim => "expects" in claim
 
 export const judge = (played: Played, claim: Claim): JudgedClaim => {
-  const find = (setting: Experiment | Sum, when?: string): Finding => {
+  const find = (setting: Experiment | Calculation, when?: string): Finding => {
     const found = (reading: Reading): Finding => ({
       ...reading,
       ...(when !== undefined && { when }),
       isSo: claim.expects.isMet(reading.value),
     })
-    if ("workOut" in setting) return found(setting.workOut())
+    if ("workOut" in setting) return found(setting.compute())
     const measure = setting.measure ?? claim.measure
     if (measure === undefined) throw new Mistake(`${claim.at}: nothing is measured`)
     const run = played.input({ title: claim.at, scenario: setting.scenario }, setting)
     return { ...found(measure(played.play(run))), run }
   }
-  const so = find(claim.so)
-  const but = claim.but && find(claim.but, claim.but.when)
+  const so = find(claim.asStated)
+  const but = claim.variation && find(claim.variation, claim.variation.when)
   const verdict = !so.isSo ? "wrong" : but?.isSo === false ? "imprecise" : "right"
   return { claim, verdict, findings: but === undefined ? [so] : [so, but] }
 }
@@ -62,20 +62,20 @@ const indent = 24
 
 const signs = { right: "✔", imprecise: "~", wrong: "✗" } as const satisfies Readonly<Record<Verdict, string>>
 
-const headed = (at: string, verdict: string): string => `  ${at.padEnd(9)}${verdict}`
+const heading = (at: string, verdict: string): string => `  ${at.padEnd(9)}${verdict}`
 
-const sayFinding = ({ when, says }: Finding): string => (when === undefined ? says : `${says}, if ${when}`)
+const formatFinding = ({ when, says }: Finding): string => (when === undefined ? says : `${says}, if ${when}`)
 
 export const tellArticle = ({ number, title }: Article): Lines => ["", `${number}  ${title}`]
 
 export const tellClaim = ({ claim, verdict, findings }: JudgedClaim): Lines => [
-  ...beside(headed(claim.at, `${signs[verdict]} ${verdict}`), claim.claims, width, indent),
-  ...findings.flatMap((finding) => beside("", sayFinding(finding), width, indent)),
+  ...beside(heading(claim.at, `${signs[verdict]} ${verdict}`), claim.claims, width, indent),
+  ...findings.flatMap((finding) => beside("", formatFinding(finding), width, indent)),
   ...(verdict === claim.verdict ? [] : beside("", `This has changed: it was ${claim.verdict}.`, width, indent)),
 ]
 
 export const tellUnmeasured = ({ at, claims, because }: Unmeasured): Lines => [
-  ...beside(headed(at, "? unmeasured"), claims, width, indent),
+  ...beside(heading(at, "? unmeasured"), claims, width, indent),
   ...beside("", because, width, indent),
 ]
 

@@ -4,7 +4,7 @@
  */
 
 import { modulo, movement, type Placement, ring, skew } from "#systems/ring/placement"
-import type { Measure, Play, Reading } from "../lesson.ts"
+import type { Measure, RunSpec, Reading } from "../lesson.ts"
 
 /** What must be measured for a sentence to be right. */
 export interface Expected {
@@ -22,17 +22,17 @@ export const about = (wanted: number, off = wanted / 10): Expected => ({
 })
 
 /** A run of a scenario, and what is read off it. */
-export interface Experiment extends Play {
+export interface Experiment extends RunSpec {
   readonly scenario: string
   /** Where it is not that of the claim. */
   readonly measure?: Measure
 }
 /** What follows from numbers alone. It is worked out when it is judged: every command loads the claims. */
-export interface Sum {
-  readonly workOut: () => Reading
+export interface Calculation {
+  readonly compute: () => Reading
 }
 
-interface Sentence {
+interface Statement {
   /** The article and its line: `003:78`. */
   readonly at: string
   /** The sentence, in few words. */
@@ -40,18 +40,18 @@ interface Sentence {
 }
 
 /** One that can be judged. */
-export interface Claim extends Sentence {
+export interface Claim extends Statement {
   readonly measure?: Measure
   readonly expects: Expected
   /** Under the article's own conditions. */
-  readonly so: Experiment | Sum
+  readonly asStated: Experiment | Calculation
   /** With something else that the article leaves out. */
-  readonly but?: { readonly when: string } & (Experiment | Sum)
+  readonly variation?: { readonly when: string } & (Experiment | Calculation)
   readonly verdict: Verdict
 }
 
 /** One that nothing here can measure, and why. */
-export interface Unmeasured extends Sentence {
+export interface Unmeasured extends Statement {
   readonly because: string
 }
 
@@ -69,7 +69,7 @@ const reading = (value: number, unit: string): Reading => {
   return { value: rounded, says: `${rounded.toLocaleString("en")}${unit === "" ? "" : ` ${unit}`}` }
 }
 
-export const sum = (value: number, unit = ""): Sum => ({ workOut: () => reading(value, unit) })
+export const calculated = (value: number, unit = ""): Calculation => ({ compute: () => reading(value, unit) })
 
 const keyCount = 20_000
 const keys = () => Array.from({ length: keyCount }, (_, nth) => `user/${nth}`)
@@ -82,26 +82,26 @@ const placements = {
 } as const satisfies Readonly<Record<string, (nodes: readonly string[]) => Placement>>
 
 /** The keys that move when shards join, in per cent. */
-export const movedBy = (placement: keyof typeof placements, from: number, to: number): Sum => ({
-  workOut: () => {
+export const keysMoved = (placement: keyof typeof placements, from: number, to: number): Calculation => ({
+  compute: () => {
     const { moved } = movement(placements[placement](shards(from)), placements[placement](shards(to)), keys())
     return reading((100 * moved) / keyCount, "% of the keys")
   },
 })
 
 /** How many shards give keys away when one joins. */
-export const donorsTo = (placement: keyof typeof placements, from: number): Sum => ({
-  workOut: () => {
+export const donorShards = (placement: keyof typeof placements, from: number): Calculation => ({
+  compute: () => {
     const { given } = movement(placements[placement](shards(from)), placements[placement](shards(from + 1)), keys())
     return reading(given.size, given.size === 1 ? "shard gives keys away" : "shards give keys away")
   },
 })
 
 /** What the largest of four shards holds, over the mean. */
-export const largestOf = (placement: keyof typeof placements): Sum => ({
-  workOut: () => reading(skew(placements[placement](shards(4)), keys()).ratio, "× the mean"),
+export const largestShard = (placement: keyof typeof placements): Calculation => ({
+  compute: () => reading(skew(placements[placement](shards(4)), keys()).ratio, "× the mean"),
 })
 
 /** The hit rate of a key that is asked for so often a second and kept for so many seconds (λT / (1 + λT)). */
-export const hitRate = (perSecond: number, ttl: number): Sum =>
-  sum((100 * perSecond * ttl) / (1 + perSecond * ttl), "% hits")
+export const hitRate = (perSecond: number, ttl: number): Calculation =>
+  calculated((100 * perSecond * ttl) / (1 + perSecond * ttl), "% hits")

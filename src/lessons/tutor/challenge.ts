@@ -6,18 +6,18 @@ import { type Fault, faultShape } from "#world"
 import {
   type Attempt,
   attempt,
-  isLess,
+  isBetterScore,
   isPuzzle,
   parOf,
   sayTrouble,
   scoreOf,
-  struckBy,
-  type Trouble,
-  troubleOf,
+  withStudentFaults,
+  type Score,
+  scoreOfFaults,
 } from "../grading.ts"
 import type { Puzzle } from "../lesson.ts"
 import { type Given, letterOf, lettersOf, placeOf } from "../progress.ts"
-import { type Act, type Course, gap, type Hint, hint, type Line } from "./step.ts"
+import { type StepHandler, type StepContext, gap, type Hint, hint, type Line } from "./step.ts"
 
 /** A millisecond, in microseconds. */
 const milli = 1000
@@ -26,7 +26,7 @@ const milli = 1000
  * Faults as they stand at an instant, in whole milliseconds: whoever spells them gets the same run. Those that nobody has ended may also go
  * on until the calm.
  */
-const standing = (faults: readonly Fault[], now: number, goOn = false): readonly Fault[] =>
+const faultsAsOf = (faults: readonly Fault[], now: number, goOn = false): readonly Fault[] =>
   faults.map((fault) => {
     if (goOn && fault.for === undefined) return { ...fault, at: milli * Math.floor(fault.at / milli) }
     const lasting = Math.max(milli, milli * Math.ceil(((fault.for ?? now - fault.at) - 1) / milli))
@@ -37,10 +37,10 @@ const standing = (faults: readonly Fault[], now: number, goOn = false): readonly
     }
   })
 
-export class ChallengeAct implements Act {
+export class ChallengeStep implements StepHandler {
   readonly step = "break it"
   readonly isOpen = true
-  readonly #course: Course
+  readonly #course: StepContext
   isOver = false
   work: Iterator<void> | undefined
   #hinted = 0
@@ -52,7 +52,7 @@ export class ChallengeAct implements Act {
   #best: string | undefined
 
   /** `shown` are faults of somebody else, which are played first. */
-  constructor(course: Course, best: string | undefined, shown?: string) {
+  constructor(course: StepContext, best: string | undefined, shown?: string) {
     this.#course = course
     this.#best = best
     this.#isShown = shown !== undefined
@@ -65,7 +65,7 @@ export class ChallengeAct implements Act {
     display.show(played.input(lesson, lesson.challenge.on), 0, true)
   }
 
-  get given(): Given {
+  get submission(): Given {
     return this.#best === undefined ? {} : { solution: this.#best }
   }
 
@@ -101,16 +101,16 @@ export class ChallengeAct implements Act {
     const hasBroken = display.breaks > this.#breaks
     this.#breaks = display.breaks
     if (faults.length === 0 || this.work !== undefined || (this.#isInForce && !hasBroken)) return
-    const spelled = formatFaults(standing(faults, this.#now))
+    const spelled = formatFaults(faultsAsOf(faults, this.#now))
     if (spelled !== this.#judged?.spelled)
-      this.work = this.#judge(spelled, formatFaults(standing(faults, this.#now, true)))
+      this.work = this.#judge(spelled, formatFaults(faultsAsOf(faults, this.#now, true)))
   }
 
   *#judge(spelled: string, goingOn: string): Generator<void> {
     const { lesson, played } = this.#course
     for (const tried of new Set([spelled, goingOn])) {
-      const struck = struckBy(played, lesson, tried)
-      if (Result.isSuccess(struck)) yield* played.playing(struck.success)
+      const struck = withStudentFaults(played, lesson, tried)
+      if (Result.isSuccess(struck)) yield* played.executeInSlices(struck.success)
       const judged = attempt(played, lesson, tried)
       // What would not do if they went on either is told as it stands.
       if (tried !== spelled && !(Result.isSuccess(judged) && judged.success.isMet)) break
@@ -123,11 +123,11 @@ export class ChallengeAct implements Act {
     this.work = undefined
     const judged = this.#judged?.attempt
     const best = this.#score
-    if (judged?.isMet === true && !this.#isShown && (best === undefined || isLess(judged.trouble, best)))
+    if (judged?.isMet === true && !this.#isShown && (best === undefined || isBetterScore(judged.score, best)))
       this.#best = judged.solution
   }
 
-  get #score(): Trouble | undefined {
+  get #score(): Score | undefined {
     const { lesson, played } = this.#course
     return this.#best === undefined ? undefined : scoreOf(played, lesson, this.#best)
   }
@@ -153,7 +153,7 @@ export class ChallengeAct implements Act {
 
   #show(faults: string): void {
     const { lesson, played, display } = this.#course
-    const struck = Result.getOrThrowWith(struckBy(played, lesson, faults), (line) => new Mistake(line))
+    const struck = Result.getOrThrowWith(withStudentFaults(played, lesson, faults), (line) => new Mistake(line))
     const first = Math.min(...struck.faults.map(({ at }) => at))
     display.show(struck, Math.max(0, first - 1), true)
   }
@@ -172,10 +172,10 @@ export class ChallengeAct implements Act {
     const faults = this.#faults
     const lead = this.#isShown ? "So" : "You"
     if (faults.length === 0) return { lead, words: "nothing yet", look: "dim" }
-    const now = sayTrouble(troubleOf(standing(faults, this.#now), this.#calmAt))
+    const now = sayTrouble(scoreOfFaults(faultsAsOf(faults, this.#now), this.#calmAt))
     const judged = this.#judged?.attempt
     if (judged !== undefined) {
-      const words = `${sayTrouble(judged.trouble)}  ${judged.isMet ? "✔ reached" : "✗ not reached"}`
+      const words = `${sayTrouble(judged.score)}  ${judged.isMet ? "✔ reached" : "✗ not reached"}`
       return { lead, words, look: judged.isMet ? "ok" : "warn" }
     }
     return { lead, words: now, look: "warn" }
@@ -197,7 +197,7 @@ export class ChallengeAct implements Act {
         : [
             {
               lead: "Best",
-              words: `${sayTrouble(score)}${isLess(score, par) ? ": less than par" : ""}`,
+              words: `${sayTrouble(score)}${isBetterScore(score, par) ? ": less than par" : ""}`,
               look: "ok",
             } as const,
           ]),
@@ -217,10 +217,10 @@ export class ChallengeAct implements Act {
   }
 }
 
-export class PuzzleAct implements Act {
+export class PuzzleStep implements StepHandler {
   readonly step = "break it"
   readonly isOpen = false
-  readonly #course: Course
+  readonly #course: StepContext
   readonly #puzzle: Puzzle
   isOver = false
   #chosen: string
@@ -229,7 +229,7 @@ export class PuzzleAct implements Act {
   /** Whether the letters are not their own. */
   #isShown: boolean
 
-  constructor(course: Course, puzzle: Puzzle, best: string | undefined, shown?: string) {
+  constructor(course: StepContext, puzzle: Puzzle, best: string | undefined, shown?: string) {
     this.#course = course
     this.#puzzle = puzzle
     this.#best = best
@@ -246,7 +246,7 @@ export class PuzzleAct implements Act {
     display.show(played.input(lesson, own ?? on), own ? 0 : (parseTime(at) ?? 0), own !== undefined)
   }
 
-  get given(): Given {
+  get submission(): Given {
     return this.#best === undefined ? {} : { solution: this.#best }
   }
 
@@ -283,7 +283,7 @@ export class PuzzleAct implements Act {
     if (judged?.isMet !== true || isShown) return
     const { lesson, played } = this.#course
     const best = this.#best === undefined ? undefined : scoreOf(played, lesson, this.#best)
-    if (best === undefined || isLess(judged.trouble, best)) this.#best = letters
+    if (best === undefined || isBetterScore(judged.score, best)) this.#best = letters
   }
 
   get lines(): readonly Line[] {
@@ -293,7 +293,7 @@ export class PuzzleAct implements Act {
     const you =
       judged === undefined
         ? "nothing yet"
-        : `${this.#chosen}, ${sayTrouble(judged.trouble)}  ${judged.isMet ? "✔ reached" : "✗ not reached"}`
+        : `${this.#chosen}, ${sayTrouble(judged.score)}  ${judged.isMet ? "✔ reached" : "✗ not reached"}`
     return [
       { lead: "Goal", words: goal, look: "strong" },
       { lead: "Par", words: sayTrouble(parOf(played, lesson)) },

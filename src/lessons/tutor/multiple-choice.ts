@@ -1,32 +1,32 @@
 /** Predict, and watch: time stands still until somebody answers; then it goes on, and shows who is right. */
 import { parseTime } from "#run"
-import { costOf, failureIn, sayFates, sayRefuted, sayReply, trialWords } from "../format.ts"
-import { type Reply, replyTo } from "../grading.ts"
-import type { Play, Question, Repair } from "../lesson.ts"
+import { costOf, firstFailedTrial, formatTrialMarks, formatAlternative, formatGrade, trialLabels } from "../format.ts"
+import { type GradedAnswer, replyTo } from "../grading.ts"
+import type { RunSpec, Question, Repair } from "../lesson.ts"
 import { type Given, letterOf, lettersOf, placeOf, type Step } from "../progress.ts"
 import type { Fate } from "../runner.ts"
-import { type Act, type Course, gap, type Hint, hint, type Line } from "./step.ts"
+import { type StepHandler, type StepContext, gap, type Hint, hint, type Line } from "./step.ts"
 
 /** For how long an answer is kept back at most, and how much of the run one more key shows, in milliseconds on the wall. */
-const suspense = 12_000
-const aLittle = 700
+const maxWatchMillis = 12_000
+const peekMillis = 700
 
-export class QuestionAct implements Act {
-  readonly #course: Course
+export class QuestionStep implements StepHandler {
+  readonly #course: StepContext
   readonly #question: Question
   readonly #before: string
   readonly isOpen = false
   isOver = false
   /** Empty where the run is shown to people who were not asked. */
   #given: string | undefined
-  #reply: Reply | undefined
+  #reply: GradedAnswer | undefined
   /** Whether the run is played in which the answer is right. */
   #isElsewhere = false
   /** For how many milliseconds time still goes by. */
   #left = 0
 
   /** `before` are the answers to earlier questions; whoever is told the lesson is asked nothing. */
-  constructor(course: Course, question: Question, before: string, isTold = false) {
+  constructor(course: StepContext, question: Question, before: string, isTold = false) {
     this.#course = course
     this.#question = question
     this.#before = before
@@ -37,12 +37,12 @@ export class QuestionAct implements Act {
   /** Lets time go on, now that somebody has answered. */
   #goOn(given: string): void {
     this.#given = given
-    this.#left = suspense
+    this.#left = maxWatchMillis
     this.#course.display.turn(true)
   }
 
   /** Shows a run just before the moment that is asked about, or from there on. */
-  #show(play: Play, plays = false): void {
+  #show(play: RunSpec, plays = false): void {
     const { lesson, played, display } = this.#course
     display.show(played.input(lesson, play), Math.max(0, (parseTime(this.#question.at) ?? 0) - 1), plays)
   }
@@ -51,7 +51,7 @@ export class QuestionAct implements Act {
     return this.#given === undefined ? "predict" : "watch"
   }
 
-  get given(): Given {
+  get submission(): Given {
     return { answers: `${this.#before}${this.#given ?? ""}` }
   }
 
@@ -76,7 +76,7 @@ export class QuestionAct implements Act {
     if (this.#given === undefined) {
       if (lettersOf(this.#question.answers).includes(key)) this.#goOn(key)
       else if (key === "space") {
-        this.#left = aLittle
+        this.#left = peekMillis
         this.#course.display.turn(true)
       } else return false
       return true
@@ -106,12 +106,12 @@ export class QuestionAct implements Act {
     const said = answers[placeOf(this.#given)]?.says
     if (this.#reply === undefined)
       return [{ words: said === undefined ? asks : `You predicted “${said}”. Watch the run.`, look: "strong" }]
-    const refuted = sayRefuted(this.#reply)
+    const refuted = formatAlternative(this.#reply)
     const { isRight } = this.#reply
     return [
       {
         lead: isRight === false ? "✗" : "✔",
-        words: sayReply(this.#reply),
+        words: formatGrade(this.#reply),
         look: isRight === false ? "bad" : "ok",
       },
       gap,
@@ -137,15 +137,15 @@ export class QuestionAct implements Act {
   }
 }
 
-export class RepairAct implements Act {
-  readonly #course: Course
+export class RepairStep implements StepHandler {
+  readonly #course: StepContext
   readonly isOpen = false
   isOver = false
   #chosen: string | undefined
   /** Whether a trial is shown. */
   #isShown = false
 
-  constructor(course: Course) {
+  constructor(course: StepContext) {
     this.#course = course
   }
 
@@ -153,7 +153,7 @@ export class RepairAct implements Act {
     return this.#chosen === undefined ? "repair it" : "verify"
   }
 
-  get given(): Given {
+  get submission(): Given {
     return this.#chosen === undefined ? {} : { repair: this.#chosen }
   }
 
@@ -163,7 +163,7 @@ export class RepairAct implements Act {
 
   #fatesOf(repair: Repair): readonly (Fate | undefined)[] {
     const { lesson, played } = this.#course
-    return played.trials(lesson, repair).map((trial) => played.knownFate(trial))
+    return played.trials(lesson, repair).map((trial) => played.cachedTrial(trial))
   }
 
   /** Shows the trial in which the chosen repair failed, once it has: or the first, where it passed them all. */
@@ -172,7 +172,7 @@ export class RepairAct implements Act {
     if (repair === undefined || this.#isShown) return
     const { lesson, played, display } = this.#course
     const fates = this.#fatesOf(repair)
-    const failure = failureIn(lesson, fates)
+    const failure = firstFailedTrial(lesson, fates)
     const nth = failure?.nth ?? 0
     const trial = played.trials(lesson, repair)[nth]
     if (trial === undefined || (failure === undefined && fates.includes(undefined))) return
@@ -195,9 +195,9 @@ export class RepairAct implements Act {
     const repair = this.#repair
     if (repair === undefined) return []
     const { lesson } = this.#course
-    const { waits, fails, passes } = trialWords(lesson)
+    const { waits, fails, passes } = trialLabels(lesson)
     const fates = this.#fatesOf(repair)
-    const failure = failureIn(lesson, fates)
+    const failure = firstFailedTrial(lesson, fates)
     if (failure !== undefined)
       return [{ lead: "✗", words: `${this.#chosen} ${fails}: ${failure.says}.`, look: "bad" }, gap]
     if (fates.includes(undefined)) return [{ words: waits, look: "strong" }, gap]
@@ -208,7 +208,7 @@ export class RepairAct implements Act {
     const { lesson, played } = this.#course
     if (this.#chosen === undefined)
       return [
-        { words: trialWords(lesson).asks, look: "strong" },
+        { words: trialLabels(lesson).asks, look: "strong" },
         gap,
         ...lesson.repairs.map(({ says }, nth) => ({ lead: letterOf(nth), words: says })),
       ]
@@ -217,9 +217,9 @@ export class RepairAct implements Act {
       const isKnown = !fates.includes(undefined)
       const cost = isKnown ? costOf(played, lesson, repair)?.says : undefined
       return {
-        lead: `${letterOf(nth)}  ${sayFates(lesson, fates)}`,
+        lead: `${letterOf(nth)}  ${formatTrialMarks(lesson, fates)}`,
         words: `${repair.says}${cost === undefined ? "" : ` (${cost})`}`,
-        look: failureIn(lesson, fates) ? "bad" : isKnown ? "ok" : "dim",
+        look: firstFailedTrial(lesson, fates) ? "bad" : isKnown ? "ok" : "dim",
       }
     })
     return [...this.#verdict, ...rows]

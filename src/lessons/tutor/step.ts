@@ -43,19 +43,19 @@ export interface Display {
 }
 
 /** What all steps know. */
-export interface Course {
+export interface StepContext {
   readonly lesson: Lesson
   readonly played: Played
   readonly display: Display
 }
 
 /** One step of a lesson, or two that belong together. */
-export interface Act {
+export interface StepHandler {
   readonly step: Step
   readonly lines: readonly Line[]
   readonly hints: readonly Hint[]
   /** What was given by now. */
-  readonly given: Given
+  readonly submission: Given
   readonly isOver: boolean
   /** Whether somebody may do something to the run. */
   readonly isOpen: boolean

@@ -2,11 +2,11 @@
 import { parseTime } from "#run"
 import { isPuzzle } from "../grading.ts"
 import { after, beginning, type Notes, type Step } from "../progress.ts"
-import { ChallengeAct, PuzzleAct } from "./challenge.ts"
-import { QuestionAct, RepairAct } from "./multiple-choice.ts"
-import { type Act, type Course, gap, type Hint, hint, type Line } from "./step.ts"
+import { ChallengeStep, PuzzleStep } from "./challenge.ts"
+import { QuestionStep, RepairStep } from "./multiple-choice.ts"
+import { type StepHandler, type StepContext, gap, type Hint, hint, type Line } from "./step.ts"
 
-export interface TutorOptions extends Course {
+export interface TutorOptions extends StepContext {
   readonly notes: Notes
   readonly keep: (notes: Notes) => void
   /** The line by which others can have it judged; none where the lesson is told to an audience. */
@@ -19,14 +19,14 @@ export class Tutor {
   readonly #options: TutorOptions
   #notes: Notes
   /** The step that somebody is in; none once there is only a sentence to take away. */
-  #act: Act | undefined
+  #act: StepHandler | undefined
   /** What is played ahead while they think. */
   readonly #ahead: Iterator<void>
 
   constructor(options: TutorOptions) {
     this.#options = options
     this.#notes = beginning(options.notes)
-    this.#ahead = options.played.ahead(options.lesson)
+    this.#ahead = options.played.prefetch(options.lesson)
     const step = this.#notes.next ?? "predict"
     if (options.shown !== undefined) this.#act = this.#challenge(options.shown)
     else this.#act = options.share === undefined ? this.#toldOf(step) : this.#actOf(step)
@@ -39,38 +39,38 @@ export class Tutor {
     display.show(played.input(lesson, {}), Math.max(0, (parseTime(lesson.questions[0]?.at ?? "") ?? 0) - 1))
   }
 
-  #question(nth: number, before: string): QuestionAct {
+  #question(nth: number, before: string): QuestionStep {
     const { lesson } = this.#options
     const question = lesson.questions[nth]
     if (question === undefined) throw new Error(`${lesson.title} has no question ${nth + 1}.`)
-    return new QuestionAct(this.#options, question, before)
+    return new QuestionStep(this.#options, question, before)
   }
 
-  #challenge(shown?: string): Act {
+  #challenge(shown?: string): StepHandler {
     const { challenge } = this.#options.lesson
     const { solution } = this.#notes
     return isPuzzle(challenge)
-      ? new PuzzleAct(this.#options, challenge, solution, shown)
-      : new ChallengeAct(this.#options, solution, shown)
+      ? new PuzzleStep(this.#options, challenge, solution, shown)
+      : new ChallengeStep(this.#options, solution, shown)
   }
 
   /** An audience is shown what follows, without having answered. */
-  #toldOf(step: Step): Act | undefined {
+  #toldOf(step: Step): StepHandler | undefined {
     const { lesson } = this.#options
     const [question] = lesson.questions
-    if (step === "watch" && question !== undefined) return new QuestionAct(this.#options, question, "", true)
+    if (step === "watch" && question !== undefined) return new QuestionStep(this.#options, question, "", true)
     const act = this.#actOf(step)
     if (step === "verify") act?.press("a")
     return act
   }
 
   /** Whoever comes back to what follows from an answer is asked again. */
-  #actOf(step: Step): Act | undefined {
+  #actOf(step: Step): StepHandler | undefined {
     if (step === "predict" || step === "watch") return this.#question(0, "")
     if (step === "break it") return this.#challenge()
     if (step === "take away") return undefined
     this.#showMoment()
-    return new RepairAct(this.#options)
+    return new RepairStep(this.#options)
   }
 
   /** Lets wall time go by, in milliseconds. */
@@ -91,7 +91,7 @@ export class Tutor {
   }
 
   #remember(notes: Notes): void {
-    this.#notes = { ...notes, ...this.#act?.given }
+    this.#notes = { ...notes, ...this.#act?.submission }
   }
 
   /** A key that means something in this step; says whether it did. */
@@ -102,7 +102,7 @@ export class Tutor {
     return true
   }
 
-  #goOn(act: Act): void {
+  #goOn(act: StepHandler): void {
     this.#remember(this.#notes)
     const { lesson, keep } = this.#options
     const { answers = "" } = this.#notes

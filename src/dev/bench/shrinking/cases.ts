@@ -7,13 +7,13 @@ import { shrinkFound, sweep, type ViolationFound } from "#explore"
 import { ordinaryStorm, type Scenario, storm } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
-import { found } from "./first-violations.ts"
+import { firstViolations } from "./first-violations.ts"
 
-const usual = scenarios.find(({ name }) => name === "replication/storm") as Scenario
+const defaultStorm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
 const small = { ...ordinaryStorm, millis: 2000, operations: 24, faults: 8, settleMillis: 6000 }
 
 /** The storms are small: what breaks in them is soon found. */
-export const smallStorm: Scenario = { ...usual, inputs: storm(usual, small) }
+export const smallStorm: Scenario = { ...defaultStorm, inputs: storm(defaultStorm, small) }
 
 /** How few lines break each unsound design's first invariant. */
 export const fewest: Readonly<Record<string, number>> = {
@@ -64,10 +64,10 @@ export const unsound = Object.entries(systems[0]?.designs ?? {}).flatMap(([choic
   }),
 )
 
-export type Unsound = (typeof unsound)[number]
+export type FlawedDesign = (typeof unsound)[number]
 
 /** The first run of a shake under a seed that breaks the invariant, from a run on. */
-export const firstBroken = ({ design, invariant }: Unsound, seed: number, from: number): number => {
+export const findViolatingRun = ({ design, invariant }: FlawedDesign, seed: number, from: number): number => {
   const { findings } = sweep(smallStorm, { seed, design, invariant }, from, from + 20_000)
   const [first] = findings
   if (first === undefined) throw new Error(`Seed ${seed} breaks nothing.`)
@@ -75,15 +75,15 @@ export const firstBroken = ({ design, invariant }: Unsound, seed: number, from: 
 }
 
 /** The run that is known to break the invariant; where it no longer does, the next one that does. */
-const brokenBy = (value: Unsound, seed: number): number => firstBroken(value, seed, found[value.name]?.[seed - 1] ?? 1)
+const violatingRun = (value: FlawedDesign, seed: number): number => findViolatingRun(value, seed, firstViolations[value.name]?.[seed - 1] ?? 1)
 
 /** What a shake under a seed ends with, and how long it took to get there from what it had found, in real milliseconds. */
 export const shrunk = (
-  value: Unsound,
+  value: FlawedDesign,
   seed: number,
 ): { readonly violation: ViolationFound; readonly millis: number } => {
   const { design, invariant } = value
-  const run = brokenBy(value, seed)
+  const run = violatingRun(value, seed)
   const started = performance.now()
   const violation = shrinkFound(
     smallStorm,
@@ -95,20 +95,20 @@ export const shrunk = (
 
 export const linesOf = ({ input }: ViolationFound): number => input.operations.length + input.faults.length
 
-export interface Ends {
+export interface ShrinkStatistics {
   /** Of every unsound design, how many seeds ended with so many lines. */
   readonly distribution: readonly {
     readonly name: string
     readonly lines: readonly (readonly [lines: number, seeds: number])[]
   }[]
   /** The share of all seeds that ended with as few lines as are known to do. */
-  readonly atFewest: number
+  readonly minimalShare: number
   /** Milliseconds of a shrink, sorted. */
   readonly millis: readonly number[]
 }
 
 /** Shrinks what so many seeds find, dealt out to the unsound designs. */
-export const shrinkSeeds = (seeds: number): Ends => {
+export const shrinkSeeds = (seeds: number): ShrinkStatistics => {
   const ends = unsound.map(() => new Map<number, number>())
   const millis: number[] = []
   let atFewest = 0
@@ -126,7 +126,7 @@ export const shrinkSeeds = (seeds: number): Ends => {
       name,
       lines: [...(ends[which] as Map<number, number>)].sort(([a], [b]) => a - b),
     })),
-    atFewest: atFewest / seeds,
+    minimalShare: atFewest / seeds,
     millis: millis.sort((a, b) => a - b),
   }
 }

@@ -1,5 +1,5 @@
 /** Written by `npm run found`: under seeds 1, 2, 3 …, the first run of a shake that breaks what an unsound design breaks. */
-export const found: Readonly<Record<string, readonly number[]>> = {
+export const firstViolations: Readonly<Record<string, readonly number[]>> = {
   "ack=local": [
     34, 48, 32, 10, 39, 47, 14, 34, 99, 15, 224, 14, 31, 53, 27, 42, 107, 32, 40, 33, 51, 24, 3, 26, 40, 29, 20, 75, 36,
     9, 1, 28, 33, 24, 22, 72, 154, 150, 95, 100, 5, 118, 15, 28, 172, 197,

@@ -3,12 +3,12 @@
  * so far on, for the properties and the bench of shrinking. Without its table they look for themselves, and take longer.
  */
 import { writeFileSync } from "node:fs"
-import { firstBroken, seedsInTests, unsound } from "./cases.ts"
-import { found } from "./first-violations.ts"
+import { findViolatingRun, seedsInTests, unsound } from "./cases.ts"
+import { firstViolations } from "./first-violations.ts"
 
 const rows = unsound.map((value) => {
   const seeds = Math.max(Number(process.argv[2] ?? 0), seedsInTests[value.name] ?? 0)
-  const runs = Array.from({ length: seeds }, (_, nth) => firstBroken(value, nth + 1, found[value.name]?.[nth] ?? 1))
+  const runs = Array.from({ length: seeds }, (_, nth) => findViolatingRun(value, nth + 1, firstViolations[value.name]?.[nth] ?? 1))
   return `  ${JSON.stringify(value.name)}: [${runs.join(", ")}],\n`
 })
 writeFileSync(

@@ -12,7 +12,7 @@ import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import * as Ref from "effect/Ref"
 import * as Scheduler from "effect/Scheduler"
-import { claim, type Workload } from "../measure.ts"
+import { assertCount, type Workload } from "../measure.ts"
 
 /** How many fibers, messages or calls are active at a time. */
 export const inFlight = 10
@@ -21,7 +21,7 @@ export const inFlight = 10
 export const maxDelay = 7
 
 /** How long a sleeper of W1 sleeps in a round: 1 to 7 ms. */
-export const restOf = (round: number): number => 1 + (round % maxDelay)
+export const sleepMillis = (round: number): number => 1 + (round % maxDelay)
 
 /** A delay in [1, 7), other than the last: Marsaglia's xorshift, for a table would be learnt by the branch predictor. */
 export class Delays {
@@ -102,8 +102,8 @@ export class Heap {
 
 export const rawHeap: Workload = {
   name: "raw heap",
-  least: 4_000_000,
-  play: (events) => {
+  minSize: 4_000_000,
+  run: (events) => {
     const heap = new Heap()
     const delays = new Delays()
     let now = 0
@@ -120,7 +120,7 @@ export const rawHeap: Workload = {
       heap.release(timer)
       due?.()
     }
-    claim("raw events", seen, events)
+    assertCount("raw events", seen, events)
     return seen
   },
 }
@@ -192,12 +192,12 @@ class Loop implements Clock.Clock {
 /** A workload of 10 concurrent activities. `programOf` returns the program that starts each of them. */
 const onBareEffect = (name: string, programOf: (loop: Loop) => (nth: number) => Effect.Effect<void>): Workload => ({
   name: `${name} on bare Effect`,
-  play: (operations) => {
+  run: (operations) => {
     const loop = new Loop()
     const program = programOf(loop)
     for (let nth = 0; nth < inFlight; nth++) loop.fork(program(nth))
     loop.runUntil(operations)
-    claim(`operations of ${name} on bare Effect`, loop.completed, operations)
+    assertCount(`operations of ${name} on bare Effect`, loop.completed, operations)
     return loop.completed
   },
 })
@@ -205,7 +205,7 @@ const onBareEffect = (name: string, programOf: (loop: Loop) => (nth: number) => 
 export const sleepersOnBareEffect = onBareEffect("W1", (loop) =>
   Effect.fnUntraced(function* (nth) {
     for (let round = nth; ; round++) {
-      yield* Effect.sleep(restOf(round))
+      yield* Effect.sleep(sleepMillis(round))
       loop.completed++
     }
   }),
@@ -376,7 +376,7 @@ class Replica {
 /** Virtual seconds of a cluster that is elected, and then writes so often a second. */
 export const bareRaft = (nodes: number, writes: number): Workload => ({
   name: "bare Raft",
-  play: (seconds) => {
+  run: (seconds) => {
     const cluster = new Cluster(nodes)
     let asked = 0
     const ask = () => {
@@ -387,7 +387,7 @@ export const bareRaft = (nodes: number, writes: number): Workload => ({
     cluster.after(1000, ask)
     cluster.playUntil((seconds + 1) * 1000)
     const lately = Math.ceil(writes / 20)
-    claim("writes of the bare Raft that were answered, but for the last", Number(asked - cluster.answered <= lately), 1)
+    assertCount("writes of the bare Raft that were answered, but for the last", Number(asked - cluster.answered <= lately), 1)
     return seconds
   },
 })

@@ -30,9 +30,9 @@ import {
 } from "#consistency"
 import { below, chance, draw, hashText } from "#sim"
 import { type Cost, costOf } from "../command.ts"
-import { claim, type Workload } from "../measure.ts"
+import { assertCount, type Workload } from "../measure.ts"
 
-interface Asked<Input> {
+interface HistorySpec<Input> {
   readonly seed: number
   readonly operations: number
   readonly clients: number
@@ -42,7 +42,7 @@ interface Asked<Input> {
   readonly input: (draw: (what: string, bound: number) => number, nth: number) => Input
 }
 
-const happened = (asked: Asked<CasRegisterInput>): History<CasRegisterInput> => {
+const generateHistory = (asked: HistorySpec<CasRegisterInput>): History<CasRegisterInput> => {
   const { seed, operations, clients, lost, stale, input } = asked
   const clocks = new Float64Array(clients)
   const planned = Array.from({ length: operations }, (_, nth) => {
@@ -88,7 +88,7 @@ const happened = (asked: Asked<CasRegisterInput>): History<CasRegisterInput> => 
 
 /** One long history of a register in which each value is written once. */
 export const uniqueRegister = (operations: number): History<RegisterInput> =>
-  happened({
+  generateHistory({
     seed: 1,
     operations,
     clients: 20,
@@ -99,15 +99,15 @@ export const uniqueRegister = (operations: number): History<RegisterInput> =>
 
 /** One long history of a cas-register that holds five values, of which few operations are never answered. */
 export const longCasRegister = (operations: number): History<CasRegisterInput> =>
-  happened({ ...casOperations(1), operations, clients: 20, lost: 0, stale: 0 })
+  generateHistory({ ...casOperations(1), operations, clients: 20, lost: 0, stale: 0 })
 
 /** Short histories of a cas-register, such as Jepsen makes: most are refuted. */
 export const casRegisters = (histories: number): readonly History<CasRegisterInput>[] =>
   Array.from({ length: histories }, (_, seed) =>
-    happened({ ...casOperations(seed), operations: 84, clients: 5, lost: 150, stale: 400 }),
+    generateHistory({ ...casOperations(seed), operations: 84, clients: 5, lost: 150, stale: 400 }),
   )
 
-const casOperations = (seed: number): Pick<Asked<CasRegisterInput>, "seed" | "input"> => ({
+const casOperations = (seed: number): Pick<HistorySpec<CasRegisterInput>, "seed" | "input"> => ({
   seed,
   input: (die) => {
     const [kind, value, expected] = [die("kind", 3), die("value", 5), die("expected", 5)]
@@ -116,7 +116,7 @@ const casOperations = (seed: number): Pick<Asked<CasRegisterInput>, "seed" | "in
   },
 })
 
-const judged = <Input>(
+const checking = <Input>(
   name: string,
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
@@ -126,10 +126,10 @@ const judged = <Input>(
   const verdicts = histories.map((history) => decideLinearizable(model, history))
   return {
     name,
-    play: (size) => {
+    run: (size) => {
       for (let pass = 0; pass < size; pass++) {
         const wrong = histories.filter((history, i) => judge(model, history).verdict !== verdicts[i])
-        claim(`${name}: wrong verdicts`, wrong.length, 0)
+        assertCount(`${name}: wrong verdicts`, wrong.length, 0)
       }
       return size * operations
     },
@@ -137,18 +137,18 @@ const judged = <Input>(
 }
 
 /** The verdict alone. */
-export const decided = <Input>(
+export const verdictsOnly = <Input>(
   name: string,
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
-): Workload => judged(name, model, histories, (model, history) => ({ verdict: decideLinearizable(model, history) }))
+): Workload => checking(name, model, histories, (model, history) => ({ verdict: decideLinearizable(model, history) }))
 
 /** The verdict with its proof. */
-export const checked = <Input>(
+export const verdictsWithProofs = <Input>(
   name: string,
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
-): Workload => judged(name, model, histories, checkLinearizable)
+): Workload => checking(name, model, histories, checkLinearizable)
 
 /**
  * Real histories with known verdicts, beside what Porcupine (Go) takes for the verdict alone. They belong to others: the
@@ -173,10 +173,10 @@ const checkingRecordings = (
   const verdicts = recordings.map((recording) => judgeRecording(recording).verdict)
   return {
     name,
-    play: (size) => {
+    run: (size) => {
       for (let pass = 0; pass < size; pass++) {
         const wrong = recordings.filter((recording, nth) => check(recording).verdict !== verdicts[nth])
-        claim(`${name}: wrong verdicts`, wrong.length, 0)
+        assertCount(`${name}: wrong verdicts`, wrong.length, 0)
       }
       return size * recordings.length
     },
@@ -317,7 +317,7 @@ const timeCheck = (text: string, rounds: number, ...flags: readonly string[]): C
     const file = join(folder, "history.edn")
     writeFileSync(file, text)
     const costs = Array.from({ length: rounds }, () => costOf(["check", file, ...flags]))
-    claim("checks that did not hold", costs.filter(({ code }) => code !== 0).length, 0)
+    assertCount("checks that did not hold", costs.filter(({ code }) => code !== 0).length, 0)
     return { megabytes: text.length / 1e6, rounds: costs }
   } finally {
     rmSync(folder, { recursive: true })

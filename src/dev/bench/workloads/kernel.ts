@@ -8,20 +8,20 @@ import * as Ref from "effect/Ref"
 import * as TestClock from "effect/testing/TestClock"
 import type { Keep } from "#sim"
 import { Network, named, type Program, World } from "#world"
-import { claim, type Workload } from "../measure.ts"
-import { inFlight, maxDelay, restOf } from "./baselines.ts"
+import { assertCount, type Workload } from "../measure.ts"
+import { inFlight, maxDelay, sleepMillis } from "./baselines.ts"
 
 /** What is recorded: all, as `snowglobe run` does, or neither trace nor digest. */
-export type Record = "all" | "rows" | "nothing"
+export type Tracing = "all" | "rows" | "nothing"
 
-const keepOf: { readonly [R in Record]: Keep } = { all: "everything", rows: "rows", nothing: "nothing" }
+const keepOf: { readonly [R in Tracing]: Keep } = { all: "everything", rows: "rows", nothing: "nothing" }
 
 export const idsOf = (nodes: number): readonly string[] => Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
 
 export const worldOf = (
   ids: readonly string[],
   program: (nth: number) => ReturnType<Program>,
-  record: Record = "all",
+  record: Tracing = "all",
 ): World => {
   const topology = { local: [1000, 7000], remote: [1000, 7000], clients: ["east"], sync: [1000, 6000] } as const
   const world = new World({
@@ -53,12 +53,12 @@ export class Countdown {
   }
 
   /** Lets a world that was booted go on for so many operations, and returns how many there were in all. */
-  play(world: World, operations: number): number {
+  run(world: World, operations: number): number {
     this.#left += operations
     this.#total += operations
     const outcome = world.advance(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
     if (outcome !== "halted") throw new Error(`A workload ended ${outcome}: ${world.defects[0]?.text ?? "no defect"}`)
-    claim("operations left", this.#left, 0)
+    assertCount("operations left", this.#left, 0)
     return this.#total
   }
 }
@@ -66,19 +66,19 @@ export class Countdown {
 /** A TestClock cannot be halted after a number of operations, so each of the 10 activities does an equal share of them. */
 const perActivity = (operations: number): number => Math.ceil(operations / inFlight)
 
-const delayOf = (nth: number, round: number): number => restOf(nth + round)
+const delayOf = (nth: number, round: number): number => sleepMillis(nth + round)
 
 /** W1: ten fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up. */
 
 const sleepers = Array.from({ length: 10 }, (_, nth) => nth)
 
-export const sleepersHere: Workload = {
+export const sleepersOnKernel: Workload = {
   name: "W1 sleepers",
-  play: (wakes) => {
+  run: (wakes) => {
     const countdown = new Countdown()
     const sleeper = Effect.fnUntraced(function* (nth: number) {
       for (let round = nth; ; round++) {
-        yield* Effect.sleep(restOf(round))
+        yield* Effect.sleep(sleepMillis(round))
         countdown.count(world)
       }
     })
@@ -88,18 +88,18 @@ export const sleepersHere: Workload = {
     })
     const world: World = worldOf(["n1"], () => program)
     world.boot()
-    return countdown.play(world, wakes)
+    return countdown.run(world, wakes)
   },
 }
 
 export const sleepersOnTestClock: Workload = {
   name: "W1 on TestClock",
-  play: async (wakes) => {
+  run: async (wakes) => {
     const share = perActivity(wakes)
     let seen = 0
     const sleeper = Effect.fnUntraced(function* (nth: number) {
       for (let round = 0; round < share; round++) {
-        yield* Effect.sleep(restOf(nth + round))
+        yield* Effect.sleep(sleepMillis(nth + round))
         seen++
       }
     })
@@ -109,7 +109,7 @@ export const sleepersOnTestClock: Workload = {
       yield* Fiber.joinAll(fibers)
     })
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))
-    claim("wake-ups on TestClock", seen, share * sleepers.length)
+    assertCount("wake-ups on TestClock", seen, share * sleepers.length)
     return seen
   },
 }
@@ -123,7 +123,7 @@ export interface Ring {
   readonly nodes: number
   /** To how many neighbours in turn a node sends. */
   readonly peers: number
-  readonly record: Record
+  readonly record: Tracing
   /** Whether handlers are plain functions that return an `Exit`. The kernel starts no fiber for those. */
   readonly isPlain?: boolean
 }
@@ -160,17 +160,17 @@ export const ringWorld = ({ nodes, peers, record, isPlain }: Ring, countdown: Co
   return world
 }
 
-export const ringHere = (name: string, ring: Ring): Workload => ({
+export const ringOnKernel = (name: string, ring: Ring): Workload => ({
   name,
-  play: (deliveries) => {
+  run: (deliveries) => {
     const countdown = new Countdown()
-    return countdown.play(ringWorld(ring, countdown), deliveries)
+    return countdown.run(ringWorld(ring, countdown), deliveries)
   },
 })
 
 export const ringOnTestClock: Workload = {
   name: "W2 on TestClock",
-  play: async (deliveries) => {
+  run: async (deliveries) => {
     const hopsEach = perActivity(deliveries)
     let seen = 0
     const program = Effect.gen(function* () {
@@ -191,7 +191,7 @@ export const ringOnTestClock: Workload = {
       yield* TestClock.adjust(hopsEach * maxDelay)
     })
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))
-    claim("deliveries on TestClock", seen, hopsEach * inFlight)
+    assertCount("deliveries on TestClock", seen, hopsEach * inFlight)
     return seen
   },
 }
@@ -204,51 +204,51 @@ export const ringOnTestClock: Workload = {
 const clients = inFlight
 const deadline = 100
 
-interface Ask {
+interface CallRequest {
   readonly ask: number
 }
 
-export const callsHere: Workload = {
+export const callsOnKernel: Workload = {
   name: "W3 calls",
-  play: (calls) => {
+  run: (calls) => {
     const countdown = new Countdown()
     const ids = idsOf(clients)
     const program = Effect.fnUntraced(function* (nth: number) {
       const network = yield* Network
       const served = yield* Ref.make(0)
       const handle = Effect.fnUntraced(function* (message: unknown) {
-        const { ask } = message as Ask
+        const { ask } = message as CallRequest
         const before = yield* Ref.getAndUpdate(served, (n) => n + 1)
         return { answer: ask, before }
       })
       yield* network.serve(handle)
       const next = ids[(nth + 1) % clients] as string
       for (let ask = 0; ; ask++) {
-        yield* network.call(next, { ask } satisfies Ask, { timeout: deadline })
+        yield* network.call(next, { ask } satisfies CallRequest, { timeout: deadline })
         countdown.count(world)
       }
     }, Effect.orDie)
     const world: World = worldOf(ids, program)
     world.boot()
-    return countdown.play(world, calls)
+    return countdown.run(world, calls)
   },
 }
 
 export const callsOnTestClock: Workload = {
   name: "W3 on TestClock",
-  play: async (calls) => {
+  run: async (calls) => {
     const share = perActivity(calls)
     let seen = 0
     const program = Effect.gen(function* () {
       const served = yield* Ref.make(0)
-      const serve = Effect.fnUntraced(function* (ask: number, nth: number, reply: Deferred.Deferred<Ask>) {
+      const serve = Effect.fnUntraced(function* (ask: number, nth: number, reply: Deferred.Deferred<CallRequest>) {
         yield* Effect.sleep(delayOf(nth, ask))
         yield* Ref.update(served, (n) => n + 1)
         yield* Effect.sleep(delayOf(nth + 3, ask))
         yield* Deferred.succeed(reply, { ask })
       })
       const call = Effect.fnUntraced(function* (ask: number, nth: number) {
-        const reply = yield* Deferred.make<Ask>()
+        const reply = yield* Deferred.make<CallRequest>()
         yield* Effect.forkDetach(serve(ask, nth, reply))
         return yield* Effect.timeout(Deferred.await(reply), deadline)
       })
@@ -263,7 +263,7 @@ export const callsOnTestClock: Workload = {
       yield* Fiber.joinAll(fibers)
     })
     await Effect.runPromise(Effect.provide(program, TestClock.layer()))
-    claim("calls on TestClock", seen, share * clients)
+    assertCount("calls on TestClock", seen, share * clients)
     return seen
   },
 }
@@ -278,7 +278,7 @@ export const messagesPerHour = ((3600 * 1000) / heartbeatMillis) * heartbeatNode
 
 export const heartbeats: Workload = {
   name: "W4 heartbeats",
-  play: (messages) => {
+  run: (messages) => {
     const countdown = new Countdown()
     const ids = idsOf(heartbeatNodes)
     const program = Effect.fnUntraced(function* (nth: number) {
@@ -298,7 +298,7 @@ export const heartbeats: Workload = {
     })
     const world: World = worldOf(ids, program)
     world.boot()
-    return countdown.play(world, messages)
+    return countdown.run(world, messages)
   },
 }
 
@@ -306,8 +306,8 @@ export const heartbeats: Workload = {
 
 const crowdMillis = 10_000
 
-const crowd =
-  (nodes: number, program: (wake: () => void) => Effect.Effect<void>, wakes: number): Workload["play"] =>
+const manyNodes =
+  (nodes: number, program: (wake: () => void) => Effect.Effect<void>, wakes: number): Workload["run"] =>
   (repeats) => {
     for (let repeat = 0; repeat < repeats; repeat++) {
       let seen = 0
@@ -315,21 +315,21 @@ const crowd =
       const world = worldOf(idsOf(nodes), () => same)
       world.boot()
       world.advance(crowdMillis * 1000, Number.MAX_SAFE_INTEGER)
-      claim("wake-ups of a crowd", seen, nodes * wakes)
+      assertCount("wake-ups of a crowd", seen, nodes * wakes)
     }
     return repeats
   }
 
-export const idleCrowd = (nodes: number): Workload => ({
+export const idleNodes = (nodes: number): Workload => ({
   name: "nodes that sleep",
-  play: crowd(nodes, () => Effect.sleep("1 hour"), 0),
+  run: manyNodes(nodes, () => Effect.sleep("1 hour"), 0),
 })
 
 const timerMillis = 50
 
-export const busyCrowd = (nodes: number): Workload => ({
+export const busyNodes = (nodes: number): Workload => ({
   name: "nodes with a timer",
-  play: crowd(
+  run: manyNodes(
     nodes,
     (wake) =>
       Effect.gen(function* () {

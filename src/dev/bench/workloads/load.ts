@@ -18,7 +18,7 @@ import {
 import { defineScenario, type Input, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { site } from "#systems"
-import { claim, type Workload } from "../measure.ts"
+import { assertCount, type Workload } from "../measure.ts"
 
 export interface Service {
   readonly workers: number
@@ -59,9 +59,9 @@ export const serviceOf = ({ work, retry, rate, slice, ...station }: Service) =>
   })
 
 /** 2,400 requests a second, of which a service can answer 3,000. */
-export const served: Workload = {
+export const cohortRequests: Workload = {
   name: "requests in cohorts",
-  play: (requests) => {
+  run: (requests) => {
     const [rate, slice] = [2400, 50]
     const system = serviceOf({ workers: 30, work: 10, patience: 500, retry: "budget", rate, slice })
     const until = Math.max(slice, (requests * 1000) / rate)
@@ -75,15 +75,15 @@ export const served: Workload = {
  * A site on which all is built. An operation is its first so many days, with a second of each hour: twelve have almost three million
  * requests.
  */
-export const growing = (days: number): Workload => ({
+export const growingSite = (days: number): Workload => ({
   name: "a growing site",
-  play: (times) => {
+  run: (times) => {
     const end = days * 24_000 + 2000
     const story = { lines: [], calmAt: end, until: end + 1000 }
     const growing = defineScenario({ system: site, parameters: { day: 1 }, story })
     for (let nth = 0; nth < times; nth++) {
       const { invariants } = run(growing, growing.story(1), { keep: "nothing", digest: false })
-      claim("what fails", invariants.filter(({ verdict }) => verdict === "violated").length, 0)
+      assertCount("what fails", invariants.filter(({ verdict }) => verdict === "violated").length, 0)
     }
     return times
   },
@@ -98,16 +98,16 @@ const userCount = 10
 const size = { users: userCount, pace: 60_000, orders: 0 }
 
 /** An operation is a virtual hour. */
-export const ordinaryDay: Workload = {
+export const faultFreeDay: Workload = {
   name: "four regions",
-  play: (hours) => {
+  run: (hours) => {
     const end = hours * hour
     const input: Input = { ...regionLost.story(1), operations: [], faults: [], size, calmAt: end, until: end }
     const { figures, virtualMicros } = run(regionLost, input, { keep: "nothing", digest: false })
-    claim("virtual hours", virtualMicros / hour, hours)
+    assertCount("virtual hours", virtualMicros / hour, hours)
     // The last to come have not been there for the whole first minute.
     const pages = figures.find((each) => each.name === "pages")?.value ?? 0
-    claim("pages of each user in an hour", Math.ceil(pages / (hours * userCount)), 60)
+    assertCount("pages of each user in an hour", Math.ceil(pages / (hours * userCount)), 60)
     return hours
   },
 }

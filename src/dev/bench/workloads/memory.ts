@@ -3,27 +3,27 @@ import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { scenarios } from "#scenarios"
 import { Session } from "#ui/session"
-import { Countdown, type Record, ringWorld } from "./kernel.ts"
+import { Countdown, type Tracing, ringWorld } from "./kernel.ts"
 
 setFlagsFromString("--expose-gc")
 const collect = runInNewContext("gc") as () => void
 
 /** Bytes on the heap and in buffers. A second collection takes what the first only found. */
-const held = (): number => {
+const liveBytes = (): number => {
   collect()
   collect()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
   return heapUsed + arrayBuffers
 }
 
-export const bytesPerEntry = (record: Record, deliveries: number): number => {
+export const bytesPerEntry = (record: Tracing, deliveries: number): number => {
   const countdown = new Countdown()
   const world = ringWorld({ nodes: 10, peers: 1, record }, countdown)
   const { trace } = world.simulation
-  countdown.play(world, deliveries)
-  const before = { bytes: held(), entries: trace.length }
-  countdown.play(world, deliveries)
-  const after = { bytes: held(), entries: trace.length }
+  countdown.run(world, deliveries)
+  const before = { bytes: liveBytes(), entries: trace.length }
+  countdown.run(world, deliveries)
+  const after = { bytes: liveBytes(), entries: trace.length }
   return (after.bytes - before.bytes) / (after.entries - before.entries)
 }
 
@@ -37,7 +37,7 @@ export const megabytesPerMinute = (name: string, minutes: number): number => {
       session.playing = true
       session.pass(minute * 60_000_000 - session.head)
     }
-    return held()
+    return liveBytes()
   }
   const before = after(minutes)
   return (after(2 * minutes) - before) / minutes / 1e6

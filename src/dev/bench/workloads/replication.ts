@@ -15,7 +15,7 @@ import {
 } from "#run"
 import { scenarios } from "#scenarios"
 import { inBatch } from "#sim"
-import { claim, type Workload } from "../measure.ts"
+import { assertCount, type Workload } from "../measure.ts"
 
 const original = scenarios.find(({ name }) => name === "replication/storm") as Scenario
 
@@ -27,15 +27,15 @@ const resized = (size: Readonly<globalThis.Record<string, number>>): Scenario =>
 })
 
 /** What is kept of a run: all, as `snowglobe run` does, or what `shake` needs. */
-export const told: RunOptions = { keep: "everything" }
-export const swept: RunOptions = { keep: "nothing", digest: false, figures: false, stopAtViolation: true }
+export const runOptions: RunOptions = { keep: "everything" }
+export const shakeOptions: RunOptions = { keep: "nothing", digest: false, figures: false, stopAtViolation: true }
 
 export interface Passes {
   readonly scenario: Scenario
   readonly inputs: readonly Input[]
 }
 
-const drawn = (
+const drawPasses = (
   size: { readonly nodes: number; readonly clients: number },
   options: StormOptions,
   runs: number,
@@ -46,15 +46,15 @@ const drawn = (
 
 /** Five nodes and four clients, in storms as `shake` draws them. */
 export const largeRuns = (runs: number): Passes =>
-  drawn({ nodes: 5, clients: 4 }, { ...ordinaryStorm, parameters: [] }, runs)
+  drawPasses({ nodes: 5, clients: 4 }, { ...ordinaryStorm, parameters: [] }, runs)
 
 /** Three nodes, two clients, fifty operations in five virtual seconds: the last of them are for settling. */
 export const smallRuns = (runs: number): Passes => {
   const operations = 50
   const options = { ...ordinaryStorm, millis: 4800, operations: operations * 3, parameters: [] }
-  const { scenario, inputs } = drawn({ nodes: 3, clients: 2 }, options, runs * 3 + 8)
+  const { scenario, inputs } = drawPasses({ nodes: 3, clients: 2 }, options, runs * 3 + 8)
   const enough = inputs.filter((input) => input.operations.length >= operations).slice(0, runs)
-  claim("small runs", enough.length, runs)
+  assertCount("small runs", enough.length, runs)
   return {
     scenario,
     inputs: enough.map((input) => ({ ...input, operations: input.operations.slice(0, operations) })),
@@ -66,7 +66,7 @@ export const withoutFaults = ({ scenario, inputs }: Passes): Passes => ({
   inputs: inputs.map((input) => ({ ...input, faults: [] })),
 })
 
-const mistakes = ["quiescent", "budget", "escape", "defect"]
+const errorOutcomes = ["quiescent", "budget", "escape", "defect"]
 
 /** An operation is a run, or a virtual second. */
 export const passes = (
@@ -76,13 +76,13 @@ export const passes = (
   per: "run" | "virtual second",
 ): Workload => ({
   name,
-  play: (size) => {
+  run: (size) => {
     return inBatch(() => {
       let micros = 0
       for (let pass = 0; pass < size; pass++) {
         for (const input of inputs) {
           const result = run(scenario, input, options)
-          if (mistakes.includes(result.outcome)) throw new Error(`A run ended ${result.outcome}: ${result.defect}`)
+          if (errorOutcomes.includes(result.outcome)) throw new Error(`A run ended ${result.outcome}: ${result.defect}`)
           micros += result.virtualMicros
         }
       }

@@ -59,10 +59,10 @@ const byHand = defineSystem({
 
 const inputs: readonly Input[] = drawValues(scenarioOf(quorum).inputs, { seed: 5, numRuns: 12 })
 
-const swept = (name: string, scenario: Scenario): Workload => ({
+const quorumRuns = (name: string, scenario: Scenario): Workload => ({
   name,
   // Some storms cost more than others: whoever is compared plays the same ones.
-  play: (passes) => {
+  run: (passes) => {
     for (let pass = 0; pass < passes; pass++) {
       const verdicts = inputs.map((input) => run(scenario, input, { keep: "nothing", digest: false }).verdict)
       if (!verdicts.includes("holds")) throw new Error(`${name} answers nobody.`)
@@ -71,17 +71,17 @@ const swept = (name: string, scenario: Scenario): Workload => ({
   },
 })
 
-export const quorumOnKit = swept("a quorum on the kit", scenarioOf(quorum))
+export const quorumOnKit = quorumRuns("a quorum on the kit", scenarioOf(quorum))
 /** The same with messages that nodes share, to see what it costs that they do not. */
 export const quorumSharing: Workload = {
   name: "a quorum that copies nothing",
-  play: (passes) => {
+  run: (passes) => {
     copying.isOn = false
     try {
-      return quorumOnKit.play(passes)
+      return quorumOnKit.run(passes)
     } finally {
       copying.isOn = true
     }
   },
 }
-export const quorumByHand = swept("a quorum by hand", scenarioOf(byHand))
+export const quorumByHand = quorumRuns("a quorum by hand", scenarioOf(byHand))

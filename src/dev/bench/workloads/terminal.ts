@@ -10,7 +10,7 @@ import { openPty, type Pty } from "../../tools/pty.ts"
 const bin = new URL("../../../bin/snowglobe", import.meta.url).pathname
 
 /** The clock that /proc counts CPU time in, in ticks a second. */
-const ticks = 100
+const ticksPerSecond = 100
 const pageBytes = 4096
 
 const wait = (millis: number) => new Promise((resolve) => setTimeout(resolve, millis))
@@ -22,19 +22,19 @@ const processIn = ({ pid }: Pty): number | undefined => {
 }
 
 /** CPU time so far in milliseconds, and resident memory in megabytes. */
-const spentBy = (pid: number | undefined): { readonly millis: number; readonly megabytes: number } => {
+const usageOf = (pid: number | undefined): { readonly millis: number; readonly megabytes: number } => {
   if (pid === undefined) return { millis: 0, megabytes: 0 }
   // The name in parentheses may hold anything.
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
     .replace(/^.*\) /s, "")
     .split(" ")
-  const millis = ((Number(fields[11]) + Number(fields[12])) * 1000) / ticks
+  const millis = ((Number(fields[11]) + Number(fields[12])) * 1000) / ticksPerSecond
   return { millis, megabytes: (Number(fields[21]) * pageBytes) / 1e6 }
 }
 
 const frames = (output: string): number => output.split("\u001b[?2026h").length - 1
 
-export interface Seen {
+export interface TerminalMetrics {
   readonly cpu: readonly { readonly speed: number; readonly percent: number }[]
   readonly bytesPerFrame: number
   readonly framesPerSecond: number
@@ -61,19 +61,19 @@ const keyLatency = async (screen: Pty, presses: number): Promise<number> => {
 /** What a running screen takes, and what it sends, in so many milliseconds. */
 const watch = async (screen: Pty, millis: number) => {
   const pid = processIn(screen)
-  const before = { ...spentBy(pid), at: performance.now(), bytes: screen.bytes(), frames: frames(screen.output()) }
+  const before = { ...usageOf(pid), at: performance.now(), bytes: screen.bytes(), frames: frames(screen.output()) }
   await wait(millis)
   const took = performance.now() - before.at
   const drawn = frames(screen.output()) - before.frames
   return {
-    percent: ((spentBy(pid).millis - before.millis) * 100) / took,
+    percent: ((usageOf(pid).millis - before.millis) * 100) / took,
     bytesPerFrame: (screen.bytes() - before.bytes) / Math.max(1, drawn),
     framesPerSecond: (drawn * 1000) / took,
   }
 }
 
 /** The engine needs most of a minute to optimize what runs thirty times a second: so many times as long as is measured. */
-const warm = 6
+const warmUpFactor = 6
 
 const open = async (args: readonly string[], millis: number): Promise<Pty> => {
   const screen = openPty([process.execPath, bin, ...args], { columns: 120, rows: 40 })
@@ -81,12 +81,12 @@ const open = async (args: readonly string[], millis: number): Promise<Pty> => {
   await screen.until("PAUSED")
   screen.press(" ")
   await screen.until("LIVE")
-  await wait(warm * millis)
+  await wait(warmUpFactor * millis)
   return screen
 }
 
 /** What a scenario on the screen takes at 1×, in percent of a core. */
-export const screenOf = async (name: string, millis: number): Promise<number> => {
+export const terminalCpu = async (name: string, millis: number): Promise<number> => {
   using screen = await open(["run", name, "--tui"], millis)
   const { percent } = await watch(screen, millis)
   screen.press("q")
@@ -95,10 +95,10 @@ export const screenOf = async (name: string, millis: number): Promise<number> =>
 }
 
 /** Watches the screen for so many milliseconds each, and until so many virtual seconds have gone by. */
-export const watchScreen = async (millis: number, virtualSeconds: number): Promise<Seen> => {
+export const measureTerminal = async (millis: number, virtualSeconds: number): Promise<TerminalMetrics> => {
   using screen = await open([], millis)
   const pid = processIn(screen)
-  const atFirst = spentBy(pid)
+  const atFirst = usageOf(pid)
   const slow = await watch(screen, millis)
   screen.press("++++")
   await screen.until("16×")
@@ -109,7 +109,7 @@ export const watchScreen = async (millis: number, virtualSeconds: number): Promi
     const [, minutes = "0", seconds = "0"] = /(\d\d):(\d\d)\.\d{3}/.exec(screen.text()) ?? []
     return Number(minutes) * 60 + Number(seconds) >= virtualSeconds
   }, 600_000)
-  const { megabytes } = spentBy(pid)
+  const { megabytes } = usageOf(pid)
   screen.press(" ")
   await screen.until("PAUSED")
   const keyMillis = await keyLatency(screen, Math.max(5, Math.round(millis / 80)))
@@ -133,17 +133,17 @@ export const watchScreen = async (millis: number, virtualSeconds: number): Promi
   }
 }
 
-export interface Past {
+export interface RewindTimes {
   /** To look at an instant, the 95th of two hundred; and to do something else at the last second; in wall milliseconds. */
   readonly look: number
   readonly branch: number
 }
 
 /** So much of the past can be looked at without being executed again, in microseconds. */
-const atHand = 120_000_000
+const retainedMicros = 120_000_000
 
 /** Plays so many virtual seconds of a scenario, looks back at two hundred instants of the last ones, and then changes the past. */
-export const changedPast = (name: string, virtualSeconds: number): Past => {
+export const measureRewind = (name: string, virtualSeconds: number): RewindTimes => {
   const scenario = scenarios.find((each) => each.name === name)
   if (scenario === undefined) throw new Error(`There is no ${name}.`)
   const session = new Session(scenario)
@@ -156,7 +156,7 @@ export const changedPast = (name: string, virtualSeconds: number): Past => {
   for (let nth = 0; nth < 200; nth++) {
     const start = performance.now()
     // The golden section visits everywhere and never in order.
-    session.seek(head - Math.floor(((nth * 0.618_034) % 1) * Math.min(head, atHand)))
+    session.seek(head - Math.floor(((nth * 0.618_034) % 1) * Math.min(head, retainedMicros)))
     if (session.view.index !== session.index) throw new Error("It looks somewhere else.")
     millis.push(performance.now() - start)
   }

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { type Input, type Scenario, wrap } from "#run"
 import { holds } from "#testing"
-import { placeOf, read, withPart } from "./sections.ts"
+import { placeOf, read, withSection } from "./sections.ts"
 
 type System = Scenario["parts"][string]["system"]
 
@@ -95,6 +95,6 @@ export const pagesWithOutput = Object.keys(outputs)
 /** A page with its output regenerated. */
 export const withOutput = async (page: string): Promise<string> => {
   let text = read(page)
-  for (const [name, make] of Object.entries(outputs[page] ?? {})) text = withPart(page, text, name, await make())
+  for (const [name, make] of Object.entries(outputs[page] ?? {})) text = withSection(page, text, name, await make())
   return text
 }

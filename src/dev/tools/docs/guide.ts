@@ -93,7 +93,7 @@ const citing = (article: string): readonly string[] => {
 export const scenariosOfArticle = (number: string): string => {
   const tested = (articles.find((each) => each.number === number)?.claims ?? [])
     .filter(isMeasured)
-    .flatMap(({ so, but }) => [so, but])
+    .flatMap(({ asStated, variation }) => [asStated, variation])
     .flatMap((setting) => (setting !== undefined && "scenario" in setting ? [setting.scenario] : []))
   const related = new Set([...citing(number), ...tested])
   const names = scenarios.filter(({ name }) => related.has(name) && !name.endsWith("/storm"))

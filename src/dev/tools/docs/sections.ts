@@ -26,7 +26,7 @@ export const declaration = (file: string, name: string): string => {
 }
 
 /** What makes each part, by page and name. */
-const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
+const sections: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   "README.md": {
     "short-report": shortReport,
     test: () => example("register.test"),
@@ -69,7 +69,7 @@ const parts: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   "src/systems/README.md": { catalogue },
 }
 
-export const pages = Object.keys(parts)
+export const pages = Object.keys(sections)
 
 /** Where a page lies that the root knows by this name. */
 export const placeOf = (page: string): URL => new URL(`../../../../${page}`, import.meta.url)
@@ -77,7 +77,7 @@ export const placeOf = (page: string): URL => new URL(`../../../../${page}`, imp
 export const read = (page: string): string => readFileSync(placeOf(page), "utf8")
 
 /** Replaces what stands between the marks of one part in the text of a page. */
-export const withPart = (page: string, text: string, name: string, content: string): string => {
+export const withSection = (page: string, text: string, name: string, content: string): string => {
   const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
   const [from, to] = [text.indexOf(begin), text.indexOf(end)]
   if (from < 0 || to < from) throw new Error(`${page} has no ${begin} … ${end}.`)
@@ -86,4 +86,4 @@ export const withPart = (page: string, text: string, name: string, content: stri
 
 /** A page with its parts regenerated. */
 export const renewed = (page: string): string =>
-  Object.entries(parts[page] ?? {}).reduce((text, [name, make]) => withPart(page, text, name, make()), read(page))
+  Object.entries(sections[page] ?? {}).reduce((text, [name, make]) => withSection(page, text, name, make()), read(page))

@@ -26,21 +26,21 @@ const { values } = parseArgs({
 })
 
 /** How long a process is dead, which is longer than an election takes, and how long all are well before the next blow, in milliseconds. */
-const dead = 700
-const well = 300
+const downMillis = 700
+const healthyMillis = 300
 
-const refuse = (line: string): never => {
+const usageError = (line: string): never => {
   process.stderr.write(`${line}\n`)
   process.exit(3)
 }
 
 const seconds = Number(values.seconds)
-if (!(seconds > 0)) refuse(`--seconds takes a number above 0, not ${values.seconds}`)
+if (!(seconds > 0)) usageError(`--seconds takes a number above 0, not ${values.seconds}`)
 const scenario = scenarioOf(replication)
 // Reads that a majority confirms are linearizable: whatever is not is wrong.
 const chosen = { read: "confirmed", ...Object.fromEntries(values.design.map((each) => each.split("="))) }
 const applied = applyDesign(scenario, { ...scenario.story(1), size: { clients: 3 } }, chosen)
-const [part] = applied._tag === "bad" ? refuse(applied.line) : resolve(scenario, applied.input)
+const [part] = applied._tag === "bad" ? usageError(applied.line) : resolve(scenario, applied.input)
 if (part === undefined) throw new Error("The replicated log has no nodes.")
 const { parameters, design, nodes, clients } = part
 const peers = nodes.map(({ id }) => id)
@@ -87,9 +87,9 @@ process.on("exit", () => {
 })
 
 let isOver = false
-let answered = 0
+let completed = 0
 
-const note = (event: object): void =>
+const logEvent = (event: object): void =>
   appendFileSync(history, `${JSON.stringify({ ...event, time: performance.now() })}\n`)
 
 /** Writes and reads until all is over, and reads each key once more then. */
@@ -97,13 +97,13 @@ const client = (id: string): Promise<void> => {
   const session = replication.session({ id, peers, parameters, design })
   const ask = Effect.fnUntraced(function* (f: "write" | "read", key: number, nth: number) {
     const operation = `${id}-${nth}`
-    note({ process: id, type: "invoke", f, key, ...(f === "write" && { value: operation }) })
+    logEvent({ process: id, type: "invoke", f, key, ...(f === "write" && { value: operation }) })
     const call = f === "write" ? { _tag: f, key } : { _tag: f, key, replica: Math.floor(Math.random() * peers.length) }
     const outcome = yield* replication.perform(call, session, operation)
-    if (outcome._tag === "ok") answered++
+    if (outcome._tag === "ok") completed++
     const told = outcome._tag === "ok" ? (outcome.value as { readonly saw?: { readonly value: string | null } }) : {}
     const type = { ok: "ok", refused: "fail", unknown: "info" }[outcome._tag]
-    note({ process: id, type, ...(told.saw && { value: told.saw.value }) })
+    logEvent({ process: id, type, ...(told.saw && { value: told.saw.value }) })
   })
   const keys = parameters.keys ?? 1
   const program = Effect.gen(function* () {
@@ -115,21 +115,21 @@ const client = (id: string): Promise<void> => {
 }
 
 await Promise.all(peers.map((id) => start(id, true)))
-const asking = clients.map(({ id }) => client(id))
-while (answered === 0) await sleep(50)
+const clientRuns = clients.map(({ id }) => client(id))
+while (completed === 0) await sleep(50)
 const until = performance.now() + seconds * 1000
 let kills = 0
 for (; performance.now() < until; kills++) {
-  await sleep(well)
+  await sleep(healthyMillis)
   const victim = peers[kills % peers.length] as string
   await kill(victim)
-  await sleep(dead)
+  await sleep(downMillis)
   await start(victim, false)
 }
-await sleep(well)
+await sleep(healthyMillis)
 isOver = true
-await Promise.all(asking)
-process.stdout.write(`${answered} operations answered, ${kills} times kill -9\n`)
+await Promise.all(clientRuns)
+process.stdout.write(`${completed} operations answered, ${kills} times kill -9\n`)
 
 const command = fileURLToPath(new URL("../../../bin/snowglobe", import.meta.url))
 const { status } = spawnSync(process.execPath, [command, "check", history], { stdio: "inherit" })

@@ -10,13 +10,13 @@ import { articles, claimsAt, isMeasured, judge, lessons, noNotes, Played, tellCl
 import { scenarios } from "#scenarios"
 import { Controller, frameOf, Game, Guide, growingFrameOf, lessonFrameOf, Player, Session } from "#ui/headless"
 import { Canvas } from "#ui/terminal"
-import { filmedTalk } from "./talk.ts"
+import { recordTalk } from "./talk.ts"
 
 const folder = new URL("../../../../demos/pictures/", import.meta.url)
 const size = { columns: 120, rows: 40 }
 
 /** Milliseconds between the frames of the film: few, for each adds to its size. */
-const pace = 200
+const frameMillis = 200
 
 /** Somebody who looks at an instant of a scenario (microseconds), or at where it opens. */
 const controllerAt = (name: string, at?: number, design: Design = {}): Controller => {
@@ -32,9 +32,9 @@ const screen = (of = controller, { columns, rows } = size) => frameOf(of, column
 
 /** Lets so much time go by on the wall (milliseconds), and films it. */
 const wait = (millis: number): void => {
-  for (let passed = 0; passed < millis; passed += pace) {
-    film.push({ canvas: screen(), millis: pace })
-    for (let frame = 0; frame < pace; frame += 40) controller.frame(40)
+  for (let passed = 0; passed < millis; passed += frameMillis) {
+    film.push({ canvas: screen(), millis: frameMillis })
+    for (let frame = 0; frame < frameMillis; frame += 40) controller.frame(40)
   }
 }
 
@@ -59,12 +59,12 @@ const save = (name: string, shown: Canvas | readonly Frame[]): void => {
 }
 
 /** The first of what `claims 003` prints. */
-const measuring = new Played(scenarios)
-const claimed = claimsAt(articles, "003")
+const runner = new Played(scenarios)
+const claimLines = claimsAt(articles, "003")
   .flatMap(({ claims }) => claims.filter(isMeasured).slice(0, 6))
-  .flatMap((claim) => tellClaim(judge(measuring, claim)))
-const page = new Canvas(82, claimed.length)
-for (const [row, line] of claimed.entries()) page.text(0, row, line)
+  .flatMap((claim) => tellClaim(judge(runner, claim)))
+const page = new Canvas(82, claimLines.length)
+for (const [row, line] of claimLines.entries()) page.text(0, row, line)
 save("claims.svg", page)
 
 /** The second lesson, where somebody has answered wrong. */
@@ -87,7 +87,7 @@ press("space")
 wait(1600)
 save("1-running.svg", screen())
 press("x")
-while (controller.scene().broken === undefined) wait(pace)
+while (controller.scene().broken === undefined) wait(frameMillis)
 wait(controller.scene().playing?.playback.millis ?? 0)
 hold(3600)
 save("2-broken.svg", screen())
@@ -102,7 +102,7 @@ save("4-survived.svg", screen())
 hold(2600)
 save("first-minute.svg", film)
 
-save("talk.svg", filmedTalk())
+save("talk.svg", recordTalk())
 
 // A third of those who had the lost region have found another, and the rest still go there.
 const world = controllerAt("geodns/region-lost", 171_000_000)
@@ -117,22 +117,22 @@ const until = (name: string, isSeen: (controller: Controller) => boolean): Contr
   for (let frame = 0; frame < 200; frame++) if (watched.scene().broken !== undefined) watched.frame(40)
   return watched
 }
-const hasBroken = (watched: Controller): boolean => watched.scene().broken !== undefined
+const hasViolation = (watched: Controller): boolean => watched.scene().broken !== undefined
 
 // What goes wrong elsewhere, each as one picture.
 const others = {
   "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.troubles.length > 0),
   "keys-that-move.svg": until("ring/join-under-load", ({ session }) => session.at > 1_700_000),
-  "missing-money.svg": until("ring/transfer", hasBroken),
+  "missing-money.svg": until("ring/transfer", hasViolation),
   "a-deadlock.svg": until("projection/deadlock", ({ session }) => session.at > 900_000),
-  "two-active-regions.svg": until("geodns/split-brain", hasBroken),
+  "two-active-regions.svg": until("geodns/split-brain", hasViolation),
 }
 for (const [name, watched] of Object.entries(others)) save(name, screen(watched))
 const beside = controllerAt("replication/lost-write")
 beside.press("space")
 for (let frame = 0; frame < 40; frame++) beside.frame(40)
 beside.press("x")
-while (!hasBroken(beside)) beside.frame(40)
+while (!hasViolation(beside)) beside.frame(40)
 for (const key of ["d", "enter"]) {
   beside.press(key)
   while (beside.session.mode === "working") beside.frame(40)
@@ -158,28 +158,28 @@ const seek = (key: string, words: RegExp): void => {
 }
 
 /** Presses keys, and lets time go by until whatever they began is done. */
-const deal = (...keys: readonly string[]): void => {
+const pressAndWait = (...keys: readonly string[]): void => {
   for (const key of keys) {
     walk.press(key)
     while (walk.session.mode === "working") walk.frame(40)
   }
 }
 
-deal("2")
+pressAndWait("2")
 seek("up", /▸.*: placed in ap-southeast/)
-deal("e")
+pressAndWait("e")
 save("an-order.svg", screen(walk, wide))
-deal("escape", "1")
+pressAndWait("escape", "1")
 screen(walk, wide)
-deal("right", "up", "right", "up", "shift+down", "f")
+pressAndWait("right", "up", "right", "up", "shift+down", "f")
 seek("escape", /faults for events\.store→events\.p1/)
-deal("u", "end", "space")
+pressAndWait("u", "end", "space")
 while (walk.session.playing) walk.frame(40)
 while (walk.moving) walk.frame(40)
 save("an-order-spoiled.svg", screen(walk, wide))
-deal("d")
+pressAndWait("d")
 seek("down", /▸ page=same-session/)
-deal("enter")
+pressAndWait("enter")
 for (let frame = 0; frame < 50; frame++) walk.frame(40)
 save("an-order-kept.svg", screen(walk, wide))
 

@@ -12,14 +12,14 @@ import { Canvas } from "#ui/terminal"
 /** As many columns and rows as a talk is laid out for, and two rows for the speaker. */
 const talkSize = { columns: 80, rows: 24, spoken: 2 }
 /** Milliseconds between two frames, for which something is read that stands still, and that anything moves for at most. */
-const pace = 250
-const reading = 4500
-const longest = 24_000
+const frameMillis = 250
+const readingMillis = 4500
+const maxAnimationMillis = 24_000
 
 /** What the audience asks for, one thing after the other, by the line of the beat. */
 const keysOf: Readonly<Record<string, readonly string[]>> = { "2 predict": ["b", "y"], "2 break": ["hhh"] }
 
-export const filmedTalk = (): readonly Frame[] => {
+export const recordTalk = (): readonly Frame[] => {
   const parsed = parseTalk(tenMinutes, lessons, scenarios)
   if (parsed._tag === "Failure") throw new Error(parsed.failure)
   const beats = parsed.success
@@ -37,12 +37,12 @@ export const filmedTalk = (): readonly Frame[] => {
   }
   /** Lets time go by until nothing moves any more, and then lets people read. */
   const play = (): void => {
-    for (let millis = 0; millis < longest; millis += pace) {
+    for (let millis = 0; millis < maxAnimationMillis; millis += frameMillis) {
       while (presenter.work()) {}
-      if (!presenter.frame(pace)) break
-      show(pace)
+      if (!presenter.frame(frameMillis)) break
+      show(frameMillis)
     }
-    show(reading)
+    show(readingMillis)
   }
   for (let nth = -1; nth < now; presenter.press("space")) {
     nth = now
