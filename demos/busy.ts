@@ -1,4 +1,4 @@
-/** A service that was slow for a while, and has nearly as many requests as it can answer. Will it ever be well again? */
+/** A service close to its capacity that is slow for a while. The simulation checks whether it recovers from the overload. */
 import { Effect } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import {
@@ -17,7 +17,7 @@ import {
 
 const Service = RpcGroup.make(Rpc.make("ask", { error: Refused }))
 
-/** How many milliseconds a client waits, and how long a request takes of a worker: ten of them serve 500 a second. */
+/** The client timeout and the service time of a request, in milliseconds. Ten workers serve 500 requests per second. */
 const timeout = 1000
 const millis = 20
 

@@ -1,14 +1,14 @@
-/** A cache beside a database: reads ask the cache and fill in what it lacks; writes delete the cached row. */
+/** The cache-aside pattern: a read tries the cache and fills it on a miss, and a write deletes the cached row. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { below, client, defineSystem, eventually, held, memory, serve, starts, stored, table } from "snowglobe"
 
 const key = below("keys")
-/** A row is who wrote it, one after the other: a write that arrives again is known, and the longer row is the newer one. */
+/** A row is the list of the writes to it. That exposes duplicate writes, and the longer of two rows is the newer one. */
 const Row = Schema.Array(Schema.String)
 type Row = typeof Row.Type
 
-/** What clients may ask. */
+/** The API for clients. */
 const Store = RpcGroup.make(
   Rpc.make("read", { payload: { key }, success: Row }),
   Rpc.make("write", { payload: { key }, success: Row }),
@@ -20,7 +20,7 @@ const Database = RpcGroup.make(
 )
 
 const Cache = RpcGroup.make(
-  /** Answers the row, or a lease to fill it in (Nishtala et al., 2013). */
+  /** Returns the cached row, or on a miss a lease to fill it (Nishtala et al., 2013). */
   Rpc.make("get", { payload: { key }, success: Schema.Struct({ row: Schema.NullOr(Row), lease: Schema.String }) }),
   Rpc.make("fill", { payload: { key, row: Row, lease: Schema.String } }),
   Rpc.make("delete", { payload: { key } }),
@@ -32,7 +32,7 @@ const Cached = memory<number, Row, Row>("cached", (row) => row)
 const database = serve(
   Database,
   Effect.map(Rows, (rows) => ({
-    // The row is as it was when the query began.
+    // The query returns the row as of its start.
     fetch: ({ key }) => Effect.delay(Effect.succeed(rows.get(key) ?? []), "50 millis"),
     save: ({ key }, { id }) => rows.update(key, (row = []) => (row.includes(id) ? row : [...row, id])),
   })),
@@ -75,7 +75,7 @@ export const cacheAside = defineSystem({
   nodes: { database, cache: ({ design }) => cacheFor(design.fill) },
   calls: Store,
   client: () => {
-    // Whoever writes does not give up: a deletion that is lost would leave a stale row as well.
+    // A writer keeps retrying, because a lost invalidation would also leave a stale row.
     const database = client(Database, "database", { deadline: "1 minute" })
     const cache = client(Cache, "cache")
     const { delete: forget } = client(Cache, "cache", { deadline: "1 minute" })

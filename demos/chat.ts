@@ -1,4 +1,4 @@
-/** A chat on three servers: whoever sees an answer has seen what it answers (Lamport, 1978; Terry and others, 1995). */
+/** A causally consistent chat on three servers: a client that sees a reply also sees the original (Lamport, 1978; Terry et al., 1995). */
 import { Clock, Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import {
@@ -19,7 +19,7 @@ const Message = Schema.Struct({ id: Schema.String, time: Schema.Finite })
 type Message = typeof Message.Type
 
 const Chat = RpcGroup.make(Rpc.make("post"), Rpc.make("read", { success: Schema.Array(Schema.String) }))
-/** What servers also answer each other. */
+/** The client API, plus the calls between servers. */
 const Server = Chat.add(
   Rpc.make("since", { payload: { position: Schema.Int }, success: Schema.Array(Message) }),
   Rpc.make("push", { payload: Message.fields }),
@@ -37,7 +37,7 @@ const server = ({ id, nodes, design: { order, spread } }: Place) =>
   serve(
     Server,
     Effect.gen(function* () {
-      // In the order in which they came; one that comes again keeps its place.
+      // Messages are stored in arrival order. A duplicate keeps its original position.
       const rows = yield* table("/messages", Message)
       const messages = () => [...rows.entries()].map(([, message]) => message)
       const tell = Effect.suspend(() => record(Holds, { messages: messages().length }))
@@ -49,7 +49,7 @@ const server = ({ id, nodes, design: { order, spread } }: Place) =>
       yield* tell
       const peers = nodes.server.filter((each) => each !== id)
       const others = peers.map((peer) => ({ ...client(Server, peer, { deadline: "1 second" }), position: 0 }))
-      // A peer's log has every message behind those that its author had seen, and is read in that order.
+      // In a peer's log, each message follows those that its author had seen. Reading the log in order preserves causality.
       const follow = Effect.gen(function* () {
         yield* Effect.sleep("100 millis")
         for (const other of others) {
@@ -108,7 +108,7 @@ export const chat = defineSystem({
     causal: always(
       "A reader sees each message after all the messages that its author had seen (causal order).",
       ({ on, check }) => {
-        // What a client has seen, and when; and what the author of a message had seen.
+        // `seen` has the messages that each client has seen, and when. `behind` has those that each message's author had seen.
         const seen = new Map<string, ReadonlyMap<string, At>>()
         const behind = new Map<string, ReadonlyMap<string, At>>()
         const sees = (messages: readonly string[], at: At) =>

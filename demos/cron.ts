@@ -1,4 +1,4 @@
-/** A scheduler on three nodes: one of them leads and has each invoice sent when it is due, whoever crashes meanwhile. */
+/** A job scheduler on three nodes. An elected leader sends each invoice when it is due, even if nodes crash. */
 import { Clock, Effect, Random, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import {
@@ -34,7 +34,7 @@ const Led = Schema.TaggedStruct("Led", Term.fields)
 const Resigned = Schema.TaggedStruct("Resigned", {})
 
 const Jobs = table("/jobs", Job)
-/** How often each invoice was sent. */
+/** How many times each invoice was sent. */
 const Sent = table("/sent", Schema.Int, Schema.String)
 
 interface Place {
@@ -51,10 +51,10 @@ const scheduler = ({ id, nodes, design: { election, mark } }: Place) =>
       const leadership = yield* durable("/term", Term, { term: 0, leader: "" })
       const everybody = nodes.scheduler.map((node) => client(Scheduler, node))
       const mailer = client(Mailer, "mailer")
-      // Of a leader, since it began to wait for one.
+      // Whether a leader has sent a heartbeat during the current election timeout.
       let hasHeard = false
 
-      // What a majority was told, a majority knows: every job that is due, and whether it was sent.
+      // Majorities overlap, so reading from one finds every job that is due, and whether it was sent.
       const work = Effect.gen(function* () {
         const now = yield* Clock.currentTimeMillis
         const known = (yield* majority(everybody.map(({ jobs }) => jobs()))).flat()
@@ -67,7 +67,7 @@ const scheduler = ({ id, nodes, design: { election, mark } }: Place) =>
           if (mark === "after") yield* remember
         }
       })
-      // Leads until there is no majority that follows, or anything else fails.
+      // Acts as the leader until it loses its majority or a call fails.
       const lead = Effect.fn(function* (term: number) {
         const claim = majority(everybody.map(({ follow }) => follow({ term, leader: id })))
         const rally = election === "majority" ? claim : Effect.ignore(claim)
@@ -85,7 +85,7 @@ const scheduler = ({ id, nodes, design: { election, mark } }: Place) =>
       yield* Effect.forkScoped(Effect.forever(wait))
 
       return {
-        // To vote for a leader and to hear from it is the same.
+        // One call serves as both the vote request and the heartbeat.
         follow: Effect.fn(function* (asked) {
           const { term, leader } = yield* leadership.update((held) => (asked.term > held.term ? asked : held))
           if (term !== asked.term || leader !== asked.leader) return yield* new Outvoted()

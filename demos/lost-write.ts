@@ -1,4 +1,4 @@
-/** A lesson about the register: `npx snowglobe lesson --load demos/lost-write.ts` gives it, and with `--prove` it is proved. */
+/** A custom lesson about the register. `npx snowglobe lesson --load demos/lost-write.ts` starts it, and `--prove` verifies it. */
 import { type Lesson, violations } from "snowglobe"
 import { oneNode } from "./register.ts"
 

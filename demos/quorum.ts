@@ -1,4 +1,4 @@
-/** A register on three nodes without a leader (Attiya, Bar-Noy and Dolev, 1995): a majority is asked, then told. */
+/** A leaderless register on three nodes (Attiya, Bar-Noy and Dolev, 1995). Each operation reads from a majority, then writes to one. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { client, defineSystem, durable, linearizable, majority, register, serve } from "snowglobe"

@@ -1,4 +1,4 @@
-/** A rate limiter that two gateways share: no user is let through more often than so many times in any second. */
+/** A rate limiter that two gateways share. It admits at most `limit` requests per user in any second. */
 import { Clock, Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { type At, always, below, client, defineSystem, facts, monotonicClock, record, serve } from "snowglobe"
@@ -10,11 +10,11 @@ const user = below("users")
 const Visits = RpcGroup.make(Rpc.make("visit", { payload: { user }, error: TooMany }))
 const Limiter = RpcGroup.make(Rpc.make("admit", { payload: { user }, success: Schema.Boolean }))
 
-/** Somebody is let through. Where the gateway gave up waiting, both may say so: by its id, it is one visit. */
+/** A request was admitted. After a timeout, both the gateway and the limiter may record it, so it counts once per operation id. */
 const Admitted = Schema.TaggedStruct("Admitted", { user: Schema.Int })
 
 const second = 1_000
-/** A clock may be a tenth too fast: what it takes for this long lasts a second. */
+/** A clock may run 10 % fast, so it must measure 1.1 s to be sure that 1 s has passed. */
 const patience = 1.1 * second
 
 export const rateLimiter = defineSystem({

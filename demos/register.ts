@@ -1,4 +1,4 @@
-/** One value on one node. Is it still there after a crash? */
+/** A register: one value on one node. The simulation checks that the value survives a crash. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { client, defineSystem, durable, linearizable, register, serve } from "snowglobe"
@@ -17,7 +17,7 @@ const server = (sync: boolean) =>
     Register,
     Effect.map(durable("/value", Stored, { value: null, writes: [] }), (disk) => ({
       read: () => Effect.sync(() => disk.value.value),
-      // A request can arrive twice, and the second time after others.
+      // A duplicate of a request can arrive after later requests.
       write: ({ value }, { id }) => {
         const { writes } = disk.value
         return writes.includes(id) ? Effect.void : disk.set({ value, writes: [...writes, id] }, { sync })

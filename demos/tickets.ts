@@ -1,4 +1,4 @@
-/** A box office sells seats and has their tickets printed: no seat is sold twice, and nobody is left without a ticket. */
+/** A box office sells seats and has their tickets printed. No seat may be sold twice, and every buyer must get a ticket. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import {
@@ -17,11 +17,11 @@ import {
 
 class SoldOut extends Schema.TaggedError<SoldOut>()("SoldOut", {}) {}
 
-// What may be asked: the box office by clients, the printer by the box office.
+// Clients call the box office, and the box office calls the printer.
 const Office = RpcGroup.make(Rpc.make("buy", { payload: { show: below("shows") }, error: SoldOut }))
 const Printer = RpcGroup.make(Rpc.make("print", { payload: { ticket: Schema.String } }))
 
-// What is on their disks: the orders for each show, and the tickets that are printed.
+// The durable state: the orders for each show, and the printed tickets.
 const Orders = table("/orders", Schema.Array(Schema.String), Schema.Int)
 const Tickets = table("/tickets", Schema.Boolean, Schema.String)
 
@@ -45,7 +45,7 @@ const office = (again: "known" | "new", seats: number) =>
           printed.add(ticket)
         }
       })
-      // A loop beside the handlers. What was not answered is asked again in the next round.
+      // A background loop. A request that fails is retried in the next round.
       yield* Effect.forkScoped(Effect.forever(Effect.ignore(printAll)))
       return {
         buy: Effect.fn(function* ({ show }, { id }) {

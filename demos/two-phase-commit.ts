@@ -28,10 +28,10 @@ const coordinator = serve(
   Effect.gen(function* () {
     const outcomes = yield* Outcomes
     const everybody = participants.map((node) => client(Participant, node, { deadline: "1 second" }))
-    // The first decision stands, whoever asks again.
+    // The first decision is final, even if a request is repeated.
     const decide = (trip: string, outcome: Outcome) => outcomes.update(trip, (before) => before ?? outcome)
     return {
-      // An operation is a trip: its id goes with whatever it has others do.
+      // The operation id identifies the trip. It is passed on with every call that this handler makes.
       book: Effect.fn(function* ({ day }, { id }) {
         const before = outcomes.get(id)
         if (before !== undefined) return before
@@ -41,11 +41,11 @@ const coordinator = serve(
           together,
         )
         const outcome = yield* decide(id, votes.every((vote) => vote) ? "commit" : "abort")
-        // Who does not hear of it will ask.
+        // A participant that misses the decision asks for it later.
         yield* Effect.forEach(everybody, ({ settle }) => Effect.ignore(settle({ day, outcome })), together)
         return outcome
       }),
-      // Who asks has waited for long: what is not decided by now is off.
+      // A participant asks only after a timeout, so a trip that is still undecided is aborted.
       outcome: ({ trip }) => decide(trip, "abort"),
     }
   }),
@@ -59,7 +59,7 @@ const participant = ({ design }: { readonly design: { readonly doubt: "ask" | "p
       const { outcome } = client(Coordinator, "coordinator")
       const settle = (day: string | number, trip: string, state: Outcome) =>
         days.update(day, (row) => (row === undefined || row.trip === trip ? { trip, state } : row))
-      // Who has promised may not go back on it, and may not guess.
+      // A participant that has voted yes may neither abort on its own nor guess the outcome.
       const inDoubt = Effect.gen(function* () {
         const promised = [...days.entries()].filter(([, { state }]) => state === "promised")
         yield* Effect.sleep("1 second")

@@ -1,4 +1,4 @@
-/** The accounts, in a SQL database. */
+/** The bank's accounts, stored in a SQL database. */
 import { Context, Effect, Layer, Schema } from "effect"
 import { SqlClient, SqlSchema } from "effect/sql"
 import { Account, InsufficientFunds, type Transfer } from "./api.ts"

@@ -1,4 +1,4 @@
-/** What a small bank offers: accounts with balances, and transfers between them. */
+/** The HTTP API of a small bank: accounts with balances, and transfers between them. */
 import { Schema } from "effect"
 import { HttpApi, HttpApiEndpoint, HttpApiGroup } from "effect/http-api"
 
@@ -14,7 +14,7 @@ export class Transfer extends Schema.Class<Transfer>("Transfer")({
   from: Schema.String,
   to: Schema.String,
   amount: Schema.Int,
-  /** Names the transfer. One that has been made is not made again. */
+  /** An idempotency key. The bank applies a transfer with a given key only once. */
   key: Schema.optionalKey(Schema.String),
 }) {}
 

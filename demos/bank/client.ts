@@ -1,4 +1,4 @@
-/** How other services ask the bank: with a second of patience, and three more tries. */
+/** The client that other services use to call the bank. It has a timeout of 1 s and retries up to 3 times. */
 import { Context, Effect, Layer, Schedule } from "effect"
 import { HttpClient, HttpClientRequest } from "effect/http"
 import { HttpApiClient } from "effect/http-api"
@@ -29,7 +29,7 @@ export class BankClient extends Context.Service<BankClient, Effect.Success<Retur
     BankClient,
     make(() => ({})),
   )
-  /** Every transfer has a key, the same in each try. */
+  /** A client that gives each transfer an idempotency key, which stays the same across retries. */
   static readonly layerWithKeys = Layer.effect(
     BankClient,
     make(() => ({ key: crypto.randomUUID() })),

@@ -1,4 +1,4 @@
-/** The bank in production: `PORT=3000 node main.ts`. */
+/** The bank's production entry point: `PORT=3000 node main.ts`. */
 import { createServer } from "node:http"
 import { NodeHttpServer, NodeRuntime } from "@effect/platform-node"
 import { SqliteClient } from "@effect/sql-sqlite-node"

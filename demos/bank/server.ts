@@ -1,4 +1,4 @@
-/** The bank over HTTP, whatever the platform and the database are. */
+/** The bank's HTTP server, independent of the platform and the database. */
 import { Effect, Layer } from "effect"
 import { HttpRouter } from "effect/http"
 import { HttpApiBuilder } from "effect/http-api"

@@ -1,4 +1,4 @@
-/** The bank on a network and a machine that fail. The service itself knows nothing of it. */
+/** Runs the unmodified bank service on a simulated network and machine, with faults. */
 import { Effect, Layer, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { answers, atEnd, conserved, defineSystem, httpClient, httpServer, sqlite } from "snowglobe"
@@ -9,7 +9,7 @@ import { BankServer } from "./server.ts"
 const account = Schema.Literals(["ann", "bob", "eve"])
 const amount = Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 20 }))
 
-/** What clients do, and how it ends. */
+/** The operations of the simulated clients, and their results. */
 const Bank = RpcGroup.make(
   Rpc.make("transfer", { payload: { from: account, to: account, amount }, success: Account, error: InsufficientFunds }),
   Rpc.make("list", { success: Schema.Array(Account) }),
@@ -36,7 +36,7 @@ const bankOf = (name: string, client: typeof BankClient.layer) =>
         "No customer is charged twice.",
         Effect.fnUntraced(function* (client, history) {
           for (const { id, balance } of yield* client.list()) {
-            // What was confirmed has happened once; of what nobody can say, any part may have.
+            // An acknowledged transfer was applied once. A transfer with an unknown outcome may or may not have been applied.
             let [least, most] = [100, 100]
             for (const { call, outcome } of history) {
               if (call._tag !== "transfer" || outcome._tag === "refused") continue

@@ -1,10 +1,10 @@
-/** A counter for each name. It lives on one of the cluster's runners, which keeps it in memory and writes down each change. */
+/** A counter entity for each name. One runner of the cluster hosts it, keeps its value in memory, and persists each change. */
 import { Effect, Layer, Schema } from "effect"
 import { ClusterSchema, Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { SqlClient } from "effect/sql"
 
-/** The cluster keeps every request in the database until it is answered. */
+/** The cluster persists each request in the database until it completes. */
 export const Counter = Entity.make("Counter", [
   Rpc.make("Add", {
     payload: { id: Schema.String, amount: Schema.Int },
@@ -13,7 +13,7 @@ export const Counter = Entity.make("Counter", [
   }),
 ]).annotateRpcs(ClusterSchema.Persisted, true)
 
-/** What became of the counters, in order. `token` says how often a counter had been taken over by then. */
+/** The log of counter changes. `token` is a fencing token: it grows by 1 whenever a runner takes over the counter. */
 export const Changes = Layer.effectDiscard(
   SqlClient.SqlClient.use(
     (sql) => sql`CREATE TABLE IF NOT EXISTS changes (
@@ -47,17 +47,17 @@ const counterWith = (fence: "lease" | "token") =>
       return Counter.of({
         Add: Effect.fnUntraced(function* ({ payload: { amount } }) {
           value += amount
-          // Somebody has to approve of it.
+          // This stands for a slow step, such as an approval.
           yield* Effect.sleep("300 millis")
           const saved = yield* save()
-          // Another runner has the counter, and answers. The cluster soon tells this one.
+          // If nothing was saved, another runner owns the counter and will respond. The cluster soon stops this instance.
           return saved.length === 0 ? yield* Effect.never : value
         }, Effect.orDie),
       })
     }),
   )
 
-/** Trusts its lease: as long as nobody says otherwise, the counter is this runner's. */
+/** Relies on its lease alone: the runner assumes that it owns the counter until the cluster stops it. */
 export const CounterLive = counterWith("lease")
-/** Has the database refuse whoever was taken over. */
+/** Uses a fencing token: the database rejects writes from a runner that has been replaced. */
 export const FencedCounterLive = counterWith("token")

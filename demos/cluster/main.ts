@@ -1,4 +1,4 @@
-/** A runner in production: `node main.ts 127.0.0.1`, and `node main.ts 127.0.0.2` beside it. They share a database file. */
+/** A runner's production entry point. Start `node main.ts 127.0.0.1` and `node main.ts 127.0.0.2`, which share a database file. */
 import { NodeClusterSocket, NodeRuntime } from "@effect/platform-node"
 import { SqliteClient } from "@effect/sql-sqlite-node"
 import { Layer, Option } from "effect"

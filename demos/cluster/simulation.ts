@@ -1,4 +1,4 @@
-/** The cluster on a network and machines that fail. */
+/** Runs the cluster on a simulated network and machines, with faults. */
 import { Effect, Layer, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { SqlClient, SqlSchema } from "effect/sql"
@@ -13,7 +13,7 @@ const Change = Schema.Struct({
   token: Schema.Int,
 })
 
-/** What clients do, and how it ends. */
+/** The operations of the simulated clients, and their results. */
 const Counters = RpcGroup.make(
   Rpc.make("add", {
     payload: {
@@ -25,7 +25,7 @@ const Counters = RpcGroup.make(
   Rpc.make("changes", { success: Schema.Array(Change) }),
 )
 
-/** Runners notice sooner that one is gone than they do by default, after 35 seconds. */
+/** These settings detect a dead runner sooner than the default of 35 s. */
 const config = {
   shardsPerGroup: 6,
   shardLockExpiration: "6 seconds",

@@ -1,13 +1,13 @@
 // @module-tag slow
-/** The benches do what they claim to measure; how long it takes is nobody's business here. */
+/** Tests that the benchmarks do the work that they report. No test here asserts a duration. */
 
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
 import { groupNames } from "../../src/dev/bench/groups.ts"
-import { median, quick, type Rounds, sideBySide, medianRatio, type Workload } from "../../src/dev/bench/measure.ts"
-import { formatNumber, type Report, reachedOf, row, formatTable } from "../../src/dev/bench/table.ts"
+import { median, medianRatio, quick, type Rounds, sideBySide, type Workload } from "../../src/dev/bench/measure.ts"
+import { formatNumber, formatTable, type Report, reachedOf, row } from "../../src/dev/bench/table.ts"
 import {
   callsOnBareEffect,
   rawHeap,
@@ -28,12 +28,19 @@ import {
   sleepersOnKernel,
   sleepersOnTestClock,
 } from "../../src/dev/bench/workloads/kernel.ts"
-import { largeRuns, passes, smallRuns, shakeOptions, runOptions, withoutFaults } from "../../src/dev/bench/workloads/replication.ts"
+import {
+  largeRuns,
+  passes,
+  runOptions,
+  shakeOptions,
+  smallRuns,
+  withoutFaults,
+} from "../../src/dev/bench/workloads/replication.ts"
 import { isThorough } from "../thorough.ts"
 
 const ring = { nodes: 10, peers: 1, record: "all" } as const
 
-/** Each counts what it does and throws if that is not what it claims; these can do any number of operations. */
+/** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
 const exact: readonly Workload[] = [
   rawHeap,
   sleepersOnKernel,
@@ -47,11 +54,11 @@ const exact: readonly Workload[] = [
   ringOnKernel("wide ring", { nodes: 40, peers: 8, record: "nothing" }),
 ]
 
-/** These share the work out among ten. */
+/** Workloads that split their operations equally among 10 fibers. */
 const inTens: readonly Workload[] = [sleepersOnTestClock, ringOnTestClock, callsOnTestClock]
 
 describe("a workload", () => {
-  it.each(exact)("$name does as many operations as it is asked for", async (workload) => {
+  it.each(exact)("$name runs the requested number of operations", async (workload) => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 300 }), async (size) => {
         expect(await workload.run(size)).toBe(size)
@@ -60,7 +67,7 @@ describe("a workload", () => {
     )
   })
 
-  it.each(inTens)("$name does as many operations as it is asked for, rounded up to ten", async (workload) => {
+  it.each(inTens)("$name runs the requested number of operations, rounded up to a multiple of 10", async (workload) => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 60 }), async (size) => {
         expect(await workload.run(size)).toBe(Math.ceil(size / 10) * 10)
@@ -69,7 +76,7 @@ describe("a workload", () => {
     )
   })
 
-  it("of many nodes wakes each as often as its timer says", () => {
+  it("with many nodes wakes each node once per timer period", () => {
     expect(idleNodes(20).run(2)).toBe(2)
     expect(busyNodes(20).run(2)).toBe(2)
   })
@@ -81,7 +88,7 @@ describe("a workload", () => {
     const kinds = [...world.simulation.trace].map(({ kind }) => kind)
     const count = (kind: number) => kinds.filter((each) => each === kind).length
     expect(count(8)).toBe(500)
-    // Ten are always under way, and the last to arrive is sent on.
+    // Ten messages are always in flight, and the last one delivered is forwarded too.
     expect(count(7)).toBe(510)
   })
 
@@ -94,7 +101,7 @@ describe("runs of the replicated log", () => {
   const small = smallRuns(2)
   const large = largeRuns(2)
 
-  it("are of the size they claim", () => {
+  it("have the stated numbers of nodes, clients and operations", () => {
     for (const { operations, calmAt, size } of small.inputs) {
       expect(operations.length).toBe(50)
       expect(calmAt).toBeLessThanOrEqual(5_000_000)
@@ -114,26 +121,26 @@ describe("runs of the replicated log", () => {
 })
 
 describe("a measurement", () => {
-  it("plays its contenders in alternation", async () => {
-    const played: string[] = []
-    const contender = (name: string): Workload => ({
+  it("alternates between its workloads", async () => {
+    const order: string[] = []
+    const workload = (name: string): Workload => ({
       name,
       run: (size) => {
-        played.push(name)
+        order.push(name)
         for (const until = performance.now() + 2; performance.now() < until; );
         return size
       },
     })
     const rounds: Readonly<Record<"a" | "b", Rounds>> = await sideBySide(
-      { a: contender("a"), b: contender("b") },
+      { a: workload("a"), b: workload("b") },
       { ...quick, rounds: 3, roundMillis: 1 },
     )
     expect(rounds.a.length).toBe(3)
     expect(rounds.b.length).toBe(3)
-    expect(played.slice(-6)).toEqual(["a", "b", "a", "b", "a", "b"])
+    expect(order.slice(-6)).toEqual(["a", "b", "a", "b", "a", "b"])
   })
 
-  it("tells the median, and of ratios the median over the rounds", () => {
+  it("reports the median, and for a ratio the median of the per-round ratios", () => {
     expect(median([3, 1, 2])).toBe(2)
     expect(median([4, 1, 2, 3])).toBe(2.5)
     expect(medianRatio([10, 20, 90], [5, 10, 30])).toBe(2)
@@ -141,14 +148,14 @@ describe("a measurement", () => {
 })
 
 describe("the table", () => {
-  it("says how far a figure came, whether more is better or less", () => {
+  it("shows which target a value meets, for both lower and upper bounds", () => {
     expect([1.5, 1.2, 1].map((value) => reachedOf(value, 1.25, 1.1))).toEqual(["no", "first", "goal"])
     expect([0.05, 0.1, 0.2].map((value) => reachedOf(value, 0.1, 0.18))).toEqual(["no", "first", "goal"])
     expect(row("free", 1, "ns").reached).toBe(null)
     expect(row("of raw", 300, "ns", { ofRaw: 0.2, budget: [0.1, 0.18] }).reached).toBe("goal")
   })
 
-  it("marks a figure that falls below its regression limit", () => {
+  it("marks a value that falls below its regression limit", () => {
     const rows = [0.04, 0.05].map((ofRaw) => row("kernel", 300, "ns", { ofRaw, limit: 0.05 }))
     const lines = formatTable({ machine: { node: "24", cpus: 2, model: "any" }, rows }).split("\n")
     expect(lines.slice(3, 5)).toEqual([
@@ -157,7 +164,7 @@ describe("the table", () => {
     ])
   })
 
-  it("writes three digits that count", () => {
+  it("formats numbers with three significant digits", () => {
     expect([0, 0.0512, 0.512, 5.123, 51.23, 512.3, 51_234.5].map(formatNumber)).toEqual([
       "0",
       "0.0512",
@@ -172,7 +179,7 @@ describe("the table", () => {
 
 describe("the command", () => {
   let report: Report
-  /** What takes most of the time is watched by other tests, too. */
+  /** These groups take most of the time, and other tests cover them too. */
   const slow = ["counts", "memory", "exploring", "commands", "screen"]
   const groups = groupNames.filter((name) => isThorough || !slow.includes(name))
 
@@ -193,19 +200,19 @@ describe("the command", () => {
     report = JSON.parse(stdout)
   })
 
-  it("measures everything as one JSON object", () => {
+  it("prints all measurements as one JSON object", () => {
     expect(report.machine.node).toBe(process.version.slice(1))
     expect(report.rows.length).toBeGreaterThan(25)
     expect(new Set(report.rows.map(({ name }) => name)).size).toBe(report.rows.length)
     for (const { name, value, first, limit, reached } of report.rows) {
-      // A screen that is paused writes nothing, and in a moment it may take no time that is counted.
+      // A paused UI writes 0 bytes, and a short sample may use no measurable CPU time.
       if (name.startsWith("screen")) expect(value).toBeGreaterThanOrEqual(0)
       else expect(value).toBeGreaterThan(0)
       expect(reached === null).toBe(first === undefined && limit === undefined)
     }
   })
 
-  it("prints the cost of bare Effect below each kernel figure, which has a regression limit", () => {
+  it("prints the cost of bare Effect below each kernel measurement, which has a regression limit", () => {
     for (const id of ["W1", "W2", "W3"]) {
       const [kernel, bare] = report.rows.filter(({ name }) => name.startsWith(id))
       expect(kernel?.limit).toBeGreaterThan(0)
@@ -213,7 +220,7 @@ describe("the command", () => {
     }
   })
 
-  it("prints plain text in which every row has a line", () => {
+  it("prints plain text with one line per row", () => {
     const text = formatTable(report)
     for (const { name } of report.rows) expect(text).toContain(`\n${name} `)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: that there are none is the point

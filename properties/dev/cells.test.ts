@@ -1,3 +1,4 @@
+/** Tests the conversion of xterm's palette indexes to RGB. */
 import { describe, expect, it } from "vitest"
 import { paletteColour } from "../../src/dev/tools/cells.ts"
 

@@ -1,26 +1,26 @@
 // @module-tag slow
-/** What the articles claim is judged by runs: a change that alters a verdict alters what Snowglobe teaches. */
+/** Checks the articles' claims against their recorded verdicts. A changed verdict means that a system now teaches something else. */
 import { describe, expect, it } from "vitest"
 import { articles, isMeasured, judge, Played } from "#lessons"
 import { scenarios } from "#scenarios"
 import { ask, askJson } from "../cli/ask.ts"
 import { sample } from "../thorough.ts"
 
-const played = new Played(scenarios)
+const runner = new Played(scenarios)
 const claims = articles.flatMap((article) => article.claims.filter(isMeasured))
 
-it("there is an article for each, and a line", () => {
+it("every claim cites its article and a line", () => {
   for (const { number, claims } of articles)
     for (const { at } of claims) expect(at).toMatch(new RegExp(`^${number}:\\d+$`))
 })
 
-it.each(sample(claims, 5))("$at is as it was: $claims", (claim) => {
-  const { verdict, findings } = judge(played, claim)
+it.each(sample(claims, 5))("$at has its recorded verdict: $claims", (claim) => {
+  const { verdict, findings } = judge(runner, claim)
   expect(verdict, findings.map(({ says }) => says).join("; ")).toBe(claim.verdict)
 })
 
 describe("the command", () => {
-  it("shows what a line claims, what was measured, and the runs", async () => {
+  it("shows a line's claims, the measured values, and the commands that replay the runs", async () => {
     const { code, out } = await ask("claims", "003:78")
     expect(code).toBe(0)
     expect(out).toMatch(/003:78 +✔ right +8 %/)
@@ -29,7 +29,7 @@ describe("the command", () => {
     expect(out.split("\n").filter((line) => line.length > 80 && !line.startsWith("    npx "))).toEqual([])
   })
 
-  it("gives the same as JSON", async () => {
+  it("prints the same verdicts as JSON", async () => {
     const { code, json } = await askJson("claims", "003:78")
     expect(code).toBe(0)
     expect(json.claims.map(({ at, verdict }: { at: string; verdict: string }) => [at, verdict])).toEqual([
@@ -41,7 +41,7 @@ describe("the command", () => {
   it.each([
     ["003:79", /^snowglobe: no claim is recorded for 003:79; choose from 003:12, /],
     ["005", /^snowglobe: no claim is recorded for 005; choose from 000, 001, 002, 003, 004$/],
-  ])("says what there is instead of %s", async (place, line) => {
+  ])("lists the valid choices when given %s", async (place, line) => {
     expect(await ask("claims", place)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })
   })
 })

@@ -1,4 +1,4 @@
-/** `snowglobe lesson` as people type it, without the screen: what it lists, judges and refuses, and a lesson that is left and resumed. */
+/** Tests `snowglobe lesson` and `present`: listing, grading, usage errors, custom lessons, and resuming a lesson. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -10,32 +10,32 @@ import { lessons } from "#lessons"
 import { invoke } from "../../src/cli/main.ts"
 import { openPty } from "../../src/dev/tools/pty.ts"
 
-const invoked = async (...args: readonly string[]) => {
+const runCommand = async (...args: readonly string[]) => {
   const out: string[] = []
   const err: string[] = []
   const console: Console.Console = {
     ...globalThis.console,
-    log: (...said) => out.push(said.join(" ")),
-    error: (...said) => err.push(said.join(" ")),
+    log: (...parts) => out.push(parts.join(" ")),
+    error: (...parts) => err.push(parts.join(" ")),
   }
   const code = await Effect.runPromise(Effect.provideService(invoke(args), Console.Console, console))
   return { code, out: out.join("\n"), err }
 }
 
-const ask = (...args: readonly string[]) => invoked("lesson", ...args)
+const runLesson = (...args: readonly string[]) => runCommand("lesson", ...args)
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-lesson-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-describe("without anybody to ask", () => {
+describe("without a terminal", () => {
   it("lists the lessons", async () => {
-    const { code, out } = await ask()
+    const { code, out } = await runLesson()
     expect(code).toBe(0)
     for (const [nth, { title }] of lessons.entries()) expect(out).toContain(`${nth + 1}  ${title}`)
   })
 
-  it("tells a whole lesson in 80 columns, in plain ASCII if that is wanted", async () => {
-    const { code, out } = await ask("8", "--ascii")
+  it("prints a whole lesson in 80 columns, and only ASCII with --ascii", async () => {
+    const { code, out } = await runLesson("8", "--ascii")
     expect(code).toBe(0)
     for (const words of ["1 PREDICT", "is right if only n1 is cut off", "6 TAKE AWAY"]) expect(out).toContain(words)
     expect(out.split("\n").filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([])
@@ -43,8 +43,8 @@ describe("without anybody to ask", () => {
     expect(out).toMatch(/^[\x00-\x7f]*$/)
   })
 
-  it("judges anew what somebody gave", async () => {
-    const { code, out } = await ask("8", "--answers", "b", "--faults", "isolate:n1@146+500", "--repair", "c")
+  it("grades the answers, faults and repair given as flags", async () => {
+    const { code, out } = await runLesson("8", "--answers", "b", "--faults", "isolate:n1@146+500", "--repair", "c")
     expect(code).toBe(0)
     expect(out).toContain("Wrong. The answer: all three")
     expect(out).toContain("“two” is right if only n1 is cut off")
@@ -61,8 +61,8 @@ describe("without anybody to ask", () => {
     [["2", "--faults", "crash:n1@2s"], "crash is no fault of the network"],
     [["--answers", "b"], "checking answers needs a lesson number"],
     [["--answer", "b"], "unknown flag '--answer'; did you mean --answers?"],
-  ])("refuses %j in one line", async (args, says) => {
-    const { code, out, err } = await ask(...args)
+  ])("rejects %j with a one-line error", async (args, says) => {
+    const { code, out, err } = await runLesson(...args)
     expect([code, out]).toEqual([3, ""])
     expect(err).toHaveLength(1)
     expect(err[0]).toContain(says)
@@ -73,7 +73,7 @@ describe("a talk", () => {
   const rehearse = (...lines: readonly string[]) => {
     const file = join(folder, "talk.txt")
     writeFileSync(file, lines.join("\n"))
-    return invoked("present", file, "--rehearse")
+    return runCommand("present", file, "--rehearse")
   }
 
   it.each([
@@ -81,22 +81,22 @@ describe("a talk", () => {
     [["run replication/promse"], "line 1: unknown scenario 'replication/promse'; did you mean"],
     [["run replication/lost-write --desing ack=quorum"], "'--desing' must be --faults or --design"],
     [["# nothing"], "the talk is empty"],
-  ])("refuses %j in one line", async (lines, says) => {
+  ])("rejects %j with a one-line error", async (lines, says) => {
     const { code, err } = await rehearse(...lines)
     expect([code, err.length]).toEqual([3, 1])
     expect(err[0]).toContain(says)
   })
 })
 
-describe("a lesson of one's own", () => {
+describe("a custom lesson", () => {
   const file = fileURLToPath(new URL("../../demos/lost-write.ts", import.meta.url))
 
-  it("is brought along, and proved", async () => {
-    const { code, out } = await ask("--load", file, "--prove")
+  it("is loaded with --load and passes --prove", async () => {
+    const { code, out } = await runLesson("--load", file, "--prove")
     expect([code, out.match(/^✔/gm)?.length, out.includes("✗ answer")]).toEqual([0, 6, false])
   })
 
-  it("is told a par where it has none, though the longest faults outlast its run", async () => {
+  it("gets a suggested par if it has none, even if the longest candidate faults outlast its run", async () => {
     const without = join(folder, "without-par.ts")
     writeFileSync(
       without,
@@ -104,16 +104,16 @@ describe("a lesson of one's own", () => {
       export { oneNode }
       export const lesson = { ...lostWrite, challenge: { ...lostWrite.challenge, par: "" } }`,
     )
-    const { code, out } = await ask("--load", without, "--prove")
+    const { code, out } = await runLesson("--load", without, "--prove")
     expect(code).toBe(1)
     expect(out).toMatch(/✗ it has no par yet\n +Write par: "crash:server@\d+ms\+1ms"/)
   })
 })
 
-describe("on the screen", () => {
+describe("in the terminal UI", () => {
   const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 
-  it("opens the list, gives the lesson that is picked, and remembers it", { tags: "slow" }, async () => {
+  it("opens the menu, starts the chosen lesson, and saves the progress", { tags: "slow" }, async () => {
     const open = () => openPty(["/bin/sh", "-c", `cd ${folder} && exec "$0" "$1" lesson`, process.execPath, bin])
     {
       using terminal = open()
@@ -134,7 +134,7 @@ describe("on the screen", () => {
   })
 })
 
-describe("for those who have the screen read to them", () => {
+describe("with a screen reader", () => {
   const bin = fileURLToPath(new URL("../../src/cli/bin.ts", import.meta.url))
   const open = () =>
     openPty(
@@ -144,11 +144,11 @@ describe("for those who have the screen read to them", () => {
       },
     )
 
-  it("answers a slip of the fingers, keeps what was given, and goes on there", { tags: "slow" }, async () => {
+  it("rejects invalid input, saves the progress, and resumes from it", { tags: "slow" }, async () => {
     {
       using terminal = open()
       await terminal.until("Which lesson? (Enter starts 1)")
-      // All at once: nothing that is typed ahead is lost.
+      // The keys are sent at once, to check that typed-ahead input is not lost.
       terminal.press("77\r8\rx\rb\r")
       await terminal.until("Press Enter to continue")
       expect(terminal.output()).toContain("there is no lesson '77'")

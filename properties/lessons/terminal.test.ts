@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * Lessons in a real terminal, each to its end: answered wrong, refuted by the run in which that answer is right, broken as par does it, and
- * repaired by what does not hold before what does. `npm test` plays two, `npm run thorough` all, in a small terminal and in a large one.
+ * Takes whole lessons in a real terminal: a wrong answer, the run in which it is right, the par solution, a flawed repair and a
+ * correct one. By default 2 lessons run. `npm run thorough` runs all of them, in a small and a large terminal.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -17,39 +17,39 @@ const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-lessons-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const played = new Played(scenarios)
+const runner = new Played(scenarios)
 
 const sizes = [
   [80, 24],
   [120, 40],
 ] as const
 
-/** One with faults, and one with letters. */
-const usual = ["Split brain", "A pass that proved nothing"]
+/** One lesson with a fault challenge, and one with a puzzle. */
+const defaultTitles = ["Split brain", "A pass that proved nothing"]
 const chosen = lessons.flatMap((lesson, nth) => {
-  const at = usual.indexOf(lesson.title)
+  const at = defaultTitles.indexOf(lesson.title)
   const shown = isThorough ? sizes : sizes.filter((_, size) => size === at)
   return shown.map((size) => ({ title: lesson.title, number: nth + 1, lesson, size, columns: size[0] }))
 })
 
-/** For so many milliseconds somebody waits for a run, or for three storms. */
-const patience = 240_000
+/** The timeout for one run or three storms, in milliseconds. */
+const timeoutMillis = 240_000
 
-/** The letter of a repair that is sound, or of one that is not. */
-const repairOf = (lesson: Lesson, isSound: boolean): string =>
-  letterOf(lesson.repairs.findIndex((repair) => played.isSound(lesson, repair) === isSound))
+/** The letter of the first correct repair, or of the first flawed one. */
+const repairOf = (lesson: Lesson, isCorrect: boolean): string =>
+  letterOf(lesson.repairs.findIndex((repair) => runner.isSound(lesson, repair) === isCorrect))
 
 describe.concurrent("in a terminal", () => {
   it.each(chosen)("$title, $columns columns wide", async ({ number, lesson, size: [columns, rows] }) => {
     const notes = mkdtempSync(join(folder, "notes-"))
     const command = ["/bin/sh", "-c", `cd ${notes} && exec "$0" "$1" lesson ${number}`, process.execPath, bin]
     using terminal = openPty(command, { columns, rows })
-    const until = (words: string) => terminal.until(words, patience)
+    const until = (words: string) => terminal.until(words, timeoutMillis)
 
     await until("1 PREDICT")
     const [question] = lesson.questions as [Lesson["questions"][number]]
     const wrong = letterOf(question.answers.findIndex(({ rightIf }) => rightIf !== undefined))
-    // Whoever does not want to wait is told at once.
+    // Space skips to the answer.
     terminal.press(`${wrong} `)
     await until("✗  Wrong. The answer: ")
     terminal.press("y")

@@ -1,27 +1,40 @@
-/** What is said in a lesson, wherever it is given: on the stage, or as text. */
+/**
+ * Formats lessons as text. The first functions return phrases that every front end uses. The rest return plain lines of 80 columns,
+ * for pipes and screen readers.
+ */
 import * as Result from "effect/Result"
 import { beside, type RunResult, replayCommand, wrap } from "#run"
 import { padEnd } from "#text"
-import { type Attempt, attempt, isBetterScore, isPuzzle, parOf, type GradedAnswer, replyTo, sayTrouble, scoreOf } from "./grading.ts"
+import {
+  type Attempt,
+  attempt,
+  type GradedAnswer,
+  isBetterScore,
+  isPuzzle,
+  parOf,
+  replyTo,
+  sayTrouble,
+  scoreOf,
+} from "./grading.ts"
 import type { Lesson, Question, Reading, Repair } from "./lesson.ts"
 import { letterOf, type Notes, nameOf, noNotes, type Step } from "./progress.ts"
-import { withoutFaults, type Fate, isPassed, type Played } from "./runner.ts"
+import { type Fate, isPassed, type Played, withoutFaults } from "./runner.ts"
 
-/** Whether an answer is right, and why. */
+/** Says whether an answer is right, and gives the reason. */
 export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string => {
   const verdict = isRight === undefined ? "" : isRight ? "Right: " : "Wrong. The answer: "
   return `${verdict}${right.says} (${reading.says}). The reason: ${right.because}.`
 }
 
-/** The run in which an answer is right that was wrong. */
+/** For a wrong answer, describes the other run in which it would be right. */
 export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined =>
   refuted && `“${refuted.answer.says}” is right ${refuted.answer.because}: ${refuted.reading.says}.`
 
-/** What a repair costs while nothing goes wrong. */
-export const costOf = (played: Played, lesson: Lesson, repair: Repair): Reading | undefined =>
-  lesson.cost?.(played.run(lesson, withoutFaults(lesson, repair)))
+/** Measures the cost of a repair in a run without faults. Returns undefined if the lesson defines no cost. */
+export const costOf = (runner: Played, lesson: Lesson, repair: Repair): Reading | undefined =>
+  lesson.cost?.(runner.run(lesson, withoutFaults(lesson, repair)))
 
-/** How it is said what repairs are put to, and what becomes of one. */
+/** The labels of the verify step. They depend on whether the repairs are designs or tests. */
 export const trialLabels = ({ flaws }: Lesson) =>
   flaws === undefined
     ? {
@@ -37,34 +50,36 @@ export const trialLabels = ({ flaws }: Lesson) =>
         passes: "finds all three",
       }
 
-/** How a repair fared in each of its trials, as far as that is known. */
-export const formatTrialMarks = (lesson: Lesson, fates: readonly (Fate | undefined)[]): string =>
-  fates.map((fate) => (fate === undefined ? "·" : isPassed(lesson, fate) ? "✔" : "✗")).join(" ")
+/** One mark per trial: ✔ if the repair passed, ✗ if it failed, and · if the trial has not finished. */
+export const formatTrialMarks = (lesson: Lesson, results: readonly (Fate | undefined)[]): string =>
+  results.map((result) => (result === undefined ? "·" : isPassed(lesson, result) ? "✔" : "✗")).join(" ")
 
-/** The first trial in which a repair failed, if it is known by now, and why. */
+/** The first finished trial that a repair failed, with the reason. */
 export const firstFailedTrial = (
   lesson: Lesson,
-  fates: readonly (Fate | undefined)[],
+  results: readonly (Fate | undefined)[],
 ): { readonly nth: number; readonly says: string } | undefined => {
-  const nth = fates.findIndex((fate) => fate !== undefined && !isPassed(lesson, fate))
+  const nth = results.findIndex((result) => result !== undefined && !isPassed(lesson, result))
   if (nth < 0) return undefined
   const flaw = lesson.flaws?.[nth]
   return {
     nth,
-    says: flaw === undefined ? `a run violates ${fates[nth]?.broken?.invariant}` : `it passes where ${flaw.says}`,
+    says: flaw === undefined ? `a run violates ${results[nth]?.broken?.invariant}` : `it passes where ${flaw.says}`,
   }
 }
 
-/** How far somebody has come in a lesson, and how well. */
-export const sayNotes = (played: Played, lesson: Lesson, { next, isOver, solution }: Notes): string => {
-  const score = solution === undefined ? undefined : scoreOf(played, lesson, solution)
+/** The student's current step and best score in a lesson. */
+export const sayNotes = (runner: Played, lesson: Lesson, { next, isOver, solution }: Notes): string => {
+  const score = solution === undefined ? undefined : scoreOf(runner, lesson, solution)
   return [
     ...(isOver ? ["done"] : next === undefined ? [] : [`at ${nameOf(next)}`]),
-    ...(score === undefined ? [] : [`${sayTrouble(score)}${isBetterScore(parOf(played, lesson), score) ? "" : ": par"}`]),
+    ...(score === undefined
+      ? []
+      : [`${sayTrouble(score)}${isBetterScore(parOf(runner, lesson), score) ? "" : ": par"}`]),
   ].join(", ")
 }
 
-/** How long it took. */
+/** The time spent on a lesson, or "" if it is under 1 s. */
 export const saySpent = ({ seconds }: Notes): string =>
   seconds < 1 ? "" : seconds < 60 ? `${Math.round(seconds)} s` : `${Math.round(seconds / 60)} min`
 
@@ -79,16 +94,16 @@ export const tellTitle = (number: number, { title, scene }: Lesson): Lines => [
   ...tellWords(scene),
 ]
 
-/** The lessons there are, and how far somebody has come in each. */
+/** The list of lessons, with the student's progress in each. */
 export const tellMenu = (
-  played: Played,
+  runner: Played,
   lessons: readonly Lesson[],
   notesOf: (lesson: Lesson) => Notes = () => noNotes,
 ): Lines =>
   lessons.map((lesson, nth) => {
     const notes = notesOf(lesson)
-    const so = [sayNotes(played, lesson, notes), saySpent(notes)].filter((words) => words !== "")
-    return `${String(nth + 1).padStart(4)}  ${padEnd(lesson.title, 36)}${so.join(", ")}`.trimEnd()
+    const status = [sayNotes(runner, lesson, notes), saySpent(notes)].filter((words) => words !== "")
+    return `${String(nth + 1).padStart(4)}  ${padEnd(lesson.title, 36)}${status.join(", ")}`.trimEnd()
   })
 
 export const tellStep = (step: Step): Lines => ["", nameOf(step)]
@@ -101,7 +116,7 @@ export const tellQuestion = ({ asks, answers }: Question): Lines => [
   ...formatOptions(answers.map(({ says }) => says)),
 ]
 
-/** The command that plays a run, unless it is a token that nobody would read. */
+/** The command that replays a run. It is left out if it would need an unreadable token. */
 const formatReplayCommand = (result: RunResult): Lines => {
   const command = replayCommand(result)
   return command === undefined || command.includes(" replay ") ? [] : [`  ${command}`]
@@ -115,72 +130,73 @@ export const tellReply = (reply: GradedAnswer): Lines => {
   ]
 }
 
-export const tellChallenge = (played: Played, lesson: Lesson): Lines => {
+export const tellChallenge = (runner: Played, lesson: Lesson): Lines => {
   const { challenge } = lesson
   const { goal, on } = challenge
-  const par = sayTrouble(parOf(played, lesson))
+  const par = sayTrouble(parOf(runner, lesson))
   return [
     ...beside("Goal  ", goal, width, 6),
     `Par   ${par}`,
-    ...formatReplayCommand(played.run(lesson, on)),
+    ...formatReplayCommand(runner.run(lesson, on)),
     ...(isPuzzle(challenge) ? formatOptions(challenge.pieces) : []),
   ]
 }
 
-export const tellAttempt = ({ solution, score: trouble, reading, isMet }: Attempt): Lines =>
-  beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.says} (${sayTrouble(trouble)})`, width, 4)
+export const tellAttempt = ({ solution, score, reading, isMet }: Attempt): Lines =>
+  beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.says} (${sayTrouble(score)})`, width, 4)
 
 export const tellRepairs = (lesson: Lesson): Lines => [
   trialLabels(lesson).asks,
   ...formatOptions(lesson.repairs.map(({ says }) => says)),
 ]
 
-/** How a repair fares in its three trials, and what it costs. */
-export const tellFate = (played: Played, lesson: Lesson, nth: number): Lines => {
+/** The results of a repair's three trials, and its cost. */
+export const tellFate = (runner: Played, lesson: Lesson, nth: number): Lines => {
   const repair = lesson.repairs[nth]
   if (repair === undefined) return []
-  const fates = played.trials(lesson, repair).map((trial) => played.runTrial(trial))
-  const cost = costOf(played, lesson, repair)
-  const failure = firstFailedTrial(lesson, fates)
+  const results = runner.trials(lesson, repair).map((trial) => runner.runTrial(trial))
+  const cost = costOf(runner, lesson, repair)
+  const failure = firstFailedTrial(lesson, results)
   const words = [repair.says, ...(failure ? [failure.says] : []), ...(cost ? [cost.says] : [])]
-  return beside(`  ${letterOf(nth)}  ${formatTrialMarks(lesson, fates)}  `, words.join("; "), width, 12)
+  return beside(`  ${letterOf(nth)}  ${formatTrialMarks(lesson, results)}  `, words.join("; "), width, 12)
 }
 
-export const tellFates = (played: Played, lesson: Lesson): Lines =>
-  lesson.repairs.flatMap((_, nth) => tellFate(played, lesson, nth))
+export const tellFates = (runner: Played, lesson: Lesson): Lines =>
+  lesson.repairs.flatMap((_, nth) => tellFate(runner, lesson, nth))
 
-const stepFormatters = (played: Played, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
+const stepFormatters = (runner: Played, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
   predict: () => lesson.questions.flatMap(tellQuestion),
   watch: () => [
-    ...formatReplayCommand(played.run(lesson, {})),
+    ...formatReplayCommand(runner.run(lesson, {})),
     ...lesson.questions.flatMap((question) => {
-      const refuted = question.answers.map((_, nth) => formatAlternative(replyTo(played, lesson, question, nth)))
+      const refuted = question.answers.map((_, nth) => formatAlternative(replyTo(runner, lesson, question, nth)))
       return [
-        ...tellReply(replyTo(played, lesson, question, undefined)),
+        ...tellReply(replyTo(runner, lesson, question, undefined)),
         ...refuted.flatMap((words) => (words === undefined ? [] : beside("", words, width, 4))),
       ]
     }),
   ],
   "break it": () => [
-    ...tellChallenge(played, lesson),
+    ...tellChallenge(runner, lesson),
     ...lesson.challenge.hints.flatMap((hint) => beside("Hint  ", hint, width, 6)),
-    ...Result.match(attempt(played, lesson, lesson.challenge.par), {
+    ...Result.match(attempt(runner, lesson, lesson.challenge.par), {
       onFailure: (line) => [line],
       onSuccess: tellAttempt,
     }),
   ],
   "repair it": () => tellRepairs(lesson),
-  verify: () => tellFates(played, lesson),
+  verify: () => tellFates(runner, lesson),
   "take away": () => tellWords(lesson.takeAway),
 })
 
-/** A whole lesson, told to whoever cannot be asked, a step at a time. */
-export function* tellLesson(played: Played, number, lesson: Lesson): Generator<Lines> {
-  yield tellTitle(number, lesson)
-  for (const [step, tell] of Object.entries(stepFormatters(played, lesson))) yield [...tellStep(step as Step), ...tell()]
+/** Yields a whole lesson with its solutions, step by step, for output that is not interactive. */
+export function* tellLesson(runner: Played, lessonNumber: number, lesson: Lesson): Generator<Lines> {
+  yield tellTitle(lessonNumber, lesson)
+  for (const [step, format] of Object.entries(stepFormatters(runner, lesson)))
+    yield [...tellStep(step as Step), ...format()]
 }
 
-/** Headings bold, what broke red, what holds green: nothing that is not there without. */
+/** Adds ANSI styles: bold headings, a red ✗ and a green ✔. The styles carry no extra information. */
 export const painted = (line: string): string =>
   line
     .replace(/^(LESSON \d+|\d [A-Z]+( [A-Z]+)?)\b/, (heading) => `\u001b[1m${heading}\u001b[22m`)

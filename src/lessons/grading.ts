@@ -1,4 +1,4 @@
-/** What becomes of an answer: whether it is right is measured, and where it is wrong there is a run in which it is right. */
+/** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
 import { Mistake } from "#kit"
 import { formatFaults, plural, withFaults } from "#run"
@@ -7,35 +7,40 @@ import type { Answer, Challenge, Lesson, Puzzle, Question, Reading } from "./les
 import { lettersOf, placeOf } from "./progress.ts"
 import type { Playable, Played } from "./runner.ts"
 
-/** Which of a question's answers is right, in view of what was measured. */
+/** The index of the answer whose value is closest to the measured one. */
 export const correctAnswerIndex = ({ answers }: Question, { value }: Reading): number => {
-  const far = answers.map(({ figure }) => Math.abs(figure - value))
-  return far.indexOf(Math.min(...far))
+  const distances = answers.map(({ figure }) => Math.abs(figure - value))
+  return distances.indexOf(Math.min(...distances))
 }
 
 export interface GradedAnswer {
-  /** Nobody can say where no answer was given. */
+  /** Undefined if no answer was given. */
   readonly isRight: boolean | undefined
-  /** The answer that is right in the lesson's own run, and what was measured there. */
+  /** The answer that is right in the lesson's own run. `reading` is the value measured there. */
   readonly right: Answer
   readonly reading: Reading
-  /** Where another was given: that one, and what is measured in the run in which it is right. */
+  /** For a wrong answer: that answer, and the value measured in the run in which it is right. */
   readonly refuted?: { readonly answer: Answer; readonly reading: Reading }
 }
 
-export const replyTo = (played: Played, lesson: Lesson, question: Question, given: number | undefined): GradedAnswer => {
-  const reading = question.measured(played.run(lesson, {}))
+export const replyTo = (
+  runner: Played,
+  lesson: Lesson,
+  question: Question,
+  given: number | undefined,
+): GradedAnswer => {
+  const reading = question.measured(runner.run(lesson, {}))
   const nth = correctAnswerIndex(question, reading)
   const [right, answer] = [question.answers[nth], question.answers[given ?? -1]]
   if (right === undefined) throw new Mistake(`${lesson.title}: “${question.asks}” cannot be measured: ${reading.says}`)
   const refuted =
     nth === given || answer?.rightIf === undefined
       ? {}
-      : { refuted: { answer, reading: question.measured(played.run(lesson, answer.rightIf)) } }
+      : { refuted: { answer, reading: question.measured(runner.run(lesson, answer.rightIf)) } }
   return { isRight: given === undefined ? undefined : nth === given, right, reading, ...refuted }
 }
 
-/** How much trouble faults are: how many, and for how long they last together, in microseconds. Choices only count. */
+/** The score of a solution: its number of faults, and their total duration. A puzzle's score has only a count. Lower is better. */
 export interface Score {
   readonly count: number
   readonly micros?: number
@@ -43,7 +48,7 @@ export interface Score {
 
 export const isPuzzle = (challenge: Challenge | Puzzle): challenge is Puzzle => "pieces" in challenge
 
-/** A fault that nobody ends lasts until the calm. */
+/** Scores faults. A fault without an end lasts until the recovery phase starts at `calmAt`. */
 export const scoreOfFaults = (faults: readonly Fault[], calmAt: number): Score => ({
   count: faults.length,
   micros: faults.reduce(
@@ -52,7 +57,7 @@ export const scoreOfFaults = (faults: readonly Fault[], calmAt: number): Score =
   ),
 })
 
-/** Whether one is less than another: fewer faults count more than shorter ones. */
+/** Whether `one` beats `other`. Fewer faults win, and the duration breaks ties. */
 export const isBetterScore = (one: Score, other: Score): boolean =>
   one.count < other.count || (one.count === other.count && (one.micros ?? 0) < (other.micros ?? 0))
 
@@ -62,39 +67,39 @@ export const sayTrouble = ({ count, micros }: Score): string =>
     : `${plural(count, "fault")}, ${micros < 10_000_000 ? `${Math.ceil(micros / 1000)} ms` : `${Math.round(micros / 1_000_000)} s`}`
 
 export interface Attempt {
-  /** Faults as `--faults` has them, or letters. */
+  /** Faults in the syntax of `--faults`, or the letters of a puzzle. */
   readonly solution: string
   readonly score: Score
   readonly reading: Reading
   readonly isMet: boolean
 }
 
-/** What is wrong with faults for a challenge, in a line that says what would be right. */
+/** Returns an error message if a challenge does not allow these faults. */
 const validateFaults = ({ family }: Challenge, faults: readonly Fault[]): string | undefined => {
   if (faults.length === 0) return "it takes a fault, like crash:n1@2s"
-  const stranger = faults.find(({ kind }) => family !== undefined && faultShape(kind).family !== family)
-  if (stranger === undefined) return undefined
+  const disallowed = faults.find(({ kind }) => family !== undefined && faultShape(kind).family !== family)
+  if (disallowed === undefined) return undefined
   const kinds = Object.keys(faultKinds).filter((kind) => faultShape(kind as keyof typeof faultKinds).family === family)
-  return `${stranger.kind} is no fault of the ${family}, and only those count here: ${kinds.join(", ")}`
+  return `${disallowed.kind} is no fault of the ${family}, and only those count here: ${kinds.join(", ")}`
 }
 
-/** What is played where somebody's faults befall a challenge, or what is wrong with them. */
+/** Adds the student's faults to the challenge's input. Fails with a message if they are invalid. */
 export const withStudentFaults = (
-  played: Played,
+  runner: Played,
   lesson: Lesson,
-  spelled: string,
+  solution: string,
 ): Result.Result<Playable & { readonly faults: readonly Fault[] }, string> => {
   const { challenge } = lesson
-  const { scenario, input } = played.input(lesson, challenge.on)
+  const { scenario, input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return Result.fail("this is for letters, and not for faults")
-  return Result.flatMap(withFaults(scenario, input, spelled), (struck) => {
-    const faults = struck.faults.slice(input.faults.length)
-    const wrong = validateFaults(challenge, faults)
-    return wrong === undefined ? Result.succeed({ scenario, input: struck, faults }) : Result.fail(wrong)
+  return Result.flatMap(withFaults(scenario, input, solution), (withAdded) => {
+    const faults = withAdded.faults.slice(input.faults.length)
+    const error = validateFaults(challenge, faults)
+    return error === undefined ? Result.succeed({ scenario, input: withAdded, faults }) : Result.fail(error)
   })
 }
 
-/** The places of letters among the pieces of a puzzle. */
+/** Parses letters into indexes of a puzzle's pieces. Fails with a message on unknown or repeated letters. */
 const parseChoices = ({ pieces }: Puzzle, letters: string): Result.Result<readonly number[], string> => {
   const chosen = [...letters].map(placeOf)
   return letters !== "" && chosen.every((each) => pieces[each] !== undefined) && new Set(chosen).size === chosen.length
@@ -102,35 +107,35 @@ const parseChoices = ({ pieces }: Puzzle, letters: string): Result.Result<readon
     : Result.fail(`it takes some of the letters ${lettersOf(pieces).join(", ")}, each once`)
 }
 
-/** Judges whether somebody's faults, or letters, reach the goal of a lesson. */
-export const attempt = (played: Played, lesson: Lesson, spelled: string): Result.Result<Attempt, string> => {
+/** Runs a solution (faults or letters), and checks whether it reaches the goal. Fails with a message if the solution is invalid. */
+export const attempt = (runner: Played, lesson: Lesson, solution: string): Result.Result<Attempt, string> => {
   const { challenge } = lesson
   if (isPuzzle(challenge))
-    return Result.map(parseChoices(challenge, spelled), (chosen) => {
-      const reading = challenge.comesTo(chosen, played.run(lesson, challenge.plays?.(chosen) ?? challenge.on))
-      return { solution: spelled, trouble: { count: chosen.length }, reading, isMet: reading.value >= 1 }
+    return Result.map(parseChoices(challenge, solution), (chosen) => {
+      const reading = challenge.comesTo(chosen, runner.run(lesson, challenge.plays?.(chosen) ?? challenge.on))
+      return { solution, score: { count: chosen.length }, reading, isMet: reading.value >= 1 }
     })
-  return Result.map(withStudentFaults(played, lesson, spelled), ({ faults, ...struck }) => {
-    const [measure, least] = challenge.reaches
-    const reading = measure(played.play(struck))
-    const trouble = scoreOfFaults(faults, struck.input.calmAt)
-    return { solution: formatFaults(faults), trouble, reading, isMet: reading.value >= least }
+  return Result.map(withStudentFaults(runner, lesson, solution), ({ faults, ...withAdded }) => {
+    const [measure, min] = challenge.reaches
+    const reading = measure(runner.play(withAdded))
+    const score = scoreOfFaults(faults, withAdded.input.calmAt)
+    return { solution: formatFaults(faults), score, reading, isMet: reading.value >= min }
   })
 }
 
-/** How much trouble faults are in a challenge; nothing where they cannot befall it. */
-export const scoreOf = (played: Played, lesson: Lesson, spelled: string): Score | undefined => {
-  if (isPuzzle(lesson.challenge)) return { count: spelled.length }
-  return Result.match(withStudentFaults(played, lesson, spelled), {
+/** Scores a solution without running it. Returns undefined if its faults are invalid. */
+export const scoreOf = (runner: Played, lesson: Lesson, solution: string): Score | undefined => {
+  if (isPuzzle(lesson.challenge)) return { count: solution.length }
+  return Result.match(withStudentFaults(runner, lesson, solution), {
     onFailure: () => undefined,
     onSuccess: ({ faults, input }) => scoreOfFaults(faults, input.calmAt),
   })
 }
 
-/** The least trouble that is known to reach the goal. */
-export const parOf = (played: Played, lesson: Lesson): Score => {
+/** The score of the best known solution. Throws if the lesson's par is invalid. */
+export const parOf = (runner: Played, lesson: Lesson): Score => {
   const { par } = lesson.challenge
-  const score = scoreOf(played, lesson, par)
+  const score = scoreOf(runner, lesson, par)
   if (score === undefined) throw new Mistake(`${lesson.title}: par cannot be ${par}`)
   return score
 }

@@ -1,4 +1,4 @@
-/** Teaching: lessons as data, and what is said and judged in one. Each figure is measured by a run. */
+/** Lessons and the articles' claims: their data, and the code that runs, grades, formats and proves them. */
 
 export {
   articles,
@@ -17,11 +17,11 @@ export { lessons } from "./course/index.ts"
 export {
   costOf,
   firstFailedTrial,
-  painted,
-  formatTrialMarks,
-  sayNotes,
   formatAlternative,
   formatGrade,
+  formatTrialMarks,
+  painted,
+  sayNotes,
   saySpent,
   tellAttempt,
   tellChallenge,
@@ -40,17 +40,17 @@ export {
 export {
   type Attempt,
   attempt,
+  type GradedAnswer,
   isPuzzle,
   parOf,
-  type GradedAnswer,
   replyTo,
+  type Score,
   sayTrouble,
   scoreOf,
-  withStudentFaults,
-  type Score,
   scoreOfFaults,
+  withStudentFaults,
 } from "./grading.ts"
-export type { Answer, Challenge, Lesson, Measure, RunSpec, Puzzle, Question, Reading, Repair } from "./lesson.ts"
+export type { Answer, Challenge, Lesson, Measure, Puzzle, Question, Reading, Repair, RunSpec } from "./lesson.ts"
 export { figure, lessonsIn, violations } from "./lesson.ts"
 export {
   after,
@@ -74,8 +74,8 @@ export {
   mend,
   type ProofResult,
   proveAnswers,
-  proveParIsMinimal,
   provePar,
+  proveParIsMinimal,
   proveTrials,
   type Storms,
 } from "./prove.ts"

@@ -1,26 +1,27 @@
 /**
- * The shape of a lesson: predict, watch, break it, repair it, verify, and one sentence to take away.
+ * The type of a lesson, and the measures that lessons use. A lesson has six steps: predict, watch, break it, repair it, verify and
+ * take away.
  *
- * A lesson is data. It holds questions, but never says which answer is right: its run does. Whoever is wrong is shown another run,
- * in which the same answer is right.
+ * A lesson is data. It does not state which answer is right: a run decides that. A student who answers wrongly is shown another run,
+ * in which that answer is right.
  */
 
 import type { Design, Size } from "#kit"
 import { endedInError, formatInstant, inPart, type RunResult } from "#run"
 import type { Family } from "#world"
 
-/** A run: that of the lesson, but for what is named here. */
+/** Describes a run by its differences from the lesson's own run. */
 export interface RunSpec {
   readonly scenario?: string
   readonly design?: Design
   readonly parameters?: Size
-  /** As `--faults` has them. They take the place of the scenario's own. */
+  /** Faults in the syntax of `--faults`. They replace the scenario's scripted faults. */
   readonly faults?: string
-  /** The operations that are left of the scenario's own, by their ids. */
+  /** The ids of the scripted operations to keep. */
   readonly operations?: readonly string[]
 }
 
-/** What a run shows: a figure, and how it is said. */
+/** A value measured in a run, and its description. */
 export interface Reading {
   readonly value: number
   readonly says: string
@@ -30,73 +31,73 @@ export type Measure = (result: RunResult) => Reading
 
 export interface Answer {
   readonly says: string
-  /** What is measured where it is right. Of all answers, the one nearest to what is measured is right. */
+  /** The measured value that makes this answer right. The answer closest to the measurement wins. */
   readonly figure: number
-  /** A run in which it is right. Only the answer that is right in the lesson's own run has none. */
+  /** A run in which this answer is right. Only the answer that is right in the lesson's own run has none. */
   readonly rightIf?: RunSpec
-  /** What is different there, or why it is right in the lesson's own run. */
+  /** What differs in that run, or why the answer is right in the lesson's own run. */
   readonly because: string
 }
 
 export interface Question {
   readonly asks: string
-  /** The run stands still here until somebody answers: a time, like `3s`. */
+  /** The time at which the run pauses for the question, such as `3s`. */
   readonly at: string
   readonly measured: Measure
   readonly answers: readonly Answer[]
 }
 
-/** Something to bring about with faults of one's own: as few as possible, and as short. */
+/** A goal that the student reaches by injecting faults, as few and as short as possible. */
 export interface Challenge {
   readonly goal: string
-  /** What the faults befall. */
+  /** The run into which the faults are injected. */
   readonly on: RunSpec
-  /** The figure to reach. */
-  readonly reaches: readonly [measure: Measure, least: number]
-  /** The only faults that count, where not all do. */
+  /** The goal is reached if the measure is at least `min`. */
+  readonly reaches: readonly [measure: Measure, min: number]
+  /** Restricts the allowed faults to one family. */
   readonly family?: Family
-  /** The least trouble that is known to reach it, as `--faults` has it. */
+  /** The best known solution, in the syntax of `--faults`. */
   readonly par: string
   readonly hints: readonly [where: string, what: string]
 }
 
-/** Something to find out by choosing, with letters: steps in an order, or what to ask. The fewer, the better. */
+/** A goal that the student reaches by choosing lettered pieces, such as steps or queries. Fewer choices score better. */
 export interface Puzzle {
   readonly goal: string
-  /** The run that it is about, and from when on it is shown. */
+  /** The run that the puzzle is about. `at` is the time from which it is shown. */
   readonly on: RunSpec
   readonly at?: string
   readonly pieces: readonly string[]
-  /** What is played for the chosen pieces, where they change the run. */
+  /** The run for the chosen pieces, if they change the run. */
   readonly plays?: (chosen: readonly number[]) => RunSpec
-  /** What the chosen pieces come to, in their order; 1 where that is it. */
+  /** Evaluates the chosen pieces, in their order. A value of 1 means that the puzzle is solved. */
   readonly comesTo: (chosen: readonly number[], result: RunResult) => Reading
-  /** The fewest letters that are known to do. */
+  /** The shortest known solution, as letters. */
   readonly par: string
   readonly hints: readonly [where: string, what: string]
 }
 
-/** Another way to build it; or, where a lesson is about tests, another test. */
+/** A candidate fix: another design or, in a lesson about testing, another test. */
 export interface Repair extends Omit<RunSpec, "scenario"> {
   readonly says: string
 }
 
-/** A design that a good test breaks. */
+/** A flawed design that a good test detects. */
 interface Flaw {
-  /** What is wrong there. */
+  /** A description of the flaw. */
   readonly says: string
   readonly design: Design
 }
 
-/** What tells the repairs of a lesson apart. */
+/** The three trials that separate correct repairs from flawed ones. */
 type Trials =
   | {
-      /** Three storms over the whole system, by number. Together they break each repair that is not sound. */
+      /** The numbers of three random runs of the system's storm scenario. Each flawed repair fails at least one. */
       readonly storms: readonly [number, number, number]
       readonly flaws?: undefined
     }
   | {
-      /** Where repairs are tests: a good one finds all three, and nothing under the sound design. */
+      /** For repairs that are tests: a good test detects all three flaws, and passes under the correct design. */
       readonly flaws: readonly [Flaw, Flaw, Flaw]
       readonly storms?: undefined
     }
@@ -105,18 +106,18 @@ export type Lesson = LessonContent & Trials
 
 interface LessonContent extends RunSpec {
   readonly title: string
-  /** Who is on the stage, and what they do. */
+  /** Introduces the nodes and what they do. */
   readonly scene: string
   readonly scenario: string
-  /** The one that the lesson is about. */
+  /** The invariant that the lesson is about. */
   readonly invariant: string
   readonly questions: readonly Question[]
   readonly challenge: Challenge | Puzzle
   readonly repairs: readonly Repair[]
-  /** What a repair costs. */
+  /** Measures the cost of a repair in a run without faults. */
   readonly cost?: Measure
   readonly takeAway: string
-  /** For whoever gives a talk: a line for each step. */
+  /** Speaker notes, one line per step. */
   readonly notes?: readonly string[]
 }
 
@@ -128,8 +129,8 @@ const isLesson = (value: unknown): value is Lesson => {
 export const lessonsIn = (module: object): readonly Lesson[] => Object.values(module).flat().filter(isLesson)
 
 /**
- * A figure that the run's system measures, under the name that `run` tells it by, or in words of the lesson's own. Whose it is may be
- * left out: `keys moved` is also `4 to 5: keys moved`. Where there is nothing to measure, it is `none`, if that says something.
+ * Measures a system's metric, by the name that `snowglobe run` prints. A prefix may be left out: `keys moved` also matches `4 to 5:
+ * keys moved`. `says` overrides the description, and `none` is the value if the run lacks the metric.
  */
 export const figure =
   (name: string, says?: (value: number) => string, none = Number.NaN): Measure =>
@@ -140,7 +141,7 @@ export const figure =
     return { value, says: says?.(value) ?? `${name}: ${`${value} ${unit}`.trimEnd()}` }
   }
 
-/** How many times as large one figure is as another. */
+/** Measures the ratio of two metrics. */
 export const ratio =
   (over: string, under: string, says: (value: number) => string): Measure =>
   (result) => {
@@ -148,7 +149,7 @@ export const ratio =
     return { value, says: says(value) }
   }
 
-/** 1 where an invariant is violated, 0 where it is not. */
+/** Measures 1 if the invariant is violated, and otherwise 0. */
 export const violations =
   (invariant: string): Measure =>
   (result) => {
@@ -159,7 +160,7 @@ export const violations =
       : { value: 1, says: `${invariant} is broken at ${formatInstant(violation.at)} ms` }
   }
 
-/** How an invariant fared, by the name that the whole world has for it. */
+/** The result of an invariant, by its name including the part. Throws if the scenario has no such invariant. */
 export const invariantOf = (
   { invariants, scenario }: RunResult,
   invariant: string,

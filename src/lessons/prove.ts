@@ -1,69 +1,72 @@
-/** Looks for what nobody has to think of who writes a lesson: the least trouble that reaches its goal, and its three storms. */
+/**
+ * Proves a lesson by running it: every answer is right in the run that it names, par reaches the goal, and the trials separate correct
+ * repairs from flawed ones. It also searches for a new par and new storms, so that an author need not find them by hand.
+ */
 import * as Result from "effect/Result"
 import { formatFaults, type Input, run } from "#run"
 import { type Fault, faultShape } from "#world"
-import { attempt, isBetterScore, isPuzzle, parOf, correctAnswerIndex, sayTrouble, scoreOf } from "./grading.ts"
+import { attempt, correctAnswerIndex, isBetterScore, isPuzzle, parOf, sayTrouble, scoreOf } from "./grading.ts"
 import type { Lesson } from "./lesson.ts"
 import { lettersOf } from "./progress.ts"
 import { isPassed, type Played } from "./runner.ts"
 
-/** The faults that are tried: each lasts, and befalls one node. */
+/** The fault kinds that the search tries. Each has a duration and targets one node. */
 const candidateKinds = ["isolate", "pause", "crash"] as const
 
-/** So many instants of a run are tried, in microseconds; the order jumps, so that the whole run is soon covered. */
-const startTimes = ({ calmAt }: Input, many: number): readonly number[] =>
-  Array.from({ length: many }, (_, nth) => Math.floor((calmAt * ((nth * 7) % many)) / many / 1000) * 1000)
+/** `count` evenly spaced times in microseconds, in a scattered order so that an interrupted search still covers the whole run. */
+const startTimes = ({ calmAt }: Input, count: number): readonly number[] =>
+  Array.from({ length: count }, (_, nth) => Math.floor((calmAt * ((nth * 7) % count)) / count / 1000) * 1000)
 
-/** Whether faults of one's own reach a lesson's goal. */
-export const goalPredicate = (played: Played, lesson: Lesson) => {
+/** Returns a function that tests whether faults reach the lesson's goal. */
+export const goalPredicate = (runner: Played, lesson: Lesson) => {
   const { challenge } = lesson
-  const { scenario, input } = played.input(lesson, challenge.on)
+  const { scenario, input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return () => false
-  const [measure, least] = challenge.reaches
+  const [measure, min] = challenge.reaches
   return (faults: readonly Fault[]): boolean =>
-    measure(run(scenario, { ...input, faults: [...input.faults, ...faults] }, { digest: false })).value >= least
+    measure(run(scenario, { ...input, faults: [...input.faults, ...faults] }, { digest: false })).value >= min
 }
 
-/** Single faults that could reach a lesson's goal, but for how long they last. */
-export const candidateFaults = (played: Played, lesson: Lesson, many = 48): readonly Fault[] => {
+/** The single faults that the search tries, without their durations. */
+export const candidateFaults = (runner: Played, lesson: Lesson, count = 48): readonly Fault[] => {
   const { challenge } = lesson
-  const { input } = played.input(lesson, challenge.on)
+  const { input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return []
   const { family } = challenge
   const nodes = input.core
-  return startTimes(input, many).flatMap((at) =>
+  return startTimes(input, count).flatMap((at) =>
     candidateKinds
       .filter((kind) => family === undefined || faultShape(kind).family === family)
       .flatMap((kind) => nodes.map((target): Fault => ({ id: "h1", kind, target, at }))),
   )
 }
 
-/** The longest that are tried, in milliseconds. Longer is mostly worse; but what outlasts the run may show nothing. */
+/** The longest durations to try, in milliseconds. A longer fault usually does more harm, but one that outlasts the run may do none. */
 const maxDurations = [4000, 500, 60]
 
-/** The shortest single fault that reaches a lesson's goal, as far as it is found in so many milliseconds. */
-export const findPar = (played: Played, lesson: Lesson, patience: number): string | undefined => {
-  const end = performance.now() + patience
+/** The shortest single fault found within `timeoutMillis` that reaches the goal, in the syntax of `--faults`. */
+export const findPar = (runner: Played, lesson: Lesson, timeoutMillis: number): string | undefined => {
+  const end = performance.now() + timeoutMillis
   for (const longest of maxDurations) {
-    const found = findShortestFault(played, lesson, longest, end)
+    const found = findShortestFault(runner, lesson, longest, end)
     if (found !== undefined) return formatFaults([found])
   }
   return undefined
 }
 
-/** What was found must from then on be beaten by a tenth: this finds a good one, not the best. */
-const findShortestFault = (played: Played, lesson: Lesson, longest: number, end: number): Fault | undefined => {
-  const meets = goalPredicate(played, lesson)
+/** Binary-searches the duration of each candidate that beats the best so far by 10 %. The result is good, but not always optimal. */
+const findShortestFault = (runner: Played, lesson: Lesson, longest: number, end: number): Fault | undefined => {
+  const reachesGoal = goalPredicate(runner, lesson)
   let best: Fault | undefined
   let millis = longest
-  for (const place of candidateFaults(played, lesson)) {
+  for (const candidate of candidateFaults(runner, lesson)) {
     if (performance.now() > end) break
-    const lasting = (length: number): Fault => ({ ...place, for: length * 1000 })
+    const lasting = (length: number): Fault => ({ ...candidate, for: length * 1000 })
     let high = best === undefined ? millis : Math.floor(millis * 0.9)
-    if (high < 1 || !meets([lasting(high)])) continue
+    if (high < 1 || !reachesGoal([lasting(high)])) continue
     for (let low = 0; high - low > 1; ) {
       const middle = (low + high) >> 1
-      if (meets([lasting(middle)])) high = middle
+      if (reachesGoal([lasting(middle)])) high = middle
       else low = middle
     }
     millis = high
@@ -74,27 +77,30 @@ const findShortestFault = (played: Played, lesson: Lesson, longest: number, end:
 
 export interface Storms {
   readonly storms: readonly [number, number, number]
-  /** How many unsound repairs survive them. */
+  /** How many flawed repairs survive all three storms. */
   readonly survivors: number
 }
 
-/** Of so many storms, the three with the fewest faults that together break each unsound repair, and no sound one. */
-export const findStorms = (played: Played, lesson: Lesson, many: number): Storms | undefined => {
-  const sound = lesson.repairs.filter((repair) => played.isSound(lesson, repair))
-  const unsound = lesson.repairs.filter((repair) => !played.isSound(lesson, repair))
-  const found = Array.from({ length: many }, (_, index) => {
+/**
+ * Among the first `count` storms that every correct repair survives, picks the three that together fail the most flawed repairs. Ties
+ * go to the fewest faults.
+ */
+export const findStorms = (runner: Played, lesson: Lesson, count: number): Storms | undefined => {
+  const correct = lesson.repairs.filter((repair) => runner.isSound(lesson, repair))
+  const flawed = lesson.repairs.filter((repair) => !runner.isSound(lesson, repair))
+  const found = Array.from({ length: count }, (_, index) => {
     const nth = index + 1
-    const isFair = sound.every((repair) => played.runTrial(played.storm(lesson, nth, repair)).broken === undefined)
+    const isFair = correct.every((repair) => runner.runTrial(runner.storm(lesson, nth, repair)).broken === undefined)
     const breaks = isFair
-      ? unsound.filter((repair) => played.runTrial(played.storm(lesson, nth, repair)).broken !== undefined)
+      ? flawed.filter((repair) => runner.runTrial(runner.storm(lesson, nth, repair)).broken !== undefined)
       : []
-    return { nth, breaks, faults: played.storm(lesson, nth, sound[0] ?? {}).input.faults.length }
+    return { nth, breaks, faults: runner.storm(lesson, nth, correct[0] ?? {}).input.faults.length }
   }).filter(({ breaks, faults }) => breaks.length > 0 && faults > 0)
   let best: (Storms & { readonly cost: number }) | undefined
   for (const [a, one] of found.entries())
     for (const [b, two] of found.entries())
       for (const three of b > a ? found.slice(b + 1) : []) {
-        const survivors = unsound.length - new Set([one, two, three].flatMap(({ breaks }) => breaks)).size
+        const survivors = flawed.length - new Set([one, two, three].flatMap(({ breaks }) => breaks)).size
         const cost = survivors * 1000 + one.faults + two.faults + three.faults
         if (cost < (best?.cost ?? Number.POSITIVE_INFINITY))
           best = { storms: [one.nth, two.nth, three.nth], survivors, cost }
@@ -102,7 +108,7 @@ export const findStorms = (played: Played, lesson: Lesson, many: number): Storms
   return best
 }
 
-/** Something that a lesson claims, and whether it is so. */
+/** The result of one check of a lesson, and its description. */
 export interface ProofResult {
   readonly holds: boolean
   readonly says: string
@@ -110,41 +116,43 @@ export interface ProofResult {
 
 const proved = (holds: boolean, says: string): ProofResult => ({ holds, says })
 
-/** Each answer is right in the run that it names, and the one that names none in the lesson's own. */
-export function* proveAnswers(played: Played, lesson: Lesson): Generator<ProofResult> {
+/** Checks that each answer is right in its `rightIf` run, and that the answer without one is right in the lesson's own run. */
+export function* proveAnswers(runner: Played, lesson: Lesson): Generator<ProofResult> {
   for (const question of lesson.questions) {
-    const reading = question.measured(played.run(lesson, {}))
+    const reading = question.measured(runner.run(lesson, {}))
     const right = correctAnswerIndex(question, reading)
     for (const [nth, { says, rightIf, because }] of question.answers.entries()) {
       if (nth === right) yield proved(rightIf === undefined, `“${says}” is right: ${reading.says}`)
       else if (rightIf === undefined)
         yield proved(false, `“${says}” is wrong (${reading.says}), and no run has it right`)
       else {
-        const there = question.measured(played.run(lesson, rightIf))
-        yield proved(correctAnswerIndex(question, there) === nth, `“${says}” is right ${because}: ${there.says}`)
+        const otherReading = question.measured(runner.run(lesson, rightIf))
+        yield proved(
+          correctAnswerIndex(question, otherReading) === nth,
+          `“${says}” is right ${because}: ${otherReading.says}`,
+        )
       }
     }
   }
 }
 
-/** A goal is reached with par, and not without. */
-export function* provePar(played: Played, lesson: Lesson): Generator<ProofResult> {
+/** Checks that par reaches the goal, and that a run without faults does not. */
+export function* provePar(runner: Played, lesson: Lesson): Generator<ProofResult> {
   const { challenge } = lesson
   const { par } = challenge
   if (!isPuzzle(challenge)) {
-    const [measure, least] = challenge.reaches
-    const without = measure(played.run(lesson, challenge.on))
-    yield proved(!(without.value >= least), `without a fault the goal is not reached: ${without.says}`)
+    const [measure, min] = challenge.reaches
+    const without = measure(runner.run(lesson, challenge.on))
+    yield proved(!(without.value >= min), `without a fault the goal is not reached: ${without.says}`)
   }
-  const judged = attempt(played, lesson, par)
-  yield Result.match(judged, {
+  const graded = attempt(runner, lesson, par)
+  yield Result.match(graded, {
     onFailure: (line) => proved(false, par === "" ? "it has no par yet" : `par ${par}: ${line}`),
-    onSuccess: ({ isMet, reading, score: trouble }) =>
-      proved(isMet, `par, ${sayTrouble(trouble)}, reaches it: ${reading.says}`),
+    onSuccess: ({ isMet, reading, score }) => proved(isMet, `par, ${sayTrouble(score)}, reaches it: ${reading.says}`),
   })
 }
 
-/** So many different letters, in every order. */
+/** All sequences of `length` distinct letters. */
 const permutations = (letters: readonly string[], length: number): readonly string[] =>
   length === 0
     ? [""]
@@ -152,24 +160,29 @@ const permutations = (letters: readonly string[], length: number): readonly stri
         letters.flatMap((letter) => (word.includes(letter) ? [] : `${word}${letter}`)),
       )
 
-/** No single fault that is a fifth shorter than par reaches the goal, whomever it befalls, from so many starts; and no fewer letters do. */
-export function* proveParIsMinimal(played: Played, lesson: Lesson, starts: number): Generator<ProofResult> {
+/**
+ * Checks that no single fault 20 % shorter than par reaches the goal, on any node and at `starts` start times. For a puzzle, checks
+ * that no solution has one letter fewer.
+ */
+export function* proveParIsMinimal(runner: Played, lesson: Lesson, starts: number): Generator<ProofResult> {
   const { challenge } = lesson
-  const judged = attempt(played, lesson, challenge.par)
-  if (Result.isFailure(judged)) return
+  const graded = attempt(runner, lesson, challenge.par)
+  if (Result.isFailure(graded)) return
   if (isPuzzle(challenge)) {
     const found = permutations(lettersOf(challenge.pieces), challenge.par.length - 1).find((word) => {
-      const fewer = attempt(played, lesson, word)
+      const fewer = attempt(runner, lesson, word)
       return Result.isSuccess(fewer) && fewer.success.isMet
     })
     yield proved(found === undefined, found === undefined ? "no fewer letters do" : `${found} is less than par`)
     return
   }
-  const { score: trouble } = judged.success
-  const shorter = Math.floor(((trouble.micros ?? 0) * 0.8) / 1000) * 1000
+  const { score } = graded.success
+  const shorter = Math.floor(((score.micros ?? 0) * 0.8) / 1000) * 1000
   if (shorter === 0) return
-  const meets = goalPredicate(played, lesson)
-  const found = candidateFaults(played, lesson, starts).find((place) => meets([{ ...place, for: shorter }]))
+  const reachesGoal = goalPredicate(runner, lesson)
+  const found = candidateFaults(runner, lesson, starts).find((candidate) =>
+    reachesGoal([{ ...candidate, for: shorter }]),
+  )
   yield proved(
     found === undefined,
     found === undefined
@@ -178,49 +191,55 @@ export function* proveParIsMinimal(played: Played, lesson: Lesson, starts: numbe
   )
 }
 
-/** The trials tell the repairs apart: those that are sound pass all of them, and no other does. */
-export function* proveTrials(played: Played, lesson: Lesson): Generator<ProofResult> {
+/** Checks that correct repairs pass all trials, and that flawed ones do not. */
+export function* proveTrials(runner: Played, lesson: Lesson): Generator<ProofResult> {
   for (const repair of lesson.repairs) {
-    const fates = played.trials(lesson, repair).map((trial) => played.runTrial(trial))
-    const passes = fates.every((fate) => isPassed(lesson, fate))
-    const told = fates.map(({ broken }) => (broken === undefined ? "✔" : `✗ ${broken.invariant}`)).join("  ")
-    yield proved(passes === played.isSound(lesson, repair), `${repair.says}: ${told}`)
+    const results = runner.trials(lesson, repair).map((trial) => runner.runTrial(trial))
+    const passes = results.every((result) => isPassed(lesson, result))
+    const marks = results.map(({ broken }) => (broken === undefined ? "✔" : `✗ ${broken.invariant}`)).join("  ")
+    yield proved(passes === runner.isSound(lesson, repair), `${repair.says}: ${marks}`)
   }
 }
 
-/** A field of a lesson as it has to be written. */
+/** A new value for a field of a lesson, as source code. */
 export interface FieldUpdate {
   readonly field: "par" | "storms"
   readonly value: string
 }
 
-/** So many storms are tried. */
+/** The number of storms that the search tries. */
 const maxStorms = 120
 
-/** Par is looked for in so many milliseconds; also where there is one, if `isBetter` is wanted. */
+/**
+ * Yields the result of every check of a lesson, and a new par or new storms if the recorded ones fail. The search for a par takes up
+ * to `timeoutMillis`. With `improvePar`, it also runs if the recorded par is valid.
+ */
 export function* mend(
-  played: Played,
+  runner: Played,
   lesson: Lesson,
-  { patience = 60_000, isBetter = false }: { readonly patience?: number; readonly isBetter?: boolean } = {},
+  {
+    timeoutMillis = 60_000,
+    improvePar = false,
+  }: { readonly timeoutMillis?: number; readonly improvePar?: boolean } = {},
 ): Generator<ProofResult | FieldUpdate> {
-  yield* proveAnswers(played, lesson)
+  yield* proveAnswers(runner, lesson)
 
-  const pars = [...provePar(played, lesson)]
+  const pars = [...provePar(runner, lesson)]
   yield* pars
   const isReached = pars.every(({ holds }) => holds)
-  if (!isReached || isBetter) {
-    const value = findPar(played, lesson, patience)
-    const score = value === undefined ? undefined : scoreOf(played, lesson, value)
+  if (!isReached || improvePar) {
+    const value = findPar(runner, lesson, timeoutMillis)
+    const score = value === undefined ? undefined : scoreOf(runner, lesson, value)
     if (value === undefined && !isReached)
       yield { holds: false, says: "no fault of a single node was found that reaches it: look for par by hand" }
-    if (value !== undefined && score !== undefined && (!isReached || isBetterScore(score, parOf(played, lesson))))
+    if (value !== undefined && score !== undefined && (!isReached || isBetterScore(score, parOf(runner, lesson))))
       yield { field: "par", value: JSON.stringify(value) }
   }
 
-  const trials = [...proveTrials(played, lesson)]
+  const trials = [...proveTrials(runner, lesson)]
   yield* trials
   if (lesson.flaws !== undefined || trials.every(({ holds }) => holds)) return
-  const found = findStorms(played, lesson, maxStorms)
+  const found = findStorms(runner, lesson, maxStorms)
   yield found === undefined
     ? { holds: false, says: `none of ${maxStorms} storms breaks a repair that is not sound` }
     : { field: "storms", value: `[${found.storms.join(", ")}]` }

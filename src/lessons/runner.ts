@@ -1,4 +1,4 @@
-/** What is played for lessons. Nothing is played twice: several steps of a lesson ask for the same run. */
+/** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
 import { inputOfRun, underBatch } from "#explore"
 import { type Design, declarationOf, isCorrect, Mistake } from "#kit"
@@ -14,30 +14,30 @@ import {
   type Scenario,
   withFaults,
 } from "#run"
-import type { Lesson, RunSpec, Repair } from "./lesson.ts"
+import type { Lesson, Repair, RunSpec } from "./lesson.ts"
 
-/** The seed of the runs of lessons, and that from which their storms are drawn. */
+/** The seeds for a lesson's scripted runs and for generating its storms. */
 const seeds = { story: 1, storms: 11 } as const
 
-/** What can be played: an input, and the scenario that it is of. */
+/** An input with its scenario. */
 export interface Playable {
   readonly scenario: Scenario
   readonly input: Input
 }
 
-/** Whose run is played: a lesson, or whatever else has one of its own. */
+/** The owner of a run: a lesson or a claim. */
 type Subject = RunSpec & Pick<Lesson, "title" | "scenario">
 
-/** How the trial of a repair ended: the invariant that it broke, and when (microseconds), if it broke any. */
+/** The result of a trial: the first violated invariant, if any, and the time of the violation in microseconds. */
 export interface Fate {
   readonly broken?: { readonly invariant: string; readonly at: number }
 }
 
-/** Whether a repair has passed a trial: it survives a storm, and a test finds a flaw. */
+/** Whether a repair passed a trial. A design passes if nothing is violated, and a test passes if it detects the flaw. */
 export const isPassed = ({ flaws }: Lesson, { broken }: Fate): boolean =>
   flaws === undefined ? broken === undefined : broken !== undefined
 
-/** So many events are played at a time. */
+/** The number of events to run before yielding to the caller. */
 const eventsPerSlice = 2000
 
 function* inSlices(steps: Generator<unknown, RunResult>): Generator<void, RunResult> {
@@ -55,7 +55,7 @@ const runToEnd = <A>(steps: Generator<void, A>): A => {
   }
 }
 
-/** A lesson's own run under a repair, while nothing goes wrong: it shows what the repair costs. */
+/** The lesson's own run with a repair and without faults, which shows the cost of the repair. */
 export const withoutFaults = (lesson: Lesson, { design, parameters, operations }: Omit<Repair, "says">): RunSpec => ({
   ...(operations !== undefined && { operations }),
   design: { ...lesson.design, ...design },
@@ -65,10 +65,10 @@ export const withoutFaults = (lesson: Lesson, { design, parameters, operations }
 
 export class Played {
   readonly #scenarios: readonly Scenario[]
-  /** What was worked out before, by what it is for: the screen asks in every frame. */
-  readonly #playable = new Map<string, Playable>()
+  /** Inputs are cached too, because the UI requests them in every frame. */
+  readonly #inputs = new Map<string, Playable>()
   readonly #runs = new Map<string, RunResult>()
-  readonly #fates = new Map<string, Fate>()
+  readonly #trialResults = new Map<string, Fate>()
 
   constructor(scenarios: readonly Scenario[]) {
     this.#scenarios = scenarios
@@ -80,66 +80,66 @@ export class Played {
     return found
   }
 
-  #once(key: readonly unknown[], make: () => Playable): Playable {
+  #cached(key: readonly unknown[], make: () => Playable): Playable {
     const name = JSON.stringify(key)
-    const playable = this.#playable.get(name) ?? make()
-    this.#playable.set(name, playable)
+    const playable = this.#inputs.get(name) ?? make()
+    this.#inputs.set(name, playable)
     return playable
   }
 
-  /** What a lesson means by a play. */
-  input(lesson: Subject, execute: RunSpec): Playable {
-    return this.#once([lesson.title, execute], () => this.#input(lesson, execute))
+  /** Builds the input for a `RunSpec`. Throws if its scenario or its faults are invalid. */
+  input(lesson: Subject, spec: RunSpec): Playable {
+    return this.#cached([lesson.title, spec], () => this.#input(lesson, spec))
   }
 
-  #input(lesson: Subject, play: RunSpec): Playable {
-    const scenario = this.#named(lesson, play.scenario ?? lesson.scenario)
-    const size = { ...lesson.parameters, ...play.parameters }
+  #input(lesson: Subject, spec: RunSpec): Playable {
+    const scenario = this.#named(lesson, spec.scenario ?? lesson.scenario)
+    const size = { ...lesson.parameters, ...spec.parameters }
     const input: Input = {
       ...scenario.story(seeds.story),
-      design: { ...lesson.design, ...play.design },
+      design: { ...lesson.design, ...spec.design },
       size,
       core: resolve(scenario, { design: {}, size }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
     }
-    const asked = play.operations ?? lesson.operations
-    const operations = input.operations.filter(({ id }) => asked?.includes(id) ?? true)
-    const faults = play.faults ?? lesson.faults
+    const keptIds = spec.operations ?? lesson.operations
+    const operations = input.operations.filter(({ id }) => keptIds?.includes(id) ?? true)
+    const faults = spec.faults ?? lesson.faults
     if (faults === undefined) return { scenario, input: { ...input, operations } }
-    const struck = withFaults(scenario, { ...input, operations, faults: [] }, faults)
-    if (struck._tag === "Failure") throw new Mistake(`${lesson.title}: ${struck.failure}`)
-    return { scenario, input: struck.success }
+    const withFaultsAdded = withFaults(scenario, { ...input, operations, faults: [] }, faults)
+    if (withFaultsAdded._tag === "Failure") throw new Mistake(`${lesson.title}: ${withFaultsAdded.failure}`)
+    return { scenario, input: withFaultsAdded.success }
   }
 
-  run(lesson: Lesson, play: RunSpec): RunResult {
-    return this.play(this.input(lesson, play))
+  run(lesson: Lesson, spec: RunSpec): RunResult {
+    return this.play(this.input(lesson, spec))
   }
 
   play(playable: Playable): RunResult {
     return runToEnd(this.executeInSlices(playable))
   }
 
-  /** The same, a little each time. */
+  /** Like `execute`, but yields between slices of events, so that a UI stays responsive. */
   *executeInSlices({ scenario, input }: Playable): Generator<void, RunResult> {
     const key = JSON.stringify(input)
-    const known = this.#runs.get(key)
-    if (known !== undefined) return known
+    const cached = this.#runs.get(key)
+    if (cached !== undefined) return cached
     const result = yield* inSlices(runInSteps(scenario, input, { digest: false }, eventsPerSlice))
     this.#runs.set(key, result)
     return result
   }
 
-  /** Plays ahead what a lesson will ask for, a little each time, so that nobody has to wait for it. */
+  /** Executes all runs of a lesson ahead of time, in slices, so that the student does not wait for them later. */
   *prefetch(lesson: Lesson): Generator<void> {
     const { challenge, questions, repairs } = lesson
     const answers = questions.flatMap((each) => each.answers.flatMap(({ rightIf }) => rightIf ?? []))
-    for (const play of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, play))
+    for (const spec of [{}, ...answers, challenge.on]) yield* this.executeInSlices(this.input(lesson, spec))
     for (const repair of repairs) {
-      for (const trial of this.trials(lesson, repair)) yield* this.#fate(trial)
+      for (const trial of this.trials(lesson, repair)) yield* this.#runTrialInSlices(trial)
       if (lesson.cost !== undefined) yield* this.executeInSlices(this.input(lesson, withoutFaults(lesson, repair)))
     }
   }
 
-  /** The system that a lesson is about, and its design as a repair has it. */
+  /** The lesson's system, and its design with the repair applied. */
   #repaired(lesson: Lesson, repair: Omit<Repair, "says">) {
     const [part] = resolve(this.#named(lesson, lesson.scenario), { design: {}, size: {} })
     if (part === undefined) throw new Mistake(`${lesson.title}: ${lesson.scenario} has no system`)
@@ -147,14 +147,14 @@ export class Played {
     return { system: part.system, design }
   }
 
-  /** Whether a repair is declared to break nothing. A test is sound if it finds each flaw, and nothing where there is none. */
+  /** Whether a repair is correct. A design is if it declares no violations. A test is if it detects each flaw and passes without them. */
   isSound(lesson: Lesson, repair: Omit<Repair, "says">): boolean {
     const { system, design } = this.#repaired(lesson, repair)
     if (lesson.flaws !== undefined) {
-      const sound = lesson.flaws.flatMap((flaw) =>
+      const correct = lesson.flaws.flatMap((flaw) =>
         Object.keys(flaw.design).map((choice) => [choice, system.designs[choice]?.default ?? ""] as const),
       )
-      const without = this.input(lesson, { ...repair, design: Object.fromEntries(sound) })
+      const without = this.input(lesson, { ...repair, design: Object.fromEntries(correct) })
       return (
         this.runTrial(without).broken === undefined &&
         this.trials(lesson, repair).every((trial) => isPassed(lesson, this.runTrial(trial)))
@@ -163,22 +163,22 @@ export class Played {
     return isCorrect(declarationOf(system, design))
   }
 
-  /** A storm over the whole system under a repair. It is drawn for one that is sound, so that all repairs meet the same. */
+  /** Random run `nth` of the system under a repair. The input is generated for a correct repair, so that all repairs face the same one. */
   storm(lesson: Lesson, nth: number, repair: Omit<Repair, "says">): Playable {
-    return this.#once([lesson.title, nth, repair], () => this.#storm(lesson, nth, repair))
+    return this.#cached([lesson.title, nth, repair], () => this.#storm(lesson, nth, repair))
   }
 
   #storm(lesson: Lesson, nth: number, repair: Omit<Repair, "says">): Playable {
     const { system, design } = this.#repaired(lesson, repair)
     const scenario = this.#named(lesson, `${system.name}/storm`)
-    const sound = lesson.repairs.find((each) => this.isSound(lesson, each)) ?? {}
-    const { design: calm } = this.#repaired(lesson, sound)
-    const drawn = underBatch(scenario, inputOfRun(scenario, seeds.storms, nth - 1), calm)
+    const correct = lesson.repairs.find((each) => this.isSound(lesson, each)) ?? {}
+    const { design: correctDesign } = this.#repaired(lesson, correct)
+    const drawn = underBatch(scenario, inputOfRun(scenario, seeds.storms, nth - 1), correctDesign)
     const size = { ...drawn.size, ...repair.parameters }
     return { scenario, input: normalise(scenario, { ...drawn, design, size }) }
   }
 
-  /** What a repair is put to: the lesson's storms, or, where it is a test, the designs with a flaw. */
+  /** The trials of a repair: the lesson's storms or, if the repair is a test, the flawed designs. */
   trials(lesson: Lesson, repair: Omit<Repair, "says">): readonly Playable[] {
     const { flaws, storms } = lesson
     return flaws === undefined
@@ -186,20 +186,20 @@ export class Played {
       : flaws.map(({ design }) => this.input(lesson, { ...repair, design }))
   }
 
-  /** What breaks in a trial, if anything does. */
+  /** Runs a trial up to its first violation. */
   runTrial(trial: Playable): Fate {
-    return runToEnd(this.#fate(trial))
+    return runToEnd(this.#runTrialInSlices(trial))
   }
 
-  /** The same, if it has been played by now. */
+  /** The result of a trial, if it has already run. */
   cachedTrial({ input }: Playable): Fate | undefined {
-    return this.#fates.get(JSON.stringify(input))
+    return this.#trialResults.get(JSON.stringify(input))
   }
 
-  *#fate({ scenario, input }: Playable): Generator<void, Fate> {
+  *#runTrialInSlices({ scenario, input }: Playable): Generator<void, Fate> {
     const key = JSON.stringify(input)
-    const known = this.#fates.get(key)
-    if (known !== undefined) return known
+    const cached = this.#trialResults.get(key)
+    if (cached !== undefined) return cached
     const options = {
       keep: "nothing",
       digest: false,
@@ -208,11 +208,11 @@ export class Played {
       toleratedOnly: true,
     } as const
     const broken = firstViolated(yield* inSlices(runInSteps(scenario, input, options, eventsPerSlice)))
-    const fate =
+    const result =
       broken?.violation === undefined
         ? {}
         : { broken: { invariant: inPart(broken.part, broken.name), at: broken.violation.at } }
-    this.#fates.set(key, fate)
-    return fate
+    this.#trialResults.set(key, result)
+    return result
   }
 }

@@ -1,10 +1,10 @@
-/** What a command takes as a process of its own, from its start to its exit. */
+/** Measures the wall-clock time and memory of `snowglobe` commands, each in its own process, from start to exit. */
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 
 export const bin = fileURLToPath(new URL("../../bin/snowglobe", import.meta.url))
 
-/** The real seconds that Node takes for something. */
+/** Runs Node with `args`, and returns the wall-clock seconds. */
 export const secondsOfNode = (args: readonly string[]): number => {
   const started = performance.now()
   spawnSync(process.execPath, args, { stdio: "ignore" })
@@ -13,22 +13,22 @@ export const secondsOfNode = (args: readonly string[]): number => {
 
 export interface Cost {
   readonly code: number | null
-  /** What it wrote to standard error. */
+  /** The lines of standard error. */
   readonly lines: readonly string[]
-  /** By the wall clock, and of all processors together. */
+  /** Wall-clock time. `cpuSeconds` is the CPU time of all threads. */
   readonly seconds: number
   readonly cpuSeconds: number
-  /** The most memory that it had at a time. */
+  /** Peak resident memory. */
   readonly megabytes: number
 }
 
-/** Has a process say in its last line what it took. */
+/** A preloaded module that prints the process's resource usage as the last line of standard error. */
 const reportUsageAtExit = `data:text/javascript,process.on("exit", () => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
   console.error([process.uptime(), (userCPUTime + systemCPUTime) / 1e6, maxRSS / 1e3].join(" "))
 })`
 
-/** Of a command that starts no other processes. Figures are NaN where it was killed. */
+/** Measures a command that starts no child processes. The numbers are NaN if it was killed. */
 export const costOf = (args: readonly string[]): Cost => {
   const { status, stderr } = spawnSync(process.execPath, ["--import", reportUsageAtExit, bin, ...args], {
     encoding: "utf8",
@@ -39,18 +39,18 @@ export const costOf = (args: readonly string[]): Cost => {
   return { code: status, lines, seconds: Number(seconds), cpuSeconds: Number(cpuSeconds), megabytes: Number(megabytes) }
 }
 
-/** The real seconds that a command takes. */
+/** The wall-clock seconds of a command. */
 const secondsOf = (args: readonly string[]): number => secondsOfNode([bin, ...args])
 
-/** How many times as long as Node by itself the shortest command takes. */
+/** For each round, the time of `snowglobe list` divided by the start-up time of Node. */
 export const startUpRatios = (rounds: number): readonly number[] =>
   Array.from({ length: rounds }, () => secondsOf(["list"]) / secondsOfNode(["-e", "0"]))
 
-/** How long it takes to judge all designs of some systems, in real seconds. */
+/** The wall-clock seconds of `snowglobe matrix` for all of `systems`. */
 export const matrixSeconds = (systems: readonly string[]): number =>
   systems.reduce((seconds, system) => seconds + secondsOf(["matrix", system, "--json"]), 0)
 
-/** How many times as fast two processes are as one, in so many runs. */
+/** The speed-up of `shake --jobs 2` over `--jobs 1`. */
 export const twoJobsSpeedup = (runs: number): number => {
   const shake = (jobs: number) =>
     secondsOf(["shake", "replication/storm", "--runs", `${runs}`, "--jobs", `${jobs}`, "--json"])

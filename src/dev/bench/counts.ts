@@ -1,4 +1,4 @@
-/** What a run costs whatever the machine: Effect's operations, fibers and contexts, and the events of the kernel. */
+/** Machine-independent costs of a run: Effect's operations, fibers and contexts, and the kernel's events. */
 import * as Effect from "effect/Effect"
 import { inputOfRun } from "#explore"
 import { run, type Scenario } from "#run"
@@ -10,7 +10,7 @@ export interface Counts {
   readonly events: number
 }
 
-/** What Effect's fibers have that is counted; it is no part of their public type. */
+/** The internals of Effect's fibers that the counting needs. They are not in the public type. */
 interface FiberInternals {
   readonly currentOpCount: number
   readonly cache: object
@@ -20,8 +20,8 @@ interface FiberInternals {
 
 const fiberPrototype = (): FiberInternals => Object.getPrototypeOf(Effect.runFork(Effect.void)) as FiberInternals
 
-/** Counts what fibers do while something is done. */
-const countFiberWork = (play: () => void): Omit<Counts, "events"> => {
+/** Counts the operations, fibers and contexts of `action` by patching Effect's fiber prototype. */
+const countFiberWork = (action: () => void): Omit<Counts, "events"> => {
   const fiber = fiberPrototype()
   const { evaluate, runLoop } = fiber
   const fibers = new Set<FiberInternals>()
@@ -34,34 +34,34 @@ const countFiberWork = (play: () => void): Omit<Counts, "events"> => {
   }
   fiber.runLoop = function (effect) {
     const after = runLoop.call(this, effect)
-    // It counts from nothing each time it goes on.
+    // Effect resets this counter whenever the fiber resumes.
     operations += this.currentOpCount
     return after
   }
   try {
-    play()
+    action()
   } finally {
     Object.assign(fiber, { evaluate, runLoop })
   }
   return { operations, fibers: fibers.size, contexts: contexts.size }
 }
 
-/** So many storms say more of a system than one. */
+/** The number of random runs to average over. */
 const sampleRuns = 5
 
-/** What a storm of a scenario costs, on average over the same few. */
+/** The mean counts of a scenario's random runs, always for the same inputs. */
 export const countsOf = (scenario: Scenario): Counts => {
   const inputs = Array.from({ length: sampleRuns }, (_, nth) => inputOfRun(scenario, 1, nth + 1))
   const options = { keep: "nothing", digest: false, figures: false } as const
-  const play = () => inputs.reduce((events, input) => events + run(scenario, input, options).events, 0)
-  // What is made once in a process is no part of it.
-  const events = play()
-  const { operations, fibers, contexts } = countFiberWork(play)
+  const action = () => inputs.reduce((events, input) => events + run(scenario, input, options).events, 0)
+  // An uncounted first pass excludes one-time initialisation.
+  const events = action()
+  const { operations, fibers, contexts } = countFiberWork(action)
   const each = (sum: number) => Math.round(sum / sampleRuns)
   return { operations: each(operations), fibers: each(fibers), contexts: each(contexts), events: each(events) }
 }
 
-/** What a storm of each system may cost: its operations, fibers, contexts and events. */
+/** The maximum mean counts for the storm scenario of each system. */
 export const countBudgets: Readonly<
   Record<string, readonly [operations: number, fibers: number, contexts: number, events: number]>
 > = {

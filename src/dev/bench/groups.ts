@@ -1,26 +1,26 @@
 /**
- * What is measured, in groups of workloads that belong side by side, and what is wanted of each.
+ * The benchmark groups and their budgets.
  *
- * Budgets and regression limits are printed, and never fail a test: times depend on the machine and on its load. Ratios within one
- * run vary less, by about 15 % on a busy machine.
+ * Budgets and regression limits are printed but never fail a test, because times depend on the machine and its load. Ratios within one
+ * run vary less: by about 15 % on a busy machine.
  */
 import { casRegister, register } from "#consistency"
 import { run } from "#run"
 import { scenarios } from "#scenarios"
 import { matrixSeconds, startUpRatios, twoJobsSpeedup } from "./command.ts"
-import { countsOf, countBudgets } from "./counts.ts"
-import { type Effort, median, type Rounds, sideBySide, medianRatio } from "./measure.ts"
+import { countBudgets, countsOf } from "./counts.ts"
+import { type Effort, median, medianRatio, type Rounds, sideBySide } from "./measure.ts"
 import { shrinkSeeds } from "./shrinking/cases.ts"
 import { type BenchRow, formatNumber, row } from "./table.ts"
 import { bareRaft, callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/baselines.ts"
 import {
   casRegisters,
-  verdictsWithProofs,
-  verdictsOnly,
   largeLists,
   largeRegister,
   realHistories,
   uniqueRegister,
+  verdictsOnly,
+  verdictsWithProofs,
 } from "./workloads/histories.ts"
 import {
   busyNodes,
@@ -34,22 +34,23 @@ import {
   sleepersOnKernel,
   sleepersOnTestClock,
 } from "./workloads/kernel.ts"
-import { growingSite, faultFreeDay, cohortRequests } from "./workloads/load.ts"
+import { cohortRequests, faultFreeDay, growingSite } from "./workloads/load.ts"
 import { bytesPerEntry, megabytesPerMinute } from "./workloads/memory.ts"
-import { largeRuns, passes, smallRuns, shakeOptions, runOptions, withoutFaults } from "./workloads/replication.ts"
+import { largeRuns, passes, runOptions, shakeOptions, smallRuns, withoutFaults } from "./workloads/replication.ts"
 import { quorumByHand, quorumOnKit, quorumSharing } from "./workloads/rpc.ts"
-import { measureRewind, terminalCpu, measureTerminal } from "./workloads/terminal.ts"
+import { measureRewind, measureTerminal, terminalCpu } from "./workloads/terminal.ts"
 
 type Budget = readonly [first: number, goal: number]
 
-/** What it may cost to keep a trace and a digest. */
+/** The allowed slowdown from recording a trace and a digest. */
 const recording: Budget = [1.25, 1.1]
 
 const nano = 1e-9
 
 /**
- * Regression limits of the kernel, each 20 % below the measured figure. Each is a speed relative to the raw heap, to Effect's TestClock
- * or to a run without trace and digest. To renew them, run `npm run bench -- --only time --only messages --only calls` on a quiet machine.
+ * Regression limits of the kernel, each 20 % below the measured value. Each is a speed relative to the raw heap, to Effect's TestClock
+ * or to a run without trace and digest. To renew them, run `npm run bench -- --only time --only messages --only calls` on a quiet
+ * machine.
  */
 const kernelLimits = {
   W1: { ofRaw: 0.049, overTestClock: 5.9 },
@@ -61,19 +62,19 @@ const kernelLimits = {
 const costRow = (name: string, rounds: Rounds, raw: Rounds, limit?: number): BenchRow =>
   row(name, median(rounds), "ns", { ofRaw: 1 / medianRatio(rounds, raw), ...(limit !== undefined && { limit }) })
 
-/** A workload on the kernel, followed by the same workload on bare Effect and on other virtual clocks. */
+/** The rows for a workload on the kernel, on bare Effect and on Effect's TestClock. */
 const comparisonRows = (
   id: keyof typeof kernelLimits,
   description: string,
-  rounds: Readonly<Record<"raw" | "here" | "bare" | "testClock", Rounds>>,
+  rounds: Readonly<Record<"raw" | "kernel" | "bare" | "testClock", Rounds>>,
 ): readonly BenchRow[] => {
-  const { raw, here, bare, testClock } = rounds
+  const { raw, kernel, bare, testClock } = rounds
   const limits = kernelLimits[id]
   return [
-    costRow(`${id} ${description}`, here, raw, limits.ofRaw),
+    costRow(`${id} ${description}`, kernel, raw, limits.ofRaw),
     costRow(`${id} on bare Effect`, bare, raw),
     costRow(`${id} on Effect's TestClock`, testClock, raw),
-    row(`${id} against TestClock`, medianRatio(testClock, here), "×", { limit: limits.overTestClock }),
+    row(`${id} against TestClock`, medianRatio(testClock, kernel), "×", { limit: limits.overTestClock }),
   ]
 }
 
@@ -81,7 +82,7 @@ const time = async (effort: Effort) => {
   const rounds = await sideBySide(
     {
       raw: rawHeap,
-      here: sleepersOnKernel,
+      kernel: sleepersOnKernel,
       bare: sleepersOnBareEffect,
       testClock: sleepersOnTestClock,
     },
@@ -91,13 +92,13 @@ const time = async (effort: Effort) => {
 }
 
 const messages = async (effort: Effort) => {
-  const here = ringOnKernel("W2 ring", { nodes: 10, peers: 1, record: "all" })
+  const kernel = ringOnKernel("W2 ring", { nodes: 10, peers: 1, record: "all" })
   const off = ringOnKernel("W2 ring, no trace", { nodes: 10, peers: 1, record: "nothing" })
   const plain = ringOnKernel("W2 ring, plain handlers", { nodes: 10, peers: 1, record: "all", isPlain: true })
   const rounds = await sideBySide(
     {
       raw: rawHeap,
-      here,
+      kernel,
       off,
       plain,
       bare: ringOnBareEffect,
@@ -108,7 +109,7 @@ const messages = async (effort: Effort) => {
   return [
     ...comparisonRows("W2", "mailbox ring, a delivery", rounds),
     costRow("W2 with plain functions as handlers", rounds.plain, rounds.raw, kernelLimits.W2.plainOfRaw),
-    row("W2 speed with trace and digest against without", medianRatio(rounds.off, rounds.here), "×", {
+    row("W2 speed with trace and digest against without", medianRatio(rounds.off, rounds.kernel), "×", {
       limit: kernelLimits.W2.ofUntraced,
     }),
   ]
@@ -118,7 +119,7 @@ const calls = async (effort: Effort) => {
   const rounds = await sideBySide(
     {
       raw: rawHeap,
-      here: callsOnKernel,
+      kernel: callsOnKernel,
       bare: callsOnBareEffect,
       testClock: callsOnTestClock,
     },
@@ -152,9 +153,9 @@ const wide = async (effort: Effort) => {
 }
 
 const memory = async (effort: Effort) => {
-  // Whole chunks, else what is left of the last one is counted too.
+  // A multiple of the trace's chunk size, so that no unused part of a chunk is counted.
   const deliveries = effort.thorough ? 2 ** 19 : 2 ** 16
-  // The past is dropped after some two minutes.
+  // A session drops history that is older than about 2 virtual minutes.
   const minutes = effort.thorough ? 12 : 3
   return [
     row("an entry of the trace", bytesPerEntry("all", deliveries), "bytes", { budget: [48, 24] }),
@@ -170,19 +171,20 @@ const perSecond = (rounds: Rounds): number => 1 / (median(rounds) * nano)
 const runs = async (effort: Effort) => {
   const count = effort.thorough ? 12 : 1
   const large = largeRuns(count)
-  const calm = withoutFaults(large)
+  const faultFree = withoutFaults(large)
   const small = smallRuns(count)
-  /** Writes a virtual second, as often as its clients do something. */
-  const seconds = calm.inputs.reduce((sum, input) => sum + run(calm.scenario, input, shakeOptions).virtualMicros, 0) / 1e6
-  const writes = calm.inputs.reduce((sum, { operations }) => sum + operations.length, 0) / seconds
+  /** Client operations per virtual second. The bare Raft baseline writes at the same rate. */
+  const seconds =
+    faultFree.inputs.reduce((sum, input) => sum + run(faultFree.scenario, input, shakeOptions).virtualMicros, 0) / 1e6
+  const writes = faultFree.inputs.reduce((sum, { operations }) => sum + operations.length, 0) / seconds
   const rounds = await sideBySide(
     {
       bare: bareRaft(5, writes),
       storm: passes("storm", large, runOptions, "virtual second"),
-      stormSwept: passes("storm, swept", large, shakeOptions, "virtual second"),
-      calmSwept: passes("calm, swept", calm, shakeOptions, "virtual second"),
+      stormShake: passes("storm, swept", large, shakeOptions, "virtual second"),
+      faultFreeShake: passes("calm, swept", faultFree, shakeOptions, "virtual second"),
       small: passes("small runs", small, runOptions, "run"),
-      smallSwept: passes("small runs, swept", small, shakeOptions, "run"),
+      smallShake: passes("small runs, swept", small, shakeOptions, "run"),
     },
     effort,
   )
@@ -190,31 +192,33 @@ const runs = async (effort: Effort) => {
   const rate: Budget = [450, 700]
   return [
     row("replication 5 + 4 in storms, × real time", perSecond(rounds.storm), "×", { budget: speed }),
-    row("replication 5 + 4 in storms, as shake sweeps", perSecond(rounds.stormSwept), "×", { budget: speed }),
-    row("replication 5 + 4 without faults, as shake sweeps", perSecond(rounds.calmSwept), "×"),
-    row("the same, against a Raft of bare callbacks", medianRatio(rounds.calmSwept, rounds.bare), "×", {
+    row("replication 5 + 4 in storms, as shake sweeps", perSecond(rounds.stormShake), "×", { budget: speed }),
+    row("replication 5 + 4 without faults, as shake sweeps", perSecond(rounds.faultFreeShake), "×"),
+    row("the same, against a Raft of bare callbacks", medianRatio(rounds.faultFreeShake, rounds.bare), "×", {
       budget: [16, 12],
     }),
-    row("replication with trace and digest against without", medianRatio(rounds.storm, rounds.stormSwept), "×", {
+    row("replication with trace and digest against without", medianRatio(rounds.storm, rounds.stormShake), "×", {
       budget: recording,
     }),
     row("small runs in storms", perSecond(rounds.small), "/s", { budget: rate }),
-    row("small runs in storms, as shake sweeps", perSecond(rounds.smallSwept), "/s", { budget: rate }),
+    row("small runs in storms, as shake sweeps", perSecond(rounds.smallShake), "/s", { budget: rate }),
   ]
 }
 
-/** What requests of the kit cost beside calls by hand. */
+/** The cost of the kit's RPC compared with direct network calls. */
 const kit = async (effort: Effort) => {
   const rounds = await sideBySide({ kit: quorumOnKit, sharing: quorumSharing, byHand: quorumByHand }, effort)
   return [
     row("a quorum register on the kit, runs in storms", perSecond(rounds.kit), "/s"),
     row("the same with calls by hand", perSecond(rounds.byHand), "/s"),
     row("the kit against calls by hand", medianRatio(rounds.kit, rounds.byHand), "×", { budget: [1, 0.9] }),
-    row("copying messages against sharing them", medianRatio(rounds.kit, rounds.sharing), "×", { budget: [1.05, 1.02] }),
+    row("copying messages against sharing them", medianRatio(rounds.kit, rounds.sharing), "×", {
+      budget: [1.05, 1.02],
+    }),
   ]
 }
 
-/** A busy service: two virtual minutes of it are 288,000 requests. */
+/** A service under load, which gets 288,000 requests in 2 virtual minutes. */
 const load = async (effort: Effort) => {
   const days = effort.thorough ? 12 : 6
   const rounds = await sideBySide({ cohorts: cohortRequests, days: growingSite(days) }, effort)
@@ -229,13 +233,13 @@ const load = async (effort: Effort) => {
   ]
 }
 
-/** A day of a name and its four regions. */
+/** One virtual day of GeoDNS with four regions. */
 const regions = async (effort: Effort) => {
   const { day } = await sideBySide({ day: faultFreeDay }, effort)
   return [row("four regions, a name, ten users, a virtual day", median(day) * 24 * nano, "s", { budget: [10, 3] })]
 }
 
-/** The real screen over a real terminal, in a process of its own, by the wall clock; and looking back over ten minutes. */
+/** The terminal UI in a real pseudo-terminal, and rewinding a session of 10 virtual minutes. */
 const screen = async (effort: Effort) => {
   const millis = effort.thorough ? 8000 : 300
   const seen = await measureTerminal(millis, effort.thorough ? 600 : 5)
@@ -259,7 +263,7 @@ const screen = async (effort: Effort) => {
   ]
 }
 
-/** Linearizability with all its proofs: unique values by their order, others by a search. */
+/** The linearizability checker: its fast path for unique values, and its general search. */
 const checkers = async (effort: Effort) => {
   const many = effort.thorough ? 100_000 : 1000
   const few = effort.thorough ? 52 : 4
@@ -272,8 +276,8 @@ const checkers = async (effort: Effort) => {
     },
     effort,
   )
-  const line = (what: string, its: Rounds, operations: number, budget?: Budget) =>
-    row(what, (median(its) * operations) / 1e6, "ms", budget && { budget })
+  const line = (what: string, samples: Rounds, operations: number, budget?: Budget) =>
+    row(what, (median(samples) * operations) / 1e6, "ms", budget && { budget })
   const operations = short.reduce((sum, { length }) => sum + length, 0)
   return [
     line(
@@ -287,7 +291,7 @@ const checkers = async (effort: Effort) => {
   ]
 }
 
-/** Real histories judged and proved, within what Porcupine takes for the verdict alone; and with all that put into words. */
+/** Checks real histories with proofs. The budget is the time that Porcupine takes for the verdict alone. */
 const againstPorcupine = async (effort: Effort) => {
   const rows: BenchRow[] = []
   for (const { name, proved, porcupine } of realHistories()) {
@@ -297,21 +301,23 @@ const againstPorcupine = async (effort: Effort) => {
   return rows
 }
 
-/** Large files, from the start of the command to its verdict. */
+/** `snowglobe check` on large files, from process start to verdict. */
 const histories = async ({ thorough }: Effort) => {
   const [share, rounds] = thorough ? [1, 3] : [0.001, 1]
   const lines = (size: number, what: string, check: typeof largeRegister) => {
     const { megabytes, rounds: costs } = check(size * share, rounds)
     const name = `check ${formatNumber(size * share)} ${what}`
     return [
-      row(`${name}, ${formatNumber(megabytes)} MB`, median(costs.map((each) => each.seconds)), "s", { budget: [5, 3.5] }),
+      row(`${name}, ${formatNumber(megabytes)} MB`, median(costs.map((each) => each.seconds)), "s", {
+        budget: [5, 3.5],
+      }),
       row(`${name}, memory`, Math.max(...costs.map((each) => each.megabytes)), "MB", { budget: [600, 500] }),
     ]
   }
   return [...lines(1_000_000, "operations", largeRegister), ...lines(100_000, "transactions", largeLists)]
 }
 
-/** Shrinking, as a person at a terminal waits for it. */
+/** How long shrinking takes, and how often it reaches the smallest known counterexample. */
 const exploring = async (effort: Effort) => {
   const ends = shrinkSeeds(effort.thorough ? 500 : 1)
   const quantile = (share: number) => ends.millis[Math.floor((ends.millis.length - 1) * share)] ?? 0
@@ -325,7 +331,7 @@ const exploring = async (effort: Effort) => {
   ]
 }
 
-/** What somebody waits for who types a command. */
+/** The wall-clock time of commands. */
 const commands = async (effort: Effort) => {
   const old = ["replication", "ring", "queue", "checkout", "partitioned-log", "list", "projection", "geodns"]
   const systems = effort.thorough ? old : ["list"]
@@ -346,20 +352,20 @@ const commands = async (effort: Effort) => {
   ]
 }
 
-/** What is the same on every machine, and a test as well. */
+/** Machine-independent counts. A test enforces their budgets too. */
 const counts = async () =>
   scenarios.flatMap((scenario) => {
-    const [system = "", story] = scenario.name.split("/")
-    const most = countBudgets[system]
-    if (story !== "storm" || most === undefined) return []
+    const [system = "", scenarioName] = scenario.name.split("/")
+    const budgets = countBudgets[system]
+    if (scenarioName !== "storm" || budgets === undefined) return []
     const { operations, fibers, contexts, events } = countsOf(scenario)
     const line = (what: string, value: number, first: number) =>
       row(`a storm of ${system}, ${what}`, value, "", { budget: [first, Math.ceil(first / 2)] })
     return [
-      line("Effect operations", operations, most[0]),
-      line("fibers", fibers, most[1]),
-      line("contexts", contexts, most[2]),
-      line("events", events, most[3]),
+      line("Effect operations", operations, budgets[0]),
+      line("fibers", fibers, budgets[1]),
+      line("contexts", contexts, budgets[2]),
+      line("events", events, budgets[3]),
     ]
   })
 
@@ -382,10 +388,10 @@ const groups = {
   screen,
 }
 
-/** The names of what can be measured by itself. */
+/** The group names that `--only` accepts. */
 export const groupNames = Object.keys(groups)
 
-/** Measures everything, or some groups alone; `onGroup` hears the name of each as it begins. */
+/** Runs the groups in `only`, and returns their rows. `onGroup` is called before each group starts. */
 export const bench = async (
   effort: Effort,
   onGroup: (name: string) => void = () => {},

@@ -1,13 +1,13 @@
 /**
- * `npm run bench [-- --json] [--quick] [--only GROUP]...`: measures this machine, this engine and this version, and prints the table.
+ * `npm run bench [-- --json] [--quick] [--only GROUP]...` runs the benchmarks and prints a table.
  *
- * Nothing fails here but a workload that did something else than it claims.
+ * A missed budget is not an error. A workload throws only if it does not do the work that it reports.
  */
 import { availableParallelism, cpus } from "node:os"
 import { parseArgs } from "node:util"
 import { bench, groupNames } from "./groups.ts"
 import { quick, thorough } from "./measure.ts"
-import { type Report, formatTable } from "./table.ts"
+import { formatTable, type Report } from "./table.ts"
 
 const usageError = (line: string): never => {
   console.error(line)

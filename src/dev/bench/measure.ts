@@ -1,33 +1,32 @@
 /**
- * How something is measured: CPU time of the main thread, several rounds, in alternation with whatever it is compared to.
+ * The benchmark harness. It measures the main thread's CPU time over several rounds, alternating between the compared workloads.
  *
- * Each contender is warmed, and a round of it made long enough not to be noise (the counter of some machines moves in steps
- * of 4 ms); then all play one round after the other, again and again. A ratio is taken within each round, so that a machine
- * which slows down for a while slows both sides; what is told is the median.
+ * Each workload is warmed up, and its rounds are made long enough to rise above noise (some machines count CPU time in steps of 4 ms).
+ * Ratios are taken within a round, so that a temporary slowdown of the machine affects both sides. The median is reported.
  */
 
 export interface Workload {
   readonly name: string
-  /** Does work of this size and says how many operations that was; an operation costs the same whatever the size. */
+  /** Does `size` units of work, and returns the number of operations. The cost of an operation must not depend on `size`. */
   readonly run: (size: number) => number | Promise<number>
-  /** The smallest round that says something, where CPU time alone does not tell. */
+  /** The minimum size of a round, for workloads that need more than the minimum CPU time. */
   readonly minSize?: number
 }
 
 export interface Effort {
   readonly rounds: number
-  /** The least CPU time of a round, in milliseconds. */
+  /** The minimum CPU time of a round, in milliseconds. */
   readonly roundMillis: number
-  /** The least CPU time before the first: the engine takes its time to optimize a program of many small functions. */
+  /** The minimum warm-up CPU time, in milliseconds. V8 is slow to optimise a program of many small functions. */
   readonly warmMillis: number
-  /** Whether workloads may insist on a least size of their own. */
+  /** Whether to use full-size workloads, including each workload's `minSize`. */
   readonly thorough: boolean
 }
 
 export const thorough: Effort = { rounds: 7, roundMillis: 150, warmMillis: 1200, thorough: true }
 export const quick: Effort = { rounds: 2, roundMillis: 4, warmMillis: 0, thorough: false }
 
-/** Nanoseconds of an operation, round by round. */
+/** Nanoseconds per operation, for each round. */
 export type Rounds = readonly number[]
 
 const cpuMicros = (): number => {
@@ -38,12 +37,12 @@ const cpuMicros = (): number => {
 const timed = async (workload: Workload, size: number): Promise<{ micros: number; nanos: number }> => {
   const before = cpuMicros()
   const operations = await workload.run(size)
-  // What is shorter than a step of the counter took some time all the same.
+  // A round shorter than the counter's resolution must not count as 0.
   const micros = Math.max(1, cpuMicros() - before)
   return { micros, nanos: (micros * 1000) / operations }
 }
 
-/** Plays ever larger rounds until one is long enough and the engine warm, and returns the size. */
+/** Grows the size until a round is long enough and the warm-up time has passed. Returns that size. */
 const warmUp = async (workload: Workload, effort: Effort): Promise<number> => {
   let size = effort.thorough ? (workload.minSize ?? 1) : 1
   let spent = 0
@@ -56,7 +55,7 @@ const warmUp = async (workload: Workload, effort: Effort): Promise<number> => {
   }
 }
 
-/** Measures workloads side by side; the rounds of each are in the same order. */
+/** Measures workloads in alternation, so that rounds with the same index are comparable. */
 export const sideBySide = async <Name extends string>(
   workloads: Readonly<Record<Name, Workload>>,
   effort: Effort,
@@ -82,11 +81,11 @@ export const median = (values: readonly number[]): number => {
     : ((sorted[middle - 1] as number) + (sorted[middle] as number)) / 2
 }
 
-/** How many times as long `slow` takes as `fast`. */
+/** The median of the per-round ratios `slow / fast`. */
 export const medianRatio = (slow: Rounds, fast: Rounds): number =>
   median(slow.map((nanos, round) => nanos / (fast[round] as number)))
 
-/** A workload that did something else than it claims measures nothing. */
-export const assertCount = (what: string, actual: number, claimed: number): void => {
-  if (actual !== claimed) throw new Error(`${what}: ${actual}, claimed were ${claimed}`)
+/** Throws if a workload did not do the work that it reports, because its timing would be meaningless. */
+export const assertCount = (what: string, actual: number, expected: number): void => {
+  if (actual !== expected) throw new Error(`${what}: ${actual}, claimed were ${expected}`)
 }

@@ -1,18 +1,18 @@
-/** The table: what was measured, beside what is wanted. Plain text, aligned, or one JSON object. */
+/** The benchmark report: measured values beside their budgets, and its format as an aligned text table. */
 
-/** The best target that a figure meets. It is "no" if the figure meets none, and null if the row has no target. */
+/** The best target that a value meets. It is "no" if the value meets none, and null if the row has no target. */
 export type Reached = "goal" | "first" | "limit" | "no" | null
 
 export interface BenchRow {
   readonly name: string
   readonly value: number
   readonly unit: string
-  /** How many times as fast as the raw heap, event for operation. */
+  /** Operations per second, divided by the raw heap's events per second. */
   readonly ofRaw?: number
-  /** What is wanted first and in the end: of `ofRaw` where a row has it, else of the value. */
+  /** The first target and the final goal. They apply to `ofRaw` if the row has it, otherwise to `value`. */
   readonly first?: number
   readonly goal?: number
-  /** A regression limit, which a row has instead of `first` and `goal`: the figure must not fall below it. */
+  /** A regression limit, which a row has instead of `first` and `goal`. The value must not fall below it. */
   readonly limit?: number
   readonly reached: Reached
 }
@@ -22,7 +22,7 @@ export interface Report {
   readonly rows: readonly BenchRow[]
 }
 
-/** A budget is a floor where the goal lies above the first aim, and a ceiling where it lies below. */
+/** A budget is a lower bound if its goal is above its first target, and otherwise an upper bound. */
 const isFloor = (first: number, goal: number): boolean => goal > first
 
 export const reachedOf = (figure: number, first: number, goal: number): Reached => {
@@ -48,7 +48,7 @@ export const row = (
   return { ...base, first, goal, reached: reachedOf(ofRaw ?? value, first, goal) }
 }
 
-/** Three digits that count, thousands apart. */
+/** Formats a number with about three significant digits and thousands separators. */
 export const formatNumber = (value: number): string => {
   const size = Math.abs(value)
   const digits = size === 0 || size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 ? 2 : size >= 0.1 ? 3 : 4

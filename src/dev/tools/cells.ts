@@ -1,7 +1,7 @@
-/** The cells of a terminal: what it shows in each place, and in which colour, whatever way it was told. */
+/** Reads the glyph, colour and attributes of each cell of an emulated terminal. */
 import type { IBufferCell, Terminal } from "@xterm/headless"
 
-/** What a terminal shows in one place. A colour is 0xRRGGBB; without one it is the terminal's own. */
+/** One character cell. `colour` is 0xRRGGBB, or undefined for the terminal's default. */
 export interface Cell {
   readonly glyph: string
   readonly colour: number | undefined
@@ -13,7 +13,7 @@ export interface Cell {
 
 export type Cells = readonly (readonly Cell[])[]
 
-/** The sixteen colours as xterm has them, which nobody has to agree with. */
+/** xterm's values for the 16 ANSI colours. Other terminals use other values. */
 const ansiColours = [
   0x000000, 0xcd0000, 0x00cd00, 0xcdcd00, 0x0000ee, 0xcd00cd, 0x00cdcd, 0xe5e5e5, 0x7f7f7f, 0xff0000, 0x00ff00,
   0xffff00, 0x5c5cff, 0xff00ff, 0x00ffff, 0xffffff,
@@ -21,7 +21,7 @@ const ansiColours = [
 
 const cubeSteps = [0, 95, 135, 175, 215, 255]
 
-/** The colour behind a number of xterm's 256. */
+/** Converts an index in xterm's 256-colour palette to 0xRRGGBB. */
 export const paletteColour = (index: number): number => {
   if (index < 16) return ansiColours[index] ?? 0
   if (index >= 232) return (8 + 10 * (index - 232)) * 0x010101
@@ -32,7 +32,7 @@ export const paletteColour = (index: number): number => {
 const colourIn = (cell: IBufferCell): number | undefined =>
   cell.isFgDefault() ? undefined : cell.isFgRGB() ? cell.getFgColor() : paletteColour(cell.getFgColor())
 
-/** What a terminal shows now. */
+/** The visible cells of a terminal, row by row. */
 export const cellsOf = (terminal: Terminal): Cells => {
   const { active } = terminal.buffer
   return Array.from({ length: terminal.rows }, (_, row) =>

@@ -1,5 +1,5 @@
 /**
- * Makes `src/ui/panels/earth/coast.ts` from the land of Natural Earth, which is in the public domain:
+ * Generates `src/ui/panels/earth/coast.ts` from the land polygons of Natural Earth, which are in the public domain:
  *
  *     npm pack world-atlas@2.0.2 && tar xzf world-atlas-2.0.2.tgz
  *     node --conditions=snowglobe-source src/dev/tools/coastline.ts package/land-110m.json
@@ -11,7 +11,7 @@ import { farthest, letters, westernmost } from "#ui/headless"
 
 type Point = readonly [east: number, north: number]
 
-/** As world-atlas writes it (TopoJSON): arcs as steps on a grid, polygons as the arcs that bound them. */
+/** The TopoJSON of world-atlas: arcs are delta-encoded points on a grid, and polygons are lists of arcs. */
 interface Atlas {
   readonly transform: { readonly scale: Point; readonly translate: Point }
   readonly arcs: readonly (readonly Point[])[]
@@ -20,11 +20,11 @@ interface Atlas {
   }
 }
 
-/** Points to a degree. */
+/** Grid points per degree. */
 const grid = 2
-/** Less land than so many square degrees is less than a dot. */
+/** The smallest island to keep, in square degrees. A smaller one would cover less than a dot. */
 const minArea = 2
-/** Nobody lives in the south of this. */
+/** Land south of this latitude is uninhabited, and is left out. */
 const southernmost = -60
 
 const [path] = process.argv.slice(2)
@@ -32,7 +32,7 @@ if (path === undefined) throw new Error("Which file? See the head of this script
 const { arcs, objects, transform } = JSON.parse(readFileSync(path, "utf8")) as Atlas
 const { scale, translate } = transform
 
-/** An arc in degrees; a negative number is the arc of its complement, backwards. */
+/** Decodes an arc to degrees. A negative number stands for the arc `~number`, reversed. */
 const arcOf = (number: number): readonly Point[] => {
   if (number < 0) return [...arcOf(~number)].reverse()
   let [x, y] = [0, 0]
@@ -43,7 +43,7 @@ const arcOf = (number: number): readonly Point[] => {
   })
 }
 
-/** A ring in one piece, wherever it crosses the date line, and east of where the map begins. */
+/** Shifts longitudes so that a ring is continuous across the date line, and lies east of the map's left edge. */
 const unwrapLongitudes = (ring: readonly Point[]): readonly Point[] => {
   let last = ring[0]?.[0] ?? 0
   const whole = ring.map(([east, north]): Point => {
@@ -55,7 +55,7 @@ const unwrapLongitudes = (ring: readonly Point[]): readonly Point[] => {
   return whole.map(([east, north]) => [east - 360 * turns, north])
 }
 
-/** On the grid, without points that say nothing. */
+/** Snaps a ring to the grid, and removes duplicate and collinear points. */
 const simplified = (ring: readonly Point[]): readonly Point[] => {
   const points: Point[] = []
   for (const [east, north] of ring) {
@@ -81,7 +81,7 @@ const areaOf = (ring: readonly Point[]): number =>
   ) /
   (2 * grid * grid)
 
-/** A step in letters; one that is too long for them in several, of which all but the last go as far as they can. */
+/** Encodes a step as two letters. A step that is too long is split, and all parts but the last have the maximum length. */
 const encodeStep = (x: number, y: number): string => {
   const letter = (step: number) => letters[step + letters.length / 2] ?? "?"
   const [here, there] = [x, y].map((step) => Math.max(-farthest, Math.min(farthest, step))) as [number, number]
@@ -103,7 +103,9 @@ const encodeRing = (ring: readonly Point[]): string => {
 
 const rings = objects.land.geometries
   .flatMap(({ arcs: polygons }) => polygons.flat())
-  .map((numbers) => simplified(unwrapLongitudes(numbers.flatMap((number, nth) => arcOf(number).slice(nth === 0 ? 0 : 1)))))
+  .map((numbers) =>
+    simplified(unwrapLongitudes(numbers.flatMap((number, nth) => arcOf(number).slice(nth === 0 ? 0 : 1)))),
+  )
   .filter((ring) => areaOf(ring) >= minArea && ring.some(([, north]) => north > southernmost * grid))
 
 const lines = rings.map((ring) => `  "${encodeRing(ring)}",`)

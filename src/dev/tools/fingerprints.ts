@@ -35,15 +35,16 @@ export const scriptedFingerprint = (scenario: Scenario): string =>
 const faultyInput = (storm: Scenario, seed: number): Input =>
   Array.from({ length: 20 }, (_, nth) => inputOfRun(storm, seed, nth + 1))
     .filter(({ operations }) => operations.length >= Math.min(10, storm.story(1).operations.length))
-    .reduce((most, input) => (input.faults.length > most.faults.length ? input : most))
+    .reduce((worst, input) => (input.faults.length > worst.faults.length ? input : worst))
 
 /** All designs of a system get the same 2 inputs: the script, and a random one whose fibers are forced to yield. */
 const designFingerprints = (storm: Scenario): readonly string[] => {
   const inputs: readonly Input[] = [storm.story(1), { ...faultyInput(storm, 1), strategy: "yield/8" }]
-  const others = Object.entries(storm.parts[""]?.system.designs ?? {}).flatMap(([choice, { values, default: usual }]) =>
-    Object.keys(values).flatMap((value) =>
-      value === usual ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value } }],
-    ),
+  const others = Object.entries(storm.parts[""]?.system.designs ?? {}).flatMap(
+    ([choice, { values, default: defaultValue }]) =>
+      Object.keys(values).flatMap((value) =>
+        value === defaultValue ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value } }],
+      ),
   )
   return [{ name: "default", design: {} }, ...others].flatMap(({ name, design }) =>
     inputs.map((input, nth) =>

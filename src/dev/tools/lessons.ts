@@ -1,6 +1,6 @@
 /**
- * `npm run lessons` proves what lessons claim, and writes down new storms and pars where theirs do not hold any more: after a change to
- * storms, or to a system. Numbers choose lessons; `--par 60` also looks for a better par, for so many seconds each.
+ * `npm run lessons [-- NUMBER...]` proves the lessons, and rewrites the storms and pars that a change to a system or to the fault
+ * generator has made stale. `--par 60` also searches for a better par, for 60 s per lesson.
  */
 import { globSync, readFileSync, writeFileSync } from "node:fs"
 import { type FieldUpdate, type Lesson, lessons, mend, Played } from "#lessons"
@@ -8,7 +8,7 @@ import { scenarios } from "#scenarios"
 
 const course = new URL("../../lessons/course/", import.meta.url)
 const flag = process.argv.indexOf("--par")
-const search = flag < 0 ? {} : { isBetter: true, patience: 1000 * Number(process.argv[flag + 1]) }
+const search = flag < 0 ? {} : { improvePar: true, timeoutMillis: 1000 * Number(process.argv[flag + 1]) }
 const numbers = process.argv.slice(2, flag < 0 ? undefined : flag).map(Number)
 
 const print = (words: string): void => {
@@ -16,7 +16,7 @@ const print = (words: string): void => {
 }
 const read = (name: string): string => readFileSync(new URL(name, course), "utf8")
 
-/** Writes what was found into the file of its lesson. */
+/** Writes a new par or new storms into the lesson's source file. */
 const write = ({ title }: Lesson, { field, value }: FieldUpdate): void => {
   const file = globSync("*.ts", { cwd: course }).find((name) => read(name).includes(`title: "${title}"`))
   if (file === undefined) throw new Error(`No file has ${title}.`)

@@ -1,6 +1,6 @@
 /**
- * `npm run pages FOLDER [SYSTEM]` writes every lesson and every story as a page into a folder, with an index: a site for any host of files.
- * With the name of a system, only what is about that one.
+ * `npm run pages FOLDER [SYSTEM]` exports every lesson and scripted scenario as an HTML page, with an index, for any static web host.
+ * With SYSTEM, it exports only that system's pages.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs"
@@ -63,7 +63,7 @@ for (const scenario of selectedScenarios) {
   )
 }
 
-/** What is said of each group. */
+/** The description of each group on the index page. */
 const groupDescriptions = Object.fromEntries(
   selectedScenarios.map(({ name, parts }) => [folderOf(name), Object.values(parts)[0]?.system.description ?? ""]),
 )

@@ -1,7 +1,6 @@
 /**
- * A terminal to test in and to take pictures of: a real pty with a process in it, and an emulator (xterm's, without a window)
- * that shows what a person would see. The process runs under a shell that outlives it and tells how the terminal was left, so
- * that a test can ask whether a crash took it along.
+ * Runs a command in a real pseudo-terminal, with a headless xterm that emulates the screen. The command runs under a shell that
+ * outlives it and reports the terminal's settings, so that a test can check that the command restored them.
  */
 
 import { spawn } from "@lydell/node-pty"
@@ -11,52 +10,52 @@ import { type Cells, cellsOf } from "./cells.ts"
 export interface PtyOptions {
   readonly columns?: number
   readonly rows?: number
-  /** Added to a bare environment: PATH, HOME, no place for state, and a terminal of sixteen million colours. Undefined takes away. */
+  /** Overrides for a minimal environment (PATH, HOME, no state folder, true colour). `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>
 }
 
 /** The modes that a terminal is in. */
 export interface Modes {
-  /** The alternate screen is not shown. */
+  /** Whether the main screen is shown, rather than the alternate one. */
   readonly mainScreen: boolean
-  /** The cursor is. */
+  /** Whether the cursor is visible. */
   readonly cursor: boolean
   readonly bracketedPaste: boolean
-  /** Whether it tells of the mouse. */
+  /** Whether mouse tracking is on. */
   readonly mouse: boolean
 }
 
-/** How a process left the terminal. */
+/** The exit code of the process, and the state in which it left the terminal. */
 export interface ExitState extends Modes {
   readonly code: number
-  /** The terminal edits lines, echoes and makes signals of keys again. */
+  /** Whether line editing, echo, signal keys and output processing are on again. */
   readonly sane: boolean
 }
 
 export interface Pty extends Disposable {
-  /** Waits until the screen has this text, or this is so; throws with the screen after `millis`. */
+  /** Waits until the screen contains the text or the predicate is true. Throws with the screen's text after `millis`. */
   readonly until: (wanted: string | (() => boolean), millis?: number) => Promise<void>
-  /** Presses keys, as the bytes that a terminal sends for them. */
+  /** Sends keys, given as the bytes that a terminal sends for them. */
   readonly press: (keys: string) => void
   readonly resize: (columns: number, rows: number) => void
-  /** What the screen shows: rows without trailing blanks. After the end, the main screen with what was printed. */
+  /** The visible rows without trailing blanks. After the process exits, this is the main screen. */
   readonly text: () => string
   readonly cells: () => Cells
   readonly modes: () => Modes
-  /** The shell's; the process is its child. */
+  /** The process id of the shell. The command is its child. */
   readonly pid: number
-  /** How many bytes the terminal was sent so far. */
+  /** The number of bytes written to the terminal so far. */
   readonly bytes: () => number
-  /** All that the terminal was sent so far. */
+  /** Everything written to the terminal so far. */
   readonly output: () => string
   /** Sends a signal to the process, and to the shell, which survives all but SIGKILL. */
   readonly kill: (signal: NodeJS.Signals) => void
-  /** Closes the terminal's window. */
+  /** Closes the terminal, as closing its window would. */
   readonly hangUp: () => void
   readonly ended: Promise<ExitState>
 }
 
-/** Tells, in a sequence that no terminal shows, the modes of the line when the command is over. */
+/** A shell script that runs the command, and then reports `stty -a` in an invisible escape sequence. */
 const shell = `trap : INT TERM HUP; "$@"; code=$?; printf '\\033]777;%s\\007' "$(stty -a | tr '\\n' ' ')"; exit $code`
 
 const pollMillis = 10
@@ -90,15 +89,15 @@ export const openPty = (command: readonly string[], options: PtyOptions = {}): P
       return false
     })
   }
-  terminal.parser.registerOscHandler(777, (said) => {
-    line = said
+  terminal.parser.registerOscHandler(777, (data) => {
+    line = data
     return true
   })
   pty.onData((data) => {
     output += data
     terminal.write(data)
   })
-  // What the emulator answers (its size, its name) goes back to the process, as in a window.
+  // The emulator's responses to queries (size, name) go back to the process, as in a real terminal.
   terminal.onData((answer) => pty.write(answer))
 
   const shown = () => new Promise<void>((resolve) => terminal.write("", resolve))

@@ -1,6 +1,6 @@
-/** When the first architecture stops being enough. */
+/** The claims of article 000, "When the first architecture stops being enough". */
 import { figure, ratio, violations } from "../lesson.ts"
-import { type Article, about, atLeast, atMost, exactly, calculated } from "./claim.ts"
+import { type Article, about, atLeast, atMost, calculated, exactly } from "./claim.ts"
 
 export const article: Article = {
   number: "000",

@@ -1,6 +1,6 @@
-/** Why architecture matters: lessons from a production outage. */
+/** The claims of article 001, "Why architecture matters: lessons from a production outage". */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atLeast, exactly, calculated } from "./claim.ts"
+import { type Article, about, atLeast, calculated, exactly } from "./claim.ts"
 
 export const article: Article = {
   number: "001",
@@ -12,7 +12,11 @@ export const article: Article = {
       measure: figure("pages written for an action", (pages) => `a row takes one page, and its indexes ${pages - 1}`),
       expects: atLeast(3),
       asStated: { scenario: "table/missing-index", design: { index: "every-column" } },
-      variation: { when: "only what is searched has one", scenario: "table/missing-index", design: { index: "searched" } },
+      variation: {
+        when: "only what is searched has one",
+        scenario: "table/missing-index",
+        design: { index: "searched" },
+      },
       verdict: "imprecise",
     },
     {

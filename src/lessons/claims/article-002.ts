@@ -1,6 +1,6 @@
-/** Scaling data: from single database to distributed architecture. */
+/** The claims of article 002, "Scaling data: from single database to distributed architecture". */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atMost, exactly, calculated } from "./claim.ts"
+import { type Article, about, atMost, calculated, exactly } from "./claim.ts"
 
 export const article: Article = {
   number: "002",
@@ -90,7 +90,11 @@ export const article: Article = {
       measure: violations("views-are-folds"),
       expects: exactly(0),
       asStated: { scenario: "projection/storm", design: { sync: "trigger" } },
-      variation: { when: "events are taken as they come", scenario: "projection/storm", design: { order: "on-arrival" } },
+      variation: {
+        when: "events are taken as they come",
+        scenario: "projection/storm",
+        design: { order: "on-arrival" },
+      },
       verdict: "imprecise",
     },
     {

@@ -1,10 +1,21 @@
-/** Scaling the database. */
+/** The claims of article 003, "Scaling the database". */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atLeast, atMost, donorShards, exactly, hitRate, largestShard, keysMoved, calculated } from "./claim.ts"
+import {
+  type Article,
+  about,
+  atLeast,
+  atMost,
+  calculated,
+  donorShards,
+  exactly,
+  hitRate,
+  keysMoved,
+  largestShard,
+} from "./claim.ts"
 
 const own = figure("stale reads of one's own write")
 
-/** Writes and reads a second, what a shard can do, and the share of a celebrity. */
+/** Writes per second, reads per second, the capacity of a shard per second, and the hot key's share of the traffic. */
 const [writes, reads, shard, hot] = [200_000, 800_000, 25_000, 0.15]
 
 export const article: Article = {
@@ -54,7 +65,10 @@ export const article: Article = {
       claims: "a copy of a column pays from ten reads for each write on",
       expects: atLeast(1),
       asStated: calculated(10 / 1, "rows less to read for each more to write"),
-      variation: { when: "the name is in a thousand posts", ...calculated(10 / 1000, "rows less to read for each more to write") },
+      variation: {
+        when: "the name is in a thousand posts",
+        ...calculated(10 / 1000, "rows less to read for each more to write"),
+      },
       verdict: "imprecise",
     },
     {

@@ -1,6 +1,6 @@
-/** From a single server to many data centres. */
+/** The claims of article 004, "From a single server to many data centres". */
 import { figure, violations } from "../lesson.ts"
-import { type Article, about, atLeast, atMost, exactly, hitRate, keysMoved, calculated } from "./claim.ts"
+import { type Article, about, atLeast, atMost, calculated, exactly, hitRate, keysMoved } from "./claim.ts"
 
 const unread = figure("carts that lack an item")
 const restarted = { scenario: "balancer/dead-server", faults: "crash:server1@1s+2s" }

@@ -1,4 +1,4 @@
-/** The articles, and what each of them claims. */
+/** Lists the articles, checks their claims by running or calculating them, and formats the verdicts in 80 columns. */
 
 import { Mistake } from "#kit"
 import { beside, plural, type RunResult, replayCommand } from "#run"
@@ -9,14 +9,14 @@ import { article as outage } from "./article-001.ts"
 import { article as data } from "./article-002.ts"
 import { article as database } from "./article-003.ts"
 import { article as regions } from "./article-004.ts"
-import type { Article, Claim, Experiment, Calculation, Unmeasured, Verdict } from "./claim.ts"
+import type { Article, Calculation, Claim, Experiment, Unmeasured, Verdict } from "./claim.ts"
 
 export const articles: readonly Article[] = [first, outage, data, database, regions]
 
-/** What was measured in one run of a claim, and the run. */
+/** One measurement of a claim. `isSo` is whether it meets the claim's expectation. */
 export interface Finding extends Reading {
   readonly isSo: boolean
-  /** What the article leaves out, if anything is different there. */
+  /** The condition of the variation, if this finding is about it. */
   readonly when?: string
   readonly run?: Playable
 }
@@ -29,26 +29,26 @@ export interface JudgedClaim {
 
 export const isMeasured = (claim: Claim | Unmeasured): claim is Claim => "expects" in claim
 
-export const judge = (played: Played, claim: Claim): JudgedClaim => {
+export const judge = (runner: Played, claim: Claim): JudgedClaim => {
   const find = (setting: Experiment | Calculation, when?: string): Finding => {
     const found = (reading: Reading): Finding => ({
       ...reading,
       ...(when !== undefined && { when }),
       isSo: claim.expects.isMet(reading.value),
     })
-    if ("workOut" in setting) return found(setting.compute())
+    if ("compute" in setting) return found(setting.compute())
     const measure = setting.measure ?? claim.measure
     if (measure === undefined) throw new Mistake(`${claim.at}: nothing is measured`)
-    const run = played.input({ title: claim.at, scenario: setting.scenario }, setting)
-    return { ...found(measure(played.play(run))), run }
+    const run = runner.input({ title: claim.at, scenario: setting.scenario }, setting)
+    return { ...found(measure(runner.play(run))), run }
   }
-  const so = find(claim.asStated)
-  const but = claim.variation && find(claim.variation, claim.variation.when)
-  const verdict = !so.isSo ? "wrong" : but?.isSo === false ? "imprecise" : "right"
-  return { claim, verdict, findings: but === undefined ? [so] : [so, but] }
+  const asStated = find(claim.asStated)
+  const variation = claim.variation && find(claim.variation, claim.variation.when)
+  const verdict = !asStated.isSo ? "wrong" : variation?.isSo === false ? "imprecise" : "right"
+  return { claim, verdict, findings: variation === undefined ? [asStated] : [asStated, variation] }
 }
 
-/** The claims that somebody asks for: all, those of an article (`003`), or those of a line of it (`003:78`). */
+/** Selects the claims of an article (`003`), of one of its lines (`003:78`), or all claims if `place` is undefined. */
 export const claimsAt = (articles: readonly Article[], place: string | undefined): readonly Article[] =>
   articles.flatMap((article) => {
     const claims = article.claims.filter(({ at }) => place === undefined || at === place || article.number === place)
@@ -79,20 +79,20 @@ export const tellUnmeasured = ({ at, claims, because }: Unmeasured): Lines => [
   ...beside("", because, width, indent),
 ]
 
-/** What had to be measured, and the commands that play the runs. */
-export const tellEvidence = ({ claim, findings }: JudgedClaim, play: (run: Playable) => RunResult): Lines => [
+/** The expected value, and the commands that replay the claim's runs. */
+export const tellEvidence = ({ claim, findings }: JudgedClaim, execute: (run: Playable) => RunResult): Lines => [
   ...beside("", `Expected: ${claim.expects.says}`, width, indent),
   ...findings.flatMap(({ run }) => {
-    const command = run && replayCommand(play(run))
+    const command = run && replayCommand(execute(run))
     return command === undefined ? [] : [`    ${command}`]
   }),
 ]
 
-export const tellSummary = (articles: readonly Article[], judged: readonly JudgedClaim[]): Lines => {
-  const count = (verdict: Verdict) => judged.filter((each) => each.verdict === verdict).length
+export const tellSummary = (articles: readonly Article[], checked: readonly JudgedClaim[]): Lines => {
+  const count = (verdict: Verdict) => checked.filter((each) => each.verdict === verdict).length
   const others = articles.flatMap(({ claims }) => claims).filter((claim) => !isMeasured(claim)).length
   return [
     "",
-    `${plural(judged.length, "claim")}: ${count("right")} right, ${count("imprecise")} imprecise, ${count("wrong")} wrong; ${others} cannot be measured here`,
+    `${plural(checked.length, "claim")}: ${count("right")} right, ${count("imprecise")} imprecise, ${count("wrong")} wrong; ${others} cannot be measured here`,
   ]
 }

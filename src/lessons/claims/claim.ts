@@ -1,61 +1,61 @@
 /**
- * What the articles claim, and what decides whether it is so. A claim is data: its verdict is computed from runs, or from the article's
- * own numbers. The one that is written down is the latest one known, so that a change is noticed which alters what a system teaches.
+ * The types and helpers for writing down an article's claims. A claim's verdict is computed from runs, or from the article's own
+ * numbers. Each claim also records its last known verdict, so that a test notices when a change to a system alters it.
  */
 
 import { modulo, movement, type Placement, ring, skew } from "#systems/ring/placement"
-import type { Measure, RunSpec, Reading } from "../lesson.ts"
+import type { Measure, Reading, RunSpec } from "../lesson.ts"
 
-/** What must be measured for a sentence to be right. */
+/** The condition that a measured value must meet for a claim to be right. */
 export interface Expected {
   readonly says: string
   readonly isMet: (value: number) => boolean
 }
 
 export const exactly = (wanted: number): Expected => ({ says: `${wanted}`, isMet: (value) => value === wanted })
-export const atMost = (most: number): Expected => ({ says: `at most ${most}`, isMet: (value) => value <= most })
-export const atLeast = (least: number): Expected => ({ says: `at least ${least}`, isMet: (value) => value >= least })
-/** Within a tenth, or as far off as is told. */
+export const atMost = (max: number): Expected => ({ says: `at most ${max}`, isMet: (value) => value <= max })
+export const atLeast = (min: number): Expected => ({ says: `at least ${min}`, isMet: (value) => value >= min })
+/** Expects `wanted` ± `off`. The default tolerance is 10 %. */
 export const about = (wanted: number, off = wanted / 10): Expected => ({
   says: `about ${wanted}`,
   isMet: (value) => Math.abs(value - wanted) <= off,
 })
 
-/** A run of a scenario, and what is read off it. */
+/** A run of a scenario, and the value to measure in it. */
 export interface Experiment extends RunSpec {
   readonly scenario: string
-  /** Where it is not that of the claim. */
+  /** Overrides the claim's measure. */
   readonly measure?: Measure
 }
-/** What follows from numbers alone. It is worked out when it is judged: every command loads the claims. */
+/** A value that needs no run. It is computed lazily, because every command loads the claims. */
 export interface Calculation {
   readonly compute: () => Reading
 }
 
 interface Statement {
-  /** The article and its line: `003:78`. */
+  /** The article and the line, such as `003:78`. */
   readonly at: string
-  /** The sentence, in few words. */
+  /** A short paraphrase of the article's sentence. */
   readonly claims: string
 }
 
-/** One that can be judged. */
+/** A claim that can be checked. */
 export interface Claim extends Statement {
   readonly measure?: Measure
   readonly expects: Expected
-  /** Under the article's own conditions. */
+  /** The measurement under the article's own conditions. */
   readonly asStated: Experiment | Calculation
-  /** With something else that the article leaves out. */
+  /** A second measurement, under a condition that the article leaves out. */
   readonly variation?: { readonly when: string } & (Experiment | Calculation)
   readonly verdict: Verdict
 }
 
-/** One that nothing here can measure, and why. */
+/** A claim that no simulation here can measure, with the reason. */
 export interface Unmeasured extends Statement {
   readonly because: string
 }
 
-/** Right: with and without what the article leaves out. Imprecise: only under its own conditions. Wrong: not even then. */
+/** A claim is right if all its measurements agree with it, imprecise if only the variation disagrees, and otherwise wrong. */
 export type Verdict = "right" | "imprecise" | "wrong"
 
 export interface Article {
@@ -81,7 +81,7 @@ const placements = {
   "a ring with one point each": (nodes: readonly string[]) => ring(nodes, { vnodes: 1 }),
 } as const satisfies Readonly<Record<string, (nodes: readonly string[]) => Placement>>
 
-/** The keys that move when shards join, in per cent. */
+/** The percentage of keys that move when the number of shards changes from `from` to `to`. */
 export const keysMoved = (placement: keyof typeof placements, from: number, to: number): Calculation => ({
   compute: () => {
     const { moved } = movement(placements[placement](shards(from)), placements[placement](shards(to)), keys())
@@ -89,7 +89,7 @@ export const keysMoved = (placement: keyof typeof placements, from: number, to: 
   },
 })
 
-/** How many shards give keys away when one joins. */
+/** How many shards give up keys when one more joins. */
 export const donorShards = (placement: keyof typeof placements, from: number): Calculation => ({
   compute: () => {
     const { given } = movement(placements[placement](shards(from)), placements[placement](shards(from + 1)), keys())
@@ -97,11 +97,11 @@ export const donorShards = (placement: keyof typeof placements, from: number): C
   },
 })
 
-/** What the largest of four shards holds, over the mean. */
+/** The size of the largest of 4 shards, divided by the mean. */
 export const largestShard = (placement: keyof typeof placements): Calculation => ({
   compute: () => reading(skew(placements[placement](shards(4)), keys()).ratio, "× the mean"),
 })
 
-/** The hit rate of a key that is asked for so often a second and kept for so many seconds (λT / (1 + λT)). */
+/** The cache hit rate λT / (1 + λT) of a key with λ requests per second and a TTL of T seconds. */
 export const hitRate = (perSecond: number, ttl: number): Calculation =>
   calculated((100 * perSecond * ttl) / (1 + perSecond * ttl), "% hits")

@@ -1,4 +1,4 @@
-/** "If the master fails: the most up-to-date slave gets promoted" (004:104). Up to date with what? */
+/** Lesson on asynchronous replication: promoting "the most up-to-date slave" (004:104) can still lose acknowledged writes. */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const asynchronousReplication: Lesson = {

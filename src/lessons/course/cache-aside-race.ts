@@ -1,7 +1,7 @@
-/** One reads a row and stores it in the cache; another writes the row and deletes the entry. Four steps can come in six orders. */
+/** Lesson on the cache-aside race: a reader fills the cache while a writer invalidates it. The 4 steps have 6 interleavings. */
 import { figure, invariantOf, type Lesson } from "../lesson.ts"
 
-/** The six orders, as the players of the scenario have them. */
+/** The 6 interleavings, as the scenario's clients produce them. */
 const orders = ["abcd", "acbd", "acdb", "cabd", "cadb", "cdab"]
 
 export const cacheAsideRace: Lesson = {

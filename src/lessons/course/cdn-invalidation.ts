@@ -1,9 +1,9 @@
-/** An old page on its way to an edge is cached after all that was cached has been deleted (004:312). */
+/** Lesson on CDN invalidation: an old page that is in flight to an edge is cached after the purge (004:312). */
 import { figure, type Lesson, type Measure } from "../lesson.ts"
 
 const shown = figure("purged pages are shown for", (millis) => `for ${Math.round(millis / 100) / 10} s`, 0)
 
-/** 1 where nobody is shown a page that was purged. */
+/** Measures 1 if no user is served a purged page. */
 const isGone: Measure = (result) => {
   const { value, says } = shown(result)
   return { value: value === 0 ? 1 : 0, says: `the old page is shown ${says}` }

@@ -1,4 +1,4 @@
-/** A cache that comes back empty answers nothing, and the database gets all that it has answered (002:51). */
+/** Lesson on cold caches: after a restart, every request that the cache used to serve goes to the database (002:51). */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const coldCache: Lesson = {

@@ -1,4 +1,4 @@
-/** "Process order #12345. Multiple services consume: inventory, payment, shipping, notification" (004:641 to 646). Do they? */
+/** Lesson on competing consumers: services that share one queue do not each get every message, as 004:641 to 646 assumes. */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const competingConsumers: Lesson = {

@@ -1,4 +1,4 @@
-/** "Consistent hashing … requires moving only ~25% of data, versus ~75% with simple modulo hashing" (004:1137). Count it. */
+/** Lesson on consistent hashing: it counts the keys that move when a shard joins. 004:1137 claims ~25 %, and ~75 % for modulo hashing. */
 import { figure, type Lesson } from "../lesson.ts"
 
 export const consistentHashing: Lesson = {

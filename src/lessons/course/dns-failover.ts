@@ -1,4 +1,7 @@
-/** "Automatic failover: instant traffic rerouting when issues detected" (004:478). "All other traffic continues normally" (004:468). */
+/**
+ * Lesson on DNS failover: cached DNS records delay it, although 004:478 promises "instant traffic rerouting" and 004:468 says "All
+ * other traffic continues normally".
+ */
 import { figure, type Lesson } from "../lesson.ts"
 
 export const dnsFailover: Lesson = {

@@ -1,4 +1,4 @@
-/** "If processing fails, message stays in queue for retry" (004:607). And if it has not failed? */
+/** Lesson on at-least-once delivery: a queue redelivers a failed message (004:607), but also one that has not failed. */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const duplicateDelivery: Lesson = {

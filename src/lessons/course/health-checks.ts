@@ -1,4 +1,4 @@
-/** `terminate_unhealthy_server()`, and launch a new one (004:963). All of them wait for the same database. */
+/** Lesson on health checks: replacing unhealthy servers (004:963) causes an outage if all of them wait for the same database. */
 import { figure, type Lesson } from "../lesson.ts"
 
 const replaced = figure("replaced for their health", (servers) => `${servers} servers`)

@@ -1,4 +1,4 @@
-/** More points on the ring, more shards, a shard of its own (003:54, 59): none of them helps a key that is too hot for one shard. */
+/** Lesson on hot keys: neither virtual nodes, more shards nor a dedicated shard (003:54, 59) help if one key overloads a shard. */
 import { figure, type Lesson } from "../lesson.ts"
 
 const busiest = figure("requests to the busiest shard", (percent) => `${percent} % of all requests`)

@@ -1,4 +1,4 @@
-/** "Payment service timeout after 1000ms. Checkout failed for user 789" (004:714 to 717). Failed? */
+/** Lesson on idempotency keys: a payment that timed out (004:714 to 717) may still have succeeded. */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const idempotencyKeys: Lesson = {

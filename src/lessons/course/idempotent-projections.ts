@@ -1,4 +1,4 @@
-/** "The sync mechanism can be a database trigger, a background job, or an event system" (002:82). How often does an event come? */
+/** Lesson on idempotent projections: the events that keep a read model in sync (002:82) can be delivered twice. */
 import { Kind } from "#world"
 import { type Lesson, type Measure, violations } from "../lesson.ts"
 
@@ -7,7 +7,7 @@ interface Folded {
   readonly changes?: Readonly<Record<string, { readonly _tag: string; readonly items?: number }>>
 }
 
-/** How many items all payments have together, as the view shows them. */
+/** The total number of items in all payments, according to the view. */
 const shown: Measure = ({ trace }) => {
   const items = new Map<string, number>()
   for (const { kind, value } of trace) {

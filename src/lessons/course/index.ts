@@ -1,4 +1,4 @@
-/** The lessons, in the order in which they are best taken. A lesson's number is its place here. */
+/** The list of lessons, in the recommended order. A lesson's number is its position in the list. */
 import type { Lesson } from "../lesson.ts"
 import { asynchronousReplication } from "./asynchronous-replication.ts"
 import { cacheAsideRace } from "./cache-aside-race.ts"
@@ -26,7 +26,7 @@ import { virtualNodes } from "./virtual-nodes.ts"
 import { walArchiving } from "./wal-archiving.ts"
 import { writeBuffering } from "./write-buffering.ts"
 
-/** Each by its name: a page takes along those that it needs. */
+/** Each lesson is also exported by name, so that an exported page bundles only those that it needs. */
 export {
   asynchronousReplication,
   cacheAsideRace,

@@ -1,4 +1,4 @@
-/** "Conflict resolution needed for master-master" (004:498): the later change wins. Later by whose clock? */
+/** Lesson on last-write-wins: resolving multi-primary conflicts (004:498) by timestamp depends on clocks that can disagree. */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const lastWriteWins: Lesson = {

@@ -1,4 +1,4 @@
-/** "Copy, and write twice meanwhile" (003:101) is right, and not enough: a copy can arrive after what was written later. */
+/** Lesson on live resharding: copying with dual writes (003:101) is not enough, because a copy can overwrite a later write. */
 import { type Lesson, violations } from "../lesson.ts"
 
 export const liveResharding: Lesson = {

@@ -1,4 +1,4 @@
-/** "Add the column nullable. Backfill in batches, with delays between them" (000:89 to 93), while the application goes on writing the old one. */
+/** Lesson on online schema migration: a backfill in batches (000:89 to 93) races with an application that still writes the old column. */
 import { Kind } from "#world"
 import { type Lesson, type Measure, violations } from "../lesson.ts"
 
@@ -9,7 +9,7 @@ interface Migrated {
   readonly step?: { readonly does: string }
 }
 
-/** In how many rows the old and the new column differ when all batches are done. */
+/** The number of rows in which the old and the new column differ after the last batch. */
 const wrongRows: Measure = ({ trace }) => {
   const wrong = new Set<number>()
   for (const { kind, value } of trace) {

@@ -1,4 +1,4 @@
-/** "One slow query can take down the entire site" (003:92). Also the pages that need no database? */
+/** Lesson on pool exhaustion: "One slow query can take down the entire site" (003:92), including pages that need no database. */
 import { figure, type Lesson } from "../lesson.ts"
 
 export const poolExhaustion: Lesson = {

@@ -1,4 +1,4 @@
-/** "Two seconds is almost always longer than replication lag in a healthy cluster" (003:60). Almost always. */
+/** Lesson on read-your-writes: a cookie that lasts 2 s (003:60) fails when the replication lag is longer. */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const readYourWrites: Lesson = {

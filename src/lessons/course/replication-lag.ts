@@ -1,4 +1,4 @@
-/** 8 % of strangers see an old page (003:78). And whoever has just changed it? */
+/** Lesson on replication lag: 8 % of other users see a stale page (003:78), but the user who just changed it is far more likely to. */
 import { figure, type Lesson } from "../lesson.ts"
 
 export const replicationLag: Lesson = {

@@ -1,4 +1,4 @@
-/** "We thought we fixed it" (001:67): whoever is not answered asks again, and those who ask again are more than can be answered. */
+/** Lesson on retry storms: retries alone keep a server overloaded after the original fault has ended (001:67). */
 import { figure, type Lesson, violations } from "../lesson.ts"
 
 export const retryStorm: Lesson = {

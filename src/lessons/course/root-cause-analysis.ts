@@ -1,12 +1,12 @@
-/** Everything is red, and somebody has to say where it began. */
+/** Lesson on root-cause analysis: every dashboard is red, and the student must find where the outage began. */
 import type { RunResult } from "#run"
 import { figure, type Lesson } from "../lesson.ts"
 
-/** Who can have begun it: the node that the first fault befell. */
+/** The possible root causes. The true one is the target of the first fault. */
 const nodes = ["cache1", "db", "web"]
-const begun = ({ input }: RunResult) => nodes.indexOf(input.faults[0]?.target ?? "")
+const rootCause = ({ input }: RunResult) => nodes.indexOf(input.faults[0]?.target ?? "")
 
-/** What the dashboard answers. */
+/** The questions that the student can put to the dashboard. */
 const queries = [
   [
     "What share did the caches answer, before ten?",
@@ -29,7 +29,7 @@ export const rootCauseAnalysis: Lesson = {
     {
       asks: "Everything is red. Which node began it?",
       at: "30s",
-      measured: (result) => ({ value: begun(result), says: `at 10 s it was ${nodes[begun(result)]}` }),
+      measured: (result) => ({ value: rootCause(result), says: `at 10 s it was ${nodes[rootCause(result)]}` }),
       answers: [
         { says: "cache1", figure: 0, because: "it restarted and was empty, and db got all that it had answered" },
         {
@@ -55,7 +55,7 @@ export const rootCauseAnalysis: Lesson = {
     comesTo: (chosen, result) => {
       const asked = chosen.flatMap((nth) => queries[nth]?.[1](result).says ?? [])
       const named = chosen.map((nth) => nth - queries.length).find((nth) => nth >= 0)
-      const isRight = named === begun(result) && asked.length > 0
+      const isRight = named === rootCause(result) && asked.length > 0
       const verdict =
         named === undefined ? "" : isRight ? " That is the one." : asked.length > 0 ? " No." : " Says who?"
       return { value: isRight ? 1 : 0, says: `${asked.join("; ")}${verdict}`.trim() }

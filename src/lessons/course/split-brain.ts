@@ -1,8 +1,8 @@
-/** "If the master fails …" (004:104). And if it only seems so? Nobody mentions the old master. */
+/** Lesson on split brain: a primary that only seems to have failed (004:104) keeps running beside its successor. */
 import { Kind } from "#world"
 import { type Lesson, type Measure, violations } from "../lesson.ts"
 
-/** How many nodes have become primary. */
+/** The number of nodes that have become primary. */
 const primaries: Measure = ({ trace }) => {
   const nodes = new Set<number>()
   for (const { kind, node, value } of trace) {

@@ -1,7 +1,7 @@
-/** A test can pass because all is well, or because it never asked for what is not. */
+/** Lesson on test coverage: a test can pass only because it never runs the operations that expose the bug. */
 import { type Lesson, type Measure, violations } from "../lesson.ts"
 
-/** What the story of the scenario asks for, in its order. */
+/** The scenario's scripted operations, in order. */
 const calls = [
   ["a1", "0.5 s: c1 fills cart 1"],
   ["a2", "1 s: c2 fills cart 2"],
@@ -16,7 +16,7 @@ const calls = [
 const all = calls.map(([id]) => id)
 const oneTab = ["a1", "a3", "c5", "a6", "c8"]
 
-/** 1 where the test finds something. */
+/** Measures 1 if the test finds a violation. */
 const finds: Measure = (result) => {
   const { value } = violations("cart-changes-are-kept")(result)
   return { value, says: value === 1 ? "it fails: an item is missing" : "it passes" }

@@ -1,4 +1,4 @@
-/** "Every other node's range is unchanged" (003:88): a ring as it is drawn, with one point for each shard. */
+/** Lesson on virtual nodes: with one position per shard on the hash ring, as in 003:88, shards own very unequal shares. */
 import { figure, type Lesson } from "../lesson.ts"
 
 export const virtualNodes: Lesson = {

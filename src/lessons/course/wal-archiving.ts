@@ -1,4 +1,4 @@
-/** The archive is out of reach for two hours, and the primary deletes its log after one (000:61 to 73). */
+/** Lesson on WAL archiving: the archive is unreachable for 2 hours, and the primary deletes its log after 1 hour (000:61 to 73). */
 import { figure, type Lesson } from "../lesson.ts"
 
 const early = figure("log ends too early by", (hours) => `the log ends ${hours} hours too early`, 0)

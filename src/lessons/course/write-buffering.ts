@@ -1,4 +1,4 @@
-/** Six lines that buffer events in a list, and empty it every five seconds (001:92 to 98). A hundredth of the article's load. */
+/** Lesson on write buffering: events are buffered in a list that is flushed every 5 s (001:92 to 98), at 1 % of the article's load. */
 import { figure, type Lesson } from "../lesson.ts"
 
 export const writeBuffering: Lesson = {

@@ -1,4 +1,4 @@
-/** Break it: the learner's own faults, under a goal, a par and a score that are always in sight. */
+/** The "break it" step, in its two forms: the student injects faults, or solves a puzzle. Both show the goal, the par and the score. */
 import * as Result from "effect/Result"
 import { Mistake } from "#kit"
 import { formatFaults, parseTime } from "#run"
@@ -9,26 +9,26 @@ import {
   isBetterScore,
   isPuzzle,
   parOf,
+  type Score,
   sayTrouble,
   scoreOf,
-  withStudentFaults,
-  type Score,
   scoreOfFaults,
+  withStudentFaults,
 } from "../grading.ts"
 import type { Puzzle } from "../lesson.ts"
 import { type Given, letterOf, lettersOf, placeOf } from "../progress.ts"
-import { type StepHandler, type StepContext, gap, type Hint, hint, type Line } from "./step.ts"
+import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
 /** A millisecond, in microseconds. */
 const milli = 1000
 
 /**
- * Faults as they stand at an instant, in whole milliseconds: whoever spells them gets the same run. Those that nobody has ended may also go
- * on until the calm.
+ * Rounds faults to whole milliseconds, so that their text replays the same run. Faults that are still active end at `now`, or with
+ * `keepActive` last until the recovery phase.
  */
-const faultsAsOf = (faults: readonly Fault[], now: number, goOn = false): readonly Fault[] =>
+const faultsAsOf = (faults: readonly Fault[], now: number, keepActive = false): readonly Fault[] =>
   faults.map((fault) => {
-    if (goOn && fault.for === undefined) return { ...fault, at: milli * Math.floor(fault.at / milli) }
+    if (keepActive && fault.for === undefined) return { ...fault, at: milli * Math.floor(fault.at / milli) }
     const lasting = Math.max(milli, milli * Math.ceil(((fault.for ?? now - fault.at) - 1) / milli))
     return {
       ...fault,
@@ -40,20 +40,20 @@ const faultsAsOf = (faults: readonly Fault[], now: number, goOn = false): readon
 export class ChallengeStep implements StepHandler {
   readonly step = "break it"
   readonly isOpen = true
-  readonly #course: StepContext
+  readonly #context: StepContext
   isOver = false
   work: Iterator<void> | undefined
-  #hinted = 0
-  /** Whether par is shown, which is no score of theirs. */
+  #hintsShown = 0
+  /** Whether the faults on display are par or another student's. Those do not count as a score. */
   #isShown = false
-  /** What was judged last, and how often something had broken by then. */
-  #judged: { readonly spelled: string; readonly attempt?: Attempt; readonly wrong?: string } | undefined
+  /** The last graded attempt. `#breaks` is the number of violations seen so far. */
+  #graded: { readonly spelled: string; readonly attempt?: Attempt; readonly wrong?: string } | undefined
   #breaks = 0
   #best: string | undefined
 
-  /** `shown` are faults of somebody else, which are played first. */
-  constructor(course: StepContext, best: string | undefined, shown?: string) {
-    this.#course = course
+  /** `shown` is another student's solution, which is replayed first. */
+  constructor(context: StepContext, best: string | undefined, shown?: string) {
+    this.#context = context
     this.#best = best
     this.#isShown = shown !== undefined
     if (shown === undefined) this.#begin()
@@ -61,7 +61,7 @@ export class ChallengeStep implements StepHandler {
   }
 
   #begin(): void {
-    const { lesson, played, display } = this.#course
+    const { lesson, played, display } = this.#context
     display.show(played.input(lesson, lesson.challenge.on), 0, true)
   }
 
@@ -69,129 +69,130 @@ export class ChallengeStep implements StepHandler {
     return this.#best === undefined ? {} : { solution: this.#best }
   }
 
-  /** What the learner has done to the run. */
+  /** The faults that the student has injected. */
   get #faults(): readonly Fault[] {
-    const { lesson, played, display } = this.#course
+    const { lesson, played, display } = this.#context
     const { faults } = played.input(lesson, lesson.challenge.on).input
     return display.faults.filter(({ id }) => faults.every((each) => each.id !== id))
   }
 
-  /** When all faults end. On the stage the run goes on as it was for as long as somebody looks. */
+  /** The time at which all faults end. The displayed run continues beyond it for as long as the student watches. */
   get #calmAt(): number {
-    const { lesson, played } = this.#course
+    const { lesson, played } = this.#context
     return played.input(lesson, lesson.challenge.on).input.calmAt
   }
 
-  /** Until when faults have lasted that nobody has ended. */
+  /** The time up to which active faults have lasted. */
   get #now(): number {
-    return Math.min(this.#course.display.head, this.#calmAt)
+    return Math.min(this.#context.display.head, this.#calmAt)
   }
 
-  get #isInForce(): boolean {
+  get #hasActiveFault(): boolean {
     const isOpen = this.#faults.some((fault) => fault.for === undefined && !faultShape(fault.kind).instant)
     return isOpen && this.#now < this.#calmAt
   }
 
-  /** Faults are judged once they have ended; and where something breaks meanwhile, as they stand by then, or if they go on. */
+  /** Grades the student's faults once they have all ended, or as soon as an invariant is violated. */
   frame(): void {
-    const { display } = this.#course
+    const { display } = this.#context
     const faults = this.#faults
-    // What breaks without a fault of theirs is no news.
+    // Do not pause at a violation that the student did not cause.
     if (faults.length === 0 && display.isBroken) display.turn(true)
-    const hasBroken = display.breaks > this.#breaks
+    const hasNewViolation = display.breaks > this.#breaks
     this.#breaks = display.breaks
-    if (faults.length === 0 || this.work !== undefined || (this.#isInForce && !hasBroken)) return
+    if (faults.length === 0 || this.work !== undefined || (this.#hasActiveFault && !hasNewViolation)) return
     const spelled = formatFaults(faultsAsOf(faults, this.#now))
-    if (spelled !== this.#judged?.spelled)
-      this.work = this.#judge(spelled, formatFaults(faultsAsOf(faults, this.#now, true)))
+    if (spelled !== this.#graded?.spelled)
+      this.work = this.#grade(spelled, formatFaults(faultsAsOf(faults, this.#now, true)))
   }
 
-  *#judge(spelled: string, goingOn: string): Generator<void> {
-    const { lesson, played } = this.#course
-    for (const tried of new Set([spelled, goingOn])) {
-      const struck = withStudentFaults(played, lesson, tried)
-      if (Result.isSuccess(struck)) yield* played.executeInSlices(struck.success)
-      const judged = attempt(played, lesson, tried)
-      // What would not do if they went on either is told as it stands.
-      if (tried !== spelled && !(Result.isSuccess(judged) && judged.success.isMet)) break
-      this.#judged = Result.match(judged, {
+  *#grade(spelled: string, ifKeptActive: string): Generator<void> {
+    const { lesson, played } = this.#context
+    for (const tried of new Set([spelled, ifKeptActive])) {
+      const runnable = withStudentFaults(played, lesson, tried)
+      if (Result.isSuccess(runnable)) yield* played.executeInSlices(runnable.success)
+      const graded = attempt(played, lesson, tried)
+      // If leaving the faults active does not reach the goal either, keep the first result.
+      if (tried !== spelled && !(Result.isSuccess(graded) && graded.success.isMet)) break
+      this.#graded = Result.match(graded, {
         onFailure: (wrong) => ({ spelled, wrong }),
         onSuccess: (attempt) => ({ spelled, attempt }),
       })
-      if (this.#judged.attempt?.isMet === true) break
+      if (this.#graded.attempt?.isMet === true) break
     }
     this.work = undefined
-    const judged = this.#judged?.attempt
+    const graded = this.#graded?.attempt
     const best = this.#score
-    if (judged?.isMet === true && !this.#isShown && (best === undefined || isBetterScore(judged.score, best)))
-      this.#best = judged.solution
+    if (graded?.isMet === true && !this.#isShown && (best === undefined || isBetterScore(graded.score, best)))
+      this.#best = graded.solution
   }
 
   get #score(): Score | undefined {
-    const { lesson, played } = this.#course
+    const { lesson, played } = this.#context
     return this.#best === undefined ? undefined : scoreOf(played, lesson, this.#best)
   }
 
   press(key: string): boolean {
     if (key === "enter" || (key === "space" && this.#isMet)) this.isOver = true
-    else if (key === "h" && this.#hinted < 2) this.#hinted++
+    else if (key === "h" && this.#hintsShown < 2) this.#hintsShown++
     else if (key === "h") this.#restart(true)
     else if (key === "u") this.#restart(false)
     else return key === "d"
     return true
   }
 
-  /** Takes everything back; or shows how par is reached. */
+  /** Starts again without faults, or shows the par solution. */
   #restart(isShown: boolean): void {
     this.#isShown = isShown
-    this.#judged = undefined
+    this.#graded = undefined
     this.#breaks = 0
     this.work = undefined
-    if (isShown) this.#show(this.#course.lesson.challenge.par)
+    if (isShown) this.#show(this.#context.lesson.challenge.par)
     else this.#begin()
   }
 
   #show(faults: string): void {
-    const { lesson, played, display } = this.#course
-    const struck = Result.getOrThrowWith(withStudentFaults(played, lesson, faults), (line) => new Mistake(line))
-    const first = Math.min(...struck.faults.map(({ at }) => at))
-    display.show(struck, Math.max(0, first - 1), true)
+    const { lesson, played, display } = this.#context
+    const runnable = Result.getOrThrowWith(withStudentFaults(played, lesson, faults), (line) => new Mistake(line))
+    const first = Math.min(...runnable.faults.map(({ at }) => at))
+    display.show(runnable, Math.max(0, first - 1), true)
   }
 
   get #isMet(): boolean {
-    return this.#judged?.attempt?.isMet === true
+    return this.#graded?.attempt?.isMet === true
   }
 
-  get #strikes() {
-    const { challenge } = this.#course.lesson
-    return this.#course.display.strikes(isPuzzle(challenge) ? undefined : challenge.family)
+  get #faultHelp() {
+    const { challenge } = this.#context.lesson
+    return this.#context.display.strikes(isPuzzle(challenge) ? undefined : challenge.family)
   }
 
-  /** What the learner has by now, and whether that does it. */
-  get #you(): Line {
+  /** The line with the student's current score, and whether it reaches the goal. */
+  get #statusLine(): Line {
     const faults = this.#faults
     const lead = this.#isShown ? "So" : "You"
     if (faults.length === 0) return { lead, words: "nothing yet", look: "dim" }
     const now = sayTrouble(scoreOfFaults(faultsAsOf(faults, this.#now), this.#calmAt))
-    const judged = this.#judged?.attempt
-    if (judged !== undefined) {
-      const words = `${sayTrouble(judged.score)}  ${judged.isMet ? "✔ reached" : "✗ not reached"}`
-      return { lead, words, look: judged.isMet ? "ok" : "warn" }
+    const graded = this.#graded?.attempt
+    if (graded !== undefined) {
+      const words = `${sayTrouble(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
+      return { lead, words, look: graded.isMet ? "ok" : "warn" }
     }
     return { lead, words: now, look: "warn" }
   }
 
   get lines(): readonly Line[] {
-    const { lesson, played } = this.#course
+    const { lesson, played } = this.#context
     const { goal, hints } = lesson.challenge
     const score = this.#score
     const par = parOf(played, lesson)
-    const judged = this.#judged
-    const said = judged?.wrong ?? judged?.attempt?.reading.says ?? (this.#hinted > 0 ? undefined : this.#strikes.says)
+    const graded = this.#graded
+    const message =
+      graded?.wrong ?? graded?.attempt?.reading.says ?? (this.#hintsShown > 0 ? undefined : this.#faultHelp.says)
     return [
       { lead: "Goal", words: goal, look: "strong" },
       { lead: "Par", words: sayTrouble(par) },
-      this.#you,
+      this.#statusLine,
       ...(score === undefined
         ? []
         : [
@@ -202,17 +203,17 @@ export class ChallengeStep implements StepHandler {
             } as const,
           ]),
       gap,
-      ...hints.slice(0, this.#hinted).map((words): Line => ({ words, look: "accent" })),
-      ...(said === undefined ? [] : [{ words: said, look: "dim" } as const]),
+      ...hints.slice(0, this.#hintsShown).map((words): Line => ({ words, look: "accent" })),
+      ...(message === undefined ? [] : [{ words: message, look: "dim" } as const]),
     ]
   }
 
   get hints(): readonly Hint[] {
     return [
       this.#isMet ? hint("space", "continue") : hint("enter", "continue"),
-      ...this.#strikes.hints.filter(({ keys }) => !(this.#isMet && keys === "space")),
+      ...this.#faultHelp.hints.filter(({ keys }) => !(this.#isMet && keys === "space")),
       hint("u", "undo"),
-      hint("h", this.#hinted < 2 ? "hint" : "solution"),
+      hint("h", this.#hintsShown < 2 ? "hint" : "solution"),
     ]
   }
 }
@@ -220,17 +221,17 @@ export class ChallengeStep implements StepHandler {
 export class PuzzleStep implements StepHandler {
   readonly step = "break it"
   readonly isOpen = false
-  readonly #course: StepContext
+  readonly #context: StepContext
   readonly #puzzle: Puzzle
   isOver = false
   #chosen: string
   #best: string | undefined
-  #hinted = 0
-  /** Whether the letters are not their own. */
+  #hintsShown = 0
+  /** Whether the letters on display are par or another student's. Those do not count as a score. */
   #isShown: boolean
 
-  constructor(course: StepContext, puzzle: Puzzle, best: string | undefined, shown?: string) {
-    this.#course = course
+  constructor(context: StepContext, puzzle: Puzzle, best: string | undefined, shown?: string) {
+    this.#context = context
     this.#puzzle = puzzle
     this.#best = best
     this.#chosen = shown ?? ""
@@ -238,9 +239,9 @@ export class PuzzleStep implements StepHandler {
     this.#show()
   }
 
-  /** The run that it is about; or that which the chosen letters make of it, from its beginning. */
+  /** Shows the puzzle's run. If the chosen pieces change the run, this plays the changed run from its start. */
   #show(): void {
-    const { lesson, played, display } = this.#course
+    const { lesson, played, display } = this.#context
     const { on, at = "0", plays } = this.#puzzle
     const own = this.#chosen === "" ? undefined : plays?.([...this.#chosen].map(placeOf))
     display.show(played.input(lesson, own ?? on), own ? 0 : (parseTime(at) ?? 0), own !== undefined)
@@ -251,12 +252,12 @@ export class PuzzleStep implements StepHandler {
   }
 
   get #attempt() {
-    const { lesson, played } = this.#course
+    const { lesson, played } = this.#context
     return this.#chosen === "" ? undefined : Result.getOrUndefined(attempt(played, lesson, this.#chosen))
   }
 
-  /** The key for a hint: h, unless that chooses something. */
-  get #asks(): string {
+  /** The key for a hint: h, or ? if h labels a piece. */
+  get #hintKey(): string {
     return lettersOf(this.#puzzle.pieces).includes("h") ? "?" : "h"
   }
 
@@ -264,48 +265,48 @@ export class PuzzleStep implements StepHandler {
 
   press(key: string): boolean {
     if (lettersOf(this.#puzzle.pieces).includes(key)) {
-      if (this.#isShown) this.#take("")
-      if (!this.#chosen.includes(key)) this.#take(`${this.#chosen}${key}`)
-    } else if (key === "u") this.#take(this.#chosen.slice(0, -1))
-    else if (key === this.#asks && this.#hinted < 2) this.#hinted++
-    else if (key === this.#asks) this.#take(this.#puzzle.par, true)
+      if (this.#isShown) this.#choose("")
+      if (!this.#chosen.includes(key)) this.#choose(`${this.#chosen}${key}`)
+    } else if (key === "u") this.#choose(this.#chosen.slice(0, -1))
+    else if (key === this.#hintKey && this.#hintsShown < 2) this.#hintsShown++
+    else if (key === this.#hintKey) this.#choose(this.#puzzle.par, true)
     else if (key === "enter" || (key === "space" && this.#attempt?.isMet === true)) this.isOver = true
     else return false
     return true
   }
 
-  /** Has these letters now, and keeps them where they are the best so far. */
-  #take(letters: string, isShown = false): void {
+  /** Sets the chosen letters, and records them if they are the best solution so far. */
+  #choose(letters: string, isShown = false): void {
     this.#chosen = letters
     this.#isShown = isShown
     if (this.#puzzle.plays !== undefined) this.#show()
-    const judged = this.#attempt
-    if (judged?.isMet !== true || isShown) return
-    const { lesson, played } = this.#course
+    const graded = this.#attempt
+    if (graded?.isMet !== true || isShown) return
+    const { lesson, played } = this.#context
     const best = this.#best === undefined ? undefined : scoreOf(played, lesson, this.#best)
-    if (best === undefined || isBetterScore(judged.score, best)) this.#best = letters
+    if (best === undefined || isBetterScore(graded.score, best)) this.#best = letters
   }
 
   get lines(): readonly Line[] {
-    const { lesson, played } = this.#course
+    const { lesson, played } = this.#context
     const { goal, hints, pieces } = this.#puzzle
-    const judged = this.#attempt
+    const graded = this.#attempt
     const you =
-      judged === undefined
+      graded === undefined
         ? "nothing yet"
-        : `${this.#chosen}, ${sayTrouble(judged.score)}  ${judged.isMet ? "✔ reached" : "✗ not reached"}`
+        : `${this.#chosen}, ${sayTrouble(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
     return [
       { lead: "Goal", words: goal, look: "strong" },
       { lead: "Par", words: sayTrouble(parOf(played, lesson)) },
-      { lead: this.#isShown ? "So" : "You", words: you, look: judged?.isMet === true ? "ok" : "warn" },
+      { lead: this.#isShown ? "So" : "You", words: you, look: graded?.isMet === true ? "ok" : "warn" },
       gap,
       ...pieces.map((words, nth): Line => {
         const letter = letterOf(nth)
         return { lead: letter, words, look: this.#chosen.includes(letter) ? "ok" : "plain" }
       }),
       gap,
-      ...hints.slice(0, this.#hinted).map((words): Line => ({ words, look: "accent" })),
-      ...(judged === undefined ? [] : [{ words: judged.reading.says, look: "dim" } as const]),
+      ...hints.slice(0, this.#hintsShown).map((words): Line => ({ words, look: "accent" })),
+      ...(graded === undefined ? [] : [{ words: graded.reading.says, look: "dim" } as const]),
     ]
   }
 
@@ -314,7 +315,7 @@ export class PuzzleStep implements StepHandler {
       this.#attempt?.isMet === true ? hint("space", "continue") : hint("enter", "continue"),
       hint(lettersOf(this.#puzzle.pieces).join(" "), "choose"),
       hint("u", "undo"),
-      hint(this.#asks, this.#hinted < 2 ? "hint" : "solution"),
+      hint(this.#hintKey, this.#hintsShown < 2 ? "hint" : "solution"),
     ]
   }
 }

@@ -1,50 +1,53 @@
-/** Predict, and watch: time stands still until somebody answers; then it goes on, and shows who is right. */
+/**
+ * The multiple-choice steps. `QuestionStep` is "predict" and "watch": the run pauses for a question, and then shows the answer.
+ * `RepairStep` is "repair it" and "verify": the student picks a repair, and sees the trial that it fails.
+ */
 import { parseTime } from "#run"
-import { costOf, firstFailedTrial, formatTrialMarks, formatAlternative, formatGrade, trialLabels } from "../format.ts"
+import { costOf, firstFailedTrial, formatAlternative, formatGrade, formatTrialMarks, trialLabels } from "../format.ts"
 import { type GradedAnswer, replyTo } from "../grading.ts"
-import type { RunSpec, Question, Repair } from "../lesson.ts"
+import type { Question, Repair, RunSpec } from "../lesson.ts"
 import { type Given, letterOf, lettersOf, placeOf, type Step } from "../progress.ts"
 import type { Fate } from "../runner.ts"
-import { type StepHandler, type StepContext, gap, type Hint, hint, type Line } from "./step.ts"
+import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
-/** For how long an answer is kept back at most, and how much of the run one more key shows, in milliseconds on the wall. */
+/** In wall-clock milliseconds: the longest wait before the answer is revealed, and how long a press of space advances the run. */
 const maxWatchMillis = 12_000
 const peekMillis = 700
 
 export class QuestionStep implements StepHandler {
-  readonly #course: StepContext
+  readonly #context: StepContext
   readonly #question: Question
   readonly #before: string
   readonly isOpen = false
   isOver = false
-  /** Empty where the run is shown to people who were not asked. */
+  /** The letter of the answer. It is empty if the run is shown to an audience that was not asked. */
   #given: string | undefined
-  #reply: GradedAnswer | undefined
-  /** Whether the run is played in which the answer is right. */
-  #isElsewhere = false
-  /** For how many milliseconds time still goes by. */
-  #left = 0
+  #grade: GradedAnswer | undefined
+  /** Whether the display shows the other run, in which the student's answer is right. */
+  #showsOtherRun = false
+  /** How much longer the run plays, in wall-clock milliseconds. */
+  #millisLeft = 0
 
-  /** `before` are the answers to earlier questions; whoever is told the lesson is asked nothing. */
-  constructor(course: StepContext, question: Question, before: string, isTold = false) {
-    this.#course = course
+  /** `before` has the answers to earlier questions. With `skipsQuestion`, the run continues without an answer. */
+  constructor(context: StepContext, question: Question, before: string, skipsQuestion = false) {
+    this.#context = context
     this.#question = question
     this.#before = before
     this.#show({})
-    if (isTold) this.#goOn("")
+    if (skipsQuestion) this.#resume("")
   }
 
-  /** Lets time go on, now that somebody has answered. */
-  #goOn(given: string): void {
+  /** Records the answer and resumes the run. */
+  #resume(given: string): void {
     this.#given = given
-    this.#left = maxWatchMillis
-    this.#course.display.turn(true)
+    this.#millisLeft = maxWatchMillis
+    this.#context.display.turn(true)
   }
 
-  /** Shows a run just before the moment that is asked about, or from there on. */
-  #show(play: RunSpec, plays = false): void {
-    const { lesson, played, display } = this.#course
-    display.show(played.input(lesson, play), Math.max(0, (parseTime(this.#question.at) ?? 0) - 1), plays)
+  /** Shows a run just before the time of the question, paused or playing. */
+  #show(spec: RunSpec, plays = false): void {
+    const { lesson, played, display } = this.#context
+    display.show(played.input(lesson, spec), Math.max(0, (parseTime(this.#question.at) ?? 0) - 1), plays)
   }
 
   get step(): Step {
@@ -56,44 +59,44 @@ export class QuestionStep implements StepHandler {
   }
 
   frame(millis: number): void {
-    if (this.#left <= 0) return
-    this.#left -= millis
+    if (this.#millisLeft <= 0) return
+    this.#millisLeft -= millis
     if (this.#given === undefined) {
-      if (this.#left <= 0) this.#course.display.turn(false)
+      if (this.#millisLeft <= 0) this.#context.display.turn(false)
       return
     }
-    const { isBroken, isOver } = this.#course.display
-    if (this.#left <= 0 || isBroken || isOver) this.#answer()
+    const { isBroken, isOver } = this.#context.display
+    if (this.#millisLeft <= 0 || isBroken || isOver) this.#answer()
   }
 
   #answer(): void {
-    const { lesson, played } = this.#course
-    this.#left = 0
-    this.#reply ??= replyTo(played, lesson, this.#question, this.#given ? placeOf(this.#given) : undefined)
+    const { lesson, played } = this.#context
+    this.#millisLeft = 0
+    this.#grade ??= replyTo(played, lesson, this.#question, this.#given ? placeOf(this.#given) : undefined)
   }
 
   press(key: string): boolean {
     if (this.#given === undefined) {
-      if (lettersOf(this.#question.answers).includes(key)) this.#goOn(key)
+      if (lettersOf(this.#question.answers).includes(key)) this.#resume(key)
       else if (key === "space") {
-        this.#left = peekMillis
-        this.#course.display.turn(true)
+        this.#millisLeft = peekMillis
+        this.#context.display.turn(true)
       } else return false
       return true
     }
-    const other = this.#reply?.refuted?.answer.rightIf
-    if (this.#reply === undefined && key === "space") this.#answer()
-    else if (key === "space" || key === "enter") this.isOver = this.#reply !== undefined
+    const other = this.#grade?.refuted?.answer.rightIf
+    if (this.#grade === undefined && key === "space") this.#answer()
+    else if (key === "space" || key === "enter") this.isOver = this.#grade !== undefined
     else if (key === "y" && other !== undefined) {
-      this.#isElsewhere = true
+      this.#showsOtherRun = true
       this.#show(other, true)
-    } else if (key === "r") this.#show(this.#isElsewhere ? (other ?? {}) : {}, true)
+    } else if (key === "r") this.#show(this.#showsOtherRun ? (other ?? {}) : {}, true)
     else return false
     return true
   }
 
   get lines(): readonly Line[] {
-    const { lesson } = this.#course
+    const { lesson } = this.#context
     const { asks, answers } = this.#question
     if (this.#given === undefined)
       return [
@@ -103,20 +106,22 @@ export class QuestionStep implements StepHandler {
         gap,
         ...answers.map(({ says }, nth) => ({ lead: letterOf(nth), words: says })),
       ]
-    const said = answers[placeOf(this.#given)]?.says
-    if (this.#reply === undefined)
-      return [{ words: said === undefined ? asks : `You predicted “${said}”. Watch the run.`, look: "strong" }]
-    const refuted = formatAlternative(this.#reply)
-    const { isRight } = this.#reply
+    const predicted = answers[placeOf(this.#given)]?.says
+    if (this.#grade === undefined)
+      return [
+        { words: predicted === undefined ? asks : `You predicted “${predicted}”. Watch the run.`, look: "strong" },
+      ]
+    const refuted = formatAlternative(this.#grade)
+    const { isRight } = this.#grade
     return [
       {
         lead: isRight === false ? "✗" : "✔",
-        words: formatGrade(this.#reply),
+        words: formatGrade(this.#grade),
         look: isRight === false ? "bad" : "ok",
       },
       gap,
-      ...(refuted === undefined ? [] : [{ words: refuted, look: this.#isElsewhere ? "strong" : "plain" } as const]),
-      ...(this.#isElsewhere ? [{ words: "This is that run.", look: "ok" } as const] : []),
+      ...(refuted === undefined ? [] : [{ words: refuted, look: this.#showsOtherRun ? "strong" : "plain" } as const]),
+      ...(this.#showsOtherRun ? [{ words: "This is that run.", look: "ok" } as const] : []),
     ]
   }
 
@@ -127,8 +132,8 @@ export class QuestionStep implements StepHandler {
         hint("space", "run a little further"),
         hint(", .", "step"),
       ]
-    if (this.#reply === undefined) return [hint("space", "skip to the answer")]
-    const canBeRight = this.#reply.refuted !== undefined && !this.#isElsewhere
+    if (this.#grade === undefined) return [hint("space", "skip to the answer")]
+    const canBeRight = this.#grade.refuted !== undefined && !this.#showsOtherRun
     return [
       hint("space", "continue"),
       ...(canBeRight ? [hint("y", "show a run where you are right")] : []),
@@ -138,15 +143,15 @@ export class QuestionStep implements StepHandler {
 }
 
 export class RepairStep implements StepHandler {
-  readonly #course: StepContext
+  readonly #context: StepContext
   readonly isOpen = false
   isOver = false
   #chosen: string | undefined
-  /** Whether a trial is shown. */
+  /** Whether a trial is on display. */
   #isShown = false
 
-  constructor(course: StepContext) {
-    this.#course = course
+  constructor(context: StepContext) {
+    this.#context = context
   }
 
   get step(): Step {
@@ -158,32 +163,32 @@ export class RepairStep implements StepHandler {
   }
 
   get #repair(): Repair | undefined {
-    return this.#course.lesson.repairs[placeOf(this.#chosen ?? "")]
+    return this.#context.lesson.repairs[placeOf(this.#chosen ?? "")]
   }
 
-  #fatesOf(repair: Repair): readonly (Fate | undefined)[] {
-    const { lesson, played } = this.#course
+  #resultsOf(repair: Repair): readonly (Fate | undefined)[] {
+    const { lesson, played } = this.#context
     return played.trials(lesson, repair).map((trial) => played.cachedTrial(trial))
   }
 
-  /** Shows the trial in which the chosen repair failed, once it has: or the first, where it passed them all. */
+  /** Shows the first trial that the chosen repair fails, as soon as it is known. If the repair passes all, this shows the first. */
   frame(): void {
     const repair = this.#repair
     if (repair === undefined || this.#isShown) return
-    const { lesson, played, display } = this.#course
-    const fates = this.#fatesOf(repair)
-    const failure = firstFailedTrial(lesson, fates)
+    const { lesson, played, display } = this.#context
+    const results = this.#resultsOf(repair)
+    const failure = firstFailedTrial(lesson, results)
     const nth = failure?.nth ?? 0
     const trial = played.trials(lesson, repair)[nth]
-    if (trial === undefined || (failure === undefined && fates.includes(undefined))) return
+    if (trial === undefined || (failure === undefined && results.includes(undefined))) return
     this.#isShown = true
-    const broken = failure && fates[nth]?.broken
+    const broken = failure && results[nth]?.broken
     if (broken === undefined) display.show(trial, 0, true)
     else display.showBreak(trial, broken)
   }
 
   press(key: string): boolean {
-    if (lettersOf(this.#course.lesson.repairs).includes(key)) {
+    if (lettersOf(this.#context.lesson.repairs).includes(key)) {
       this.#chosen = key
       this.#isShown = false
     } else if (this.#chosen !== undefined && (key === "space" || key === "enter")) this.isOver = true
@@ -194,18 +199,18 @@ export class RepairStep implements StepHandler {
   get #verdict(): readonly Line[] {
     const repair = this.#repair
     if (repair === undefined) return []
-    const { lesson } = this.#course
+    const { lesson } = this.#context
     const { waits, fails, passes } = trialLabels(lesson)
-    const fates = this.#fatesOf(repair)
-    const failure = firstFailedTrial(lesson, fates)
+    const results = this.#resultsOf(repair)
+    const failure = firstFailedTrial(lesson, results)
     if (failure !== undefined)
       return [{ lead: "✗", words: `${this.#chosen} ${fails}: ${failure.says}.`, look: "bad" }, gap]
-    if (fates.includes(undefined)) return [{ words: waits, look: "strong" }, gap]
+    if (results.includes(undefined)) return [{ words: waits, look: "strong" }, gap]
     return [{ lead: "✔", words: `${this.#chosen} ${passes}.`, look: "ok" }, gap]
   }
 
   get lines(): readonly Line[] {
-    const { lesson, played } = this.#course
+    const { lesson, played } = this.#context
     if (this.#chosen === undefined)
       return [
         { words: trialLabels(lesson).asks, look: "strong" },
@@ -213,13 +218,13 @@ export class RepairStep implements StepHandler {
         ...lesson.repairs.map(({ says }, nth) => ({ lead: letterOf(nth), words: says })),
       ]
     const rows = lesson.repairs.map((repair, nth): Line => {
-      const fates = this.#fatesOf(repair)
-      const isKnown = !fates.includes(undefined)
+      const results = this.#resultsOf(repair)
+      const isKnown = !results.includes(undefined)
       const cost = isKnown ? costOf(played, lesson, repair)?.says : undefined
       return {
-        lead: `${letterOf(nth)}  ${formatTrialMarks(lesson, fates)}`,
+        lead: `${letterOf(nth)}  ${formatTrialMarks(lesson, results)}`,
         words: `${repair.says}${cost === undefined ? "" : ` (${cost})`}`,
-        look: firstFailedTrial(lesson, fates) ? "bad" : isKnown ? "ok" : "dim",
+        look: firstFailedTrial(lesson, results) ? "bad" : isKnown ? "ok" : "dim",
       }
     })
     return [...this.#verdict, ...rows]
@@ -227,7 +232,7 @@ export class RepairStep implements StepHandler {
 
   get hints(): readonly Hint[] {
     const choose = hint(
-      lettersOf(this.#course.lesson.repairs).join(" "),
+      lettersOf(this.#context.lesson.repairs).join(" "),
       this.#chosen === undefined ? "choose" : "another",
     )
     return this.#chosen === undefined ? [choose] : [hint("space", "continue"), hint("r", "replay"), choose]

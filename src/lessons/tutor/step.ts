@@ -1,17 +1,17 @@
-/** What the steps of a lesson have in common: a run that is shown, and words beside it. */
+/** The interfaces between the tutor, the steps of a lesson, and the front end that displays them. */
 import type { Family, Fault } from "#world"
 import type { Lesson } from "../lesson.ts"
 import type { Given, Step } from "../progress.ts"
 import type { Fate, Playable, Played } from "../runner.ts"
 
-/** Words beside the run, and what stands out to their left. */
+/** A line of text beside the run. `lead` is a highlighted label to its left. */
 export interface Line {
   readonly lead?: string
   readonly words: string
   readonly look?: "plain" | "dim" | "strong" | "accent" | "ok" | "warn" | "bad"
 }
 
-/** What lines are apart by, where there is room for it. */
+/** A blank line, which a front end may drop if it lacks room. */
 export const gap: Line = { words: "" }
 
 /** A key, and what it does. */
@@ -22,47 +22,47 @@ export interface Hint {
 
 export const hint = (keys: string, label: string): Hint => ({ keys, label })
 
-/** Where runs are shown: on the screen of a terminal, or in a page. Instants are in microseconds. */
+/** A front end that shows runs: the terminal UI or a web page. Times are in virtual microseconds. */
 export interface Display {
-  /** Shows a run as it is at an instant, where it stands still, or from which on it `plays`. */
+  /** Shows a run at the time `at`. It is paused unless `plays` is true. */
   show(playable: Playable, at: number, plays?: boolean): void
-  /** Shows how something breaks in a run. */
+  /** Plays back the steps that lead to a violation. */
   showBreak(playable: Playable, broken: NonNullable<Fate["broken"]>): void
-  /** Lets time go on, or stand still. */
+  /** Resumes or pauses the run. */
   turn(isPlaying: boolean): void
-  /** Whether something that broke is shown, and whether there is nothing more to be seen. */
+  /** Whether a violation is on display. `isOver` is whether the run has nothing more to show. */
   readonly isBroken: boolean
   readonly isOver: boolean
-  /** How far the run has been played, and how often something had broken by then. */
+  /** The latest time that the run has reached. `breaks` is the number of violations up to then. */
   readonly head: number
   readonly breaks: number
-  /** The faults of the run, with those that are somebody's own. */
+  /** The faults of the run, including the student's. */
   readonly faults: readonly Fault[]
-  /** How somebody makes faults of a family, or of any, in words and by keys. */
+  /** The instructions and keys for injecting faults of one family, or of any family. */
   readonly strikes: (family: Family | undefined) => { readonly says: string; readonly hints: readonly Hint[] }
 }
 
-/** What all steps know. */
+/** The context that every step receives. */
 export interface StepContext {
   readonly lesson: Lesson
   readonly played: Played
   readonly display: Display
 }
 
-/** One step of a lesson, or two that belong together. */
+/** The state and the key handling of one step, or of two related steps. */
 export interface StepHandler {
   readonly step: Step
   readonly lines: readonly Line[]
   readonly hints: readonly Hint[]
-  /** What was given by now. */
+  /** What the student has submitted so far. */
   readonly submission: Given
   readonly isOver: boolean
-  /** Whether somebody may do something to the run. */
+  /** Whether the student may inject faults. */
   readonly isOpen: boolean
-  /** Something that is to be played before it can go on, a little at a time. */
+  /** A run that must finish before the step can continue. Each `next()` executes one slice. */
   readonly work?: Iterator<void> | undefined
-  /** A key that means something here; says whether it did. */
+  /** Handles a key. Returns false if the key has no meaning in this step. */
   press(key: string): boolean
-  /** So many milliseconds have gone by on the wall. */
+  /** Advances by `millis` of wall-clock time. */
   frame(millis: number): void
 }

@@ -1,39 +1,39 @@
-/** Leads somebody through a lesson, step by step, and remembers what they give. It reads no wall clock. */
+/** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
 import { parseTime } from "#run"
 import { isPuzzle } from "../grading.ts"
 import { after, beginning, type Notes, type Step } from "../progress.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
-import { type StepHandler, type StepContext, gap, type Hint, hint, type Line } from "./step.ts"
+import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
 export interface TutorOptions extends StepContext {
   readonly notes: Notes
   readonly keep: (notes: Notes) => void
-  /** The line by which others can have it judged; none where the lesson is told to an audience. */
+  /** Builds the command that grades the submission again. It is absent if the lesson is presented to an audience. */
   readonly share?: (notes: Notes) => string
-  /** Begins with the challenge, and with how somebody met it. */
+  /** A solution to replay. The lesson then starts at its challenge. */
   readonly shown?: string
 }
 
 export class Tutor {
   readonly #options: TutorOptions
   #notes: Notes
-  /** The step that somebody is in; none once there is only a sentence to take away. */
+  /** The current step. It is undefined in the last step, which only shows the summary. */
   #act: StepHandler | undefined
-  /** What is played ahead while they think. */
-  readonly #ahead: Iterator<void>
+  /** The runs that are prefetched while the student thinks. */
+  readonly #prefetch: Iterator<void>
 
   constructor(options: TutorOptions) {
     this.#options = options
     this.#notes = beginning(options.notes)
-    this.#ahead = options.played.prefetch(options.lesson)
+    this.#prefetch = options.played.prefetch(options.lesson)
     const step = this.#notes.next ?? "predict"
     if (options.shown !== undefined) this.#act = this.#challenge(options.shown)
-    else this.#act = options.share === undefined ? this.#toldOf(step) : this.#actOf(step)
+    else this.#act = options.share === undefined ? this.#audienceActOf(step) : this.#actOf(step)
     if (this.#act === undefined) this.#showMoment()
   }
 
-  /** Shows the lesson's own run just before the moment that it asks about. */
+  /** Shows the lesson's own run just before the time of its first question. */
   #showMoment(): void {
     const { lesson, played, display } = this.#options
     display.show(played.input(lesson, {}), Math.max(0, (parseTime(lesson.questions[0]?.at ?? "") ?? 0) - 1))
@@ -54,8 +54,8 @@ export class Tutor {
       : new ChallengeStep(this.#options, solution, shown)
   }
 
-  /** An audience is shown what follows, without having answered. */
-  #toldOf(step: Step): StepHandler | undefined {
+  /** The handler of a step in a talk, where "watch" and "verify" start without a prior choice. */
+  #audienceActOf(step: Step): StepHandler | undefined {
     const { lesson } = this.#options
     const [question] = lesson.questions
     if (step === "watch" && question !== undefined) return new QuestionStep(this.#options, question, "", true)
@@ -64,7 +64,7 @@ export class Tutor {
     return act
   }
 
-  /** Whoever comes back to what follows from an answer is asked again. */
+  /** The handler of a step. A student who resumes at "watch" or "verify" makes the preceding choice again. */
   #actOf(step: Step): StepHandler | undefined {
     if (step === "predict" || step === "watch") return this.#question(0, "")
     if (step === "break it") return this.#challenge()
@@ -73,20 +73,20 @@ export class Tutor {
     return new RepairStep(this.#options)
   }
 
-  /** Lets wall time go by, in milliseconds. */
+  /** Advances by `millis` of wall-clock time. */
   frame(millis: number): void {
     this.#act?.frame(millis)
     this.#remember({ ...this.#notes, seconds: this.#notes.seconds + millis / 1000 })
   }
 
-  /** Whether somebody waits for something to be played. */
+  /** Whether the current step is waiting for a run. */
   get isBusy(): boolean {
     return this.#act?.work !== undefined
   }
 
-  /** Plays a little of what will be asked for; says whether there is more. */
+  /** Executes one slice of the pending or prefetched runs. Returns whether more work is left. */
   work(): boolean {
-    const { done } = (this.#act?.work ?? this.#ahead).next()
+    const { done } = (this.#act?.work ?? this.#prefetch).next()
     return done !== true
   }
 
@@ -94,7 +94,7 @@ export class Tutor {
     this.#notes = { ...notes, ...this.#act?.submission }
   }
 
-  /** A key that means something in this step; says whether it did. */
+  /** Handles a key. Returns false if the key has no meaning in the current step. */
   press(key: string): boolean {
     const act = this.#act
     if (act?.press(key) !== true) return false
@@ -109,7 +109,7 @@ export class Tutor {
     const isAsked = act.step === "watch" && answers.length < lesson.questions.length
     this.#notes = after(act.step, this.#notes)
     this.#act = isAsked ? this.#question(answers.length, answers) : this.#actOf(this.#notes.next ?? "take away")
-    // There is nothing to be done in the last step.
+    // The last step needs no input, so it is complete at once.
     if (this.#act === undefined) this.#notes = after("take away", this.#notes)
     keep(this.#notes)
   }
@@ -118,7 +118,7 @@ export class Tutor {
     return this.#act?.step ?? "take away"
   }
 
-  /** Whether somebody may do something to the run. */
+  /** Whether the student may inject faults. */
   get isOpen(): boolean {
     return this.#act?.isOpen === true
   }
@@ -134,7 +134,7 @@ export class Tutor {
     ]
   }
 
-  /** The keys that mean something now. In a talk, one key goes on whatever is shown. */
+  /** The keys of the current step. A talk leaves out space and enter, because they always advance to its next beat. */
   get hints(): readonly Hint[] {
     const hints = this.#act?.hints ?? [hint("space", "next lesson")]
     return this.#options.share === undefined ? hints.filter(({ keys }) => keys !== "space" && keys !== "enter") : hints

@@ -1,6 +1,6 @@
 /**
- * What is known of the unsound designs of the replicated log: how few lines (operations and faults) break the first invariant that
- * each of them breaks, in a way that does not hang on the dice; and under seeds 1, 2, 3 …, a run of a shake that does.
+ * The cases that test and benchmark shrinking: flawed designs of the replicated log, each with the size of its smallest known
+ * counterexample that does not depend on the seed. The size is counted in lines: operations plus faults.
  */
 
 import { shrinkFound, sweep, type ViolationFound } from "#explore"
@@ -12,34 +12,34 @@ import { firstViolations } from "./first-violations.ts"
 const defaultStorm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
 const small = { ...ordinaryStorm, millis: 2000, operations: 24, faults: 8, settleMillis: 6000 }
 
-/** The storms are small: what breaks in them is soon found. */
+/** Short random runs, in which violations are found quickly. */
 export const smallStorm: Scenario = { ...defaultStorm, inputs: storm(defaultStorm, small) }
 
-/** How few lines break each unsound design's first invariant. */
+/** For each flawed design, the fewest lines that violate its first invariant. */
 export const fewest: Readonly<Record<string, number>> = {
-  // A write, and a crash of the primary before the others have it.
+  // A write, then a crash of the primary before the write is replicated.
   "ack=local": 2,
   "ack=memory": 2,
-  // A client that reads its own write, and a primary that pauses meanwhile.
+  // A client reads its own write while the primary is paused.
   "read=primary": 2,
-  // One call that writes, and reads what it wrote.
+  // One operation that writes a value and reads it back.
   "read=any": 1,
   "read=sticky": 1,
-  // The same, and a primary that comes back from a crash before it has applied the write again.
+  // The same, plus a primary that restarts and serves the read before it has reapplied the write.
   "read=cookie": 2,
-  // Whoever does not see the primary.
+  // One node loses contact with the primary.
   "promote=latest": 1,
   // A write that only the primary has, and a crash.
   "rejoin=resume": 2,
-  // Entries that come before those they follow: any change of primary.
+  // Any change of primary, after which entries arrive before their predecessors.
   "apply=on-arrival": 1,
-  // A write that a crash tears, or bytes that rot before one; the first record of all is enough where the dice tear it.
+  // A torn write or corrupted bytes, and a crash. With some seeds, tearing the very first record is enough.
   "recover=trust-length": 2,
-  // As many writes as take longer to apply than there is time.
+  // Enough writes that applying them takes longer than the deadline.
   "backlog=unbounded": 3,
 }
 
-/** Of how many seeds the properties shrink what each design's shakes find: of those that take seconds, fewer. */
+/** How many seeds the tests shrink for each design. Designs that take seconds get fewer. */
 export const seedsInTests: Readonly<Record<string, number>> = {
   "ack=local": 2,
   "ack=memory": 2,
@@ -54,7 +54,10 @@ export const seedsInTests: Readonly<Record<string, number>> = {
   "backlog=unbounded": 1,
 }
 
-/** Those values, by their first broken invariant. Flaws that take several elections are not among them: small storms never find these. */
+/**
+ * The flawed designs, each with the first invariant that it violates. Flaws that need several elections are left out, because short
+ * runs never find them.
+ */
 export const unsound = Object.entries(systems[0]?.designs ?? {}).flatMap(([choice, { values }]) =>
   Object.entries(values).flatMap(([value, { breaks }]) => {
     const name = `${choice}=${value}`
@@ -66,7 +69,7 @@ export const unsound = Object.entries(systems[0]?.designs ?? {}).flatMap(([choic
 
 export type FlawedDesign = (typeof unsound)[number]
 
-/** The first run of a shake under a seed that breaks the invariant, from a run on. */
+/** The number of the first run, starting at `from`, that violates the design's invariant. Throws if 20,000 runs find none. */
 export const findViolatingRun = ({ design, invariant }: FlawedDesign, seed: number, from: number): number => {
   const { findings } = sweep(smallStorm, { seed, design, invariant }, from, from + 20_000)
   const [first] = findings
@@ -74,10 +77,11 @@ export const findViolatingRun = ({ design, invariant }: FlawedDesign, seed: numb
   return first.run
 }
 
-/** The run that is known to break the invariant; where it no longer does, the next one that does. */
-const violatingRun = (value: FlawedDesign, seed: number): number => findViolatingRun(value, seed, firstViolations[value.name]?.[seed - 1] ?? 1)
+/** The recorded violating run. If that run now passes, this finds the next violating one. */
+const violatingRun = (value: FlawedDesign, seed: number): number =>
+  findViolatingRun(value, seed, firstViolations[value.name]?.[seed - 1] ?? 1)
 
-/** What a shake under a seed ends with, and how long it took to get there from what it had found, in real milliseconds. */
+/** Shrinks the first violation under a seed. Returns the result and the wall-clock milliseconds of the shrinking. */
 export const shrunk = (
   value: FlawedDesign,
   seed: number,
@@ -96,22 +100,22 @@ export const shrunk = (
 export const linesOf = ({ input }: ViolationFound): number => input.operations.length + input.faults.length
 
 export interface ShrinkStatistics {
-  /** Of every unsound design, how many seeds ended with so many lines. */
+  /** For each flawed design, how many seeds ended at each number of lines. */
   readonly distribution: readonly {
     readonly name: string
     readonly lines: readonly (readonly [lines: number, seeds: number])[]
   }[]
-  /** The share of all seeds that ended with as few lines as are known to do. */
+  /** The fraction of seeds that reached the smallest known size. */
   readonly minimalShare: number
-  /** Milliseconds of a shrink, sorted. */
+  /** The duration of each shrink in milliseconds, sorted. */
   readonly millis: readonly number[]
 }
 
-/** Shrinks what so many seeds find, dealt out to the unsound designs. */
+/** Shrinks `seeds` violations, taking the flawed designs in turn. */
 export const shrinkSeeds = (seeds: number): ShrinkStatistics => {
   const ends = unsound.map(() => new Map<number, number>())
   const millis: number[] = []
-  let atFewest = 0
+  let minimal = 0
   for (let nth = 0; nth < seeds; nth++) {
     const which = nth % unsound.length
     const value = unsound[which] as (typeof unsound)[number]
@@ -119,14 +123,14 @@ export const shrinkSeeds = (seeds: number): ShrinkStatistics => {
     const counts = ends[which] as Map<number, number>
     counts.set(lines, (counts.get(lines) ?? 0) + 1)
     millis.push(took)
-    if (lines <= (fewest[value.name] ?? 0)) atFewest++
+    if (lines <= (fewest[value.name] ?? 0)) minimal++
   }
   return {
     distribution: unsound.map(({ name }, which) => ({
       name,
       lines: [...(ends[which] as Map<number, number>)].sort(([a], [b]) => a - b),
     })),
-    minimalShare: atFewest / seeds,
+    minimalShare: minimal / seeds,
     millis: millis.sort((a, b) => a - b),
   }
 }

@@ -1,8 +1,9 @@
 /**
- * The yardstick: a binary heap of timers that drive bare callbacks, ten of them in flight. No fibers, no nodes, no record.
+ * The baselines that the simulator is compared with: a raw timer heap, bare Effect, and a minimal Raft.
  *
- * It is not the timeline of `#sim`, so that it stays the same when that changes. Delays are fractions, as drawn latencies
- * are: with whole numbers it is twice as fast, and says nothing about a simulator.
+ * The raw heap is a binary heap of timers that drive plain callbacks, without fibers, nodes or a trace. It is separate from the
+ * timeline of `#sim`, so that it stays the same when that changes. Its delays are fractions, like random latencies. With integers it
+ * would be 2× faster, and unlike a simulator.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -23,7 +24,7 @@ export const maxDelay = 7
 /** How long a sleeper of W1 sleeps in a round: 1 to 7 ms. */
 export const sleepMillis = (round: number): number => 1 + (round % maxDelay)
 
-/** A delay in [1, 7), other than the last: Marsaglia's xorshift, for a table would be learnt by the branch predictor. */
+/** Random delays in [1, 7) from Marsaglia's xorshift. The branch predictor would learn a fixed table. */
 export class Delays {
   #state = 0x2545f491
 
@@ -38,13 +39,13 @@ export class Delays {
 }
 
 class Timer {
-  /** Starts as a fraction so that the engine keeps the field a double from birth. */
+  /** Starts as a fraction, so that V8 stores the field as a double from the start. */
   at = 0.5
   seq = 0
   callback: (() => void) | undefined = undefined
 }
 
-/** Records are pooled: fresh ones would make the yardstick half as long again. */
+/** A binary min-heap of timers. It pools them, because allocating each one would make the baseline 50 % slower. */
 export class Heap {
   readonly #timers: Timer[] = []
   readonly #pool: Timer[] = []
@@ -125,10 +126,8 @@ export const rawHeap: Workload = {
   },
 }
 
-/**
- * W1, W2 and W3 on bare Effect: the raw heap drives a minimal Clock and Scheduler. There are no nodes, seeded random numbers, trace,
- * digest or deadlines. The kernel runs the same fibers, so these figures show how much of its cost is Effect's.
- */
+// W1, W2 and W3 on bare Effect: the raw heap drives a minimal Clock and Scheduler. There are no nodes, seeded random numbers, trace,
+// digest or deadlines. The kernel runs the same fibers, so these workloads show how much of its cost is Effect's.
 
 const dispatcher: Scheduler.SchedulerDispatcher = { scheduleTask: (task) => task(), flush: () => {} }
 
@@ -241,12 +240,10 @@ export const callsOnBareEffect = onBareEffect("W3", (loop) => {
   })
 })
 
-/**
- * Raft (Ongaro and Ousterhout, 2014) as bare callbacks on the raw heap: elections, replication and commits, and nothing else. No fibers,
- * disks, faults, judges or record: what those cost is the ratio to it.
- */
+// Raft (Ongaro and Ousterhout, 2014) as plain callbacks on the raw heap, with only elections, replication and commits. It has no
+// fibers, disks, faults, invariants or trace, so the ratio to it shows what those cost.
 
-/** In milliseconds. */
+/** The heartbeat interval and the election timeout, in milliseconds. */
 const [heartbeat, election] = [50, 250]
 
 interface Entry {
@@ -373,7 +370,7 @@ class Replica {
   }
 }
 
-/** Virtual seconds of a cluster that is elected, and then writes so often a second. */
+/** A cluster that elects a leader and then takes `writes` writes per second. An operation is a virtual second. */
 export const bareRaft = (nodes: number, writes: number): Workload => ({
   name: "bare Raft",
   run: (seconds) => {
@@ -387,7 +384,11 @@ export const bareRaft = (nodes: number, writes: number): Workload => ({
     cluster.after(1000, ask)
     cluster.playUntil((seconds + 1) * 1000)
     const lately = Math.ceil(writes / 20)
-    assertCount("writes of the bare Raft that were answered, but for the last", Number(asked - cluster.answered <= lately), 1)
+    assertCount(
+      "writes of the bare Raft that were answered, but for the last",
+      Number(asked - cluster.answered <= lately),
+      1,
+    )
     return seconds
   },
 })

@@ -1,10 +1,7 @@
+/** Workloads for the history checkers: generated register and transaction histories, real histories, and large Jepsen files. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-/**
- * Histories to be judged, drawn from dice of their own: what clients were answered by a register that now and then
- * tells one of them what it held before. An operation is an operation of a history.
- */
 import * as Result from "effect/Result"
 import {
   type Element,
@@ -36,42 +33,42 @@ interface HistorySpec<Input> {
   readonly seed: number
   readonly operations: number
   readonly clients: number
-  /** Of a thousand operations: how many are never answered, and how many are told what was there before. */
+  /** Per 1,000 operations, how many get no response. `stale` is how many reads return the previous value. */
   readonly lost: number
   readonly stale: number
   readonly input: (draw: (what: string, bound: number) => number, nth: number) => Input
 }
 
-const generateHistory = (asked: HistorySpec<CasRegisterInput>): History<CasRegisterInput> => {
-  const { seed, operations, clients, lost, stale, input } = asked
+const generateHistory = (spec: HistorySpec<CasRegisterInput>): History<CasRegisterInput> => {
+  const { seed, operations, clients, lost, stale, input } = spec
   const clocks = new Float64Array(clients)
   const planned = Array.from({ length: operations }, (_, nth) => {
-    const die = (what: string): number => draw(seed, hashText(what), nth)
-    const client = below(die("client"), clients)
-    const calledAt = (clocks[client] as number) + 1 + below(die("wait"), 20)
-    const takes = 1 + below(die("takes"), 30)
+    const random = (what: string): number => draw(seed, hashText(what), nth)
+    const client = below(random("client"), clients)
+    const calledAt = (clocks[client] as number) + 1 + below(random("wait"), 20)
+    const takes = 1 + below(random("takes"), 30)
     clocks[client] = calledAt + takes
     return {
       id: `${nth}`,
       process: `${client}`,
       calledAt,
       returnedAt: calledAt + takes,
-      effectAt: calledAt + below(die("effect"), takes),
-      input: input((what, bound) => below(die(what), bound), nth),
-      isLost: chance(die("lost"), lost),
-      isStale: chance(die("stale"), stale),
+      effectAt: calledAt + below(random("effect"), takes),
+      input: input((what, bound) => below(random(what), bound), nth),
+      isLost: chance(random("lost"), lost),
+      isStale: chance(random("stale"), stale),
       answer: null as unknown,
     }
   })
-  let held: unknown = null
+  let current: unknown = null
   let before: unknown = null
   for (const each of planned.toSorted((a, b) => a.effectAt - b.effectAt)) {
     const { input, isStale } = each
-    if (input._tag === "read") each.answer = isStale ? before : held
-    if (input._tag === "cas") each.answer = held === input.expected
+    if (input._tag === "read") each.answer = isStale ? before : current
+    if (input._tag === "cas") each.answer = current === input.expected
     if (input._tag === "write" || each.answer === true) {
-      before = held
-      held = (input as { readonly value: unknown }).value
+      before = current
+      current = (input as { readonly value: unknown }).value
     }
   }
   return planned
@@ -94,14 +91,14 @@ export const uniqueRegister = (operations: number): History<RegisterInput> =>
     clients: 20,
     lost: 0,
     stale: 0,
-    input: (die, nth) => (die("kind", 2) === 0 ? { _tag: "read" } : { _tag: "write", value: nth }),
+    input: (random, nth) => (random("kind", 2) === 0 ? { _tag: "read" } : { _tag: "write", value: nth }),
   }) as History<RegisterInput>
 
-/** One long history of a cas-register that holds five values, of which few operations are never answered. */
+/** One long linearizable history of a compare-and-set register with 5 values. */
 export const longCasRegister = (operations: number): History<CasRegisterInput> =>
   generateHistory({ ...casOperations(1), operations, clients: 20, lost: 0, stale: 0 })
 
-/** Short histories of a cas-register, such as Jepsen makes: most are refuted. */
+/** Short histories of a compare-and-set register, like Jepsen's. Most are not linearizable. */
 export const casRegisters = (histories: number): readonly History<CasRegisterInput>[] =>
   Array.from({ length: histories }, (_, seed) =>
     generateHistory({ ...casOperations(seed), operations: 84, clients: 5, lost: 150, stale: 400 }),
@@ -109,8 +106,8 @@ export const casRegisters = (histories: number): readonly History<CasRegisterInp
 
 const casOperations = (seed: number): Pick<HistorySpec<CasRegisterInput>, "seed" | "input"> => ({
   seed,
-  input: (die) => {
-    const [kind, value, expected] = [die("kind", 3), die("value", 5), die("expected", 5)]
+  input: (random) => {
+    const [kind, value, expected] = [random("kind", 3), random("value", 5), random("expected", 5)]
     if (kind === 0) return { _tag: "read" }
     return kind === 1 ? { _tag: "write", value } : { _tag: "cas", expected, value }
   },
@@ -120,7 +117,7 @@ const checking = <Input>(
   name: string,
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
-  judge: (model: Model<unknown, Input, unknown>, history: History<Input>) => { readonly verdict: string },
+  check: (model: Model<unknown, Input, unknown>, history: History<Input>) => { readonly verdict: string },
 ): Workload => {
   const operations = histories.reduce((sum, { length }) => sum + length, 0)
   const verdicts = histories.map((history) => decideLinearizable(model, history))
@@ -128,7 +125,7 @@ const checking = <Input>(
     name,
     run: (size) => {
       for (let pass = 0; pass < size; pass++) {
-        const wrong = histories.filter((history, i) => judge(model, history).verdict !== verdicts[i])
+        const wrong = histories.filter((history, i) => check(model, history).verdict !== verdicts[i])
         assertCount(`${name}: wrong verdicts`, wrong.length, 0)
       }
       return size * operations
@@ -136,29 +133,27 @@ const checking = <Input>(
   }
 }
 
-/** The verdict alone. */
+/** Computes only the verdicts. */
 export const verdictsOnly = <Input>(
   name: string,
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
 ): Workload => checking(name, model, histories, (model, history) => ({ verdict: decideLinearizable(model, history) }))
 
-/** The verdict with its proof. */
+/** Computes the verdicts and their proofs. */
 export const verdictsWithProofs = <Input>(
   name: string,
   model: Model<unknown, Input, unknown>,
   histories: readonly History<Input>[],
 ): Workload => checking(name, model, histories, checkLinearizable)
 
-/**
- * Real histories with known verdicts, beside what Porcupine (Go) takes for the verdict alone. They belong to others: the
- * environment variable SNOWGLOBE_HISTORIES names their folder, and without it there are none. An operation is a history.
- */
+// Reads one of Porcupine's test histories. They are third-party files, in the folder that the environment variable SNOWGLOBE_HISTORIES
+// names. Without that variable, their benchmarks are skipped.
 
 const readRecording = (path: string): Recording =>
   Result.getOrThrow(parseRecording(readFileSync(path, "utf8"))).recording
 
-/** The verdict with its order or its evidence, checked again. */
+/** Checks a history, and verifies the linearization or the evidence of the violation. */
 const prove = (recording: Recording) => {
   if (recording.model === "key-value") return checkLinearizable(keyValue(), recording.history)
   if (recording.model === "cas-register") return checkLinearizable(casRegister(), recording.history)
@@ -186,7 +181,7 @@ const checkingRecordings = (
 export interface RealHistories {
   readonly name: string
   readonly proved: Workload
-  /** What Porcupine took for one, in microseconds: the median, warm, on the machine on which the budgets were set. */
+  /** Porcupine's median time per history in microseconds, measured warm on the machine on which the budgets were set. */
   readonly porcupine: number
 }
 
@@ -209,10 +204,7 @@ export const realHistories = (): readonly RealHistories[] => {
   ]
 }
 
-/**
- * Histories of a store of lists that snapshots isolate, checked against every level: some clients, up to four reads and
- * appends in a transaction, a key left alone after so many appends. An operation is a transaction.
- */
+// The number of concurrent clients in a transaction history.
 
 const clients = 10
 
@@ -224,7 +216,10 @@ interface OpenTransaction {
   readonly own: Map<string, Element[]>
 }
 
-/** What so many transactions did; whoever appends to what has changed since it began is refused. */
+/**
+ * Generates a list-append history under snapshot isolation, where the first committer wins. A transaction has up to 4 reads and
+ * appends, and a key is retired after `appendsOfKey` appends.
+ */
 export const snapshotHistory = (transactions: number, { keys = 20, appendsOfKey = 64 } = {}): TransactionHistory => {
   const stream = hashText("transactions")
   let draws = 0
@@ -282,19 +277,17 @@ export const snapshotHistory = (transactions: number, { keys = 20, appendsOfKey 
   return history
 }
 
-/** Large histories in files as Jepsen writes them, read and judged by the command. */
-
-/** The `:f` and `:value` of an operation, as it is called or as it is answered. */
+/** Formats the `:f` and `:value` of an operation's invocation or completion. */
 type FormatOperation<Input> = (operation: Recorded<Input>, isCompleted: boolean) => string
 
 const types = { ok: "ok", refused: "fail", unknown: "info" }
 
-/** Times are as long as Jepsen's, which are in nanoseconds. */
+/** Makes timestamps as long as Jepsen's, which are in nanoseconds. */
 const nanosPerTick = 100_000
 
 const ednOf = <Input>(history: History<Input>, format: FormatOperation<Input>): string =>
   [
-    // At one instant calls come first.
+    // At equal times, invocations come first.
     ...history.map((operation) => ({ operation, at: operation.calledAt, type: "invoke" })),
     ...history.map((operation) => ({ operation, at: operation.returnedAt, type: types[operation.outcome._tag] })),
   ]
@@ -306,7 +299,7 @@ const ednOf = <Input>(history: History<Input>, format: FormatOperation<Input>): 
     .join("")
 
 export interface CheckCost {
-  /** How large the file is. */
+  /** The size of the file. */
   readonly megabytes: number
   readonly rounds: readonly Cost[]
 }
@@ -332,7 +325,7 @@ export const largeRegister = (operations: number, rounds: number): CheckCost => 
   return timeCheck(text, rounds)
 }
 
-/** Lists get as long as Elle lets them. */
+/** The maximum length of a list, as in Elle. */
 const appendsOfKey = 256
 
 export const largeLists = (transactions: number, rounds: number): CheckCost => {

@@ -1,5 +1,8 @@
+/**
+ * Micro-benchmarks of the kernel: timers (W1), messages (W2), calls (W3), heartbeats (W4) and many nodes. W1 to W3 also have a version
+ * on Effect's TestClock. All nodes run the same program, and links have a latency of 1 to 7 ms.
+ */
 import * as Deferred from "effect/Deferred"
-/** A world for a workload: nodes alike, links of 1 to 7 ms, all that a run keeps kept, stopped after so many operations. */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
@@ -11,7 +14,7 @@ import { Network, named, type Program, World } from "#world"
 import { assertCount, type Workload } from "../measure.ts"
 import { inFlight, maxDelay, sleepMillis } from "./baselines.ts"
 
-/** What is recorded: all, as `snowglobe run` does, or neither trace nor digest. */
+/** What a world records: the whole trace as `snowglobe run` does, the trace without messages, or neither trace nor digest. */
 export type Tracing = "all" | "rows" | "nothing"
 
 const keepOf: { readonly [R in Tracing]: Keep } = { all: "everything", rows: "rows", nothing: "nothing" }
@@ -47,12 +50,12 @@ export class Countdown {
   #total = 0
   #left = 0
 
-  /** Another operation is done. */
+  /** Counts one completed operation. */
   count(world: World): void {
     if (--this.#left === 0) world.simulation.halt()
   }
 
-  /** Lets a world that was booted go on for so many operations, and returns how many there were in all. */
+  /** Runs a booted world for `operations` more operations, and returns the total so far. */
   run(world: World, operations: number): number {
     this.#left += operations
     this.#total += operations
@@ -68,7 +71,7 @@ const perActivity = (operations: number): number => Math.ceil(operations / inFli
 
 const delayOf = (nth: number, round: number): number => sleepMillis(nth + round)
 
-/** W1: ten fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up. */
+// W1: 10 fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up.
 
 const sleepers = Array.from({ length: 10 }, (_, nth) => nth)
 
@@ -114,14 +117,11 @@ export const sleepersOnTestClock: Workload = {
   },
 }
 
-/**
- * W2: ten messages that circulate among nodes over links of 1 to 7 ms; each node handles what arrives and sends it on. An
- * operation is a delivery.
- */
+// W2: 10 messages circulate in a ring of nodes, each of which forwards what it receives. An operation is a delivery.
 
 export interface Ring {
   readonly nodes: number
-  /** To how many neighbours in turn a node sends. */
+  /** The number of neighbours that a node sends to, in rotation. */
   readonly peers: number
   readonly record: Tracing
   /** Whether handlers are plain functions that return an `Exit`. The kernel starts no fiber for those. */
@@ -132,7 +132,7 @@ interface Token {
   readonly hops: number
 }
 
-/** A world in which the messages go round, as long as the countdown lets them. */
+/** A booted world in which the messages circulate until the countdown halts it. */
 export const ringWorld = ({ nodes, peers, record, isPlain }: Ring, countdown: Countdown): World => {
   const ids = idsOf(nodes)
   const program = Effect.fnUntraced(function* (nth: number) {
@@ -196,10 +196,7 @@ export const ringOnTestClock: Workload = {
   },
 }
 
-/**
- * W3: ten clients, each asking the next node again and again over links of 1 to 7 ms, each call under a deadline of 100 ms
- * that does not pass. An operation is a call.
- */
+// W3: 10 clients each call the next node in a loop, with a timeout of 100 ms that never expires. An operation is a call.
 
 const clients = inFlight
 const deadline = 100
@@ -268,12 +265,12 @@ export const callsOnTestClock: Workload = {
   },
 }
 
-/** W4: five nodes that tell all others every 50 ms that they live. An operation is a message that arrives. */
+// W4: 5 nodes send each other a heartbeat every 50 ms. An operation is a delivery.
 
 const heartbeatNodes = 5
 const heartbeatMillis = 50
 
-/** How many messages one virtual hour has. */
+/** The number of heartbeats in one virtual hour. */
 export const messagesPerHour = ((3600 * 1000) / heartbeatMillis) * heartbeatNodes * (heartbeatNodes - 1)
 
 export const heartbeats: Workload = {
@@ -302,7 +299,7 @@ export const heartbeats: Workload = {
   },
 }
 
-/** Many nodes for ten virtual seconds, with nothing to do or with a timer each. An operation is the whole of it, with the boot. */
+// Many nodes run for 10 virtual seconds, idle or with one timer each. An operation is one such run, including the boot.
 
 const crowdMillis = 10_000
 

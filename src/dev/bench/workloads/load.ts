@@ -1,4 +1,4 @@
-/** One service under load, with requests in cohorts or one by one. An operation is a request. */
+/** Workloads with simulated user traffic: one service under load, the growing site, and a day of GeoDNS. */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
@@ -22,18 +22,18 @@ import { assertCount, type Workload } from "../measure.ts"
 
 export interface Service {
   readonly workers: number
-  /** How many milliseconds a request takes of a worker. */
+  /** The service time of a request, in milliseconds. */
   readonly work: number
-  /** How many milliseconds a request waits for one. */
+  /** How long a request may wait for a worker, in milliseconds. */
   readonly patience?: number
   readonly retry: Retry
-  /** Requests a second. */
+  /** Requests per second. */
   readonly rate: number
-  /** So many milliseconds of requests are one message. */
+  /** The requests of this many milliseconds form one cohort, which is sent as one message. */
   readonly slice: number
 }
 
-/** A service that answers whoever gets a worker, and users that ask it. */
+/** A system of one server with a worker pool, and users who send it requests. */
 export const serviceOf = ({ work, retry, rate, slice, ...station }: Service) =>
   defineSystem({
     name: "service",
@@ -58,7 +58,7 @@ export const serviceOf = ({ work, retry, rate, slice, ...station }: Service) =>
     hasWork: true,
   })
 
-/** 2,400 requests a second, of which a service can answer 3,000. */
+/** 2,400 requests per second to a service with a capacity of 3,000. An operation is a request. */
 export const cohortRequests: Workload = {
   name: "requests in cohorts",
   run: (requests) => {
@@ -72,8 +72,8 @@ export const cohortRequests: Workload = {
 }
 
 /**
- * A site on which all is built. An operation is its first so many days, with a second of each hour: twelve have almost three million
- * requests.
+ * The growing site with all its components. An operation is its first `days` days, of which 1 s per hour is simulated. Twelve days
+ * have almost 3 million requests.
  */
 export const growingSite = (days: number): Workload => ({
   name: "a growing site",
@@ -89,15 +89,13 @@ export const growingSite = (days: number): Workload => ({
   },
 })
 
-/** Four regions on an ordinary day: ten people who ask for a page a minute, four probers, and nothing that goes wrong. */
-
 const regionLost = scenarios.find(({ name }) => name === "geodns/region-lost") as Scenario
 
 const hour = 3_600_000_000
 const userCount = 10
 const size = { users: userCount, pace: 60_000, orders: 0 }
 
-/** An operation is a virtual hour. */
+/** Four regions without faults, with 4 probers and 10 users who each request a page per minute. An operation is a virtual hour. */
 export const faultFreeDay: Workload = {
   name: "four regions",
   run: (hours) => {
@@ -105,7 +103,7 @@ export const faultFreeDay: Workload = {
     const input: Input = { ...regionLost.story(1), operations: [], faults: [], size, calmAt: end, until: end }
     const { figures, virtualMicros } = run(regionLost, input, { keep: "nothing", digest: false })
     assertCount("virtual hours", virtualMicros / hour, hours)
-    // The last to come have not been there for the whole first minute.
+    // Round up, because the last users join during the first minute.
     const pages = figures.find((each) => each.name === "pages")?.value ?? 0
     assertCount("pages of each user in an hour", Math.ceil(pages / (hours * userCount)), 60)
     return hours

@@ -1,14 +1,14 @@
-/** What stays in memory once all garbage is gone, measured between two moments: entries of the trace, and a screen that is held open. */
+/** Measures retained memory after garbage collection: per trace entry, and per virtual minute of a UI session. */
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { scenarios } from "#scenarios"
 import { Session } from "#ui/session"
-import { Countdown, type Tracing, ringWorld } from "./kernel.ts"
+import { Countdown, ringWorld, type Tracing } from "./kernel.ts"
 
 setFlagsFromString("--expose-gc")
 const collect = runInNewContext("gc") as () => void
 
-/** Bytes on the heap and in buffers. A second collection takes what the first only found. */
+/** Bytes on the heap and in buffers. The second collection frees what the first one only found to be unreachable. */
 const liveBytes = (): number => {
   collect()
   collect()
@@ -27,7 +27,7 @@ export const bytesPerEntry = (record: Tracing, deliveries: number): number => {
   return (after.bytes - before.bytes) / (after.entries - before.entries)
 }
 
-/** Megabytes by which a virtual minute makes a session grow that has dropped the minutes before: what nodes and judges remember. */
+/** The growth of a session in MB per virtual minute, once it drops old history. This is the state that nodes and invariants retain. */
 export const megabytesPerMinute = (name: string, minutes: number): number => {
   const scenario = scenarios.find((each) => each.name === name)
   if (scenario === undefined) throw new Error(`There is no ${name}.`)

@@ -1,6 +1,6 @@
 /**
- * Whole runs of the replicated log, judged as they go. The inputs are drawn once from a fixed seed, as `shake` draws them,
- * but for the size, which stays. A pass plays each input once.
+ * Whole runs of the replicated log, with invariants checked. The inputs are generated once from a fixed seed, like those of `shake`
+ * but with a fixed cluster size. A pass runs each input once.
  */
 
 import {
@@ -26,7 +26,7 @@ const resized = (size: Readonly<globalThis.Record<string, number>>): Scenario =>
   ),
 })
 
-/** What is kept of a run: all, as `snowglobe run` does, or what `shake` needs. */
+/** The options of `snowglobe run`, which records everything, and those of `shake`, which records only what it needs. */
 export const runOptions: RunOptions = { keep: "everything" }
 export const shakeOptions: RunOptions = { keep: "nothing", digest: false, figures: false, stopAtViolation: true }
 
@@ -44,11 +44,11 @@ const drawPasses = (
   return { scenario, inputs: drawValues(storm(scenario, options), { seed: 1, numRuns: runs }) }
 }
 
-/** Five nodes and four clients, in storms as `shake` draws them. */
+/** Random runs with 5 nodes and 4 clients. */
 export const largeRuns = (runs: number): Passes =>
   drawPasses({ nodes: 5, clients: 4 }, { ...ordinaryStorm, parameters: [] }, runs)
 
-/** Three nodes, two clients, fifty operations in five virtual seconds: the last of them are for settling. */
+/** Random runs with 3 nodes, 2 clients and 50 operations in 5 virtual seconds, which include the recovery phase. */
 export const smallRuns = (runs: number): Passes => {
   const operations = 50
   const options = { ...ordinaryStorm, millis: 4800, operations: operations * 3, parameters: [] }

@@ -1,7 +1,4 @@
-/**
- * A register on three nodes, in storms: with requests as the kit has them, and with the network's own calls, written by hand. An
- * operation is a run.
- */
+/** Random runs of a quorum register on 3 nodes, with the kit's RPC and with direct network calls. An operation is a run. */
 import * as Effect from "effect/Effect"
 import { register } from "#consistency"
 import { copying, defineSystem, durable, linearizable, majority } from "#kit"
@@ -14,11 +11,11 @@ const replica = Effect.gen(function* () {
   const network = yield* Network
   const row = yield* durable("/row", Row, { version: 0, writer: "", value: null })
   yield* network.serve((message) => {
-    const asked = message as { readonly _tag: "get" } | { readonly _tag: "put"; readonly payload: Row }
-    if (asked._tag === "get") return Effect.succeed(row.value)
-    const { payload } = asked
+    const request = message as { readonly _tag: "get" } | { readonly _tag: "put"; readonly payload: Row }
+    if (request._tag === "get") return Effect.succeed(row.value)
+    const { payload } = request
     return Effect.as(
-      row.update((held) => (isNewer(payload, held) ? payload : held)),
+      row.update((stored) => (isNewer(payload, stored) ? payload : stored)),
       "ok",
     )
   })
@@ -61,7 +58,7 @@ const inputs: readonly Input[] = drawValues(scenarioOf(quorum).inputs, { seed: 5
 
 const quorumRuns = (name: string, scenario: Scenario): Workload => ({
   name,
-  // Some storms cost more than others: whoever is compared plays the same ones.
+  // Inputs differ in cost, so all compared workloads run the same ones.
   run: (passes) => {
     for (let pass = 0; pass < passes; pass++) {
       const verdicts = inputs.map((input) => run(scenario, input, { keep: "nothing", digest: false }).verdict)
@@ -72,7 +69,7 @@ const quorumRuns = (name: string, scenario: Scenario): Workload => ({
 })
 
 export const quorumOnKit = quorumRuns("a quorum on the kit", scenarioOf(quorum))
-/** The same with messages that nodes share, to see what it costs that they do not. */
+/** The same workload without copying messages between nodes, which shows what the copying costs. */
 export const quorumSharing: Workload = {
   name: "a quorum that copies nothing",
   run: (passes) => {

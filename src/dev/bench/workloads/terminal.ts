@@ -1,6 +1,6 @@
 /**
- * The real screen in a real terminal of 120 columns and 40 rows: what a person's machine spends on it. CPU and memory are
- * the process's own, as Linux accounts for them; elsewhere they are told as 0.
+ * Measures the terminal UI in a real pseudo-terminal of 120 columns and 40 rows. CPU time and memory come from Linux's /proc, and are
+ * reported as 0 on other systems.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { scenarios } from "#scenarios"
@@ -9,13 +9,13 @@ import { openPty, type Pty } from "../../tools/pty.ts"
 
 const bin = new URL("../../../bin/snowglobe", import.meta.url).pathname
 
-/** The clock that /proc counts CPU time in, in ticks a second. */
+/** The unit of CPU time in /proc. */
 const ticksPerSecond = 100
 const pageBytes = 4096
 
 const wait = (millis: number) => new Promise((resolve) => setTimeout(resolve, millis))
 
-/** The process in a terminal: the child of its shell. */
+/** The id of the process under test, which is the child of the terminal's shell. */
 const processIn = ({ pid }: Pty): number | undefined => {
   const children = `/proc/${pid}/task/${pid}/children`
   return existsSync(children) ? Number(readFileSync(children, "utf8").trim().split(" ")[0]) : undefined
@@ -24,7 +24,7 @@ const processIn = ({ pid }: Pty): number | undefined => {
 /** CPU time so far in milliseconds, and resident memory in megabytes. */
 const usageOf = (pid: number | undefined): { readonly millis: number; readonly megabytes: number } => {
   if (pid === undefined) return { millis: 0, megabytes: 0 }
-  // The name in parentheses may hold anything.
+  // Skip the process name, which may contain spaces and parentheses.
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
     .replace(/^.*\) /s, "")
     .split(" ")
@@ -44,7 +44,7 @@ export interface TerminalMetrics {
   readonly megabytesGrown: number
 }
 
-/** How long a key takes until the terminal is told something, in milliseconds: the 95th of a hundred. */
+/** The p95 latency from a key press to the first output, in milliseconds. */
 const keyLatency = async (screen: Pty, presses: number): Promise<number> => {
   const latencies: number[] = []
   for (let press = 0; press < presses; press++) {
@@ -58,7 +58,7 @@ const keyLatency = async (screen: Pty, presses: number): Promise<number> => {
   return latencies.sort((a, b) => a - b)[Math.ceil(presses * 0.95) - 1] as number
 }
 
-/** What a running screen takes, and what it sends, in so many milliseconds. */
+/** Samples the CPU use and the output of a running UI for `millis` milliseconds. */
 const watch = async (screen: Pty, millis: number) => {
   const pid = processIn(screen)
   const before = { ...usageOf(pid), at: performance.now(), bytes: screen.bytes(), frames: frames(screen.output()) }
@@ -72,12 +72,12 @@ const watch = async (screen: Pty, millis: number) => {
   }
 }
 
-/** The engine needs most of a minute to optimize what runs thirty times a second: so many times as long as is measured. */
+/** The warm-up time as a multiple of the sample time. V8 needs most of a minute to optimise code that runs 30 times per second. */
 const warmUpFactor = 6
 
 const open = async (args: readonly string[], millis: number): Promise<Pty> => {
   const screen = openPty([process.execPath, bin, ...args], { columns: 120, rows: 40 })
-  // A scenario opens on a question, and time stands still until somebody wants it to go on.
+  // A scenario opens paused.
   await screen.until("PAUSED")
   screen.press(" ")
   await screen.until("LIVE")
@@ -85,7 +85,7 @@ const open = async (args: readonly string[], millis: number): Promise<Pty> => {
   return screen
 }
 
-/** What a scenario on the screen takes at 1×, in percent of a core. */
+/** The CPU use of the UI for a scenario at 1× speed, in percent of a core. */
 export const terminalCpu = async (name: string, millis: number): Promise<number> => {
   using screen = await open(["run", name, "--tui"], millis)
   const { percent } = await watch(screen, millis)
@@ -94,7 +94,7 @@ export const terminalCpu = async (name: string, millis: number): Promise<number>
   return percent
 }
 
-/** Watches the screen for so many milliseconds each, and until so many virtual seconds have gone by. */
+/** Samples the UI for `millis` milliseconds per speed, then measures its memory after `virtualSeconds`, and its cost while paused. */
 export const measureTerminal = async (millis: number, virtualSeconds: number): Promise<TerminalMetrics> => {
   using screen = await open([], millis)
   const pid = processIn(screen)
@@ -134,15 +134,15 @@ export const measureTerminal = async (millis: number, virtualSeconds: number): P
 }
 
 export interface RewindTimes {
-  /** To look at an instant, the 95th of two hundred; and to do something else at the last second; in wall milliseconds. */
+  /** The p95 time of a seek, in wall-clock milliseconds. `branch` is the time to inject a fault 1 s in the past. */
   readonly look: number
   readonly branch: number
 }
 
-/** So much of the past can be looked at without being executed again, in microseconds. */
+/** How far back a session can seek without running again, in virtual microseconds. */
 const retainedMicros = 120_000_000
 
-/** Plays so many virtual seconds of a scenario, looks back at two hundred instants of the last ones, and then changes the past. */
+/** Runs a scenario for `virtualSeconds`, seeks to 200 recent times, and then injects a fault in the past. */
 export const measureRewind = (name: string, virtualSeconds: number): RewindTimes => {
   const scenario = scenarios.find((each) => each.name === name)
   if (scenario === undefined) throw new Error(`There is no ${name}.`)
@@ -155,7 +155,7 @@ export const measureRewind = (name: string, virtualSeconds: number): RewindTimes
   const millis: number[] = []
   for (let nth = 0; nth < 200; nth++) {
     const start = performance.now()
-    // The golden section visits everywhere and never in order.
+    // Multiples of the golden ratio cover the range evenly, in a scattered order.
     session.seek(head - Math.floor(((nth * 0.618_034) % 1) * Math.min(head, retainedMicros)))
     if (session.view.index !== session.index) throw new Error("It looks somewhere else.")
     millis.push(performance.now() - start)

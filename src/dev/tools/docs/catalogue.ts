@@ -1,15 +1,15 @@
-/** Pages about systems and scenarios, made from the catalogue itself. */
+/** Generates the catalogue of systems and scenarios in src/systems/README.md. */
 import { type Declaration, type Design, spellDesign } from "#kit"
 import { instants, scenarios } from "#scenarios"
 import { systems } from "#systems"
 
 const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
 
-/** How somebody sees a design fall to the strike for which it lacks the mechanism. */
+/** The command that injects the targeted fault into the design that lacks the mechanism. */
 const commandOf = ({ scenario, every, after, without }: (typeof instants)[number]): string =>
   `npx snowglobe shake ${scenario} --every ${every} --after "${after}" --design ${without.join("=")}`
 
-/** Every system with its invariants and designs, and every scenario. */
+/** The Markdown for every system with its invariants and designs, and for every scenario. */
 export const catalogue = (): string => {
   const lines: string[] = []
   for (const system of systems) {
@@ -23,9 +23,9 @@ export const catalogue = (): string => {
       for (const [invariant, reason] of Object.entries(unspecified))
         notes.push(`- \`${invariant}\` does not apply to \`${spellDesign(design)}\`. ${reason}`)
     }
-    for (const [choice, { default: usual, values }] of Object.entries(system.designs)) {
+    for (const [choice, { default: defaultValue, values }] of Object.entries(system.designs)) {
       for (const [value, declared] of Object.entries(values)) {
-        const [first, name] = value === usual ? [`\`${choice}\``, `**${value}**`] : ["", value]
+        const [first, name] = value === defaultValue ? [`\`${choice}\``, `**${value}**`] : ["", value]
         lines.push(row(first, name, declared.description, declared))
         note({ [choice]: value }, declared)
       }
@@ -55,8 +55,8 @@ export const catalogue = (): string => {
   )
   lines.push("", "| Mechanism | Fault | Scenario and design without the mechanism | Violates |", "|---|---|---|---|")
   for (const { mechanism, scenario, every, after, without, breaks } of instants) {
-    const strike = `${every}, right after “${after}”`
-    lines.push(`| ${mechanism} | ${strike} | \`${scenario}\` ${without.join("=")} | \`${breaks}\` |`)
+    const fault = `${every}, right after “${after}”`
+    lines.push(`| ${mechanism} | ${fault} | \`${scenario}\` ${without.join("=")} | \`${breaks}\` |`)
   }
   return lines.join("\n")
 }

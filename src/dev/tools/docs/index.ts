@@ -1,4 +1,4 @@
-/** `npm run readme` writes those parts of the documentation anew that say what code says. */
+/** `npm run readme` regenerates the sections of the documentation that come from code. */
 import { writeFileSync } from "node:fs"
 import { pagesWithOutput, withOutput } from "./guide-output.ts"
 import { pages, placeOf, renewed } from "./sections.ts"

@@ -1,4 +1,7 @@
-/** Examples as pages show them: a file of demos/ that the tests run, whole or one declaration of it. */
+/**
+ * The generated sections of the documentation. Each lies between two markers with its name, such as `<!-- catalogue -->` and `<!--
+ * /catalogue -->`. Code examples are taken from the files in demos/, which the tests run.
+ */
 import { readFileSync } from "node:fs"
 import { articles } from "#lessons"
 import { catalogue } from "./catalogue.ts"
@@ -18,14 +21,14 @@ export const imports = (file: string): string =>
       ?.join("\n") ?? "",
   )
 
-/** A constant up to the next empty line. */
+/** The declaration of a constant, up to the next empty line. Throws if the file has none of that name. */
 export const declaration = (file: string, name: string): string => {
   const [code] = new RegExp(`^(export )?const ${name} = .*?(?=\\n\\n|$(?![^]))`, "ms").exec(codeOf(file)) ?? []
   if (code === undefined) throw new Error(`demos/${file}.ts has no ${name}.`)
   return fenced(code)
 }
 
-/** What makes each part, by page and name. */
+/** The generator of each section, by page and name. */
 const sections: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   "README.md": {
     "short-report": shortReport,
@@ -71,12 +74,12 @@ const sections: Readonly<Record<string, Readonly<Record<string, () => string>>>>
 
 export const pages = Object.keys(sections)
 
-/** Where a page lies that the root knows by this name. */
+/** The URL of a page, given its path from the repository root. */
 export const placeOf = (page: string): URL => new URL(`../../../../${page}`, import.meta.url)
 
 export const read = (page: string): string => readFileSync(placeOf(page), "utf8")
 
-/** Replaces what stands between the marks of one part in the text of a page. */
+/** Replaces the text between the markers of one section. Throws if the page lacks the markers. */
 export const withSection = (page: string, text: string, name: string, content: string): string => {
   const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
   const [from, to] = [text.indexOf(begin), text.indexOf(end)]
@@ -84,6 +87,6 @@ export const withSection = (page: string, text: string, name: string, content: s
   return `${text.slice(0, from + begin.length)}\n${content}\n${text.slice(to)}`
 }
 
-/** A page with its parts regenerated. */
+/** A page with its sections regenerated. */
 export const renewed = (page: string): string =>
   Object.entries(sections[page] ?? {}).reduce((text, [name, make]) => withSection(page, text, name, make()), read(page))

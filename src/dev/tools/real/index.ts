@@ -1,6 +1,6 @@
 /**
- * `npm run real [-- --seconds 60] [--design read=any]... [--save FILE]`: the replicated log on real disks and sockets. Three processes keep it, clients
- * write and read, and `kill -9` strikes one process after the other. `snowglobe check` judges what clients were told.
+ * `npm run real [-- --seconds 60] [--design read=any]... [--save FILE]` runs the replicated log as three processes on real disks and
+ * sockets. Clients write and read while the processes are killed in turn with `kill -9`. `snowglobe check` then checks the history.
  */
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process"
@@ -25,7 +25,7 @@ const { values } = parseArgs({
   },
 })
 
-/** How long a process is dead, which is longer than an election takes, and how long all are well before the next blow, in milliseconds. */
+/** In milliseconds: how long a killed process stays down (longer than an election), and the pause before the next kill. */
 const downMillis = 700
 const healthyMillis = 300
 
@@ -37,7 +37,7 @@ const usageError = (line: string): never => {
 const seconds = Number(values.seconds)
 if (!(seconds > 0)) usageError(`--seconds takes a number above 0, not ${values.seconds}`)
 const scenario = scenarioOf(replication)
-// Reads that a majority confirms are linearizable: whatever is not is wrong.
+// Reads that a majority confirms must be linearizable, so any anomaly is a bug.
 const chosen = { read: "confirmed", ...Object.fromEntries(values.design.map((each) => each.split("="))) }
 const applied = applyDesign(scenario, { ...scenario.story(1), size: { clients: 3 } }, chosen)
 const [part] = applied._tag === "bad" ? usageError(applied.line) : resolve(scenario, applied.input)
@@ -92,7 +92,7 @@ let completed = 0
 const logEvent = (event: object): void =>
   appendFileSync(history, `${JSON.stringify({ ...event, time: performance.now() })}\n`)
 
-/** Writes and reads until all is over, and reads each key once more then. */
+/** Writes and reads until the test ends, and then reads each key a last time. */
 const client = (id: string): Promise<void> => {
   const session = replication.session({ id, peers, parameters, design })
   const ask = Effect.fnUntraced(function* (f: "write" | "read", key: number, nth: number) {
@@ -101,9 +101,10 @@ const client = (id: string): Promise<void> => {
     const call = f === "write" ? { _tag: f, key } : { _tag: f, key, replica: Math.floor(Math.random() * peers.length) }
     const outcome = yield* replication.perform(call, session, operation)
     if (outcome._tag === "ok") completed++
-    const told = outcome._tag === "ok" ? (outcome.value as { readonly saw?: { readonly value: string | null } }) : {}
+    const response =
+      outcome._tag === "ok" ? (outcome.value as { readonly saw?: { readonly value: string | null } }) : {}
     const type = { ok: "ok", refused: "fail", unknown: "info" }[outcome._tag]
-    logEvent({ process: id, type, ...(told.saw && { value: told.saw.value }) })
+    logEvent({ process: id, type, ...(response.saw && { value: response.saw.value }) })
   })
   const keys = parameters.keys ?? 1
   const program = Effect.gen(function* () {

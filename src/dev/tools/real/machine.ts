@@ -1,4 +1,4 @@
-/** A machine on real hardware, for programs that are written for a simulated one: datagrams on loopback, and a folder as its disk. */
+/** Real implementations of a simulated machine's services: UDP on loopback as its network, and a folder as its disk. */
 
 import { createSocket } from "node:dgram"
 import { join } from "node:path"
@@ -10,10 +10,10 @@ import * as Layer from "effect/Layer"
 import type { Machine } from "#kit"
 import { CallTimeout, type Conclude, CurrentCause, Facts, type Handler, Network, Processor } from "#world"
 
-/** On which port of this computer each machine listens. */
+/** The local UDP port of each machine. */
 export type Ports = Readonly<Record<string, number>>
 
-/** What is sent: an answer has the number of its request; a message that wants none has no number. */
+/** A datagram. A response has its request's number in `answer`. A one-way message has no number. */
 interface Packet {
   readonly from: string
   readonly request?: number
@@ -31,7 +31,7 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
         (open) => Effect.sync(() => open.close()),
       )
       const waiting = new Map<number, (answer: unknown) => void>()
-      let asked = 0
+      let nextRequest = 0
       let handler: Handler<unknown> | undefined
       let concluding: Conclude = (ended) => ended as Exit.Exit<unknown>
       const post = (to: string, packet: Omit<Packet, "from">): void =>
@@ -53,7 +53,7 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
       yield* Effect.callback<void>((resume) => void socket.bind(ports[self], "127.0.0.1", () => resume(Effect.void)))
       const sendUnsafe = (to: string, message: unknown) => post(to, { message })
       const ask: Network["Service"]["ask"] = (to, message, { timeout: millis }, resume) => {
-        const request = asked++
+        const request = nextRequest++
         const end = (exit: Exit.Exit<unknown, CallTimeout>) => {
           clearTimeout(timer)
           waiting.delete(request)
@@ -74,7 +74,7 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
         open: (to) => ({
           ask: (message, timeout, resume) => ask(to, message, { timeout, ordered: true }, resume),
           send: (message) => sendUnsafe(to, message),
-          // A real connection finds out by itself.
+          // A real connection detects a lost message by itself.
           hasArrived: () => true,
           giveUp: (message) => sendUnsafe(to, message),
         }),
@@ -89,10 +89,10 @@ const network = (self: string, ports: Ports): Layer.Layer<Network> =>
     }),
   )
 
-/** Methods of a file system that take two paths; of the others the first argument is one. */
+/** The file system methods that take two paths. All others take one, as their first argument. */
 const withTwoPaths = new Set<string | symbol>(["copy", "copyFile", "link", "rename", "symlink"])
 
-/** A folder as a whole disk. */
+/** A file system whose root is `folder`. */
 const disk = (folder: string): Layer.Layer<FileSystem.FileSystem> =>
   Layer.effect(
     FileSystem.FileSystem,

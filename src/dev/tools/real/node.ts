@@ -1,4 +1,4 @@
-/** One node of the replicated log as a process: `node.ts BOOT PORTS FOLDER`. It says so when it begins. */
+/** Runs one node of the replicated log as a process: `node.ts BOOT PORTS FOLDER`. It prints a line when it starts. */
 import * as Effect from "effect/Effect"
 import type { Boot } from "#kit"
 import { replication } from "#systems"

@@ -1,7 +1,6 @@
 /**
- * `npm run record` makes the pictures of the README from a real session, in which the first minute is played: a running
- * cluster, the broken invariant, a look back at the fault, and the same fault survived. Stills of the four, and a film of it all.
- * From others there are stills of a map of the world, and of a whole shop, in which one order is followed and another spoiled.
+ * `npm run record` renders the screenshots and animations in demos/pictures from real UI sessions. The main one is the first minute: a
+ * running cluster, a violated invariant, rewinding to the fault, and a design that survives it.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { type Frame, pictureOf } from "#export"
@@ -15,10 +14,10 @@ import { recordTalk } from "./talk.ts"
 const folder = new URL("../../../../demos/pictures/", import.meta.url)
 const size = { columns: 120, rows: 40 }
 
-/** Milliseconds between the frames of the film: few, for each adds to its size. */
+/** The time between animation frames. It is long because each frame adds to the file size. */
 const frameMillis = 200
 
-/** Somebody who looks at an instant of a scenario (microseconds), or at where it opens. */
+/** A UI controller for a scenario, positioned at `at` microseconds or at the scenario's opening. */
 const controllerAt = (name: string, at?: number, design: Design = {}): Controller => {
   const scenario = scenarios.find((each) => each.name === name)
   if (scenario === undefined) throw new Error(`The catalogue has lost ${name}.`)
@@ -30,7 +29,7 @@ const film: Frame[] = []
 
 const screen = (of = controller, { columns, rows } = size) => frameOf(of, columns, rows, Canvas.floating(columns, rows))
 
-/** Lets so much time go by on the wall (milliseconds), and films it. */
+/** Advances the UI by `millis` of wall-clock time, and records the frames. */
 const wait = (millis: number): void => {
   for (let passed = 0; passed < millis; passed += frameMillis) {
     film.push({ canvas: screen(), millis: frameMillis })
@@ -38,7 +37,7 @@ const wait = (millis: number): void => {
   }
 }
 
-/** Presses keys, one after the other as a hand does; what is played again takes no time in a film. */
+/** Presses keys in order. Any re-execution that they cause takes no time in the animation. */
 const press = (...keys: readonly string[]): void => {
   for (const key of keys) {
     controller.press(key)
@@ -46,7 +45,7 @@ const press = (...keys: readonly string[]): void => {
   }
 }
 
-/** Shows what is to be seen for so long, without time going by. */
+/** Records a still frame that lasts `millis`. */
 const hold = (millis: number): void => {
   film.push({ canvas: screen(), millis })
 }
@@ -58,7 +57,7 @@ const save = (name: string, shown: Canvas | readonly Frame[]): void => {
   process.stdout.write(`demos/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
 }
 
-/** The first of what `claims 003` prints. */
+/** The first 6 claims that `claims 003` prints. */
 const runner = new Played(scenarios)
 const claimLines = claimsAt(articles, "003")
   .flatMap(({ claims }) => claims.filter(isMeasured).slice(0, 6))
@@ -67,7 +66,7 @@ const page = new Canvas(82, claimLines.length)
 for (const [row, line] of claimLines.entries()) page.text(0, row, line)
 save("claims.svg", page)
 
-/** The second lesson, where somebody has answered wrong. */
+/** The second lesson, after a wrong answer. */
 const lesson = lessons[1]
 if (lesson === undefined) throw new Error("There is no second lesson.")
 const guide = new Guide({
@@ -104,12 +103,12 @@ save("first-minute.svg", film)
 
 save("talk.svg", recordTalk())
 
-// A third of those who had the lost region have found another, and the rest still go there.
+// At this time, a third of the lost region's users have failed over, and the rest are still routed to it.
 const world = controllerAt("geodns/region-lost", 171_000_000)
 world.press("z")
 save("world.svg", screen(world))
 
-/** Plays a scenario until something can be seen, and what broke to its end. */
+/** Runs a scenario until `isSeen` is true, and then finishes the playback of any violation. */
 const until = (name: string, isSeen: (controller: Controller) => boolean): Controller => {
   const watched = controllerAt(name)
   watched.press("space")
@@ -119,7 +118,7 @@ const until = (name: string, isSeen: (controller: Controller) => boolean): Contr
 }
 const hasViolation = (watched: Controller): boolean => watched.scene().broken !== undefined
 
-// What goes wrong elsewhere, each as one picture.
+// One screenshot for each of several other failures.
 const others = {
   "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.troubles.length > 0),
   "keys-that-move.svg": until("ring/join-under-load", ({ session }) => session.at > 1_700_000),
@@ -140,15 +139,15 @@ for (const key of ["d", "enter"]) {
 for (let frame = 0; frame < 200; frame++) beside.frame(40)
 save("two-designs.svg", screen(beside))
 
-// A few orders have come through, and one is on its way.
+// At this time, a few orders are complete and one is in progress.
 const shop = controllerAt("shop/end-to-end", 6_400_000)
 save("whole-shop.svg", screen(shop, { columns: 200, rows: 60 }))
 
-// One order on its way; then the view no longer hears of events, and a page is older than what it confirms.
+// Follow one order. Then stop the events to the projection, so that the confirmation page is stale.
 const walk = controllerAt("shop/end-to-end", 6_200_000, { page: "other-session" })
 const wide = { columns: 160, rows: 48 }
 
-/** Presses a key until a row says something. */
+/** Presses a key until the screen matches `words`. Throws after 300 presses. */
 const seek = (key: string, words: RegExp): void => {
   for (let times = 0; times < 300; times++) {
     if (words.test(screen(walk, wide).toString())) return
@@ -157,7 +156,7 @@ const seek = (key: string, words: RegExp): void => {
   throw new Error(`Nothing says ${words}.`)
 }
 
-/** Presses keys, and lets time go by until whatever they began is done. */
+/** Presses keys, and waits after each until the session has finished re-executing. */
 const pressAndWait = (...keys: readonly string[]): void => {
   for (const key of keys) {
     walk.press(key)
@@ -183,7 +182,7 @@ pressAndWait("enter")
 for (let frame = 0; frame < 50; frame++) walk.frame(40)
 save("an-order-kept.svg", screen(walk, wide))
 
-// Somebody reads four symptoms, and sees the fifth.
+// The growing site after 4 decisions, showing the fifth symptom.
 const growing = scenarios.find(({ name }) => name === "site/growing-up")
 if (growing === undefined) throw new Error("The catalogue has lost site/growing-up.")
 const player = new Player(new Game(growing), scenarios)

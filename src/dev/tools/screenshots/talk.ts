@@ -1,7 +1,4 @@
-/**
- * The talk of ten minutes, as an audience sees it who needs no time to vote: with what the speaker says below, and a hand that presses the
- * keys that are asked for.
- */
+/** Records the built-in 10-minute talk as an animation, with the speaker's notes below the screen and no pauses for voting. */
 import { parseTalk, tenMinutes } from "#cli"
 import type { Frame } from "#export"
 import { lessons, Played } from "#lessons"
@@ -9,14 +6,14 @@ import { scenarios } from "#scenarios"
 import { Presenter } from "#ui/headless"
 import { Canvas } from "#ui/terminal"
 
-/** As many columns and rows as a talk is laid out for, and two rows for the speaker. */
+/** The size that a talk is laid out for, plus 2 rows for the speaker's notes. */
 const talkSize = { columns: 80, rows: 24, spoken: 2 }
-/** Milliseconds between two frames, for which something is read that stands still, and that anything moves for at most. */
+/** In milliseconds: the time between frames, the time to read a still screen, and the longest animation. */
 const frameMillis = 250
 const readingMillis = 4500
 const maxAnimationMillis = 24_000
 
-/** What the audience asks for, one thing after the other, by the line of the beat. */
+/** The key sequences to press during a beat, by the beat's line in the talk. */
 const keysOf: Readonly<Record<string, readonly string[]>> = { "2 predict": ["b", "y"], "2 break": ["hhh"] }
 
 export const recordTalk = (): readonly Frame[] => {
@@ -35,8 +32,8 @@ export const recordTalk = (): readonly Frame[] => {
     canvas.text(1, talkSize.rows + 1, `“${beats[now]?.note}”`, "strong", talkSize.columns - 2)
     film.push({ canvas, millis })
   }
-  /** Lets time go by until nothing moves any more, and then lets people read. */
-  const play = (): void => {
+  /** Records frames until the animation ends, and then holds the last one for reading. */
+  const record = (): void => {
     for (let millis = 0; millis < maxAnimationMillis; millis += frameMillis) {
       while (presenter.work()) {}
       if (!presenter.frame(frameMillis)) break
@@ -46,10 +43,10 @@ export const recordTalk = (): readonly Frame[] => {
   }
   for (let nth = -1; nth < now; presenter.press("space")) {
     nth = now
-    play()
+    record()
     for (const keys of keysOf[beats[now]?.line ?? ""] ?? []) {
       for (const key of keys) presenter.press(key)
-      play()
+      record()
     }
   }
   return film
