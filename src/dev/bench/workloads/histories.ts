@@ -147,9 +147,10 @@ export const verdictsWithProofs = <Input>(
   histories: readonly History<Input>[],
 ): Workload => checking(name, model, histories, checkLinearizable)
 
-// Reads one of Porcupine's test histories. They are third-party files, in the folder that the environment variable SNOWGLOBE_HISTORIES
-// names. Without that variable, their benchmarks are skipped.
-
+/**
+ * Reads one of Porcupine's test histories. They are third-party files, in the folder that the environment variable SNOWGLOBE_HISTORIES
+ * names. Without that variable, their benchmarks are skipped.
+ */
 const readRecording = (path: string): Recording =>
   Result.getOrThrow(parseRecording(readFileSync(path, "utf8"))).recording
 
@@ -204,8 +205,7 @@ export const realHistories = (): readonly RealHistories[] => {
   ]
 }
 
-// The number of concurrent clients in a transaction history.
-
+/** The number of concurrent clients in a transaction history. */
 const clients = 10
 
 interface OpenTransaction {
