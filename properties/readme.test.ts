@@ -13,7 +13,7 @@ import { faultKinds } from "#world"
 import { oneNode } from "../demos/register.ts"
 import { pages, placeOf, read, renewed } from "../src/dev/tools/docs/sections.ts"
 import * as snowglobe from "../src/index.ts"
-import { ask } from "./cli/ask.ts"
+import { ask } from "./cli/run-cli.ts"
 
 const { scripts } = JSON.parse(read("package.json"))
 const readme = read("README.md")

@@ -7,10 +7,10 @@ import { afterAll, describe, expect, it } from "vitest"
 import { readCorpus } from "#explore"
 import { applyDesign, encodeToken, inPart, named, run, type Scenario, saveInput } from "#run"
 import { scenarios } from "#scenarios"
-import { catalogue } from "../../src/cli/catalogue.ts"
+import { catalogue } from "../../src/cli/load/catalogue.ts"
 import { parseTalk } from "../../src/cli/lesson/talk.ts"
 import { playable } from "../../src/ui/controls/menus.ts"
-import { askJson } from "./ask.ts"
+import { askJson } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-aliases-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

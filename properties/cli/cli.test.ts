@@ -16,9 +16,9 @@ import { afterAll, describe, expect, it } from "vitest"
 import { decodeToken, encodeToken } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
-import { exitCodeOf } from "../../src/cli/as-json.ts"
+import { exitCodeOf } from "../../src/cli/output/json.ts"
 import { joinNegatives } from "../../src/cli/usage.ts"
-import { type Answer, ask, askJson } from "./ask.ts"
+import { type Answer, ask, askJson } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-cli-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

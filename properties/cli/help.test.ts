@@ -5,10 +5,10 @@ import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
 import { named } from "#run"
 import { scenarios } from "#scenarios"
-import { invocationOf } from "../../src/cli/invocation.ts"
+import { invocationOf } from "../../src/cli/process/invocation.ts"
 import { commands } from "../../src/cli/main.ts"
-import { root } from "../../src/cli/root.ts"
-import { ask } from "./ask.ts"
+import { root } from "../../src/cli/commands/root.ts"
+import { ask } from "./run-cli.ts"
 
 /** Parses a command line like the real command, but runs nothing. */
 const parse = (args: readonly string[]): Promise<number> => {

@@ -8,7 +8,7 @@ import { inputOfBatch, inputOfRun } from "#explore"
 import { decodeToken, type Input, named, run, type Scenario, tokenOfRun, withParameters, wrongInput } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { Session } from "../../src/ui/session/session.ts"
-import { ask, askJson } from "./ask.ts"
+import { ask, askJson } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-param-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

@@ -6,7 +6,7 @@ import { type Cell, judgeVariant, type Variant, variantsOf } from "#explore"
 import type { Choice, Declaration, DesignValue } from "#kit"
 import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { oneNode } from "../../demos/register.ts"
-import { askJson } from "../cli/ask.ts"
+import { askJson } from "../cli/run-cli.ts"
 
 const storm = scenarioOf(oneNode)
 

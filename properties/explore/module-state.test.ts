@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { scenarioOf } from "#run"
 import { holds } from "#testing"
 import { moduleStateIn } from "../../src/explore/module-state.ts"
-import { ask, askJson } from "../cli/ask.ts"
+import { ask, askJson } from "../cli/run-cli.ts"
 import { badge } from "../fixtures/badge.ts"
 
 const found = (...lines: readonly string[]) =>

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, lessons, letterOf, Played } from "#lessons"
 import { scenarios } from "#scenarios"
-import { ask, askJson } from "../cli/ask.ts"
+import { ask, askJson } from "../cli/run-cli.ts"
 import { isThorough } from "../thorough.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { articles, isMeasured, judge, Played } from "#lessons"
 import { scenarios } from "#scenarios"
-import { ask, askJson } from "../cli/ask.ts"
+import { ask, askJson } from "../cli/run-cli.ts"
 import { sample } from "../thorough.ts"
 
 const runner = new Played(scenarios)

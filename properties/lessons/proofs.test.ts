@@ -5,7 +5,7 @@
  */
 import { expect, it } from "vitest"
 import { lessons } from "#lessons"
-import { ask } from "../cli/ask.ts"
+import { ask } from "../cli/run-cli.ts"
 
 it.each(lessons.map(({ title }, index) => [index + 1, title] as const))("lesson %i is proved: %s", async (number) => {
   const { code, out } = await ask("lesson", String(number), "--prove")

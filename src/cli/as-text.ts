@@ -4,7 +4,7 @@ import type { ShakeResult } from "#explore"
 import type { Design } from "#kit"
 import { formatPass } from "#report"
 import type { Scenario } from "#run"
-import { designOf } from "./as-json.ts"
+import { designOf } from "./output/json.ts"
 
 /** How a batch went in which no violation was shrunk to a story. */
 export const tellTally = (

@@ -4,7 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import type { Input, Scenario } from "#run"
-import { type FromJob, Job } from "./job.ts"
+import { type FromJob, Job } from "./pool/worker-process.ts"
 
 /** Whether an input breaks an invariant in a fresh process. */
 export const breaksAfresh = (

@@ -1,7 +1,7 @@
 /** The text of `snowglobe list`: an overview by topic, and a page for each system. */
 import { beside, listed, wrap } from "#run"
 import { printable, widthOf } from "#text"
-import type { listJson } from "./as-json.ts"
+import type { listJson } from "./output/json.ts"
 
 type Listing = ReturnType<typeof listJson>
 type ListedScenario = Listing["scenarios"][number]

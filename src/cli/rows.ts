@@ -1,8 +1,8 @@
 /** The rows of a matrix, judged in several processes. A row that does not come back is killed and said to be a mistake. */
 import * as Effect from "effect/Effect"
 import type { Judged } from "#explore"
-import { interrupted } from "./interrupted.ts"
-import { Job, type Setting, type Task } from "./job.ts"
+import { interrupted } from "./process/events.ts"
+import { Job, type Setting, type Task } from "./pool/worker-process.ts"
 
 export type RowTask = Task & { readonly _tag: "judge" }
 

@@ -21,7 +21,7 @@ import {
   trouble,
   withParameters,
 } from "#run"
-import { clearProgress } from "./progress.ts"
+import { clearProgress } from "./output/progress.ts"
 
 export class UsageError extends Data.TaggedError("UsageError")<{ readonly line: string }> {}
 

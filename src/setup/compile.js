@@ -13,8 +13,8 @@ const modules = {
   input: {
     index: "src/index.ts",
     "cli/bin": "src/cli/bin.ts",
-    "cli/worker": "src/cli/worker.ts",
-    "cli/watcher": "src/cli/watcher.ts",
+    "cli/pool/worker": "src/cli/pool/worker.ts",
+    "cli/process/loop-detector-thread": "src/cli/process/loop-detector-thread.ts",
     // The entry points from which the scripts of exported pages are bundled.
     "export/page/index": "src/export/page/index.ts",
     "export/page/node-shims": "src/export/page/node-shims.ts",
@@ -26,7 +26,7 @@ const modules = {
 
 /** The command bundled with its dependencies, which loads 5× faster. Only a clone uses it, and it is not published. */
 const bundle = {
-  input: { bin: "src/cli/bin.ts", worker: "src/cli/worker.ts" },
+  input: { bin: "src/cli/bin.ts", worker: "src/cli/pool/worker.ts" },
   external: ["react-devtools-core", "rolldown", /^tsx\//],
   output: { minify: { mangle: { keepNames: true } }, chunkFileNames: "[name].js" },
 }

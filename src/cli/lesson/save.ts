@@ -5,7 +5,7 @@ import * as Option from "effect/Option"
 import type { Teaching } from "#export"
 import { lessons } from "#lessons"
 import { quote, run, writeText } from "#run"
-import { patiently, reportOn } from "../report.ts"
+import { patiently, reportOn } from "../output/report.ts"
 import { save } from "../save.ts"
 import { accept, note, refuse } from "../usage.ts"
 

@@ -4,7 +4,7 @@ import { type Lesson, type Step, steps } from "#lessons"
 import { applyDesign, quote, type Scenario, withFaults } from "#run"
 import type { Beat } from "#ui"
 import { find, parsePairs } from "../usage.ts"
-import { findLesson } from "./judged.ts"
+import { findLesson } from "./answers.ts"
 
 /** Ten minutes, for those who have brought no talk: three things go wrong, and a test that does not notice. */
 export const tenMinutes = `

@@ -1,8 +1,8 @@
 /** `matrix --queue`: others judge the designs. */
 import * as Effect from "effect/Effect"
-import { codeOf } from "../code.ts"
+import { codeOf } from "../code-hash.ts"
 import type { Judging } from "../rows.ts"
-import { judgeByOthers } from "./ask.ts"
+import { judgeByOthers } from "./coordinator.ts"
 import { tellCrew, watching } from "./watch.ts"
 
 export const judgeElsewhere = (url: string, { setting: { load }, tasks, watchdogMillis }: Judging) => {

@@ -1,7 +1,7 @@
 /** A process that carries out one task after the other for `work`. What hangs, or eats all memory, costs that process and no more. */
 import * as Effect from "effect/Effect"
 import { lostRun, Sum } from "#explore"
-import { type FromJob, Job, type Task } from "../job.ts"
+import { type FromJob, Job, type Task } from "../pool/worker-process.ts"
 import { UsageError } from "../usage.ts"
 import type { Answer, PlaySetting } from "./tables.ts"
 

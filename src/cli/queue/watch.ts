@@ -2,7 +2,7 @@
 
 import type { Discovery } from "#explore"
 import { printable } from "#text"
-import { terminalLine } from "../progress.ts"
+import { terminalLine } from "../output/progress.ts"
 import type { Crew } from "./tables.ts"
 
 /** So often a line is worth it where nothing can be written over, in real milliseconds. */

@@ -1,0 +1,211 @@
+// @module-tag slow
+/** `shake` in processes: what it finds does not depend on how many there are, and nothing that goes wrong in one is lost. */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
+import { shake } from "#explore"
+import { decodeToken, scenarioOf } from "#run"
+import { oneNode } from "../../../demos/register.ts"
+import { tellProgress } from "../../../src/cli/output/progress.ts"
+import { emptyTally } from "../../../src/explore/sweep.ts"
+import { isThorough } from "../../thorough.ts"
+import { ask, askJson } from "../run-cli.ts"
+
+const register = scenarioOf(oneNode)
+
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-shake-"))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+const storm = "replication/storm"
+/** Where it does not matter how many processes there are: each takes a second to start. */
+const alone = ["--jobs", "1"]
+const codes = { holds: 0, violated: 1, unknown: 2 } as const
+const fixture = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
+
+describe("shake", () => {
+  it("finds what an unsound design breaks, in a token that a sound one survives", async () => {
+    const saved = join(folder, "found.json")
+    const { code, json } = await askJson("shake", storm, "--design", "read=any", "--save", saved, ...alone)
+    expect(json).toMatchObject({ verdict: "violated", violation: { shrinks: expect.any(Number) } })
+    expect(code).toBe(1)
+    const { token, operations, faults, invariant } = json.violation
+    expect(operations + faults).toBe(1)
+    expect(token.length).toBeLessThan(200)
+    for (const what of [token, saved]) {
+      const again = await askJson("replay", what)
+      expect(again).toMatchObject({ code: 1, err: [], json: { verdict: "violated", changed: false } })
+      expect(again.json.invariants).toContainEqual(expect.objectContaining({ name: invariant, verdict: "violated" }))
+    }
+    expect((await askJson("replay", token, "--design", "read=session")).json.verdict).not.toBe("violated")
+  })
+
+  it("says the same in any number of processes, and in none", async () => {
+    const design = { write: "in-memory" }
+    const load = ["--load", fixture("../../../demos/register.ts")]
+    const args = ["shake", "register/storm", "--design", "write=in-memory", "--seed", "5", "--runs", "40", ...load]
+    const told = await Promise.all(
+      (isThorough ? ["1", "2", "3"] : ["1", "2"]).map((jobs) => askJson(...args, "--jobs", jobs)),
+    )
+    expect(told[0]?.json.violation).toBeDefined()
+    // All but how long it really took.
+    const untimed = (json: unknown): unknown =>
+      JSON.parse(JSON.stringify(json, (key, value) => (key === "millis" ? 0 : value)))
+    for (const { json } of told) expect(untimed(json)).toEqual(untimed(told[0]?.json))
+    const { runs, exercised, faultsFired, violation } = shake(register, { seed: 5, runs: 40, design })
+    expect(told[0]?.json).toMatchObject({ runs, exercised, faultsFired })
+    expect(told[0]?.json.violation.run).toBe(violation?.run)
+  })
+
+  it("counts what was put to the test", async () => {
+    const { code, json, err } = await askJson("shake", storm, "--runs", "7", "--jobs", "2")
+    expect(json).toMatchObject({ runs: 7, verdict: expect.stringMatching(/^(holds|unknown)$/) })
+    expect(Object.keys(json.exercised).length).toBeGreaterThan(0)
+    expect(code).toBe(codes[json.verdict as keyof typeof codes])
+    expect(err).toEqual([])
+  })
+
+  it("cut short by a signal, says what it found", async () => {
+    const before = process.listenerCount("SIGTERM")
+    const answer = askJson("shake", storm, "--time", "100s", ...alone)
+    while (process.listenerCount("SIGTERM") === before) await new Promise((resolve) => setTimeout(resolve, 20))
+    const stop = process.listeners("SIGTERM").at(-1) as () => void
+    stop()
+    expect(await answer).toMatchObject({ code: 2, json: { verdict: "unknown", runs: expect.any(Number) } })
+    expect(process.listenerCount("SIGTERM")).toBe(before)
+  })
+
+  it("kills a run that never comes back, and reports it with its input", async () => {
+    const args = ["shake", "hermit/storm", "--load", fixture("../../fixtures/stuck.ts"), "--watchdog", "2s"]
+    const { code, json, err } = await askJson(...args, "--runs", "200", "--jobs", "2")
+    expect(code).toBe(1)
+    expect(json.verdict).toBe("violated")
+    expect(json.defect).toMatch(/^run \d+ did not finish: it timed out after 2 s$/)
+    const run = Number(/\d+/.exec(json.defect)?.[0])
+    // Every run before it was played, and none after it counts.
+    expect(json.runs).toBe(run)
+    expect(err.join("\n")).toMatch(/snowglobe replay sg1\./)
+  })
+
+  it("plays what it finds in a fresh process, and says so where something outlives a run", async () => {
+    const { code, out, err } = await ask("shake", "guest/storm", "--load", fixture("../../fixtures/guest.ts"), ...alone)
+    expect(code).toBe(1)
+    expect(out).toContain("and not in a fresh process")
+    expect(err.join()).toMatch(
+      /run \d+ violates once only after other runs.*`known` \(guest\.ts:7\) is defined outside/,
+    )
+  })
+
+  it("keeps going where it is told to, and tells of each invariant that broke", async () => {
+    const args = ["shake", storm, "--design", "promote=latest", "--keep-going", "--runs", "60", ...alone]
+    const { json, code } = await askJson(...args)
+    expect(code).toBe(1)
+    expect(json.runs).toBe(60)
+    const names = json.violations.map(({ invariant }: { invariant: string }) => invariant)
+    expect(names.length).toBeGreaterThan(1)
+    expect(new Set(names).size).toBe(names.length)
+    const runs = json.violations.map(({ run }: { run: number }) => run)
+    expect(runs).toEqual([...runs].sort((a, b) => a - b))
+    const seen = json.violations.reduce((sum: number, { seenIn }: { seenIn: number }) => sum + seenIn, 0)
+    expect(seen).toBe(json.verdicts.violated)
+  })
+
+  it.runIf(isThorough)("keeps what it finds in a corpus, and tries that first", async () => {
+    const corpus = join(folder, "corpus")
+    const args = ["shake", "register/storm", "--load", fixture("../../../demos/register.ts"), "--corpus", corpus, ...alone]
+    const first = await askJson(...args, "--design", "write=in-memory")
+    expect(first.json.violation.run).toBeGreaterThan(0)
+    expect(readdirSync(corpus)).toEqual([expect.stringMatching(/^register-storm\.linearizable\..*\.json$/)])
+    const again = await askJson(...args, "--design", "write=in-memory", "--seed", "99")
+    expect(again.json.violation).toMatchObject({ run: -1, invariant: first.json.violation.invariant })
+    expect(again.json.violation.operations).toBeLessThanOrEqual(first.json.violation.operations)
+    const sound = await askJson(...args, "--runs", "5")
+    expect(sound.json).toMatchObject({ runs: 5 + readdirSync(corpus).length })
+    expect(sound.code).not.toBe(1)
+
+    const [kept = ""] = readdirSync(corpus).map((name) => join(corpus, name))
+    const input = JSON.parse(readFileSync(kept, "utf8"))
+    const operations = input.operations.map((each: object) => ({ ...each, call: { _tag: "rename" } }))
+    writeFileSync(kept, JSON.stringify({ ...input, operations }))
+    const { err } = await ask(...args, "--runs", "5")
+    expect(err).toEqual([
+      expect.stringMatching(/skipping \S+register-storm\S+\.json: operation .* is not a valid call for/),
+    ])
+  })
+
+  it("refuses a corpus that is none, in one line", async () => {
+    const file = join(folder, "a-file")
+    writeFileSync(file, "")
+    expect(await ask("shake", storm, "--corpus", file)).toMatchObject({
+      code: 3,
+      err: [expect.stringContaining("part of its path is not a directory")],
+    })
+    const odd = mkdtempSync(join(folder, "odd-"))
+    writeFileSync(join(odd, "x.json"), "{")
+    expect(await ask("shake", storm, "--corpus", odd)).toMatchObject({
+      code: 3,
+      err: [expect.stringContaining("it is not JSON")],
+    })
+  })
+
+  it("follows imports as TypeScript has them written, in every process", async () => {
+    const load = ["--load", fixture("../../fixtures/imports.ts")]
+    const { json } = await askJson("list", ...load)
+    expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(expect.arrayContaining(["guest", "hermit"]))
+    expect((await ask("shake", "guest/storm", ...load, ...alone)).out).toContain("and not in a fresh process")
+  })
+
+  it("plays scenarios of the user's own, and refuses what brings none", async () => {
+    const load = fixture("../../../demos/register.ts")
+    const broken = await askJson("shake", "register/storm", "--load", load, "--design", "write=in-memory", ...alone)
+    expect(broken).toMatchObject({ code: 1, json: { violation: { invariant: "linearizable", operations: 2 } } })
+    for (const { replay } of [broken.json.report, broken.json.report.nearest])
+      expect(replay).toContain(`--load ${load}`)
+    const again = await askJson("replay", broken.json.violation.token, "--load", load)
+    expect(again).toMatchObject({ code: 1, err: [], json: { changed: false } })
+    expect(decodeToken(broken.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
+    const kept = await askJson("replay", broken.json.violation.token, "--load", load, "--design", "write=durable")
+    expect(kept.code).not.toBe(1)
+    expect((await askJson("shake", "register/storm", "--load", load, "--runs", "60", ...alone)).code).toBe(0)
+    const { json } = await askJson("list", "--load", load)
+    expect(json.systems.map(({ name }: { name: string }) => name)).toContain("register")
+    const none = join(folder, "none.mjs")
+    writeFileSync(none, "export const nothing = 1\n")
+    const missing = join(folder, "missing.mjs")
+    const lost = join(folder, "lost.mjs")
+    writeFileSync(lost, 'import "./missing.js"\n')
+    const path = join(folder, "path.mjs")
+    writeFileSync(path, 'import "./lost.mjs"\n')
+    for (const [file, line] of [
+      [none, "exports no system, scenario or lesson"],
+      [missing, `cannot load ${missing}: there is no such file`],
+      [path, `missing.js' imported from ${lost}`],
+    ] as const) {
+      const { code, err } = await ask("list", "--load", file)
+      expect(code).toBe(3)
+      expect(err).toEqual([expect.stringContaining(line)])
+    }
+    expect(existsSync(missing)).toBe(false)
+  })
+})
+
+describe("the line of progress", () => {
+  it("has the rate, the time, the verdicts and what was tested least", () => {
+    const tally = {
+      ...emptyTally,
+      runs: 120,
+      verdicts: { holds: 118, violated: 0, unknown: 2 },
+      exercised: { a: 90, b: 3 },
+    }
+    const aim = { about: ["a", "b"], runs: 1000, millis: undefined }
+    const progress = { tally, findings: 0, shrinks: 0 }
+    expect(tellProgress(aim, progress, 60_000)).toBe(
+      "120 of 1000 runs · 2/s · 7:20 left · 118 hold, 2 unknown · least checked: b (3 runs)",
+    )
+    expect(tellProgress({ ...aim, about: ["a", "c"], millis: 90_000 }, progress, 60_000)).toBe(
+      "120 of 1000 runs · 2/s · 0:30 left · 118 hold, 2 unknown · not checked yet: c",
+    )
+    expect(tellProgress(aim, { tally, findings: 1, shrinks: 7 }, 1000)).toContain("shrinking, at least 7 inputs tried")
+  })
+})

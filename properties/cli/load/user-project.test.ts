@@ -1,0 +1,142 @@
+// @module-tag slow
+/** What people write in a folder of their own is loaded as it is, with the built commands; where it cannot be, its line is told. */
+import { execFile } from "node:child_process"
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
+
+const root = fileURLToPath(new URL("../../..", import.meta.url))
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-folder-"))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+mkdirSync(join(folder, "node_modules"))
+symlinkSync(root, join(folder, "node_modules/snowglobe"))
+for (const name of ["effect", "fast-check"])
+  symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name))
+// As `npm init` writes it.
+writeFileSync(join(folder, "package.json"), '{ "name": "mine", "type": "commonjs" }')
+writeFileSync(join(folder, "register.ts"), readFileSync(join(root, "demos/register.ts")))
+
+const write = (files: Readonly<Record<string, string>>): void => {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
+}
+
+const node = (...args: readonly string[]) =>
+  new Promise<{ readonly code: number; readonly out: string; readonly err: string }>((resolve) => {
+    const child = execFile(
+      process.execPath,
+      args,
+      { cwd: folder, env: { PATH: process.env.PATH, NO_COLOR: "1" } },
+      (_, out, err) => resolve({ code: child.exitCode ?? -1, out, err }),
+    )
+  })
+
+const play = (...args: readonly string[]) => node(join(root, "src/bin/snowglobe"), ...args)
+
+describe("Bun", () => {
+  it("gets one line from the command", async () => {
+    const asBun = "data:text/javascript,process.versions.bun='1.5.0'"
+    expect(await node("--import", asBun, join(root, "src/bin/snowglobe"), "list")).toEqual({
+      code: 3,
+      out: "",
+      err: "snowglobe: needs Node 22.19 or newer, but this is Bun 1.5.0\n",
+    })
+  })
+
+  it("cannot import the library, and learns why", async () => {
+    const { out } = await node("--conditions=bun", "--eval", 'import("snowglobe").catch(console.log)')
+    expect(out).toBe("snowglobe: needs Node 22.19 or newer, and does not run on Bun\n")
+  })
+})
+
+describe("a folder of one's own", () => {
+  it("needs no more than the README says", async () => {
+    const shaken = await play(
+      "shake",
+      "register/storm",
+      "--load",
+      "register.ts",
+      "--design",
+      "write=in-memory",
+      "--jobs",
+      "2",
+    )
+    expect(shaken).toMatchObject({ code: 1, err: "" })
+    const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(shaken.out) ?? []
+    expect(line).toMatch(/--load register\.ts$/)
+    expect(await play(...line.split(" "))).toMatchObject({ code: 1, err: "" })
+  })
+
+  it("may use all of TypeScript, and shares Snowglobe and Effect between ES modules and CommonJS", async () => {
+    write({
+      "all/tsconfig.json": JSON.stringify({
+        compilerOptions: { paths: { "@lib/*": ["./lib/*"] }, experimentalDecorators: true, jsxFactory: "tag" },
+      }),
+      "all/lib/view.tsx": "const tag = (name: string) => name\nexport const view = <b />",
+      "all/lib/kinds.ts": `
+        export enum Kind { First = 7 }
+        export namespace Names { export const first = "a" }
+        const marked = (target: object, key: string) => void Object.assign(target, { marked: key })
+        export class Box { constructor(readonly size: number) {} @marked open() {} }`,
+      "all/modern.ts": `
+        import { Effect } from "effect"
+        import { holds } from "snowglobe"
+        import { Box, Kind, Names } from "@lib/kinds"
+        import { view } from "./lib/view.js"
+        Object.assign(globalThis, { imported: { succeed: Effect.succeed, holds } })
+        console.error(Kind.First, Names.first, new Box(2).size, Box.prototype.marked, await view)
+        export * from "../register"`,
+      "all/common.ts": `
+        import kinds = require("@lib/kinds")
+        import { Effect } from "effect"
+        import { holds } from "snowglobe"
+        import { oneNode } from "../register"
+        const { imported } = globalThis as any
+        console.error(kinds.Kind.First, typeof __dirname, imported.succeed === Effect.succeed, imported.holds === holds)
+        export const second = { ...oneNode, name: "second" }`,
+    })
+    expect(await play("run", "register/storm", "--load", "all/modern.ts", "--load", "all/common.ts")).toMatchObject({
+      code: 0,
+      err: "7 a 2 open b\n7 string true true\n",
+    })
+  })
+
+  it("has the line of a refused call named in its source, also by a job", async () => {
+    const lines = ["enum Mode {", "  Real,", "}", ...readFileSync(join(folder, "register.ts"), "utf8").split("\n")]
+    const read = lines.findIndex((line) => line.includes("read: () =>"))
+    lines[read] = 'read: () => Effect.sync(() => fetch("http://localhost/") && Mode.Real),'
+    write({ "escaping.ts": lines.join("\n") })
+    const { err } = await play("shake", "register/storm", "--load", "escaping.ts", "--jobs", "2", "--seed", "1")
+    expect(err).toContain(`escaping.ts:${read + 1}:31`)
+  })
+
+  it("is refused if it imports another copy of Effect than the command", async () => {
+    write({ "other/node_modules/effect/index.js": "", "other/system.ts": 'import "effect"' })
+    expect(await play("list", "--load", "other/system.ts")).toMatchObject({
+      code: 3,
+      err: expect.stringMatching(/^snowglobe: .*it imports a second copy of effect .*\n$/),
+    })
+  })
+
+  it.each([
+    [
+      "an error of a library",
+      'import { Schema } from "effect"\n\nexport const a = Schema.Struct({ a: undefined as never })',
+      3,
+    ],
+    ["what cannot be parsed", "export const a = 1\nconst b = (1))", 2],
+    ["a name that there is twice", "export const a = 1\n\nconst a = 2", 3],
+    ["a name that nobody exports", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
+  ])("has files with mistakes, whose line is told: %s", async (_, text, line) => {
+    writeFileSync(join(folder, "wrong.ts"), text)
+    const { code, err } = await play("list", "--load", "wrong.ts")
+    expect({ code, err }).toEqual({
+      code: 3,
+      err: expect.stringMatching(RegExp(`^snowglobe: .*wrong\\.ts:${line}(?::\\d+)?\\n$`)),
+    })
+  })
+})

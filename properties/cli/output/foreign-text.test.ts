@@ -1,0 +1,187 @@
+/** What commands print of foreign text: no control character reaches the terminal, and wide characters keep columns aligned. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import * as fc from "fast-check"
+import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
+import { encodeToken, scenarioOf } from "#run"
+import { holds } from "#testing"
+import { cellsOf, cut, widthOf, writeCells } from "#text"
+import { tellMatrix } from "../../../src/cli/matrix-text.ts"
+import { controls, noisy, wide, wideText } from "../../fixtures/foreign-text.ts"
+import { ask, askJson } from "../run-cli.ts"
+
+const load = ["--load", fileURLToPath(new URL("../../fixtures/foreign-text.ts", import.meta.url))]
+const folder = mkdtempSync(join(tmpdir(), "snowglobe-text-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const file = (name: string, text: string): string => {
+  writeFileSync(join(folder, name), text)
+  return join(folder, name)
+}
+
+const control = /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u
+const tokenOf = (system: typeof wide, tone: string): string =>
+  encodeToken({ ...scenarioOf(system).story(1), design: { tone } }, "00000000") ?? ""
+
+describe("control characters", () => {
+  const rude = ["noisy/storm", "--design", `tone=${controls}`, ...load]
+
+  it.each([
+    ["run", ["run", ...rude, "--trace"]],
+    ["run --json", ["run", ...rude, "--json"]],
+    ["diff", ["diff", tokenOf(noisy, "polite"), tokenOf(noisy, controls), ...load]],
+    ["list", ["list", ...load]],
+    ["list SYSTEM", ["list", "noisy", ...load]],
+    ["doctor", ["doctor", controls]],
+    ["claims", ["claims", controls]],
+    ["--load", ["list", "--load", controls]],
+    ["present", ["present", file(`talk${controls}`, controls), "--rehearse"]],
+  ])("%s prints none", async (_, args) => {
+    const { out, err } = await ask(...args)
+    const printed = [out, ...err].join("\n")
+    expect(printed).toContain("]0;title")
+    expect(printed).not.toMatch(control)
+  })
+
+  it("--json escapes them, so a parser gets the original text", async () => {
+    const { json } = await askJson("list", ...load)
+    expect(json.systems.find(({ name }: { name: string }) => name === "noisy").description).toBe(controls)
+  })
+
+  it("a token whose ids have them is refused", async () => {
+    const story = scenarioOf(wide).story(1)
+    const operations = story.operations.map((each) => ({ ...each, id: controls }))
+    const faults = [{ id: controls, kind: "crash", target: wideText, at: 1 }] as const
+    for (const input of [
+      { ...story, operations },
+      { ...story, faults },
+    ]) {
+      const { code, err } = await ask("replay", encodeToken(input, "00000000") ?? "", ...load)
+      expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("letters, digits")] })
+    }
+  })
+
+  it("the error of holds has none, and neither has its cause", async () => {
+    const failing = async () => holds(noisy, { token: tokenOf(noisy, controls) })
+    const error: Error = await failing().then(
+      () => new Error("it passed"),
+      (thrown) => thrown,
+    )
+    expect(error.message).toContain("]0;title")
+    expect([error.message, error.stack, (error.cause as Error).message].join("\n")).not.toMatch(control)
+  })
+
+  describe("on a terminal", () => {
+    const { isTTY } = process.stdout
+    afterEach(() => {
+      process.stdout.isTTY = isTTY
+      vi.unstubAllEnvs()
+    })
+
+    it("a report keeps our own colours, and only those", async () => {
+      process.stdout.isTTY = true
+      vi.stubEnv("NO_COLOR", "").stubEnv("TERM", "xterm")
+      const { out } = await ask("run", ...rude)
+      const ours = ["\u001b[1m ", "\u001b[22m", "\u001b[31m✗", "\u001b[39m"]
+      for (const colour of ours) expect(out).toContain(colour)
+      expect(ours.reduce((rest, colour) => rest.replaceAll(colour, ""), out)).not.toMatch(control)
+    })
+  })
+})
+
+describe("a directory in place of a file", () => {
+  it.each([["present"], ["replay"], ["merge"], ["diff", folder], ["list", "--load"], ["doctor"]])(
+    "%s refuses it in one line",
+    async (...args) => {
+      const { code, err } = await ask(...args, folder)
+      expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("it is a directory")] })
+    },
+  )
+})
+
+describe("wide characters", () => {
+  /** Replaces the fixture's characters by ASCII of the same width, without the code under test. */
+  const narrowed = (text: string): string[] =>
+    text
+      .replace(/東|京|👩‍💻/gu, "WW")
+      .replace(/\p{M}/gu, "")
+      .split("\n")
+  const columnsOf = (lines: readonly string[], mark: string | RegExp) =>
+    new Set(lines.map((line) => line.search(mark)).filter((column) => column >= 0))
+
+  it.each([[[]], [["--ascii"]]])("a report fits 80 columns and its lanes are straight %j", async (flags) => {
+    const { out } = await ask("run", "wide/storm", "--design", `tone=${wideText}`, ...load, ...flags)
+    const lines = narrowed(out)
+    const top = lines.findIndex((line) => line.includes("t (ms)"))
+    const report = lines.slice(lines.findIndex((line) => line.endsWith("wide/storm, seed 1")))
+    expect(report[0]).toHaveLength(80)
+    expect(report.filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([])
+    const lanes = [...(lines[top] ?? "").matchAll(/\S+/g)].slice(2).map(({ index }) => index)
+    expect(lanes).toEqual([11, 37])
+    const arrows = lines.slice(top).filter((line) => /^ +[\d.]+ +[│|].*(──|--)/.test(line))
+    expect(arrows.length).toBeGreaterThan(0)
+    for (const line of arrows) expect(line[37], line).toMatch(/[│|]/)
+    expect(columnsOf(lines.slice(0, top), /(?<=^ {2}\S .*)[×x] {2}/).size).toBe(1)
+  })
+
+  it("diff keeps its divider in one column", async () => {
+    const { out } = await ask("diff", tokenOf(wide, "polite"), tokenOf(wide, wideText), ...load)
+    expect(out).toContain("東京")
+    expect([...columnsOf(narrowed(out), "│")]).toEqual([40])
+  })
+
+  it("matrix aligns the marks of its designs", () => {
+    const cell = { system: "wide", invariant: "responds", declared: "holds", observed: "holds", agrees: true } as const
+    const cells = ["polite", wideText].map((tone) => ({
+      cell: { ...cell, design: { tone }, runs: 1, exercised: 1 },
+      token: undefined,
+    }))
+    const rows = narrowed(tellMatrix("wide", cells, { runs: 1, seed: 1 }).join("\n"))
+    expect(rows.filter((row) => row.includes("tone=")).map((row) => row.indexOf("✔"))).toEqual([18, 18])
+  })
+
+  it("list aligns the kinds of invariants", async () => {
+    const lines = narrowed((await ask("list", "wide", ...load)).out)
+    expect(columnsOf(lines, /\(always\)/).size).toBe(1)
+  })
+
+  it("check aligns the operations of processes with wide names", async () => {
+    const events = [
+      { process: "東京", type: "invoke", f: "write", value: 1 },
+      { process: "東京", type: "ok", f: "write", value: 1 },
+      { process: "p", type: "invoke", f: "read", value: null },
+      { process: "p", type: "ok", f: "read", value: null },
+    ]
+    const history = (name: string) => events.map((each) => JSON.stringify(each).replace("東京", name)).join("\n")
+    const check = async (name: string) => (await ask("check", file("history.jsonl", history(name)))).out
+    const drawing = (out: string) => narrowed(out).filter((line) => line.includes("│"))
+    const expected = drawing(await check("WWWW"))
+    expect(expected.join()).toContain("WWWW")
+    expect(drawing(await check("東京"))).toEqual(expected)
+  })
+
+  const text = fc.string({ unit: fc.constantFrom("a", " ", "東", "👩‍💻", "e\u0301") })
+
+  it("cut fills the columns without splitting a character", () =>
+    fc.assert(
+      fc.property(text, fc.integer({ min: 1, max: 12 }), (line, columns) => {
+        const [whole = "", short = ""] = narrowed(`${line}\n${cut(line, columns)}`)
+        expect(short).toMatch(/^(a| |WW|e)*…?$/)
+        if (whole.length <= columns) expect(short).toBe(whole)
+        else expect([columns - 1, columns]).toContain(short.length)
+      }),
+    ))
+
+  it("writing over a row keeps one column for each cell", () =>
+    fc.assert(
+      fc.property(text, text, fc.nat(12), (below, above, from) => {
+        const row = cellsOf(below)
+        writeCells(row, from, above)
+        expect(widthOf(row.join(""))).toBe(row.length)
+        expect(row.join("")).toContain(above)
+      }),
+    ))
+})

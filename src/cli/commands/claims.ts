@@ -1,0 +1,106 @@
+/** `snowglobe claims [ARTICLE[:LINE]]`: what the articles claim, measured while one waits. It ends in 1 where a verdict is not what it was. */
+import { setImmediate } from "node:timers/promises"
+import * as Console from "effect/Console"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import {
+  articles,
+  claimsAt,
+  isMeasured,
+  type JudgedClaim,
+  judge,
+  Played,
+  painted,
+  tellArticle,
+  tellClaim,
+  tellEvidence,
+  tellSummary,
+  tellUnmeasured,
+} from "#lessons"
+import { asciiOnly, replayCommand } from "#run"
+import { scenarios } from "#scenarios"
+import * as flags from "../flags.ts"
+import { printPainted } from "../output/console.ts"
+import { root } from "./root.ts"
+import { screenOnly } from "../terminal-ui.ts"
+import { exitWith } from "../process/exit-code.ts"
+import { refuse } from "../usage.ts"
+
+const asJson = (played: Played, { claim, verdict, findings }: JudgedClaim) => ({
+  at: claim.at,
+  claims: claim.claims,
+  expects: claim.expects.says,
+  verdict,
+  known: claim.verdict,
+  findings: findings.map(({ run, ...finding }) => {
+    const replay = run && replayCommand(played.play(run))
+    return { ...finding, ...(replay !== undefined && { replay }) }
+  }),
+})
+
+export const claims = Command.make(
+  "claims",
+  {
+    place: Argument.String("article").pipe(
+      Argument.withDescription(
+        "Show only one of the 5 source articles, such as 003, or one of its lines, such as 003:78",
+      ),
+      Argument.optional,
+    ),
+    tui: flags.tui,
+    json: flags.json,
+  },
+  Effect.fnUntraced(function* ({ place, tui, json }) {
+    const { ascii, load } = yield* root
+    const asked = Option.getOrUndefined(place)
+    const chosen = claimsAt(articles, asked)
+    if (chosen.length === 0) {
+      const [number = ""] = (asked ?? "").split(":")
+      const article = articles.find((each) => each.number === number)
+      const known = article === undefined ? articles.map((each) => each.number) : article.claims.map(({ at }) => at)
+      return yield* refuse(`no claim is recorded for ${asked}; choose from ${[...new Set(known)].join(", ")}`)
+    }
+    const played = new Played(scenarios)
+    const say = (lines: readonly string[]) => {
+      const drawn = ascii ? asciiOnly(lines) : lines
+      return json ? Effect.void : printPainted(drawn, painted)
+    }
+    const isOne = asked?.includes(":") === true
+    if (tui && !isOne) return yield* refuse("--tui needs one line of an article, such as 003:60")
+    const judged: JudgedClaim[] = []
+    for (const article of chosen) {
+      yield* say(tellArticle(article))
+      for (const claim of article.claims) {
+        // Each line is there as soon as it is known, and a signal is heard in between.
+        yield* Effect.promise(() => setImmediate())
+        if (!isMeasured(claim)) {
+          yield* say(tellUnmeasured(claim))
+          continue
+        }
+        const one = judge(played, claim)
+        judged.push(one)
+        yield* say(tellClaim(one))
+        if (isOne) yield* say(tellEvidence(one, (run) => played.play(run)))
+        for (const { run } of tui ? one.findings : [])
+          if (run !== undefined)
+            yield* screenOnly(run.scenario, {
+              ascii,
+              load,
+              scenarios,
+              json,
+              save: Option.none(),
+              session: { input: run.input },
+            })
+      }
+    }
+    yield* json
+      ? Console.log(JSON.stringify({ claims: judged.map((each) => asJson(played, each)) }))
+      : say(tellSummary(chosen, judged))
+    yield* exitWith(judged.every(({ claim, verdict }) => verdict === claim.verdict) ? 0 : 1)
+  }),
+).pipe(
+  Command.withDescription("Compare the claims of the source articles with simulated measurements"),
+  Command.withExamples([{ description: "Measure the claims of article 003", command: "npx snowglobe claims 003" }]),
+)

@@ -1,0 +1,126 @@
+/** `snowglobe lesson [NUMBER]`: lessons to pick from, and to take; and what somebody gave in one, judged anew. */
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import {
+  lessons as course,
+  type Given,
+  type Lesson,
+  mend,
+  Played,
+  painted,
+  shared,
+  tellLesson,
+  tellMenu,
+} from "#lessons"
+import { asciiOnly, withLoaded } from "#run"
+import { knownLessons, knownScenarios } from "../load/catalogue.ts"
+import * as flags from "../flags.ts"
+import { printPainted } from "../output/console.ts"
+import { root } from "./root.ts"
+import { explain, hasScreen } from "../terminal-ui.ts"
+import { exitWith } from "../process/exit-code.ts"
+import { accept, refuse } from "../usage.ts"
+import { type Say, teachAloud } from "../lesson/line-mode.ts"
+import { findLesson, judgeGiven } from "../lesson/answers.ts"
+import { notebook } from "../lesson/notes.ts"
+import { saveLesson } from "../lesson/save.ts"
+
+/** Whether there is somebody to ask. */
+const isAnswered = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true
+
+/** Tells whether all is so that a lesson claims, and what to write into it where it is not. */
+const prove = Effect.fnUntraced(function* (played: Played, lesson: Lesson, say: Say) {
+  let isProved = true
+  for (const each of mend(played, lesson)) {
+    if ("field" in each) yield* say([`  Write ${each.field}: ${each.value}`])
+    else {
+      isProved &&= each.holds
+      yield* say([`${each.holds ? "✔" : "✗"} ${each.says}`])
+    }
+  }
+  if (!isProved) yield* exitWith(1)
+})
+
+export const lesson = Command.make(
+  "lesson",
+  {
+    number: Argument.String("lesson").pipe(
+      Argument.withDescription("The number of the lesson; without it, a menu opens"),
+      Argument.optional,
+    ),
+    answers: flags.text("answers", "LETTERS", "Submit your predictions as one letter per question, such as ba"),
+    faults: flags.text("faults", "SPEC", "Check whether these faults solve the lesson's challenge"),
+    picks: flags.text("picks", "LETTERS", "Submit your answers to a multiple-choice challenge, one letter each"),
+    repair: flags.text("repair", "LETTER", "Submit your choice of fix, such as b, and test it under random faults"),
+    save: flags.save,
+    tui: flags.tui,
+    prove: Flag.Boolean("prove").pipe(
+      Flag.withoutNegation,
+      Flag.withDefault(false),
+      Flag.withDescription(
+        "For lesson authors: run every answer, challenge and fix, and report any that do not work as written",
+      ),
+    ),
+  },
+  Effect.fnUntraced(function* (typed) {
+    const { ascii, load } = yield* root
+    const scenarios = yield* knownScenarios(load)
+    const played = new Played(scenarios)
+    const say: Say = (lines) => {
+      const drawn = ascii ? asciiOnly(lines) : lines
+      return printPainted(drawn, painted)
+    }
+    const lessons = yield* knownLessons(load)
+    // Whoever brings a lesson along wants that one.
+    const brought = load.length === 0 ? undefined : lessons[course.length]
+    const named = Option.isNone(typed.number) ? brought : yield* accept(findLesson(lessons, typed.number.value))
+    const given: Given = {
+      ...(Option.isSome(typed.answers) && { answers: typed.answers.value }),
+      ...(Option.isSome(typed.picks) && { solution: typed.picks.value }),
+      ...(Option.isSome(typed.faults) && { solution: typed.faults.value }),
+      ...(Option.isSome(typed.repair) && { repair: typed.repair.value }),
+    }
+    const numberOf = (lesson: Lesson) => lessons.indexOf(lesson) + 1
+    if (typed.prove) {
+      if (named === undefined) return yield* refuse("--prove needs a lesson number, as in snowglobe lesson 2 --prove")
+      return yield* prove(played, named, say)
+    }
+    if (Option.isSome(typed.save)) {
+      if (named === undefined)
+        return yield* refuse("--save needs a lesson number, as in snowglobe lesson 2 --save lesson.html")
+      return yield* saveLesson(typed.save.value, { lesson: named, number: numberOf(named), played, load })
+    }
+    if (Object.keys(given).length > 0 && !typed.tui) {
+      if (named === undefined)
+        return yield* refuse("checking answers needs a lesson number, as in snowglobe lesson 2 --answers b")
+      return yield* say(yield* accept(judgeGiven(played, numberOf(named), named, given)))
+    }
+    if (!isAnswered()) {
+      if (named === undefined) return yield* say(tellMenu(played, lessons))
+      for (const lines of tellLesson(played, numberOf(named), named)) yield* say(lines)
+      return
+    }
+    const { notesOf, keep } = yield* notebook
+    if (!hasScreen()) return yield* teachAloud({ ascii, say, played, lessons, notesOf, keep }, named)
+    const { showLessons } = yield* Effect.promise(() => import("#ui"))
+    const { stdin, stdout } = process
+    const ended = yield* Effect.promise(() =>
+      showLessons({
+        ...{ stdin, stdout, process, ascii, scenarios, played, lessons, notesOf, keep },
+        ...(named !== undefined && { first: named }),
+        ...(given.solution !== undefined && { shown: given.solution }),
+        share: (lesson, notes) => withLoaded(shared(numberOf(lesson), notes), load),
+      }),
+    )
+    yield* explain(ended)
+  }, Effect.scoped),
+).pipe(
+  Command.withDescription("Take an interactive lesson: predict a run, watch it, break the system and fix it"),
+  Command.withExamples([
+    { description: "Start lesson 2", command: "npx snowglobe lesson 2" },
+    { description: "Check an answer to its question", command: "npx snowglobe lesson 2 --answers b" },
+  ]),
+)

@@ -1,0 +1,80 @@
+/** `snowglobe merge FILE…`: adds up the shards of a batch, and says what one process would say of it. */
+import { availableParallelism } from "node:os"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Effect from "effect/Effect"
+import { Sum } from "#explore"
+import { listed, quote, withParameters } from "#run"
+import { knownScenarios } from "../load/catalogue.ts"
+import { codeOf } from "../code-hash.ts"
+import * as flags from "../flags.ts"
+import { shakeInJobs } from "../pool/pool.ts"
+import { root } from "./root.ts"
+import { tellShaken } from "../output/shake-result.ts"
+import { pieceOf, readShard, type Shard, stretchOf } from "../pool/shard.ts"
+import { accept, find, refuse } from "../usage.ts"
+
+/** How long a smaller input may take, in real milliseconds. */
+const watchdogMillis = 60_000
+
+const batchOf = ({ batch, runs, of }: Shard): string => JSON.stringify([batch, runs, of])
+
+export const merge = Command.make(
+  "merge",
+  {
+    files: Argument.String("file").pipe(
+      Argument.withDescription("The files that `shake --shard` wrote, in any order"),
+      Argument.atLeast(1),
+    ),
+    save: flags.save,
+    corpus: flags.text("corpus", "DIR", "Save counterexamples in this directory"),
+    json: flags.json,
+  },
+  Effect.fnUntraced(function* (typed) {
+    const startedAt = performance.now()
+    const { ascii, load } = yield* root
+    const scenarios = yield* knownScenarios(load)
+    const shards = yield* Effect.forEach(typed.files, (file) => accept(readShard(file)))
+    const [first] = shards as [Shard, ...Shard[]]
+    const { batch, runs, of } = first
+    const original = yield* accept(find("scenario", batch.scenario, scenarios))
+    const scenario = yield* accept(withParameters(original, batch.parameters))
+    const code = codeOf(load)
+    for (const [nth, shard] of shards.entries()) {
+      const file = quote(typed.files[nth] ?? "")
+      if (shard.code !== code) {
+        return yield* refuse(
+          `${file} comes from different code (${shard.code}, not ${code}); use the same version and the same --load files`,
+        )
+      }
+      if (batchOf(shard) !== batchOf(first)) {
+        return yield* refuse(
+          `${file} comes from a different shake command than ${quote(typed.files[0] ?? "")}; all shards need the same options`,
+        )
+      }
+    }
+    const sum = new Sum(batch, stretchOf({ ...first, nth: 1 }).from, runs)
+    for (const shard of shards) sum.add(pieceOf(shard))
+    if (!sum.isWhole) {
+      const missing = Array.from({ length: of }, (_, nth) => nth + 1).filter(
+        (nth) => shards.every((each) => each.nth !== nth) && stretchOf({ ...first, nth }).from <= sum.last,
+      )
+      return yield* refuse(
+        `missing shard ${listed(missing.map((nth) => `${nth}/${of}`))}; pass the file of every shard`,
+      )
+    }
+    const jobs = availableParallelism()
+    const shaken = yield* shakeInJobs(scenario, { batch, load, sum, jobs, watchdogMillis, see: () => {} })
+    const isRepeatable = shards.every((each) => each.isRepeatable)
+    const millis = performance.now() - startedAt
+    yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, { ...shaken, isRepeatable })
+  }),
+).pipe(
+  Command.withDescription("Combine the results of `shake --shard` into one report"),
+  Command.withExamples([
+    {
+      description: "Combine the files of `shake --shard 1/2` and `shake --shard 2/2`",
+      command: "npx snowglobe merge shard-1.json shard-2.json",
+    },
+  ]),
+)

@@ -1,0 +1,113 @@
+/** `snowglobe present [FILE]`: a talk on the screen; `--rehearse` times it, and `--notes` shows the speaker's lines in a second terminal. */
+
+import { existsSync, mkdirSync, writeFileSync } from "node:fs"
+import * as Console from "effect/Console"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import { Played } from "#lessons"
+import { escapeControls, padEnd } from "#text"
+import { knownLessons, knownScenarios } from "../load/catalogue.ts"
+import { parseTalk, tenMinutes } from "../lesson/talk.ts"
+import { Styled } from "../output/console.ts"
+import { root } from "./root.ts"
+import { explain, hasScreen } from "../terminal-ui.ts"
+import { accept, readText, refuse } from "../usage.ts"
+
+/** Where the talk says how far it is. */
+const folder = ".snowglobe"
+const file = `${folder}/talk.json`
+
+interface Now {
+  readonly nth: number
+  readonly of: number
+  readonly line: string
+  readonly note: string
+  readonly next: string
+  /** When the talk began, in milliseconds. */
+  readonly since: number
+}
+
+const tell = ({ nth, of, line, note, next, since }: Now): string => {
+  const seconds = Math.max(0, Math.round((Date.now() - since) / 1000))
+  const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`
+  return [
+    `${time}  ${nth + 1} of ${of}  ${line}`,
+    "",
+    note,
+    "",
+    next === "" ? "This is the last step." : `Next: ${next}`,
+  ].join("\n")
+}
+
+/** Shows the speaker's lines, and keeps up with the talk. */
+const followNotes = Effect.gen(function* () {
+  if (!existsSync(file)) return yield* refuse("no talk is running in this directory; start one with snowglobe present")
+  for (;;) {
+    const now: Now = JSON.parse(yield* readText(file))
+    if (process.stdout.isTTY !== true) return yield* Console.log(tell(now))
+    yield* Console.log(new Styled(`\u001b[2J\u001b[H${escapeControls(tell(now))}`))
+    yield* Effect.sleep("500 millis")
+  }
+})
+
+const flag = (name: string, description: string) =>
+  Flag.Boolean(name).pipe(Flag.withoutNegation, Flag.withDefault(false), Flag.withDescription(description))
+
+export const present = Command.make(
+  "present",
+  {
+    file: Argument.String("file").pipe(
+      Argument.withDescription(
+        "A file with one step of the talk per line; without it, the built-in 10-minute talk starts",
+      ),
+      Argument.optional,
+    ),
+    rehearse: flag("rehearse", "Print how long each step takes and which invariants it violates"),
+    notes: flag("notes", "Show the speaker notes of a running talk (use a second terminal)"),
+  },
+  Effect.fnUntraced(function* ({ file: talk, rehearse, notes }) {
+    if (notes) return yield* followNotes
+    const { ascii, load } = yield* root
+    const scenarios = yield* knownScenarios(load)
+    const path = Option.getOrUndefined(talk)
+    const text = path === undefined ? tenMinutes : yield* readText(path)
+    const beats = yield* accept(
+      Result.mapError(parseTalk(text, yield* knownLessons(load), scenarios), (why) =>
+        path === undefined ? why : `${path}, ${why}`,
+      ),
+    )
+    const { rehearseTalk, showTalk } = yield* Effect.promise(() => import("#ui"))
+    const options = { beats, scenarios, played: new Played(scenarios) }
+    if (rehearse) {
+      let moves = 0
+      const row = (line: string, millis: number) =>
+        `${padEnd(line, 44)}${String(Math.round(millis / 1000)).padStart(3)} s`
+      for (const { beat, millis, broken } of rehearseTalk({ ...options, begins: () => {} })) {
+        moves += millis
+        yield* Console.log(`${row(beat.line, millis)}  ${broken.join(", ")}`.trimEnd())
+      }
+      return yield* Console.log(row("Total, without speaking time", moves))
+    }
+    if (!hasScreen())
+      return yield* refuse("present needs an interactive terminal; use --rehearse to print the steps instead")
+    const since = Date.now()
+    const begins = (nth: number): void => {
+      const { line = "", note = "" } = beats[nth] ?? {}
+      const now: Now = { nth, of: beats.length, line, note, next: beats[nth + 1]?.line ?? "", since }
+      mkdirSync(folder, { recursive: true })
+      writeFileSync(file, JSON.stringify(now))
+    }
+    const { stdin, stdout } = process
+    yield* explain(yield* Effect.promise(() => showTalk({ ...options, begins, stdin, stdout, process, ascii })))
+  }),
+).pipe(
+  Command.withDescription("Present a talk made of lesson steps and runs"),
+  Command.withExamples([
+    { description: "Present the built-in talk", command: "npx snowglobe present" },
+    { description: "Time the steps of your own talk", command: "npx snowglobe present talk.txt --rehearse" },
+  ]),
+)

@@ -1,0 +1,101 @@
+/** `snowglobe run SCENARIO`: one run of its story, told as text. */
+
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { formatRun } from "#report"
+import { tokenOfRun } from "#run"
+import { runJson } from "../output/json.ts"
+import { knownScenarios } from "../load/catalogue.ts"
+import * as flags from "../flags.ts"
+import { seedOf, underDesign, withFaults, withUntil } from "../input.ts"
+import { printLines } from "../output/console.ts"
+import { refuseUntuned } from "../parameters.ts"
+import { play } from "../run-with-limits.ts"
+import { printed, reportOn } from "../output/report.ts"
+import { root } from "./root.ts"
+import { save } from "../save.ts"
+import { screenOnly } from "../terminal-ui.ts"
+import { exitAfter } from "../process/exit-code.ts"
+import { accept, find, parseParameters } from "../usage.ts"
+
+export const run = Command.make(
+  "run",
+  {
+    scenario: Argument.String("scenario").pipe(
+      Argument.withDescription("The scenario to run (see `list`). Append +monitoring to add a dashboard"),
+    ),
+    seed: flags.seed,
+    design: flags.design,
+    param: flags.param,
+    faults: flags.text(
+      "faults",
+      "SPEC|none",
+      "Inject faults, such as 'crash:n1@2s+1s,loss:n1->n2=30%@0'. `none` removes the scripted faults",
+    ),
+    until: flags.text("until", "TIME", "End the run at this simulated time, such as 60s"),
+    save: flags.save,
+    trace: flags.trace,
+    ...flags.limits,
+    otlp: flags.text(
+      "otlp",
+      "URL",
+      "Send traces and metrics to an OpenTelemetry collector, such as http://localhost:4318",
+    ),
+    tui: flags.tui,
+    json: flags.json,
+  },
+  Effect.fnUntraced(function* (typed) {
+    const { ascii, load } = yield* root
+    const scenarios = yield* knownScenarios(load)
+    const original = yield* accept(find("scenario", typed.scenario, scenarios))
+    const scenario = yield* accept(parseParameters(original, typed.param))
+    const seed = yield* seedOf(typed.seed)
+    const designed = yield* underDesign(scenario, scenario.story(seed), typed.design)
+    const ended = yield* withUntil(designed, typed.until)
+    const input = yield* withFaults(scenario, ended, typed.faults, Option.isSome(typed.until))
+    if (typed.tui) {
+      yield* refuseUntuned(original, scenario, seed)
+      // A story is held open, unless somebody said when it ends.
+      const { design, faults } = input
+      const session = Option.isSome(typed.until) ? { input } : { seed, design, faults }
+      return yield* screenOnly(scenario, { scenarios, session, ascii, json: typed.json, save: typed.save, load })
+    }
+
+    const result = yield* play(scenario, input, typed)
+    if (result.verdict === "violated") yield* refuseUntuned(original, scenario, seed, 2 * result.events)
+    if (Option.isSome(typed.otlp)) {
+      // Whoever sends nothing need not wait for it.
+      const { sendTelemetry } = yield* Effect.promise(() => import("../output/otlp.ts"))
+      yield* sendTelemetry(result, typed.otlp.value)
+    }
+    const report = reportOn(result, load)
+    yield* save(typed.save, { result, report, load })
+    const reported = report === undefined ? {} : { reported: report.invariant }
+    yield* printLines(
+      typed.json
+        ? [
+            JSON.stringify({
+              ...runJson(result, tokenOfRun(result)),
+              ...(report === undefined ? {} : { report }),
+            }),
+          ]
+        : [
+            ...formatRun(result, { ascii, load, trace: typed.trace, ...reported }),
+            ...(report === undefined ? [] : ["", ...printed(report, ascii)]),
+          ],
+    )
+    yield* exitAfter(result)
+  }),
+).pipe(
+  Command.withDescription("Run a scenario once and check its invariants"),
+  Command.withExamples([
+    { description: "Run a failover with 5 nodes", command: "npx snowglobe run replication/failover --param nodes=5" },
+    {
+      description: "Crash the primary after 3 s",
+      command: "npx snowglobe run replication/lost-write --faults crash:n1@3s",
+    },
+    { description: "Watch a run in the terminal UI", command: "npx snowglobe run ring/join-under-load --tui" },
+  ]),
+)

@@ -1,0 +1,208 @@
+/**
+ * `snowglobe shake SCENARIO`: many runs until one breaks, then the smallest story in which it does. Cut short by a
+ * signal, it still says what it found: 1 if an invariant broke, else 2.
+ */
+import { availableParallelism } from "node:os"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import { type EveryKind, everyKinds, readCorpus, Sum, sizeOfBatch } from "#explore"
+import { declarationOf } from "#kit"
+import { type Input, inPart, instead, resolve, type Scenario } from "#run"
+import { invariantsOf } from "../output/json.ts"
+import { knownScenarios } from "../load/catalogue.ts"
+import * as flags from "../flags.ts"
+import { seedOf, underDesign } from "../input.ts"
+import { type Progress, shakeInJobs } from "../pool/pool.ts"
+import { refuseUntuned, warnOfUntuned } from "../parameters.ts"
+import { tellProgress, terminalLine } from "../output/progress.ts"
+import { root } from "./root.ts"
+import { tellShaken } from "../output/shake-result.ts"
+import { parseShard, playShard } from "../pool/shard.ts"
+import { accept, find, note, parsePairs, parseParameters, parseSpan, parseWhole, refuse } from "../usage.ts"
+
+const ordinaryRuns = 1000
+const mostRuns = 1_000_000_000
+const mostJobs = 64
+/** An ordinary run takes some milliseconds, and the longest a few seconds. */
+const ordinaryWatchdog = 60_000_000
+
+/** A flag's number or time, or what it is without. */
+const orElse = <A, E>(typed: Option.Option<string>, usual: A, read: (text: string) => Effect.Effect<A, E>) =>
+  Option.match(typed, { onNone: () => Effect.succeed(usual), onSome: read })
+
+const parseEvery = (text: string): Result.Result<EveryKind, string> => {
+  const kind = everyKinds.find((each) => each === text)
+  return kind === undefined ? Result.fail(`--every: ${instead(text, everyKinds, "fault")}`) : Result.succeed(kind)
+}
+
+/** The inputs of a corpus that this scenario can still play; of the others a note says why not. */
+const corpusOf = Effect.fnUntraced(function* (folder: Option.Option<string>, scenario: Scenario) {
+  if (Option.isNone(folder)) return []
+  const inputs: Input[] = []
+  for (const { path, input, wrong } of yield* accept(readCorpus(folder.value, scenario))) {
+    if (wrong === undefined) inputs.push(input)
+    else yield* note(`skipping ${path}: ${wrong}`)
+  }
+  return inputs
+})
+
+/** Which part is to be played, if not all, and where it goes. */
+const shardOf = Effect.fnUntraced(function* (
+  typed: {
+    readonly [flag in "shard" | "out" | "time" | "save" | "queue"]: Option.Option<string>
+  },
+) {
+  const { shard, out, time, save, queue } = typed
+  if (Option.isNone(shard))
+    return Option.isSome(out) ? yield* refuse("--out needs --shard, such as --shard 3/8") : undefined
+  const place = yield* accept(parseShard(shard.value))
+  if (Option.isNone(out)) return yield* refuse("--shard needs --out FILE, the file that merge will read")
+  if (Option.isSome(time)) return yield* refuse("--shard needs a fixed number of runs; use --runs instead of --time")
+  if (Option.isSome(queue))
+    return yield* refuse("--shard runs locally and --queue uses remote workers; pass only one of them")
+  if (Option.isSome(save))
+    return yield* refuse("--save does not work with --shard; pass it to merge, which shrinks the counterexample")
+  return { ...place, out: out.value }
+})
+
+export const shake = Command.make(
+  "shake",
+  {
+    scenario: Argument.String("scenario").pipe(Argument.withDescription("The scenario to test (see `list`)")),
+    seed: flags.seed,
+    runs: flags.text("runs", "N", `Stop after N runs (default ${ordinaryRuns}, or no limit with --time or --every)`),
+    time: flags.text("time", "TIME", "Stop after this much real time, such as 60s"),
+    jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
+    design: flags.design,
+    param: flags.param,
+    invariant: flags.text("invariant", "NAME", "Check only this invariant"),
+    keepGoing: Flag.Boolean("keep-going").pipe(
+      Flag.withoutNegation,
+      Flag.withDefault(false),
+      Flag.withDescription("Continue after a violation, and report each violated invariant and each distinct cause"),
+    ),
+    every: flags.text(
+      "every",
+      "FAULT",
+      "Instead of random faults, inject one fault at each step of the script in turn: crash, pause, isolate, drop, blackout or burst",
+    ),
+    after: flags.text(
+      "after",
+      "TEXT",
+      "With --every, inject the fault only after steps that contain this text, such as 'sends Written'",
+    ),
+    corpus: flags.text("corpus", "DIR", "Save counterexamples in this directory, and run the saved ones first"),
+    watchdog: flags.text("watchdog", "TIME", "Kill and report a run that takes longer than this (default 60s)"),
+    shard: flags.text("shard", "N/M", "Run only part N of M, such as 3/8. `merge` combines the parts"),
+    out: flags.text("out", "FILE", "Write the result of --shard to this file"),
+    queue: flags.queue,
+    save: flags.save,
+    json: flags.json,
+  },
+  Effect.fnUntraced(function* (typed) {
+    const { ascii, load } = yield* root
+    const original = yield* accept(find("scenario", typed.scenario, yield* knownScenarios(load)))
+    const scenario = yield* accept(parseParameters(original, typed.param))
+    const seed = yield* seedOf(typed.seed)
+    const every = yield* orElse(typed.every, undefined, (text) => accept(parseEvery(text)))
+    if (every !== undefined && Option.isSome(typed.corpus)) {
+      return yield* refuse("--every uses only the scenario's script, so it cannot use --corpus; pass only one of them")
+    }
+    const after = Option.getOrUndefined(typed.after)
+    if (after !== undefined && every === undefined) return yield* refuse("--after needs --every, such as --every crash")
+    const usual = every !== undefined || Option.isSome(typed.time) ? mostRuns : ordinaryRuns
+    const runs = yield* orElse(typed.runs, usual, (text) => accept(parseWhole("runs", text, 1, mostRuns)))
+    const time = yield* orElse(typed.time, undefined, (text) => accept(parseSpan("time", text, 1000)))
+    const cores = Math.min(availableParallelism(), mostJobs)
+    const jobs = yield* orElse(typed.jobs, cores, (text) => accept(parseWhole("jobs", text, 1, mostJobs)))
+    const watchdog = yield* orElse(typed.watchdog, ordinaryWatchdog, (text) =>
+      accept(parseSpan("watchdog", text, 100_000)),
+    )
+    const scripted = yield* underDesign(scenario, scenario.story(seed), typed.design)
+    const invariant = yield* orElse(typed.invariant, undefined, (text) =>
+      Effect.map(accept(find("invariant", text, invariantsOf(scenario))), ({ name }) => name),
+    )
+    for (const { as, system, design } of resolve(scenario, scripted)) {
+      for (const [name, reason] of Object.entries(declarationOf(system, design).unspecified)) {
+        if (inPart(as, name) === invariant)
+          return yield* refuse(`--invariant: ${invariant} does not apply to this design. ${reason}`)
+      }
+    }
+    if (typed.keepGoing && Option.isSome(typed.save)) {
+      return yield* refuse(
+        "--save writes one counterexample, but --keep-going may find several; use --corpus DIR instead",
+      )
+    }
+    const shard = yield* shardOf(typed)
+    const queue = shard === undefined ? yield* accept(flags.othersOf(typed)) : undefined
+    yield* refuseUntuned(original, scenario, seed)
+    const design = yield* accept(parsePairs(typed.design))
+    const batch = {
+      scenario: scenario.name,
+      seed,
+      design,
+      ...(scenario.fixed && { parameters: scenario.fixed }),
+      keepGoing: typed.keepGoing,
+      corpus: yield* corpusOf(typed.corpus, scenario),
+      ...(invariant !== undefined && { invariant }),
+      ...(every !== undefined && { every }),
+      ...(after !== undefined && { after }),
+    }
+    if (after !== undefined && sizeOfBatch(scenario, batch) === 1) {
+      return yield* refuse(`--after: no step of the scripted run contains “${after}”; use text such as “sends Written”`)
+    }
+
+    const aim = {
+      about: scenario.about,
+      runs: runs === mostRuns ? undefined : runs,
+      millis: time === undefined ? undefined : time / 1000,
+    }
+    const startedAt = performance.now()
+    const line = typed.json ? undefined : terminalLine()
+    const first = 0 - batch.corpus.length
+    const shaking = {
+      batch,
+      load,
+      jobs: Math.min(jobs, runs - first),
+      watchdogMillis: watchdog / 1000,
+      see: (progress: Progress) => line?.write(tellProgress(aim, progress, performance.now() - startedAt)),
+      ...(aim.millis !== undefined && { timeMillis: aim.millis }),
+    }
+    const wipe = Effect.sync(() => line?.wipe())
+    if (shard !== undefined) {
+      const all = Math.min(runs, sizeOfBatch(scenario, batch) ?? runs)
+      return yield* Effect.ensuring(playShard(scenario, shaking, { batch, runs: all, ...shard }, shard.out), wipe)
+    }
+    const sum = new Sum(batch, first, runs)
+    const shaken = yield* Effect.ensuring(
+      queue === undefined
+        ? shakeInJobs(scenario, { ...shaking, sum })
+        : Effect.flatMap(
+            Effect.promise(() => import("../queue/shake.ts")),
+            ({ shakeByOthers }) => shakeByOthers(scenario, { ...shaking, sum }, { url: queue, runs, aim }),
+          ),
+      wipe,
+    )
+    const millis = performance.now() - startedAt
+    yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, shaken)
+    if (scenario.fixed && shaken.result.violations.length > 0) yield* warnOfUntuned(original, scenario)
+  }),
+).pipe(
+  Command.withDescription(
+    "Inject random faults until an invariant is violated, then shrink the run to a minimal counterexample",
+  ),
+  Command.withExamples([
+    {
+      description: "Find a counterexample for asynchronous replication",
+      command: "npx snowglobe shake replication/storm --design ack=local",
+    },
+    {
+      description: "Test the correct design with 5 nodes for 1 minute",
+      command: "npx snowglobe shake replication/storm --param nodes=5 --time 60s",
+    },
+  ]),
+)

@@ -1,0 +1,47 @@
+/** `snowglobe work`: plays runs for whoever asks at a queue, on every core, until it is ended. */
+import { availableParallelism } from "node:os"
+import * as Command from "effect/cli/Command"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { knownScenarios } from "../load/catalogue.ts"
+import { codeOf } from "../code-hash.ts"
+import * as flags from "../flags.ts"
+import { root } from "./root.ts"
+import { accept, parseSpan, parseWhole, refuse } from "../usage.ts"
+
+const ordinaryLease = 30_000_000
+
+export const work = Command.make(
+  "work",
+  {
+    queue: flags.queue,
+    jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
+    lease: flags.text("lease", "TIME", "Reassign the tasks of an unresponsive worker after this time (default 30s)"),
+  },
+  Effect.fnUntraced(function* (typed) {
+    const { load } = yield* root
+    // Whoever cannot load the scenarios must not take any of their runs.
+    yield* knownScenarios(load)
+    const url = flags.queueOf(typed)
+    if (url === undefined)
+      return yield* refuse(`work needs --queue URL, or the URL in the environment variable ${flags.queueVariable}`)
+    const jobs = Option.isNone(typed.jobs)
+      ? availableParallelism()
+      : yield* accept(parseWhole("jobs", typed.jobs.value, 1, 64))
+    const lease = Option.isNone(typed.lease)
+      ? ordinaryLease
+      : yield* accept(parseSpan("lease", typed.lease.value, 2_000_000))
+    // Others need none of what a queue needs.
+    const { work: begin } = yield* Effect.promise(() => import("../queue/remote-worker.ts"))
+    yield* begin({ url, code: codeOf(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
+  }),
+).pipe(
+  Command.withDescription("Start a worker that runs the tasks queued by `shake --queue` and `matrix --queue`"),
+  Command.withExamples([
+    {
+      description: "Run tasks in 4 processes",
+      command: "npx snowglobe work --queue postgres://user:password@host/database --jobs 4",
+    },
+  ]),
+)

@@ -1,0 +1,115 @@
+/** Imports the user's files for `--load`. tsx compiles them; Snowglobe and Effect stay the modules that the command has loaded. */
+import { existsSync, readFileSync } from "node:fs"
+import { createRequire, type ResolveHookSync, registerHooks } from "node:module"
+import { dirname, join } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import { placeIn } from "#sim"
+import { codeOf } from "./source-text.ts"
+
+const own = new URL("../..", import.meta.url).href
+const isUsers = (url: string): boolean =>
+  url.startsWith("file:") && !url.includes("/node_modules/") && !url.startsWith(own)
+
+/** The URLs that each file of the user imports. */
+const imports = new Map<string, Set<string>>()
+
+/** A loaded file and everything that it imports, directly or not. Imports of packages are not followed, and Snowglobe is left out. */
+export const importedBy = (url: string): readonly string[] => {
+  const all = new Set([url])
+  for (const each of all) for (const other of imports.get(each) ?? []) all.add(other)
+  return [...all].filter((each) => !each.startsWith(own))
+}
+
+const moduleSyntax = /^\s*(?:import\s*[\w${*"']|export\s)/m
+const commonJsSyntax = /(?<![\w$.])(?:require\s*[(.]|__dirname\b|__filename\b|module\.exports\b|export\s*=)/
+
+/** `npm init` declares a folder as CommonJS, which forbids top-level `await`. vitest runs such files as ES modules, so the command does too. */
+const isEsModule = (url: string): boolean => {
+  if (!/\.[jt]sx?$/.test(url)) return /\.m[jt]s$/.test(url)
+  const code = codeOf(readFileSync(new URL(url), "utf8"))
+  return moduleSyntax.test(code) && (!commonJsSyntax.test(code) || /\bimport\.meta\b/.test(code))
+}
+
+/** The packages that keep state in their modules, so that a run cannot mix two copies. */
+const shared = /^(?:snowglobe|effect)(?=\/|$)/
+
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  const { parentURL: parent = "" } = context
+  const found = next(specifier, context)
+  if (isUsers(parent)) {
+    imports.set(parent, (imports.get(parent) ?? new Set()).add(found.url))
+    const [name] = shared.exec(specifier) ?? []
+    if (name !== undefined && found.url !== import.meta.resolve(specifier)) {
+      throw new Error(
+        `it imports a second copy of ${name} (${fileURLToPath(found.url)}); install Snowglobe in that project and run npx snowglobe there`,
+      )
+    }
+  }
+  // With this format tsx compiles JavaScript too, and names the line of a syntax error, which Node does not.
+  return isUsers(found.url) && isEsModule(found.url) ? { ...found, format: "module-typescript" } : found
+}
+
+const nearestTsconfig = (folder: string): string | false => {
+  const file = join(folder, "tsconfig.json")
+  return existsSync(file) ? file : dirname(folder) !== folder && nearestTsconfig(dirname(folder))
+}
+
+/** Lets `require` compile the user's files, and returns the function that undoes this. */
+const registerCommonJs = async (tsconfig: string | false): Promise<() => void> => {
+  const { register } = await import("tsx/cjs/api")
+  const { extensions } = createRequire(import.meta.url)
+  const native = extensions[".js"]
+  // This half of tsx takes its tsconfig.json only from the environment.
+  const { env } = process
+  const isSetHere = tsconfig !== false && env.TSX_TSCONFIG_PATH === undefined
+  if (isSetHere) env.TSX_TSCONFIG_PATH = tsconfig
+  const unregister = register()
+  if (isSetHere) delete env.TSX_TSCONFIG_PATH
+  const compile = extensions[".js"]
+  // tsx would also compile the ES modules of packages to CommonJS, which makes second copies of Snowglobe and Effect.
+  extensions[".js"] = (module, file) => (isUsers(pathToFileURL(file).href) ? compile : native)(module, file)
+  return () => {
+    extensions[".js"] = compile
+    unregister()
+  }
+}
+
+/** The exports of a TypeScript or JavaScript file, compiled with the nearest tsconfig.json. Calls must not overlap. */
+export const importFile = async (path: string): Promise<object> => {
+  const { register } = await import("tsx/esm/api")
+  const tsconfig = nearestTsconfig(dirname(path))
+  // Stack traces need the source maps after the import too.
+  process.setSourceMapsEnabled(true)
+  const unregister = register({ tsconfig })
+  const unregisterCommonJs = await registerCommonJs(tsconfig)
+  const hooks = registerHooks({ resolve })
+  try {
+    const url = pathToFileURL(path).href
+    // Node 22 cannot see the exports of compiled CommonJS in an import.
+    return isEsModule(url) ? await import(url) : createRequire(url)(path)
+  } finally {
+    // The hooks read the real disk, which the sandbox refuses during a run.
+    hooks.deregister()
+    unregisterCommonJs()
+    await unregister()
+  }
+}
+
+/** esbuild, which compiles for tsx, lists its errors below a heading. It counts columns from 0. */
+const compileError = /^(.+):(\d+):(\d+): ERROR: (.*)$/m
+
+/** Node puts the place of an import that names a missing export above the stack. */
+const placeAbove = /^(?:file:\/\/)?(\S.*:\d+)\n.*\n\s*\^/
+
+/** Why a file could not be imported, in one line that ends in the user's file and line if they are known. */
+export const describeImportError = (error: unknown): string => {
+  const { message, stack = "" } = error instanceof Error ? error : { message: String(error) }
+  const [, file = "", line, column, text] = compileError.exec(message) ?? []
+  if (text !== undefined) {
+    // tsx drops the m of .mts and the c of .cts from the name.
+    const named = ["", "m", "c"].map((kind) => file.replace(/[jt]s$/, `${kind}$&`)).find((each) => existsSync(each))
+    return `${text} at ${named ?? file}:${line}:${Number(column) + 1}`
+  }
+  const place = placeAbove.exec(stack)?.[1] ?? placeIn(stack)
+  return `${message.split("\n")[0]}${place === "" ? "" : ` at ${place}`}`
+}
