@@ -5,9 +5,9 @@ import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
 import { named } from "#run"
 import { scenarios } from "#scenarios"
-import { invocationOf } from "../../src/cli/process/invocation.ts"
-import { commands } from "../../src/cli/main.ts"
 import { root } from "../../src/cli/commands/root.ts"
+import { commands } from "../../src/cli/main.ts"
+import { invocationOf } from "../../src/cli/process/invocation.ts"
 import { ask } from "./run-cli.ts"
 
 /** Parses a command line like the real command, but runs nothing. */

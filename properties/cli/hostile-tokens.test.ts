@@ -3,8 +3,8 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"
-import { ask } from "./run-cli.ts"
 import { hostile } from "./hostile-tokens.ts"
+import { ask } from "./run-cli.ts"
 
 it("a hostile token ends in a verdict or in one line", async () => {
   const codes = new Set<number>()

@@ -27,3 +27,6 @@ export const askJson = async (...args: readonly string[]) => {
   expect(answer.out.split("\n")).toHaveLength(1)
   return { ...answer, json: JSON.parse(answer.out) }
 }
+
+/** What a command says in JSON, byte for byte but for how long it really took. */
+export const untimed = (out: string): string => out.trimEnd().replace(/"millis":[\d.]+/g, '"millis":0')

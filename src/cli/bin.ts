@@ -7,7 +7,7 @@ process.env.TZ = "UTC"
 // What was compiled once is loaded in two thirds of the time, also by the processes that shake in parallel.
 const { directory } = enableCompileCache()
 if (directory !== undefined) process.env.NODE_COMPILE_CACHE ??= directory
-const { guard } = await import("./process.ts")
+const { guard } = await import("./process/events.ts")
 guard()
 const { main } = await import("./main.ts")
 await main(process.argv.slice(2))

@@ -1,8 +1,23 @@
 /** From what was typed to the input of a run: seed, design, faults and end, each refused in one line where it is wrong. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { withFaults as addFaults, applyDesign, type Input, type Scenario } from "#run"
-import { accept, parsePairs, parseSpan, parseWhole, refuse } from "./usage.ts"
+import { inputOfRun } from "#explore"
+import {
+  withFaults as addFaults,
+  applyDesign,
+  decodeToken,
+  type Input,
+  inPart,
+  listed,
+  named,
+  parametersOf,
+  Run,
+  readSaved,
+  type Scenario,
+  wrongInput,
+} from "#run"
+import { scenarios as builtIn } from "#scenarios"
+import { accept, find, note, parsePairs, parseSpan, parseWhole, refuse } from "./usage.ts"
 
 export const seedOf = (text: Option.Option<string>) =>
   Option.match(text, {
@@ -26,4 +41,76 @@ export const withUntil = Effect.fnUntraced(function* (input: Input, text: Option
   if (Option.isNone(text)) return input
   const until = yield* accept(parseSpan("until", text.value, 1))
   return { ...input, until, calmAt: Math.min(input.calmAt, until) }
+})
+
+// The range of a parameter belongs to a system, but a scenario's load and time limits are tuned for its own values. With other values,
+// even the correct design can miss a deadline, and that must not be reported as a bug in the design.
+
+/** How much of a script is checked before a command starts: about a second's worth. */
+const usualEvents = 300_000
+
+/** The scenario's script under the default design, or under its own design if that is expected to hold. */
+const correctScript = (scenario: Scenario, seed: number): Input => {
+  const defaults = Object.entries(scenario.parts).flatMap(([as, { system, design }]) =>
+    Object.keys(design).map((choice) => [inPart(as, choice), system.designs[choice]?.default]),
+  )
+  return { ...scenario.story(seed), design: scenario.expects === "holds" ? {} : Object.fromEntries(defaults) }
+}
+
+const violationsOf = (scenario: Scenario, seed: number, events: number) => {
+  const input = correctScript(scenario, seed)
+  const run = new Run(scenario, input, { keep: "nothing", digest: false, figures: false, toleratedOnly: true })
+  run.advance(input.until, events)
+  return run.invariants.flatMap(({ part, name, violation }) =>
+    violation === undefined ? [] : [{ name: inPart(part, name), because: violation.because }],
+  )
+}
+
+/** The fixed parameters that differ from the scenario's own values. */
+const changed = (original: Scenario, { fixed = {} }: Scenario) =>
+  parametersOf(original).flatMap(({ name, value }) =>
+    (fixed[name] ?? value) === value ? [] : [{ name, given: `${name}=${fixed[name]}`, own: `${name}=${value}` }],
+  )
+
+/**
+ * Refuses values with which the correct design violates an invariant in the first `events` events of a built-in script. A loaded scenario
+ * is never refused, because there such a violation may be the bug that its author is looking for.
+ */
+export const refuseUntuned = (original: Scenario, scenario: Scenario, seed: number, events = usualEvents) =>
+  Effect.suspend(() => {
+    const values = changed(original, scenario)
+    if (values.length === 0 || named(builtIn, original.name.replace(/\+monitoring$/, "")) === undefined) {
+      return Effect.void
+    }
+    const found = violationsOf(scenario, seed, events)
+    const before = found.length === 0 ? [] : violationsOf(original, seed, events).map(({ name }) => name)
+    const added = found.find(({ name }) => !before.includes(name))
+    if (added === undefined) return Effect.void
+    return refuse(
+      `--param: ${original.name} does not support ${listed(values.map(({ given }) => given))}, because even the correct design then violates ` +
+        `${added.name} (${added.because}); stay closer to ${listed(values.map(({ own }) => own))}`,
+    )
+  })
+
+/** After a violation, warns about values that the scenario's random runs never have without `--param`. */
+export const warnOfUntuned = (original: Scenario, scenario: Scenario) => {
+  const { size } = inputOfRun(original, 0, 1)
+  const values = changed(original, scenario).filter(({ name }) => !Object.hasOwn(size, name))
+  return values.length === 0
+    ? Effect.void
+    : note(
+        `the random runs of ${original.name} are tuned for ${listed(values.map(({ own }) => own))}; ` +
+          `with ${listed(values.map(({ given }) => given))}, a correct design can also exceed a time or load limit`,
+      )
+}
+
+/** Decodes a token, or reads a file that `--save` wrote. Fails with a `UsageError` if no known scenario can run the input. */
+export const recordedIn = Effect.fnUntraced(function* (what: string, scenarios: readonly Scenario[]) {
+  const recorded = yield* accept(/^\s*sg\d+\./.test(what) ? decodeToken(what, scenarios) : readSaved(what))
+  const scenario = yield* accept(find("scenario", recorded.input.scenario, scenarios))
+  // Applying the design replaces earlier names of its values. A design that cannot be applied is refused below.
+  const renamed = applyDesign(scenario, recorded.input, recorded.input.design)
+  const input = { ...(renamed._tag === "ok" ? renamed.input : recorded.input), scenario: scenario.name }
+  const wrong = wrongInput(scenario, input)
+  return wrong === undefined ? { ...recorded, scenario, input } : yield* refuse(wrong)
 })

@@ -5,10 +5,9 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { formatTime, type Input, processorMillis, type Run, type RunResult, runInSteps, type Scenario } from "#run"
-import { inCallback } from "./callback.ts"
-import { heapUsed } from "./process/heap.ts"
-import { interrupted } from "./process/events.ts"
 import { clock, terminalLine } from "./output/progress.ts"
+import { inCallback, interrupted } from "./process/events.ts"
+import { heapUsed } from "./process/heap.ts"
 import { accept, note, parseSize, parseSpan, parseWhole } from "./usage.ts"
 
 const usualEvents = 1_500_000

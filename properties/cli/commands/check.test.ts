@@ -8,10 +8,8 @@ import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { gzipSync } from "node:zlib"
-import * as Console from "effect/Console"
-import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
-import { invoke } from "../../../src/cli/main.ts"
+import { ask } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-check-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -24,17 +22,6 @@ const fileOf = (content: string | Uint8Array): string => {
   return path
 }
 
-const ask = async (...args: readonly string[]) => {
-  const out: string[] = []
-  const err: string[] = []
-  const console: Console.Console = {
-    ...globalThis.console,
-    log: (...said) => out.push(said.join(" ")),
-    error: (...said) => err.push(said.join(" ")),
-  }
-  const code = await Effect.runPromise(Effect.provideService(invoke(args), Console.Console, console))
-  return { code, out: out.join("\n"), err }
-}
 const askJson = async (...args: readonly string[]) => {
   const answer = await ask(...args, "--json")
   expect(answer.err).toEqual([])

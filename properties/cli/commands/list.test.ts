@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
+import { formatOverview, formatSystem, scenariosOf, topics } from "../../../src/cli/commands/list.ts"
 import { listJson } from "../../../src/cli/output/json.ts"
-import { formatOverview, formatSystem, scenariosOf, topics } from "../../../src/cli/list-text.ts"
 import { ask, askJson } from "../run-cli.ts"
 
 const all = listJson(scenarios, systems)
@@ -27,7 +27,11 @@ describe("list", () => {
   })
 
   it("shows a loaded system", async () => {
-    const { out } = await ask("list", "--load", fileURLToPath(new URL("../../fixtures/foreign-text.ts", import.meta.url)))
+    const { out } = await ask(
+      "list",
+      "--load",
+      fileURLToPath(new URL("../../fixtures/foreign-text.ts", import.meta.url)),
+    )
     expect(out).toMatch(/LOADED SYSTEMS[\s\S]*✔ wide\/storm/)
   })
 

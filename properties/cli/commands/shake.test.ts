@@ -113,7 +113,15 @@ describe("shake", () => {
 
   it.runIf(isThorough)("keeps what it finds in a corpus, and tries that first", async () => {
     const corpus = join(folder, "corpus")
-    const args = ["shake", "register/storm", "--load", fixture("../../../demos/register.ts"), "--corpus", corpus, ...alone]
+    const args = [
+      "shake",
+      "register/storm",
+      "--load",
+      fixture("../../../demos/register.ts"),
+      "--corpus",
+      corpus,
+      ...alone,
+    ]
     const first = await askJson(...args, "--design", "write=in-memory")
     expect(first.json.violation.run).toBeGreaterThan(0)
     expect(readdirSync(corpus)).toEqual([expect.stringMatching(/^register-storm\.linearizable\..*\.json$/)])

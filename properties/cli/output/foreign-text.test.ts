@@ -9,7 +9,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
 import { encodeToken, scenarioOf } from "#run"
 import { holds } from "#testing"
 import { cellsOf, cut, widthOf, writeCells } from "#text"
-import { tellMatrix } from "../../../src/cli/matrix-text.ts"
+import { tellMatrix } from "../../../src/cli/commands/matrix.ts"
 import { controls, noisy, wide, wideText } from "../../fixtures/foreign-text.ts"
 import { ask, askJson } from "../run-cli.ts"
 

@@ -3,25 +3,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import * as Console from "effect/Console"
-import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
-import { invoke } from "../../../src/cli/main.ts"
+import { ask } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-report-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
-
-const ask = async (...args: readonly string[]) => {
-  const out: string[] = []
-  const err: string[] = []
-  const console: Console.Console = {
-    ...globalThis.console,
-    log: (...said) => out.push(said.join(" ")),
-    error: (...said) => err.push(said.join(" ")),
-  }
-  const code = await Effect.runPromise(Effect.provideService(invoke(args), Console.Console, console))
-  return { code, out: out.join("\n"), err }
-}
 
 const lost = ["run", "replication/lost-write", "--faults", "crash:n1@3s"] as const
 const kept = [...lost, "--design", "ack=quorum", "--design", "promote=fenced"] as const

@@ -9,8 +9,7 @@ import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { shakeJson } from "../../../src/cli/output/json.ts"
 import { isThorough } from "../../thorough.ts"
-import { ask, askJson } from "../run-cli.ts"
-import { untimed } from "../untimed.ts"
+import { ask, askJson, untimed } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-shard-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

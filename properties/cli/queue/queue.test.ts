@@ -9,9 +9,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { holds } from "#testing"
 import { oneNode } from "../../../demos/register.ts"
 import { isThorough } from "../../thorough.ts"
-import { ask } from "../run-cli.ts"
+import { ask, untimed } from "../run-cli.ts"
 import { lacks, type Server, startPostgres } from "./postgres.ts"
-import { untimed } from "../untimed.ts"
 
 const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 const shake = ["shake", "replication/storm", "--json"]

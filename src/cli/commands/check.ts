@@ -26,26 +26,24 @@ import {
   pictureOf,
   type Reading,
 } from "#check"
-import { asciiOnly, instead, quote, trouble } from "#run"
+import { asciiOnly, instead, plural, quote, trouble } from "#run"
 import { printable } from "#text"
-import { exitCodes } from "../output/json.ts"
 import * as flags from "../flags.ts"
-import { terminalLine } from "../output/progress.ts"
 import { filesOf, nameOf, readRecording } from "../load/history-files.ts"
-import { root } from "./root.ts"
+import { exitCodes } from "../output/json.ts"
+import { terminalLine } from "../output/progress.ts"
 import { exitWith } from "../process/exit-code.ts"
 import { accept, complain, refuse, UsageError } from "../usage.ts"
+import { root } from "./root.ts"
 
 const levelOf = (typed: string): Result.Result<IsolationLevel, string> => {
   const level = isolationLevels.find((each) => each === typed)
   return level === undefined ? Result.fail(instead(typed, isolationLevels, "level")) : Result.succeed(level)
 }
 
-const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
-
 const heading = (file: string, { notation, recording }: Reading, judgement: Judgement): readonly string[] => [
   `${nameOf(file)}, ${notation}`,
-  `${count(judgement.operations, "operation")} of ${judgement.model}${
+  `${plural(judgement.operations, "operation")} of ${judgement.model}${
     recording.model === "register" || recording.model === "cas-register"
       ? `, initial value ${recording.initial ?? "nil"}`
       : ""
@@ -111,7 +109,7 @@ const checkFile = Effect.fnUntraced(function* (file: string, asked: Asked, isJso
     terminal?.wipe()
     return result
   }
-  const judgement = during(count(recording.history.length, "operation"), () => judgeRecording(recording, options))
+  const judgement = during(plural(recording.history.length, "operation"), () => judgeRecording(recording, options))
   // What was asked for is told before anything else is looked into.
   if (!isJson) yield* print([...heading(file, reading, judgement), ...judgement.explanation])
   if (asked.svg !== undefined) {

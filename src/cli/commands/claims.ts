@@ -23,10 +23,10 @@ import { asciiOnly, replayCommand } from "#run"
 import { scenarios } from "#scenarios"
 import * as flags from "../flags.ts"
 import { printPainted } from "../output/console.ts"
-import { root } from "./root.ts"
-import { screenOnly } from "../terminal-ui.ts"
 import { exitWith } from "../process/exit-code.ts"
+import { screenOnly } from "../terminal-ui.ts"
 import { refuse } from "../usage.ts"
+import { root } from "./root.ts"
 
 const asJson = (played: Played, { claim, verdict, findings }: JudgedClaim) => ({
   at: claim.at,

@@ -7,12 +7,12 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { diff as compare, type Difference, formatDiff, readable } from "#report"
-import { knownScenarios } from "../load/catalogue.ts"
 import * as flags from "../flags.ts"
-import { play, recordedTime } from "../run-with-limits.ts"
-import { recordedIn } from "../recorded.ts"
-import { root } from "./root.ts"
+import { recordedIn } from "../input.ts"
+import { knownScenarios } from "../load/catalogue.ts"
 import { exitWith } from "../process/exit-code.ts"
+import { play, recordedTime } from "../run-with-limits.ts"
+import { root } from "./root.ts"
 
 /** As plain data; of the rows only those in which the runs differ. */
 const diffJson = (difference: Difference) => {

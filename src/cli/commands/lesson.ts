@@ -1,9 +1,12 @@
 /** `snowglobe lesson [NUMBER]`: lessons to pick from, and to take; and what somebody gave in one, judged anew. */
+
+import { extname } from "node:path"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import type { Teaching } from "#export"
 import {
   lessons as course,
   type Given,
@@ -15,18 +18,36 @@ import {
   tellLesson,
   tellMenu,
 } from "#lessons"
-import { asciiOnly, withLoaded } from "#run"
-import { knownLessons, knownScenarios } from "../load/catalogue.ts"
+import { asciiOnly, quote, run, withLoaded, writeText } from "#run"
 import * as flags from "../flags.ts"
-import { printPainted } from "../output/console.ts"
-import { root } from "./root.ts"
-import { explain, hasScreen } from "../terminal-ui.ts"
-import { exitWith } from "../process/exit-code.ts"
-import { accept, refuse } from "../usage.ts"
+import { findLesson, judgeGiven, notebook } from "../lesson/answers.ts"
 import { type Say, teachAloud } from "../lesson/line-mode.ts"
-import { findLesson, judgeGiven } from "../lesson/answers.ts"
-import { notebook } from "../lesson/notes.ts"
-import { saveLesson } from "../lesson/save.ts"
+import { knownLessons, knownScenarios } from "../load/catalogue.ts"
+import { printPainted } from "../output/console.ts"
+import { patiently, reportOn, save } from "../output/report.ts"
+import { exitWith } from "../process/exit-code.ts"
+import { explain, hasScreen } from "../terminal-ui.ts"
+import { accept, note, refuse } from "../usage.ts"
+import { root } from "./root.ts"
+
+/** Saves a lesson as a web page if `path` ends in .html. For any other extension, it saves the lesson's run. */
+const saveLesson = Effect.fnUntraced(function* (path: string, teaching: Teaching) {
+  const { lesson, number, played, load } = teaching
+  if (extname(path).toLowerCase() === ".html") {
+    const { teachIn } = yield* Effect.promise(() => import("#export"))
+    const page = yield* Effect.promise(() => teachIn(teaching))
+    if (page._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${page.failure}`)
+    yield* accept(writeText(path, page.success))
+    yield* note(`saved lesson ${number} to ${quote(path)}; open it in a browser`)
+    // Whoever hands on a page hands on what it plays.
+    if (!course.includes(lesson))
+      yield* note(`${quote(path)} contains the source code of ${load.map(quote).join(", ")}`)
+    return
+  }
+  const { scenario, input } = played.input(lesson, {})
+  const result = run(scenario, input)
+  yield* save(Option.some(path), { result, report: reportOn(result, load, patiently), load })
+})
 
 /** Whether there is somebody to ask. */
 const isAnswered = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true

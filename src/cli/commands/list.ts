@@ -4,17 +4,175 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { asciiOnly } from "#run"
+import { asciiOnly, beside, listed, wrap } from "#run"
 import { systems } from "#systems"
-import { listJson } from "../output/json.ts"
-import { knownScenarios } from "../load/catalogue.ts"
+import { printable, widthOf } from "#text"
 import * as flags from "../flags.ts"
-import { formatOverview, formatSystem, scenariosOf } from "../list-text.ts"
-import { root } from "./root.ts"
+import { knownScenarios } from "../load/catalogue.ts"
+import { listJson } from "../output/json.ts"
 import { accept, find } from "../usage.ts"
+import { root } from "./root.ts"
+
+type Listing = ReturnType<typeof listJson>
+type ListedScenario = Listing["scenarios"][number]
+type ListedSystem = Listing["systems"][number]
+
+/** The built-in systems in teaching order. */
+export const topics: readonly (readonly [title: string, systems: readonly string[]])[] = [
+  [
+    "THE MAIN SYSTEMS: REPLICATION, SHARDING, QUEUES, CQRS, GEODNS",
+    ["replication", "ring", "queue", "projection", "geodns"],
+  ],
+  ["MESSAGING PATTERNS", ["checkout", "partitioned-log", "list"]],
+  ["DATABASES", ["table", "backup"]],
+  ["CACHING", ["cache", "cache-eviction", "cache-load", "cdn"]],
+  ["LOAD AND OPERATIONS", ["web", "balancer", "fleet", "monitoring"]],
+  ["WHOLE ARCHITECTURES", ["site", "shop"]],
+]
+
+const legend = ["✗ violates an invariant", "✔ holds", "* fails only after a fault that you inject"]
+
+const markOf = ({ expects, needsFault }: ListedScenario): string => (needsFault ? "*" : expects === "holds" ? "✔" : "✗")
+
+/** A scenario with several parts is listed under the system of its first part. */
+export const scenariosOf = (scenarios: readonly ListedScenario[], name: string): readonly ListedScenario[] =>
+  scenarios.filter(({ system }) => system.split("+")[0] === name)
+
+/** Fills indented lines with items, and never breaks an item. */
+const rows = (items: readonly string[], indent: number, width: number): readonly string[] => {
+  const lines: string[] = []
+  for (const item of items.map(printable)) {
+    const longer = `${lines.at(-1)}  ${item}`
+    if (lines.length > 0 && widthOf(longer) <= width) lines[lines.length - 1] = longer
+    else lines.push(`${" ".repeat(indent)}${item}`)
+  }
+  return lines
+}
+
+const paragraph = (text: string, indent: number, width: number): readonly string[] =>
+  wrap(printable(text), width - indent).map((line) => `${" ".repeat(indent)}${line}`)
+
+/** The least room for text beside a name, in columns. */
+const narrowest = 36
+
+/** Names with their text beside them, or below them where the terminal is too narrow. */
+const table = (entries: readonly (readonly [string, string])[], indent: number, width: number): readonly string[] => {
+  const all = entries.map(([name, text]) => [`${" ".repeat(indent)}${printable(name)}`, printable(text)] as const)
+  const left = Math.max(0, ...all.map(([name]) => widthOf(name))) + 2
+  return all.flatMap(([name, text]) =>
+    width - left < narrowest ? [name, ...paragraph(text, indent + 4, width)] : beside(name, text, width, left),
+  )
+}
+
+/** Every system with its scenarios, in lines of `width` columns. */
+export const formatOverview = ({ scenarios, systems }: Listing, width: number): readonly string[] => {
+  const builtIn = new Set(topics.flatMap(([, names]) => names))
+  const loaded = [...new Set(systems.map(({ name }) => name))].filter((name) => !builtIn.has(name))
+  const section = (name: string): readonly string[] => [
+    ...paragraph(`${name}: ${systems.find((each) => each.name === name)?.description}`, 2, width),
+    ...rows(
+      scenariosOf(scenarios, name).map((each) => `${markOf(each)} ${each.name}`),
+      4,
+      width,
+    ),
+  ]
+  return [
+    ...rows([`${scenarios.length} scenarios:`, ...legend], 0, width),
+    ...[...topics, ...(loaded.length === 0 ? [] : [["LOADED SYSTEMS", loaded] as const])].flatMap(([title, names]) => [
+      "",
+      ...paragraph(title, 0, width),
+      ...names.flatMap(section),
+    ]),
+    "",
+    ...table(
+      [
+        ["snowglobe list SYSTEM", "Show a system's scenarios, designs, invariants and parameters."],
+        ["snowglobe run SCENARIO", "Run a scenario. Add --tui to watch it, or append +monitoring for a dashboard."],
+      ],
+      0,
+      width,
+    ),
+  ]
+}
+
+const describeChoice = (design: ListedSystem["designs"][number], width: number): readonly string[] => [
+  ...paragraph(`${design.choice}: ${design.description}`, 2, width),
+  ...table(
+    design.values
+      .toSorted((a, b) => Number(b.name === design.default) - Number(a.name === design.default))
+      .map(({ name, description, sound, breaks, canBreak, reasons }) => [
+        `${sound ? "✔" : "✗"} ${name}${name === design.default ? " (default)" : ""}`,
+        [
+          description,
+          ...(breaks.length === 0 ? [] : [`Violates ${listed(breaks)}.`]),
+          ...(Object.keys(canBreak).length === 0
+            ? []
+            : [`Can ${breaks.length === 0 ? "" : "also "}break ${listed(Object.keys(canBreak))}.`]),
+          ...Object.entries(reasons).map(
+            ([invariant, reason]) => `The invariant ${invariant} does not apply. ${reason}`,
+          ),
+        ].join(" "),
+      ]),
+    4,
+    width,
+  ),
+]
+
+/** One system with its scenarios, designs, invariants and parameters, in lines of `width` columns. */
+export const formatSystem = (system: ListedSystem, scenarios: readonly ListedScenario[], width: number) => {
+  const section = (title: readonly string[], lines: readonly string[]) =>
+    lines.length === 0 ? [] : ["", ...rows(title, 0, width), ...lines]
+  return [
+    ...paragraph(`${system.name}: ${system.description}`, 0, width),
+    ...section(
+      ["SCENARIOS", ...legend],
+      table(
+        scenarios.map((each) => [
+          `${markOf(each)} ${each.name}`,
+          each.aliases.length === 0 ? each.summary : `${each.summary} (Alias: ${each.aliases.join(", ")})`,
+        ]),
+        2,
+        width,
+      ),
+    ),
+    ...section(
+      ["DESIGNS", "Choose one with --design CHOICE=VALUE."],
+      [
+        ...system.designs.flatMap((design) => describeChoice(design, width)),
+        ...system.pairs.flatMap(({ values, breaks, canBreak }) => {
+          const together = listed(Object.entries(values).map(([choice, value]) => `${choice}=${value}`))
+          const effects = [
+            ...(breaks.length === 0 ? [] : [`violate ${listed(breaks)}`]),
+            ...(Object.keys(canBreak).length === 0 ? [] : [`can break ${listed(Object.keys(canBreak))}`]),
+          ]
+          return effects.length === 0 ? [] : paragraph(`Together, ${together} ${effects.join(", and ")}.`, 2, width)
+        }),
+      ],
+    ),
+    ...section(
+      ["INVARIANTS"],
+      table(
+        system.invariants.map(({ name, kind, description }) => [name, `(${kind}) ${description}`]),
+        2,
+        width,
+      ),
+    ),
+    ...section(
+      ["PARAMETERS", "Set one with --param NAME=N.", "A scenario may have its own defaults."],
+      table(
+        system.parameters.map(({ name, description, min, max, default: usual }) => [
+          name,
+          `(${min} to ${max}, default ${usual}) ${description}`,
+        ]),
+        2,
+        width,
+      ),
+    ),
+  ]
+}
 
 /** The limits of the text's width, in columns. Output that is not a terminal gets the widest. */
-const [narrowest, widest] = [40, 120]
+const [minWidth, maxWidth] = [40, 120]
 
 export const list = Command.make(
   "list",
@@ -30,7 +188,7 @@ export const list = Command.make(
     const scenarios = (yield* knownScenarios(load)).filter(({ isListed = true }) => isListed)
     const theirs = scenarios.flatMap(({ parts }) => Object.values(parts).map(({ system }) => system))
     const all = listJson(scenarios, [...new Set([...systems, ...theirs])])
-    const width = Math.max(narrowest, Math.min(widest, process.stdout.columns || widest))
+    const width = Math.max(minWidth, Math.min(maxWidth, process.stdout.columns || maxWidth))
     const print = (data: typeof all, lines: readonly string[]) =>
       Console.log(json ? JSON.stringify(data) : (ascii ? asciiOnly(lines) : lines).join("\n"))
     if (Option.isNone(name)) return yield* print(all, formatOverview(all, width))

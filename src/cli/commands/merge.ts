@@ -5,14 +5,14 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { Sum } from "#explore"
 import { listed, quote, withParameters } from "#run"
-import { knownScenarios } from "../load/catalogue.ts"
 import { codeOf } from "../code-hash.ts"
 import * as flags from "../flags.ts"
-import { shakeInJobs } from "../pool/pool.ts"
-import { root } from "./root.ts"
+import { knownScenarios } from "../load/catalogue.ts"
 import { tellShaken } from "../output/shake-result.ts"
+import { shakeInJobs } from "../pool/pool.ts"
 import { pieceOf, readShard, type Shard, stretchOf } from "../pool/shard.ts"
 import { accept, find, refuse } from "../usage.ts"
+import { root } from "./root.ts"
 
 /** How long a smaller input may take, in real milliseconds. */
 const watchdogMillis = 60_000

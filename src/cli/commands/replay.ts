@@ -18,19 +18,17 @@ import {
   tokenOfRun,
   withoutVerdict,
 } from "#run"
-import { runJson } from "../output/json.ts"
-import { knownScenarios } from "../load/catalogue.ts"
 import * as flags from "../flags.ts"
-import { underDesign } from "../input.ts"
+import { recordedIn, underDesign } from "../input.ts"
+import { knownScenarios } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
-import { play, recordedTime } from "../run-with-limits.ts"
-import { recordedIn } from "../recorded.ts"
-import { patiently, printed, reportOn } from "../output/report.ts"
-import { root } from "./root.ts"
-import { save } from "../save.ts"
-import { screenOnly } from "../terminal-ui.ts"
+import { runJson } from "../output/json.ts"
+import { patiently, printed, reportOn, save } from "../output/report.ts"
 import { exitAfter, mistaken } from "../process/exit-code.ts"
+import { play, recordedTime } from "../run-with-limits.ts"
+import { screenOnly } from "../terminal-ui.ts"
 import { accept, note, parseSpan, refuse } from "../usage.ts"
+import { root } from "./root.ts"
 
 export const replay = Command.make(
   "replay",

@@ -12,17 +12,16 @@ import * as Result from "effect/Result"
 import { type EveryKind, everyKinds, readCorpus, Sum, sizeOfBatch } from "#explore"
 import { declarationOf } from "#kit"
 import { type Input, inPart, instead, resolve, type Scenario } from "#run"
-import { invariantsOf } from "../output/json.ts"
-import { knownScenarios } from "../load/catalogue.ts"
 import * as flags from "../flags.ts"
-import { seedOf, underDesign } from "../input.ts"
-import { type Progress, shakeInJobs } from "../pool/pool.ts"
-import { refuseUntuned, warnOfUntuned } from "../parameters.ts"
+import { refuseUntuned, seedOf, underDesign, warnOfUntuned } from "../input.ts"
+import { knownScenarios } from "../load/catalogue.ts"
+import { invariantsOf } from "../output/json.ts"
 import { tellProgress, terminalLine } from "../output/progress.ts"
-import { root } from "./root.ts"
 import { tellShaken } from "../output/shake-result.ts"
+import { type Progress, shakeInJobs } from "../pool/pool.ts"
 import { parseShard, playShard } from "../pool/shard.ts"
 import { accept, find, note, parsePairs, parseParameters, parseSpan, parseWhole, refuse } from "../usage.ts"
+import { root } from "./root.ts"
 
 const ordinaryRuns = 1000
 const mostRuns = 1_000_000_000
@@ -182,7 +181,7 @@ export const shake = Command.make(
       queue === undefined
         ? shakeInJobs(scenario, { ...shaking, sum })
         : Effect.flatMap(
-            Effect.promise(() => import("../queue/shake.ts")),
+            Effect.promise(() => import("../queue/coordinator.ts")),
             ({ shakeByOthers }) => shakeByOthers(scenario, { ...shaking, sum }, { url: queue, runs, aim }),
           ),
       wipe,

@@ -4,11 +4,11 @@ import * as Command from "effect/cli/Command"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { knownScenarios } from "../load/catalogue.ts"
 import { codeOf } from "../code-hash.ts"
 import * as flags from "../flags.ts"
-import { root } from "./root.ts"
+import { knownScenarios } from "../load/catalogue.ts"
 import { accept, parseSpan, parseWhole, refuse } from "../usage.ts"
+import { root } from "./root.ts"
 
 const ordinaryLease = 30_000_000
 

@@ -1,22 +1,30 @@
 /** A score is a command line: whoever carries it out sees it judged anew. */
+
+import { existsSync, mkdirSync, writeFileSync } from "node:fs"
+import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
 import {
   attempt,
   type Given,
   isGiven,
   type Lesson,
   lettersOf,
+  type Notes,
+  noNotes,
   type Played,
   parOf,
   placeOf,
   replyTo,
   sayTrouble,
+  steps,
   tellAttempt,
   tellFate,
   tellReply,
   tellTitle,
 } from "#lessons"
 import { quote } from "#run"
+import { readText, refuse, type UsageError } from "../usage.ts"
 
 /** The lesson with a number, as somebody typed it. */
 export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Result<Lesson, string> => {
@@ -60,3 +68,40 @@ export const judgeGiven = (
     ...fates,
   ])
 }
+
+const Entry = Schema.Struct({
+  next: Schema.optionalKey(Schema.Literals(steps)),
+  isOver: Schema.Boolean,
+  answers: Schema.optionalKey(Schema.String),
+  solution: Schema.optionalKey(Schema.String),
+  repair: Schema.optionalKey(Schema.String),
+  seconds: Schema.Finite,
+})
+/** By the titles of lessons: their numbers may change. */
+const File = Schema.fromJsonString(Schema.Record(Schema.String, Entry))
+
+/** Where learners' things are kept, in the folder where they learn. */
+const folder = ".snowglobe"
+const file = `${folder}/lessons.json`
+
+export interface Notebook {
+  readonly notesOf: (lesson: Lesson) => Notes
+  readonly keep: (lesson: Lesson, notes: Notes) => void
+}
+
+/** Opens the file. Where nothing can be written, lessons are given all the same, and forgotten. */
+export const notebook: Effect.Effect<Notebook, UsageError> = Effect.gen(function* () {
+  let all = existsSync(file) ? yield* Schema.decodeEffect(File)(yield* readText(file)) : {}
+  return {
+    notesOf: ({ title }) => all[title] ?? noNotes,
+    keep: ({ title }, notes) => {
+      all = { ...all, [title]: notes }
+      try {
+        mkdirSync(folder, { recursive: true })
+        writeFileSync(file, `${JSON.stringify(all, undefined, 2)}\n`)
+      } catch {
+        // Whoever learns here may not be allowed to write here.
+      }
+    },
+  } satisfies Notebook
+}).pipe(Effect.catch(() => refuse(`cannot read the lesson progress in ${file}; delete the file to start over`)))

@@ -12,10 +12,8 @@ import * as RcRef from "effect/RcRef"
 import * as Result from "effect/Result"
 import * as Terminal from "effect/Terminal"
 import {
-  after,
   attempt,
-  beginning,
-  type Given,
+  type Display,
   isPuzzle,
   type Lesson,
   lettersOf,
@@ -24,9 +22,8 @@ import {
   type Played,
   placeOf,
   replyTo,
-  type Step,
   shared,
-  steps,
+  Tutor,
   tellAttempt,
   tellChallenge,
   tellFates,
@@ -127,63 +124,68 @@ const pick = Effect.fnUntraced(function* ({ ask, say }: Listener, { played, less
   }
 })
 
-/** Gives a lesson, from where its notes say it was left. */
-const give = Effect.fnUntraced(function* (
-  listener: Listener,
-  { played, lessons, notesOf, keep }: Classroom,
-  lesson: Lesson,
-) {
-  const { say } = listener
-  const goesOn = Effect.asVoid(listener.ask("Press Enter to continue"))
-  /** What is done in each step; each answers with what was given there. */
-  const acts: Readonly<Record<Step, (notes: Notes) => Effect.Effect<Given, Terminal.QuitError>>> = {
-    predict: () =>
-      Effect.gen(function* () {
-        let answers = ""
-        for (const question of lesson.questions) {
-          yield* say(tellQuestion(question))
-          const letter = yield* choose(listener, question.answers)
-          if (letter === undefined) return { answers }
-          answers += letter
-        }
-        return { answers }
-      }),
-    watch: ({ answers = "" }) =>
-      Effect.gen(function* () {
-        for (const [nth, question] of lesson.questions.entries())
-          yield* say(
-            tellReply(
-              replyTo(played, lesson, question, nth < answers.length ? placeOf(answers[nth] ?? "") : undefined),
-            ),
-          )
-        yield* goesOn
-        return {}
-      }),
-    "break it": () =>
-      Effect.map(takeChallenge(listener, played, lesson), (solution) => (solution === undefined ? {} : { solution })),
-    "repair it": () =>
-      Effect.gen(function* () {
-        yield* say(tellRepairs(lesson))
-        const repair = yield* choose(listener, lesson.repairs)
-        return repair === undefined ? {} : { repair }
-      }),
-    verify: () => Effect.as(Effect.andThen(say(tellFates(played, lesson)), goesOn), {}),
-    "take away": () => Effect.as(say(tellWords(lesson.takeAway)), {}),
-  }
-  const clock = yield* Clock.Clock
-  let before = clock.currentTimeMillisUnsafe()
-  let notes = beginning(notesOf(lesson))
+/** Line mode shows no runs, so each run counts as over at once. */
+const noDisplay: Display = {
+  show: () => {},
+  showBreak: () => {},
+  turn: () => {},
+  isBroken: false,
+  isOver: true,
+  head: 0,
+  breaks: 0,
+  faults: [],
+  strikes: () => ({ says: "", hints: [] }),
+}
+
+/** Runs a lesson from its saved progress. `Tutor` orders the steps and saves the progress; this function prints and prompts. */
+const give = Effect.fnUntraced(function* (io: Listener, { played, lessons, notesOf, keep }: Classroom, lesson: Lesson) {
   const number = lessons.indexOf(lesson) + 1
-  yield* say(tellTitle(number, lesson))
-  for (const step of steps.slice(steps.indexOf(notes.next ?? "predict"))) {
-    yield* say(tellStep(step))
-    const given = yield* acts[step](notes)
+  const tutor = new Tutor({
+    lesson,
+    played,
+    display: noDisplay,
+    notes: notesOf(lesson),
+    keep: (notes) => keep(lesson, notes),
+    share: (notes) => shared(number, notes),
+  })
+  const clock = yield* Clock.Clock
+  let frameAt = clock.currentTimeMillisUnsafe()
+  const countTime = Effect.sync(() => {
     const now = clock.currentTimeMillisUnsafe()
-    notes = after(step, { ...notes, ...given, seconds: notes.seconds + (now - before) / 1000 })
-    before = now
-    keep(lesson, notes)
+    tutor.frame(now - frameAt)
+    frameAt = now
+  })
+  const waitForEnter = Effect.andThen(io.ask("Press Enter to continue"), countTime)
+  const unanswered = [...lesson.questions]
+  yield* io.say(tellTitle(number, lesson))
+  while (tutor.step !== "take away") {
+    yield* io.say(tellStep(tutor.step))
+    const question = tutor.step === "predict" ? unanswered.shift() : undefined
+    if (question !== undefined) {
+      yield* io.say(tellQuestion(question))
+      const letter = yield* choose(io, question.answers)
+      if (letter !== undefined) tutor.press(letter)
+      yield* io.say(tellStep("watch"))
+      // Skipping a question skips the later ones too, and reveals all their answers.
+      for (const each of letter === undefined ? [question, ...unanswered] : [question])
+        yield* io.say(tellReply(replyTo(played, lesson, each, letter === undefined ? undefined : placeOf(letter))))
+      yield* waitForEnter
+      if (letter === undefined) tutor.finishStep()
+      else tutor.press("enter")
+    } else if (tutor.step === "break it") {
+      const solution = yield* takeChallenge(io, played, lesson)
+      yield* countTime
+      tutor.finishStep(solution === undefined ? {} : { solution })
+    } else {
+      yield* io.say(tellRepairs(lesson))
+      const repair = yield* choose(io, lesson.repairs)
+      yield* io.say([...tellStep("verify"), ...tellFates(played, lesson)])
+      yield* waitForEnter
+      tutor.finishStep(repair === undefined ? {} : { repair })
+    }
   }
-  yield* say(["", `To share: ${shared(number, notes)}`])
+  yield* io.say([...tellStep("take away"), ...tellWords(lesson.takeAway)])
+  yield* io.say(["", `To share: ${shared(number, notesOf(lesson))}`])
 })
 
 /** Teaches the lesson that was named, or one that somebody picks; whoever leaves can go on there. */

@@ -9,9 +9,9 @@ import { type Lesson, lessons, lessonsIn } from "#lessons"
 import { named, type Scenario, scenariosIn } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { wrapPlatform } from "#sim"
-import { inCallback } from "../callback.ts"
-import { describeImportError, importFile } from "./imports.ts"
+import { inCallback } from "../process/events.ts"
 import { UsageError } from "../usage.ts"
+import { describeImportError, importFile } from "./imports.ts"
 
 /** What a file brings along. */
 interface Brought {

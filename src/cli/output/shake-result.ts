@@ -1,9 +1,9 @@
 /** What a batch came to, told as a report or as JSON, whoever has played it. */
-
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { keepInCorpus, outliving, type ShakeResult, unrepeatable } from "#explore"
-import { loading, type Report, reportOf } from "#report"
+import type { Design } from "#kit"
+import { formatPass, loading, type Report, reportOf } from "#report"
 import {
   encodeToken,
   plural,
@@ -14,17 +14,28 @@ import {
   tokenOfRun,
   withLoaded,
 } from "#run"
-import { exitCodes, shakeJson } from "./json.ts"
-import { tellTally } from "../as-text.ts"
-import { inCallback } from "../callback.ts"
-import { breaksAfresh } from "../fresh-process.ts"
+import { breaksAfresh, type Shaken } from "../pool/pool.ts"
 import type { Batch } from "../pool/worker-process.ts"
-import type { Shaken } from "../pool/pool.ts"
-import { printLines } from "./console.ts"
-import { printed } from "./report.ts"
-import { save } from "../save.ts"
+import { inCallback } from "../process/events.ts"
 import { exitWith, mistaken, ourDefect } from "../process/exit-code.ts"
 import { accept, note } from "../usage.ts"
+import { printLines } from "./console.ts"
+import { designOf, exitCodes, shakeJson } from "./json.ts"
+import { printed, save } from "./report.ts"
+
+/** How a batch went in which no violation was shrunk to a story. */
+const tellTally = (
+  scenario: Scenario,
+  seed: number,
+  tally: ShakeResult,
+  design: Design,
+  ascii: boolean,
+): readonly string[] => {
+  const { verdict, runs } = tally
+  // Nothing broke, and a run did not end by itself: what it was is told beside.
+  if (verdict === "violated") return [`${scenario.name}, seed ${seed}: no verdict after ${runs} passing runs`]
+  return formatPass({ ...tally, verdict, scenario, seed, design: designOf(scenario, design) }, { ascii })
+}
 
 /** A violation played once more, and the line that plays it again. */
 interface Played {

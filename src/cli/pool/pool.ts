@@ -1,12 +1,11 @@
 /**
- * Shaking in several processes. They are handed runs piece by piece, in order, and what they find is put together so that the
- * result does not depend on how many there are: the finding of the lowest run counts, and nothing after it.
- *
- * A run cannot be interrupted, a process can: one that does not come back is killed, and the run it was at is a finding.
+ * The pool of worker processes, and its three uses: shaking a scenario, checking the rows of a matrix, and repeating a counterexample in a
+ * fresh process. A run cannot be interrupted, but a process can be killed, so a watchdog kills any worker that stops reporting progress.
  */
 import * as Effect from "effect/Effect"
 import {
   concluded,
+  type Judged,
   lostRun,
   nextRecording,
   runOfBatch,
@@ -16,9 +15,91 @@ import {
   toShrink,
   type ViolationFound,
 } from "#explore"
-import type { Scenario } from "#run"
+import type { Input, Scenario } from "#run"
 import { interrupted } from "../process/events.ts"
-import { type Batch, type FromJob, Job, type Task } from "./worker-process.ts"
+import { type Batch, type FromJob, Job, type Setting, type Task } from "./worker-process.ts"
+
+/** Decides which tasks a pool runs, and collects their results. */
+interface Scheduler {
+  /** Returns the next task for an idle worker, if there is one now. `workers` is the size of the pool. */
+  next(workers: number): Task | undefined
+  onMessage(task: Task, message: FromJob): void
+  /** Called when a worker dies or times out in `run` of its task. The pool replaces the worker. */
+  onLost?(task: Task, run: number, why: string): void
+  /** Called when `next` has no task. If it returns true, the pool abandons the running tasks and calls `next` again. */
+  startNextPhase?(running: readonly Task[]): boolean
+  /** Whether a pool of this size should grow. The pool checks this after `growAfterMillis`. */
+  needsWorker?(workers: number): boolean
+}
+
+interface PoolOptions {
+  readonly setting: Setting
+  readonly initialWorkers: number
+  /** How long a worker may be silent before it is killed, in real milliseconds. */
+  readonly watchdogMillis: number
+}
+
+/** A worker takes about this long to start, in real milliseconds, so a shorter search gains nothing from more workers. */
+const growAfterMillis = 1000
+
+/** Runs the scheduler's tasks until none is left. Dies if a worker is lost before its first run, or while it is idle. */
+const runPool = (scheduler: Scheduler, { setting, initialWorkers, watchdogMillis }: PoolOptions): Effect.Effect<void> =>
+  Effect.suspend(() => {
+    const workers = new Set<Job>()
+    const timers: NodeJS.Timeout[] = []
+    const remove = (worker: Job): void => {
+      worker.kill()
+      workers.delete(worker)
+    }
+    const stop = (): void => {
+      for (const timer of timers) clearTimeout(timer)
+      for (const worker of workers) remove(worker)
+    }
+    const finished = Effect.callback<void>((resume) => {
+      const assign = (worker: Job): void => {
+        worker.task = undefined
+        const next = scheduler.next(workers.size)
+        const running = [...workers].flatMap(({ task }) => task ?? [])
+        if (next !== undefined) worker.ask(next)
+        else if (scheduler.startNextPhase?.(running)) {
+          for (const each of workers) if (each.task !== undefined) remove(each)
+          for (const each of [...workers]) assign(each)
+        } else if (running.length === 0) resume(Effect.void)
+      }
+      const spawn = (): void => {
+        const worker = new Job(setting, {
+          hear: (from, message) => {
+            if (from.task !== undefined) scheduler.onMessage(from.task, message)
+            if (message._tag !== "alive") assign(from)
+          },
+          lost: (from, why) => {
+            workers.delete(from)
+            if (from.task === undefined || from.at === undefined) {
+              resume(Effect.die(new Error(`A worker process was lost: ${why}.`)))
+              return
+            }
+            scheduler.onLost?.(from.task, from.at, why)
+            spawn()
+          },
+        })
+        workers.add(worker)
+        assign(worker)
+      }
+      const grow = (): void => {
+        while (scheduler.needsWorker?.(workers.size)) spawn()
+      }
+      const watchdog = (): void => {
+        for (const worker of [...workers]) worker.watch(watchdogMillis)
+      }
+      timers.push(setTimeout(grow, growAfterMillis), setInterval(watchdog, Math.min(1000, watchdogMillis / 4)))
+      for (let nth = 0; nth < initialWorkers; nth++) spawn()
+    })
+    return Effect.ensuring(finished, Effect.sync(stop))
+  })
+
+/** Runs a pool until it finishes or a signal arrives. Succeeds with true after a signal. */
+const untilInterrupted = (pool: Effect.Effect<void>): Effect.Effect<boolean> =>
+  Effect.raceFirst(Effect.as(pool, false), Effect.as(interrupted, true))
 
 export interface Progress {
   readonly tally: Tally
@@ -54,185 +135,173 @@ export interface Shaken {
   readonly isRepeatable: boolean
 }
 
-/** A piece of a batch should take about so long, in real milliseconds: often enough to tell, and rarely enough to be cheap. */
-const pieceMillis = 100
-const mostInAPiece = 64
-/** Pieces of so many runs or more are worth to be as long as a recording is of use, or two processes would make the same. */
-const leastWhole = 5
-/** Another process takes about so long until it is any help, in real milliseconds: what one has done by then needs no other. */
-const aloneMillis = 1000
+/** The target duration of a chunk of runs, in real milliseconds: short enough to show progress, and long enough to keep messaging cheap. */
+const chunkMillis = 100
+const maxChunkRuns = 64
+/** A chunk of at least this many runs is extended to the next recording, so that two workers do not make the same recording. */
+const minAlignedRuns = 5
 
-class Pool {
+/**
+ * Hands out chunks of runs in order, and then shrinks the findings. The result does not depend on the number of workers: the finding with the
+ * lowest run number counts, and later runs are discarded. A run whose worker is lost becomes a finding.
+ */
+class ShakeScheduler implements Scheduler {
   readonly #scenario: Scenario
-  readonly #shaking: Shaking
-  readonly #onEnd: (error: Error | undefined) => void
-  readonly #started = performance.now()
-  readonly #jobs = new Set<Job>()
+  readonly #options: Shaking
+  readonly #startedAt = performance.now()
   readonly #violations: ViolationFound[] = []
-  /** What a process that was lost had not done yet. */
-  readonly #left: (Task & { readonly _tag: "sweep" })[] = []
-  #next: number
-  /** What is still to be done with what was found; undefined while runs are swept. */
-  #after: Task[] | undefined = undefined
-  isRepeatable = true
+  /** The runs that lost workers left unfinished. */
+  readonly #requeued: (Task & { readonly _tag: "sweep" })[] = []
+  #nextRun: number
+  /** The remaining tasks of the second phase. Undefined during the sweep. */
+  #followUps: Task[] | undefined = undefined
   #shrinks = 0
-  readonly #patrol: NodeJS.Timeout
-  readonly #others: NodeJS.Timeout
+  isRepeatable = true
 
-  constructor(scenario: Scenario, shaking: Shaking, onEnd: (error: Error | undefined) => void) {
+  constructor(scenario: Scenario, options: Shaking) {
     this.#scenario = scenario
-    this.#shaking = shaking
-    this.#onEnd = onEnd
-    this.#next = shaking.sum.next
-    this.#hire()
-    this.#others = setTimeout(() => {
-      while (this.#after?.length !== 0 && this.#jobs.size < shaking.jobs) this.#hire()
-    }, aloneMillis)
-    this.#patrol = setInterval(
-      () => {
-        for (const job of [...this.#jobs]) job.watch(shaking.watchdogMillis)
-      },
-      Math.min(1000, shaking.watchdogMillis / 4),
-    )
+    this.#options = options
+    this.#nextRun = options.sum.next
   }
 
-  /** Ends every process. */
-  stop(): void {
-    clearInterval(this.#patrol)
-    clearTimeout(this.#others)
-    for (const job of this.#jobs) job.kill()
-    this.#jobs.clear()
+  needsWorker(workers: number): boolean {
+    return this.#followUps?.length !== 0 && workers < this.#options.jobs
   }
 
-  #hire(): void {
-    const { load, batch } = this.#shaking
-    const job = new Job(
-      { load, batch },
-      {
-        hear: (each, message) => this.#hear(each, message),
-        lost: (each, why) => this.#lost(each, why),
-      },
-    )
-    this.#jobs.add(job)
-    this.#assign(job)
+  next(workers: number): Task | undefined {
+    if (this.#followUps !== undefined) return this.#followUps.shift()
+    const { sum, timeMillis = Number.POSITIVE_INFINITY } = this.#options
+    const { last, end } = sum
+    const requeued = this.#requeued.findIndex(({ from }) => from < last)
+    if (requeued >= 0) return this.#requeued.splice(requeued, 1)[0]
+    const from = this.#nextRun
+    if (from >= Math.min(end, last) || performance.now() - this.#startedAt >= timeMillis) return undefined
+    const size = this.#chunkSize(workers)
+    this.#nextRun = Math.min(end, size < minAlignedRuns ? from + size : nextRecording(from + size))
+    return { _tag: "sweep", from, to: this.#nextRun }
   }
 
-  #hear(job: Job, message: FromJob): void {
-    if (message._tag === "alive") {
-      if (job.task?._tag !== "shrink") return
-      this.#shrinks++
-      this.#tell()
-      return
-    }
-    if (message._tag === "shrunk") this.#violations.push(message.violation)
-    else if (message._tag === "repeated") this.isRepeatable = message.isSame
-    else if (message._tag === "swept" && job.task?._tag === "sweep") {
-      this.#shaking.sum.add({ ...job.task, swept: message.swept })
-      this.#tell()
-    }
-    job.task = undefined
-    this.#assign(job)
-  }
-
-  #tell(): void {
-    const { tally, distinct } = this.#shaking.sum
-    this.#shaking.see({ tally, findings: distinct.length, shrinks: this.#shrinks })
-  }
-
-  #assign(job: Job): void {
-    const task = this.#after === undefined ? this.#piece() : this.#after.shift()
-    if (task !== undefined) job.ask(task)
-    else if (this.#after === undefined) this.#endSweep()
-    else if (![...this.#jobs].some((each) => each.task !== undefined)) this.#onEnd(undefined)
-  }
-
-  #piece(): Task | undefined {
-    const { last, end } = this.#shaking.sum
-    const left = this.#left.findIndex(({ from }) => from < last)
-    if (left >= 0) return this.#left.splice(left, 1)[0]
-    const { timeMillis = Number.POSITIVE_INFINITY } = this.#shaking
-    const pace = this.#pace()
-    const to = Math.min(end, pace < leastWhole ? this.#next + pace : nextRecording(this.#next + pace))
-    if (this.#next >= Math.min(end, last) || performance.now() - this.#started >= timeMillis) return undefined
-    const from = this.#next
-    this.#next = to
-    return { _tag: "sweep", from, to }
-  }
-
-  /** How many runs make a piece, at the pace so far: the first ones one by one. */
-  #pace(): number {
-    const { runs } = this.#shaking.sum.tally
-    if (runs < this.#shaking.jobs) return 1
-    const each = ((performance.now() - this.#started) * this.#jobs.size) / runs
-    return Math.max(1, Math.min(mostInAPiece, Math.floor(pieceMillis / each)))
+  /** The number of runs that take `chunkMillis` at the rate so far. The first runs are handed out one by one. */
+  #chunkSize(workers: number): number {
+    const { runs } = this.#options.sum.tally
+    if (runs < this.#options.jobs) return 1
+    const millisPerRun = ((performance.now() - this.#startedAt) * workers) / runs
+    return Math.max(1, Math.min(maxChunkRuns, Math.floor(chunkMillis / millisPerRun)))
   }
 
   /**
-   * Once nobody is at a run that could still count, what was found is shrunk by whoever is free. Where nothing was, somebody says whether
-   * the runs have left something behind: systems of our own are tested for it.
+   * Ends the sweep once all running chunks come after the first failure, and queues the findings for shrinking. Without findings, a loaded
+   * system is checked for state that leaks between runs. The test suite checks the built-in systems for that.
    */
-  #endSweep(): void {
-    const { last } = this.#shaking.sum
-    const counts = ({ task }: Job) => task?._tag === "sweep" && task.from < last
-    if ([...this.#jobs].some(counts)) return
-    const { findings } = this.#shaking.sum.swept
-    this.#after = this.#shaking.isPart ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
-    if (findings.length === 0 && this.#shaking.load.length > 0) this.#after.push({ _tag: "repeat" })
-    // Whoever is still at a run that counts no more would only be waited for.
-    for (const job of [...this.#jobs].filter(({ task }) => task !== undefined)) this.#dismiss(job)
-    if (this.#jobs.size === 0) this.#hire()
-    else for (const job of this.#jobs) this.#assign(job)
+  startNextPhase(running: readonly Task[]): boolean {
+    const { sum, isPart, load } = this.#options
+    if (this.#followUps !== undefined) return false
+    if (running.some((task) => task._tag === "sweep" && task.from < sum.last)) return false
+    const { findings } = sum.swept
+    this.#followUps = isPart ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
+    if (findings.length === 0 && load.length > 0) this.#followUps.push({ _tag: "repeat" })
+    return true
   }
 
-  #dismiss(job: Job): void {
-    job.kill()
-    this.#jobs.delete(job)
-  }
-
-  #lost(job: Job, why: string): void {
-    const { task } = job
-    this.#jobs.delete(job)
-    if (task === undefined || job.at === undefined) {
-      this.#onEnd(new Error(`A worker process was lost: ${why}.`))
-      return
+  onMessage(task: Task, message: FromJob): void {
+    if (message._tag === "shrunk") this.#violations.push(message.violation)
+    else if (message._tag === "repeated") this.isRepeatable = message.isSame
+    else if (message._tag === "alive" && task._tag === "shrink") {
+      this.#shrinks++
+      this.#reportProgress()
+    } else if (message._tag === "swept" && task._tag === "sweep") {
+      this.#options.sum.add({ ...task, swept: message.swept })
+      this.#reportProgress()
     }
+  }
+
+  onLost(task: Task, lastRun: number, why: string): void {
     if (task._tag === "sweep") {
-      // Until it tells of its first run, it is at the last one of the piece before.
-      const at = Math.max(task.from, job.at)
-      this.#shaking.sum.add(lostRun(at, why))
-      this.#tell()
-      if (task.from < at) this.#left.push({ ...task, to: at })
-      if (at + 1 < task.to) this.#left.push({ ...task, from: at + 1 })
+      // Until a worker reports the first run of a chunk, `lastRun` is still from its previous chunk.
+      const at = Math.max(task.from, lastRun)
+      this.#options.sum.add(lostRun(at, why))
+      this.#reportProgress()
+      if (task.from < at) this.#requeued.push({ ...task, to: at })
+      if (at + 1 < task.to) this.#requeued.push({ ...task, from: at + 1 })
     } else if (task._tag === "shrink") {
-      // A smaller input does not come back: then the one that does is what was found.
+      // A shrink candidate did not finish, so the original input is the counterexample.
       const { run, invariant, reason } = task.found
-      const { input, how } = runOfBatch(this.#scenario, this.#shaking.batch, run)
+      const { input, how } = runOfBatch(this.#scenario, this.#options.batch, run)
       this.#violations.push({ invariant, reason, run, input, drawnFrom: input, how, shrinks: 0, tried: 0 })
     }
-    this.#hire()
   }
 
-  /** What is known so far; what comes behind the finding that counts is left out. */
+  #reportProgress(): void {
+    const { tally, distinct } = this.#options.sum
+    this.#options.see({ tally, findings: distinct.length, shrinks: this.#shrinks })
+  }
+
+  /** The result so far, without the runs after the finding that ended the search. */
   result(): ShakeResult {
-    const { tally, findings } = this.#shaking.sum.swept
+    const { tally, findings } = this.#options.sum.swept
     const violations = this.#violations.sort((a, b) => a.run - b.run)
-    return concluded(this.#scenario, this.#shaking.batch, tally, findings, violations)
+    return concluded(this.#scenario, this.#options.batch, tally, findings, violations)
   }
 }
 
-/** Shakes a scenario in jobs. Cut short by a signal, it says what was found so far. */
-export const shakeInJobs = (scenario: Scenario, shaking: Shaking): Effect.Effect<Shaken> =>
-  Effect.suspend(() => {
-    let pool: Pool | undefined
-    const ended = Effect.callback<void>((resume) => {
-      pool = new Pool(scenario, shaking, (error) => resume(error === undefined ? Effect.void : Effect.die(error)))
-      return Effect.sync(() => pool?.stop())
-    })
-    return Effect.raceFirst(Effect.as(ended, false), Effect.as(interrupted, true)).pipe(
-      Effect.map((cut) => {
-        const { isRepeatable } = pool as Pool
-        return { result: (pool as Pool).result(), cut, isRepeatable }
-      }),
-      Effect.ensuring(Effect.sync(() => pool?.stop())),
-    )
-  })
+/** Shakes a scenario in worker processes. After a signal, it succeeds with the partial result. */
+export const shakeInJobs = Effect.fnUntraced(function* (
+  scenario: Scenario,
+  options: Shaking,
+): Effect.fn.Return<Shaken> {
+  const { load, batch, watchdogMillis } = options
+  const scheduler = new ShakeScheduler(scenario, options)
+  const cut = yield* untilInterrupted(
+    runPool(scheduler, { setting: { load, batch }, initialWorkers: 1, watchdogMillis }),
+  )
+  return { result: scheduler.result(), cut, isRepeatable: scheduler.isRepeatable }
+})
+
+export type RowTask = Task & { readonly _tag: "judge" }
+
+/** A row of the matrix, or the reason why its worker was lost. */
+export type MatrixRow = Judged | { readonly lost: string }
+
+export interface Judging {
+  readonly setting: Setting
+  /** The longest tasks come first, so that the workers finish at about the same time. */
+  readonly tasks: readonly RowTask[]
+  readonly jobs: number
+  readonly watchdogMillis: number
+  readonly see: (done: number) => void
+}
+
+/** Checks the rows of a matrix in worker processes. After a signal, it succeeds with the finished rows. */
+export const judgeRows = Effect.fnUntraced(function* ({ setting, tasks, jobs, watchdogMillis, see }: Judging) {
+  const pending = [...tasks]
+  const rows = new Map<Task, MatrixRow>()
+  const scheduler: Scheduler = {
+    next: () => pending.shift(),
+    onMessage: (task, message) => {
+      if (message._tag === "judged") see(rows.set(task, message.judged).size)
+    },
+    onLost: (task, run, why) => rows.set(task, { lost: `run ${run} did not finish: ${why}` }),
+  }
+  const initialWorkers = Math.min(jobs, tasks.length)
+  const cut = yield* untilInterrupted(runPool(scheduler, { setting, initialWorkers, watchdogMillis }))
+  return { rows, cut }
+})
+
+/** Whether an input violates an invariant in a process that has run nothing else. If it does not, state has leaked between runs. */
+export const breaksAfresh = Effect.fnUntraced(function* (
+  { name: scenario }: Scenario,
+  input: Input,
+  invariant: string,
+  load: readonly string[],
+) {
+  const pending: Task[] = [{ _tag: "play", scenario, input, invariant }]
+  const results: boolean[] = []
+  const scheduler: Scheduler = {
+    next: () => pending.shift(),
+    onMessage: (_, message) => {
+      if (message._tag === "played") results.push(message.isBroken)
+    },
+  }
+  yield* runPool(scheduler, { setting: { load }, initialWorkers: 1, watchdogMillis: Number.POSITIVE_INFINITY })
+  return results.includes(true)
+})

@@ -6,12 +6,12 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { type Piece, Sum, Swept } from "#explore"
 import { canonicalJson, plural, quote, type Scenario, trouble, writeText } from "#run"
-import { exitCodes } from "../output/json.ts"
 import { codeOf } from "../code-hash.ts"
-import { Batch } from "./worker-process.ts"
-import { type Shaking, shakeInJobs } from "./pool.ts"
+import { exitCodes } from "../output/json.ts"
 import { exitWith } from "../process/exit-code.ts"
 import { accept, note } from "../usage.ts"
+import { type Shaking, shakeInJobs } from "./pool.ts"
+import { Batch } from "./worker-process.ts"
 
 /** The format that this version reads and writes. */
 const shardFormat = 1

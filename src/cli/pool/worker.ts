@@ -7,8 +7,8 @@ import { inputOfBatch, judgeVariant, repeating, shrinkFound, storiesOf, sweep } 
 import { Mistake } from "#kit"
 import { run, type Scenario, withParameters } from "#run"
 import { catalogue } from "../load/catalogue.ts"
-import type { Batch, FromJob, Task, ToJob } from "./worker-process.ts"
 import { watchLoops } from "../process/loop-detector.ts"
+import type { Batch, FromJob, Task, ToJob } from "./worker-process.ts"
 
 const tell = (message: FromJob) => process.send?.(message)
 

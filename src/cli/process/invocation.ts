@@ -14,10 +14,10 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Mistake } from "#kit"
 import { versions } from "#run"
-import { defectCode } from "../output/json.ts"
 import { escaping } from "../output/console.ts"
-import { Status } from "./exit-code.ts"
+import { defectCode } from "../output/json.ts"
 import { complain, joinNegatives, note, sayCliError, type UsageError } from "../usage.ts"
+import { Status } from "./exit-code.ts"
 
 /** The exit code of what the user got wrong. */
 const usageCode = 3

@@ -12,7 +12,10 @@ const freeEvery = 500
 export const watchLoops = (): void => {
   const free = new Int32Array(new SharedArrayBuffer(4))
   setInterval(() => Atomics.add(free, 0, 1), freeEvery).unref()
-  const watcher = new Worker(new URL(source ? "./loop-detector-thread.ts" : "./loop-detector-thread.js", import.meta.url), { workerData: free })
+  const watcher = new Worker(
+    new URL(source ? "./loop-detector-thread.ts" : "./loop-detector-thread.js", import.meta.url),
+    { workerData: free },
+  )
   // Without an inspector nobody can look.
   watcher.on("error", () => {})
   watcher.unref()

@@ -1,12 +1,16 @@
 /** Whoever waits for a batch that others play: hands out its tasks, a few at a time, and hears the answers. */
+
 import { createHash } from "node:crypto"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import type { Sum } from "#explore"
-import { canonicalJson } from "#run"
-import { interrupted } from "../process/events.ts"
+import { concluded, type Discovery, type Sum } from "#explore"
+import { canonicalJson, type Scenario } from "#run"
+import { printable } from "#text"
+import { codeOf } from "../code-hash.ts"
+import { type Aim, tellProgress, terminalLine } from "../output/progress.ts"
+import { type Judging, type MatrixRow, type RowTask, type Shaken, type Shaking, shakeInJobs } from "../pool/pool.ts"
 import type { Batch } from "../pool/worker-process.ts"
-import type { MatrixRow, RowTask } from "../rows.ts"
+import { interrupted } from "../process/events.ts"
 import { patient, withQueue } from "./database.ts"
 import {
   type Answered,
@@ -131,7 +135,7 @@ interface SweepAsking extends Asking {
 }
 
 /** Has others sweep a batch. */
-export const sweepByOthers = (asking: SweepAsking) => {
+const sweepByOthers = (asking: SweepAsking) => {
   const { batch, runs, sum, timeMillis = Number.POSITIVE_INFINITY, see } = asking
   const startedAt = performance.now()
   const played = { runs: 0, millis: 0 }
@@ -177,7 +181,7 @@ interface RowsAsking extends Asking {
 }
 
 /** Has others judge the rows of a matrix. */
-export const judgeByOthers = (asking: RowsAsking) => {
+const judgeByOthers = (asking: RowsAsking) => {
   const { name, tasks, see } = asking
   const rows = new Map<RowTask, MatrixRow>()
   let asked = 0
@@ -196,3 +200,78 @@ export const judgeByOthers = (asking: RowsAsking) => {
     see: (crew) => see(rows.size, crew),
   }).pipe(Effect.map(({ cut }) => ({ rows, cut })))
 }
+
+export const judgeElsewhere = (url: string, { setting: { load }, tasks, watchdogMillis }: Judging) => {
+  const screen = watching()
+  const name = `the matrix of ${new Set(tasks.map(({ scenario }) => scenario)).size === 1 ? tasks[0]?.scenario : "all systems"}`
+  const judged = judgeByOthers({
+    url,
+    code: codeOf(load),
+    load,
+    watchdogMillis,
+    name,
+    tasks,
+    see: (done, crew) => screen.write(`${done} of ${tasks.length} designs`, tellCrew(crew)),
+  })
+  return Effect.ensuring(judged, Effect.sync(screen.wipe))
+}
+
+export const shakeByOthers = Effect.fnUntraced(function* (
+  scenario: Scenario,
+  shaking: Shaking,
+  { url, runs, aim }: { readonly url: string; readonly runs: number; readonly aim: Aim },
+) {
+  const { batch, sum, load } = shaking
+  const screen = watching()
+  const startedAt = performance.now()
+  let before: number | undefined
+  const see = (crew: Crew) => {
+    before ??= sum.tally.runs
+    const progress = { tally: sum.tally, findings: sum.distinct.length, shrinks: 0, before }
+    screen.write(
+      `${scenario.name}, seed ${batch.seed}`,
+      tellProgress(aim, progress, performance.now() - startedAt),
+      tellCrew(crew),
+      ...tellFindings(sum.distinct),
+    )
+  }
+  const { cut, isRepeatable } = yield* Effect.ensuring(
+    sweepByOthers({ ...shaking, url, code: codeOf(load), runs, see }),
+    Effect.sync(screen.wipe),
+  )
+  if (cut) {
+    const { tally, findings } = sum.swept
+    return { result: concluded(scenario, batch, tally, findings, []), cut, isRepeatable } satisfies Shaken
+  }
+  // There is no time to play any run here.
+  const shaken = yield* shakeInJobs(scenario, { ...shaking, timeMillis: 0 })
+  return { ...shaken, isRepeatable }
+})
+
+/** So often a line is worth it where nothing can be written over, in real milliseconds. */
+const every = 10_000
+const mostFindings = 3
+
+const watching = () => {
+  let toldAt = Number.NEGATIVE_INFINITY
+  const tell = (...lines: readonly string[]): void => {
+    if (performance.now() - toldAt < every) return
+    toldAt = performance.now()
+    console.error(`snowglobe: ${printable(lines.join(" · "))}`)
+  }
+  return terminalLine() ?? { write: tell, wipe: () => {} }
+}
+
+const tellCrew = ({ workers, cores, others }: Crew): string => {
+  const other = others === 0 ? "" : `, and ${others} with different code or --load files`
+  if (workers === 0) return `no worker yet${other}; start one with snowglobe work`
+  return `${workers} ${workers === 1 ? "worker" : "workers"} on ${cores} ${cores === 1 ? "core" : "cores"}${other}`
+}
+
+/** The first findings, a line for each. */
+const tellFindings = (findings: readonly Discovery[]): readonly string[] => [
+  ...findings
+    .slice(0, mostFindings)
+    .map((each) => `run ${each.run}: ${each._tag === "defect" ? each.line : `violates ${each.invariant}`}`),
+  ...(findings.length > mostFindings ? [`and ${findings.length - mostFindings} more`] : []),
+]

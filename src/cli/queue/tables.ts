@@ -9,8 +9,8 @@ import * as Schema from "effect/Schema"
 import { SqlClient } from "effect/sql/SqlClient"
 import { Swept } from "#explore"
 import { canonicalJson } from "#run"
+import type { MatrixRow } from "../pool/pool.ts"
 import type { Batch, Task } from "../pool/worker-process.ts"
-import type { MatrixRow } from "../rows.ts"
 
 /** A batch that nobody has waited for is dropped: by workers after twice as long as by whoever comes back to it, so that no task is lost between them. */
 const leftAfter = "30 seconds"

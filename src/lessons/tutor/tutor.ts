@@ -1,7 +1,7 @@
 /** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
 import { parseTime } from "#run"
 import { isPuzzle } from "../grading.ts"
-import { after, beginning, type Notes, type Step } from "../progress.ts"
+import { after, beginning, type Given, type Notes, type Step } from "../progress.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
 import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
@@ -98,16 +98,22 @@ export class Tutor {
   press(key: string): boolean {
     const act = this.#act
     if (act?.press(key) !== true) return false
-    if (act.isOver) this.#goOn(act)
+    if (act.isOver) this.#goOn(act.step)
     return true
   }
 
-  #goOn(act: StepHandler): void {
+  /** Ends the current step without a key, and records what the learner typed, if anything. Skipping a choice also skips its result. */
+  finishStep(given: Given = {}): void {
+    const { step } = this
+    this.#goOn(step === "predict" ? "watch" : step === "repair it" ? "verify" : step, given)
+  }
+
+  #goOn(step: Step, typed?: Given): void {
     this.#remember(this.#notes)
     const { lesson, keep } = this.#options
     const { answers = "" } = this.#notes
-    const isAsked = act.step === "watch" && answers.length < lesson.questions.length
-    this.#notes = after(act.step, this.#notes)
+    const isAsked = typed === undefined && step === "watch" && answers.length < lesson.questions.length
+    this.#notes = after(step, { ...this.#notes, ...typed })
     this.#act = isAsked ? this.#question(answers.length, answers) : this.#actOf(this.#notes.next ?? "take away")
     // The last step needs no input, so it is complete at once.
     if (this.#act === undefined) this.#notes = after("take away", this.#notes)
