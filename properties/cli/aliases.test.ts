@@ -8,7 +8,7 @@ import { readCorpus } from "#explore"
 import { applyDesign, encodeToken, inPart, named, run, type Scenario, saveInput } from "#run"
 import { scenarios } from "#scenarios"
 import { parseTalk } from "../../src/cli/lesson/talk.ts"
-import { catalogue } from "../../src/cli/load/catalogue.ts"
+import { loadScenarios } from "../../src/cli/load/catalogue.ts"
 import { playable } from "../../src/ui/controls/menus.ts"
 import { askJson } from "./run-cli.ts"
 
@@ -24,7 +24,7 @@ const token = encodeToken(old, digest, scenario) ?? ""
 
 describe("an earlier name of a scenario", () => {
   it("names one scenario, with and without +monitoring", async () => {
-    const known = await catalogue([])
+    const known = await loadScenarios([])
     for (const { name, aliases = [] } of scenarios) {
       for (const alias of aliases) {
         expect([named(known, alias)?.name, named(known, `${alias}+monitoring`)?.name]).toEqual([

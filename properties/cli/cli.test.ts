@@ -1,7 +1,4 @@
-/**
- * The command line: what it answers, in which shape, and how it ends. Most commands run in this process; what only a
- * process of its own can show (pipes, signals, exit codes) is asked of the built one.
- */
+/** The output and the exit codes of the command line. Most commands run in this process. Tests of pipes, signals and process exit start the built binary. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
@@ -18,7 +15,7 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { exitCodeOf } from "../../src/cli/output/json.ts"
 import { joinNegatives } from "../../src/cli/usage.ts"
-import { type Answer, ask, askJson } from "./run-cli.ts"
+import { ask, askJson, type CliResult } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-cli-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -26,13 +23,13 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const storm = "replication/storm"
 const codes: Readonly<Record<string, number>> = { holds: 0, violated: 1, unknown: 2 }
 
-describe("what is wrong is said in one line, with exit code 3", () => {
+describe("invalid input gives a one-line error and exit code 3", () => {
   const oversized = join(folder, "oversized.json")
   writeFileSync(oversized, " ".repeat(1024 * 1024 + 1))
   const text = join(folder, "text.json")
   writeFileSync(text, "not JSON")
 
-  it.each<readonly [args: readonly string[], says: string]>([
+  it.each<readonly [args: readonly string[], message: string]>([
     [["stake"], "unknown command 'stake'; did you mean shake? valid values: run, shake, replay, diff, matrix, list"],
     [["--tui"], "unknown flag '--tui'"],
     [["run"], "missing argument <scenario>"],
@@ -100,10 +97,10 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     [["replay", text], "it is not JSON"],
     [["list", "replicaton"], "unknown system 'replicaton'; did you mean replication?"],
     [["list", "ring", "all"], "unexpected argument 'all'"],
-  ])("%j", async (args, says) => {
+  ])("%j", async (args, message) => {
     const { code, out, err } = await ask(...args)
     expect(err).toHaveLength(1)
-    expect(err[0]).toContain(says)
+    expect(err[0]).toContain(message)
     expect(err[0]).toMatch(/^snowglobe: \P{Cc}*$/u)
     expect(err[0]).not.toMatch(/\.[jt]s:\d/)
     expect({ code, out }).toEqual({ code: 3, out: "" })
@@ -111,11 +108,11 @@ describe("what is wrong is said in one line, with exit code 3", () => {
 })
 
 describe("run", () => {
-  it("says in JSON what happened, and ends as the verdict says", async () => {
+  it("prints the result as JSON, and exits with the verdict's code", async () => {
     const { json, code, err } = await askJson("run", storm, "--seed", "3")
     expect(json).toMatchObject({ scenario: storm, seed: 3, design: { ack: "quorum" } })
     expect(json.digest).toMatch(/^[0-9a-f]{16}$/)
-    for (const figure of ["events", "virtualMillis", "wallMillis"]) expect(json[figure]).toBeGreaterThan(0)
+    for (const metric of ["events", "virtualMillis", "wallMillis"]) expect(json[metric]).toBeGreaterThan(0)
     expect(json.invariants.length).toBeGreaterThan(0)
     for (const invariant of json.invariants) {
       expect(invariant).toMatchObject({
@@ -125,13 +122,13 @@ describe("run", () => {
         exercised: expect.any(Number),
       })
     }
-    for (const figure of json.measured) expect(Object.keys(figure)).toEqual(["name", "value", "unit"])
+    for (const metric of json.measured) expect(Object.keys(metric)).toEqual(["name", "value", "unit"])
     expect(Object.values(json.faultsFired).every(Number.isInteger)).toBe(true)
     expect(code).toBe(codes[json.verdict])
     expect(err).toEqual([])
   })
 
-  it("the same seed gives the same digest, another seed another", async () => {
+  it("gives the same digest for the same seed, and a different one for another seed", async () => {
     const [first, again, other] = [
       await askJson("run", storm),
       await askJson("run", storm, "--seed", "1"),
@@ -141,26 +138,26 @@ describe("run", () => {
     expect(other.json.digest).not.toBe(first.json.digest)
   })
 
-  it("adds faults to the story's, or leaves all out", async () => {
+  it("adds --faults to the scripted faults, or removes them all", async () => {
     const none = await askJson("run", storm, "--faults", "none")
     expect(none.json.faultsFired).toEqual({})
     const more = await askJson("run", storm, "--faults", "pause:n3@1s+200,pause:n2@2s+200")
-    const story = await askJson("run", storm)
-    expect(more.json.faultsFired).toEqual({ ...story.json.faultsFired, pause: 2 })
+    const scripted = await askJson("run", storm)
+    expect(more.json.faultsFired).toEqual({ ...scripted.json.faultsFired, pause: 2 })
   })
 
-  it("the calm waits for a fault that comes late", async () => {
+  it("delays the recovery phase for a late fault", async () => {
     const { json } = await askJson("run", storm, "--faults", "pause:n3@30s+500")
     expect(json.faultsFired.pause).toBe(1)
     expect(json.virtualMillis).toBeGreaterThan(30_000)
   })
 
-  it("another design is another run", async () => {
+  it("applies every --design flag", async () => {
     const { json } = await askJson("run", storm, "--design", "ack=local", "--design", "read=any")
     expect(json.design).toMatchObject({ ack: "local", read: "any" })
   })
 
-  it("tells it as text without escapes, and in ASCII if asked", async () => {
+  it("prints text without escape sequences, and only ASCII with --ascii", async () => {
     const { out } = await ask("run", storm)
     expect(stripVTControlCharacters(out)).toBe(out)
     expect(out).not.toBe("")
@@ -170,7 +167,7 @@ describe("run", () => {
 })
 
 describe("replay", () => {
-  it("a token and a file bring the very run back", async () => {
+  it("reproduces the run from a token and from a file", async () => {
     const saved = join(folder, "saved.json")
     const { json, code } = await askJson("run", storm, "--faults", "pause:n2@1s+400", "--save", saved)
     for (const what of [json.token, saved]) {
@@ -180,7 +177,7 @@ describe("replay", () => {
     }
   })
 
-  it("says when the digest is another one, and judges anew", async () => {
+  it("reports a changed digest, and checks the invariants again", async () => {
     const saved = join(folder, "changed.json")
     const { json } = await askJson("run", storm, "--save", saved)
     const input = JSON.parse(readFileSync(saved, "utf8"))
@@ -211,12 +208,12 @@ describe("replay", () => {
     ])
   })
 
-  it("an input of strangers is checked like one that was typed", async () => {
+  it("validates an untrusted file like typed flags", async () => {
     const saved = join(folder, "stranger.json")
     await ask("run", storm, "--save", saved)
     const input = JSON.parse(readFileSync(saved, "utf8"))
     const [operation] = input.operations
-    const strangers = [
+    const changes = [
       [{ scenario: "zebra" }, "unknown scenario 'zebra'"],
       [{ design: { ack: "never" } }, "unknown value of ack 'never'"],
       [{ size: { nodes: 1_000_000 } }, "parameter nodes is 1000000"],
@@ -226,16 +223,16 @@ describe("replay", () => {
       [{ operations: [{ ...operation, call: { _tag: "explode" } }] }, "is not a valid call for replication/storm"],
       [{ until: 9_000_000_000_000 }, "but a run lasts at most 24 hours"],
     ] as const
-    for (const [change, says] of strangers) {
+    for (const [change, message] of changes) {
       writeFileSync(saved, JSON.stringify({ ...input, ...change }))
       const { code, err, out } = await ask("replay", saved)
       expect({ code, out }).toEqual({ code: 3, out: "" })
       expect(err).toHaveLength(1)
-      expect(err[0]).toContain(says)
+      expect(err[0]).toContain(message)
     }
   })
 
-  it("tells the run up to an instant, which must be within it", async () => {
+  it("prints the run up to --at, which must be within the run", async () => {
     const { json } = await askJson("run", storm)
     const at = await askJson("replay", json.token, "--at", "1s")
     expect(at.json).toMatchObject({ atMillis: 1000, digest: json.digest })
@@ -248,7 +245,7 @@ describe("replay", () => {
 })
 
 describe("list", () => {
-  it("names all there is, as text and as JSON", async () => {
+  it("lists every scenario and system, as text and as JSON", async () => {
     const { json, code } = await askJson("list")
     expect(code).toBe(0)
     expect(json.scenarios.map(({ name }: { name: string }) => name)).toEqual(scenarios.map(({ name }) => name))
@@ -274,7 +271,7 @@ describe("list", () => {
     for (const { name } of [...scenarios, ...systems]) expect(out).toContain(name)
   })
 
-  it("help and version end in 0", async () => {
+  it("--help and --version exit with 0", async () => {
     expect((await ask("--version")).code).toBe(0)
     const help = await ask("run", "--help")
     expect(help).toMatchObject({ code: 0, err: [] })
@@ -282,8 +279,8 @@ describe("list", () => {
   })
 })
 
-describe("parts", () => {
-  it("what cannot be simulated has a code of its own", () => {
+describe("helper functions", () => {
+  it("a run that cannot be simulated has its own exit code", () => {
     expect(exitCodeOf({ outcome: "done", verdict: "violated" })).toBe(1)
     expect(exitCodeOf({ outcome: "escape", verdict: "violated" })).toBe(4)
     expect(exitCodeOf({ outcome: "defect", verdict: "violated" })).toBe(1)
@@ -301,29 +298,29 @@ describe("the built binary", () => {
   const start = (args: readonly string[]) => {
     const { FORCE_COLOR: _, NO_COLOR: __, ...env } = process.env
     const child = spawn(process.execPath, [bin, ...args], { env, stdio: ["ignore", "pipe", "pipe"] })
-    const said = { out: "", err: "" }
-    child.stdout.on("data", (chunk) => (said.out += chunk))
-    child.stderr.on("data", (chunk) => (said.err += chunk))
-    const ended = new Promise<Answer & { readonly errText: string }>((resolve) =>
-      child.on("close", (code) => resolve({ code: code ?? -1, out: said.out, err: [], errText: said.err })),
+    const output = { out: "", err: "" }
+    child.stdout.on("data", (chunk) => (output.out += chunk))
+    child.stderr.on("data", (chunk) => (output.err += chunk))
+    const ended = new Promise<CliResult & { readonly errText: string }>((resolve) =>
+      child.on("close", (code) => resolve({ code: code ?? -1, out: output.out, err: [], errText: output.err })),
     )
     return { child, ended }
   }
 
-  it("alone tells a story in plain text and ends in 0", { tags: "slow" }, async () => {
+  it("prints the introduction as plain text and exits with 0 if no command is given", { tags: "slow" }, async () => {
     const { code, out, errText } = await start([]).ended
     expect({ code, errText }).toEqual({ code: 0, errText: "" })
     expect(stripVTControlCharacters(out)).toBe(out)
     expect(out).not.toBe("")
   })
 
-  it("ends as the command did", async () => {
+  it("exits with the command's code", async () => {
     const { code, out, errText } = await start(["run", "nowhere"]).ended
     expect({ code, out }).toEqual({ code: 3, out: "" })
     expect(errText.trimEnd().split("\n")).toHaveLength(1)
   })
 
-  it("names the line of a loop that never ends, and ends", { tags: "slow" }, async () => {
+  it("prints the source line of an infinite loop, and exits", { tags: "slow" }, async () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const lines = readFileSync(file, "utf8").split("\n")
     const line = lines.findIndex((each) => each.includes("for (; forEver")) + 1
@@ -333,14 +330,14 @@ describe("the built binary", () => {
     expect(errText).toContain(`stuck.ts:${line}:`)
   })
 
-  it("names it where the loop leads through libraries half of the time", { tags: "slow" }, async () => {
+  it("prints the user's line even if the loop spends half its time in libraries", { tags: "slow" }, async () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const { code, errText } = await start(["run", "restless/storm", "--load", file]).ended
     expect(code).toBe(1)
     expect(errText).toMatch(/^snowglobe: restless is stuck in an infinite loop at \S+stuck\.ts:\d+:\d+\n$/)
   })
 
-  it("is quiet when the reader of its pipe is gone", async () => {
+  it("exits quietly when its output pipe is closed", async () => {
     const { child, ended } = start(["list"])
     child.stdout.destroy()
     const { code, errText } = await ended
@@ -348,10 +345,10 @@ describe("the built binary", () => {
   })
 })
 
-describe("a run that a collector is told of", () => {
+describe("run --otlp", () => {
   const run = (port: number) => ask("run", "list/storm", "--otlp", `http://localhost:${port}/`)
 
-  it("sends it traces and metrics, and says how many", async () => {
+  it("sends traces and metrics to the collector, and prints their counts", async () => {
     const bodies = new Map<string | undefined, number>()
     const server = createServer((request, response) => {
       request.on("data", (chunk: Buffer) => bodies.set(request.url, (bodies.get(request.url) ?? 0) + chunk.length))

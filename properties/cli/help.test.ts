@@ -31,7 +31,7 @@ it("an example with an unknown flag would not parse", async () => {
   expect(await parse(["run", "replication/failover", "--nodes", "5"])).toBe(3)
 })
 
-it("an unknown command is answered with the names of all commands", async () => {
+it("the error for an unknown command lists all commands", async () => {
   const { err } = await ask("class")
   const [, names = ""] = (err[0] ?? "").split(/valid values: | \(try/)
   expect(names.split(", ").sort()).toEqual(commands.map(({ name }) => name).sort())

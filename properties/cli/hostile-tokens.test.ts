@@ -1,12 +1,12 @@
 // @module-tag slow
-/** Whatever somebody pastes, it ends in a verdict or in one line. All five hundred tokens are for `npm run thorough`. */
+/** Replaying any token ends in a verdict or a one-line error. `npm run thorough` tries 500 tokens. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"
 import { hostile } from "./hostile-tokens.ts"
 import { ask } from "./run-cli.ts"
 
-it("a hostile token ends in a verdict or in one line", async () => {
+it("a hostile token ends in a verdict or a one-line error", async () => {
   const codes = new Set<number>()
   await fc.assert(
     fc.asyncProperty(hostile(scenarios), async (token) => {
@@ -18,6 +18,6 @@ it("a hostile token ends in a verdict or in one line", async () => {
     }),
     { seed: 7, numRuns: 12 },
   )
-  // Runs are cut short by their events, not by the machine's speed: each time the same ones break, stay open or are refused.
+  // The limit is on events instead of time, so the same tokens are violated, unknown or rejected on every machine.
   expect([...codes]).toEqual(expect.arrayContaining([1, 2, 3]))
 })

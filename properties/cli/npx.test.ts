@@ -1,5 +1,5 @@
 // @module-tag slow
-/** In a clone npx has nothing to install: so there is nothing that an interruption could leave half done. */
+/** In a clone, npx installs nothing, so an interruption cannot leave a partial installation. */
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -52,12 +52,12 @@ describe("run --param", () => {
     [failover, "clients=1", "whose script has client c2; use clients=2 or more"],
     ["replication/two-of-five", "nodes=3", "whose script has the fault partition:"],
     [`${failover}+monitoring`, "monitoring.servers=3", "unknown parameter 'monitoring.servers'"],
-  ])("%s refuses %s in one line", async (name, pair, says) => {
+  ])("%s refuses %s in one line", async (name, pair, message) => {
     for (const command of ["run", "shake"]) {
       expect(await ask(command, name, "--param", pair)).toEqual({
         code: 3,
         out: "",
-        err: [expect.stringContaining(says)],
+        err: [expect.stringContaining(message)],
       })
     }
   })

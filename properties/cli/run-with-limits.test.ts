@@ -1,24 +1,24 @@
-/** No run takes the whole machine, or goes on when nobody wants it any more; one that was stopped has no verdict. */
+/** Resource limits and signals stop a run, and a stopped run has the verdict unknown. */
 import { spawn } from "node:child_process"
 import { setTimeout } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { ask, askJson } from "./run-cli.ts"
 
-/** A day on which nobody does anything. */
+/** The token of a 24-hour run with no operations. */
 const quietDay = "sg1.i1ZyBIFA16yg8GQluMEoIWNoYmKQq2BhZmBgUKykowRG0bFgBjzqYgE-GQ-"
 
-/** Plays it in a process of its own. */
+/** Replays `quietDay` in a child process. */
 const start = (...limits: readonly string[]) => {
   const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
   const child = spawn(process.execPath, [bin, "replay", quietDay, ...limits], { stdio: ["ignore", "pipe", "pipe"] })
-  const said = { out: "", err: "" }
-  child.stdout.on("data", (chunk) => (said.out += chunk))
-  child.stderr.on("data", (chunk) => (said.err += chunk))
-  return { child, ended: new Promise((resolve) => child.on("close", (code) => resolve({ code, ...said }))) }
+  const output = { out: "", err: "" }
+  child.stdout.on("data", (chunk) => (output.out += chunk))
+  child.stderr.on("data", (chunk) => (output.err += chunk))
+  return { child, ended: new Promise((resolve) => child.on("close", (code) => resolve({ code, ...output }))) }
 }
 
-describe("a run that goes on for too long", () => {
+describe("a run with limits", () => {
   it.each([
     [
       ["--max-events", "20000"],
@@ -28,7 +28,7 @@ describe("a run that goes on for too long", () => {
       ["--max-time", "50ms"],
       /^snowglobe: stopped at .* of 24:00:00: the run needs more than 50ms of CPU time; raise the limit with --max-time/,
     ],
-  ])("is stopped, and is unknown: %s", async (limit, why) => {
+  ])("is stopped with the verdict unknown: %s", async (limit, why) => {
     const { code, err, json } = await askJson("replay", quietDay, ...limit)
     expect({ code, verdict: json.verdict, outcome: json.outcome }).toEqual({
       code: 2,
@@ -38,7 +38,7 @@ describe("a run that goes on for too long", () => {
     expect(err).toEqual([expect.stringMatching(why)])
   })
 
-  it("is stopped where it needs too much memory", { tags: "slow" }, async () => {
+  it("is stopped if it needs too much memory", { tags: "slow" }, async () => {
     expect(await start("--max-memory", "1MB").ended).toMatchObject({
       code: 2,
       err: expect.stringMatching(
@@ -47,11 +47,11 @@ describe("a run that goes on for too long", () => {
     })
   })
 
-  it("is not said to be the same as another one that was stopped, too", async () => {
+  it("is not reported as identical to another stopped run", async () => {
     expect((await ask("diff", quietDay, quietDay, "--max-events", "5000")).code).toBe(2)
   })
 
-  it("is what it was where it is not", async () => {
+  it("has the same digest if it stays within them", async () => {
     const [whole, limited] = [
       await askJson("run", "replication/lost-write"),
       await askJson("run", "replication/lost-write", "--max-events", "100000"),
@@ -62,14 +62,14 @@ describe("a run that goes on for too long", () => {
   it.each([
     ["--max-events", "0", "must be a whole number from 1 to 1000000000"],
     ["--max-memory", "lots", "must be a size such as 400MB or 2GB"],
-  ])("has limits that make sense: %s %s", async (flag, value, right) => {
+  ])("rejects an invalid limit: %s %s", async (flag, value, right) => {
     const { code, err } = await ask("run", "replication/lost-write", flag, value)
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })
   })
 
-  it("ends with what it has when somebody asks it to", { tags: "slow" }, async () => {
+  it("stops with a partial result after SIGINT", { tags: "slow" }, async () => {
     const { child, ended } = start("--max-events", "100000000", "--max-memory", "100GB", "--max-time", "600s")
-    // It begins to listen after a second, and until then a signal ends it at once.
+    // The command handles signals only after about 1 s. An earlier signal would kill it.
     await setTimeout(3000)
     child.kill("SIGINT")
     expect(await ended).toEqual({

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The commands that open the screen, over a real terminal: what they show first, what they say when it is gone, and when there is none. */
+/** The commands that open the terminal UI, in a pseudo-terminal: the first frame, the summary after quitting, and the text fallback. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -16,15 +16,15 @@ const bin = new URL("../../src/bin/snowglobe", import.meta.url).pathname
 const open = (args: readonly string[], options: PtyOptions = {}) =>
   openPty([process.execPath, bin, ...args], { columns: 100, rows: 30, ...options })
 
-const invariant = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
-const crashed = run(invariant, {
-  ...invariant.story(1),
+const lostWrite = scenarios.find(({ name }) => name === "replication/lost-write") as Scenario
+const crashed = run(lostWrite, {
+  ...lostWrite.story(1),
   faults: [{ id: "f1", kind: "crash", target: "n1", at: 3_000_000 }],
 })
 const token = tokenOfRun(crashed) ?? ""
 
-describe("the commands that open the screen", () => {
-  it("run opens it on a story of that seed and design, and quitting saves the session where it was told to", async () => {
+describe("the terminal UI", () => {
+  it("run --tui uses the given seed and design, and saves the session on quitting", async () => {
     const file = join(folder, "session.json")
     using screen = open(
       ["run", "replication/failover", "--tui", "--seed", "7", "--design", "ack=local", "--save", file],
@@ -44,7 +44,7 @@ describe("the commands that open the screen", () => {
     expect(screen.text()).toContain("npx snowglobe replay sg1.")
   })
 
-  it("replay opens it where it is told to look, and goes on to what the input ends in", async () => {
+  it("replay --tui opens paused at --at, and continues to the input's violation", async () => {
     using screen = open(["replay", token, "--tui", "--at", "3500ms"])
     await screen.until("00:03.500")
     expect(screen.text()).toContain("PAUSED")
@@ -54,14 +54,14 @@ describe("the commands that open the screen", () => {
     screen.press("q")
     const { code } = await screen.ended
     expect(code).toBe(0)
-    // Nothing was done by hand, so it is the very same input.
+    // The user injected no faults, so the token is unchanged.
     expect(screen.text().replaceAll("\n", "")).toContain(token)
   })
 
-  it("plays programs that wait for promises: up to where it begins, by hand, and to the end", async () => {
+  it("runs programs that await promises: up to --at, after a manual fault, and to the end", async () => {
     const entering = scenarioOf(turnstile)
-    const told = encodeToken(entering.story(1), "", entering) ?? ""
-    using screen = open(["replay", told, "--load", "properties/fixtures/turnstile.ts", "--tui", "--at", "300ms"])
+    const encoded = encodeToken(entering.story(1), "", entering) ?? ""
+    using screen = open(["replay", encoded, "--load", "properties/fixtures/turnstile.ts", "--tui", "--at", "300ms"])
     await screen.until("✔ e1")
     screen.press("x")
     await screen.until("─ down ╮")
@@ -70,7 +70,7 @@ describe("the commands that open the screen", () => {
     expect(screen.text()).toContain("turnstile/storm, seed 1, 2.000 s: holds")
   })
 
-  it("tells its story as text where the terminal can show nothing, or nobody watches", async () => {
+  it("falls back to text in a dumb terminal, in CI and with a screen reader", async () => {
     for (const env of [{ TERM: "dumb" }, { CI: "1" }, { INK_SCREEN_READER: "1" }]) {
       using screen = open([], { env })
       const { code, mainScreen } = await screen.ended

@@ -1,13 +1,13 @@
-/** The command in a Node that is new enough. Nothing is loaded before local times are the same everywhere, and compiled code is kept. */
+/** The entry point of the command, after the check of Node's version. It sets the time zone and the compile cache before it loads anything else. */
 import { enableCompileCache } from "node:module"
 
 process.env.NODE_ENV ??= "production"
-// What a node takes for its local time is the same on every machine.
+// Simulated nodes must see the same local time on every machine.
 process.env.TZ = "UTC"
-// What was compiled once is loaded in two thirds of the time, also by the processes that shake in parallel.
+// Cached code loads in two thirds of the time. Worker processes inherit the cache through the environment.
 const { directory } = enableCompileCache()
 if (directory !== undefined) process.env.NODE_COMPILE_CACHE ??= directory
-const { guard } = await import("./process/events.ts")
-guard()
+const { installErrorHandlers } = await import("./process/events.ts")
+installErrorHandlers()
 const { main } = await import("./main.ts")
 await main(process.argv.slice(2))

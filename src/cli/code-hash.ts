@@ -1,4 +1,4 @@
-/** A name for all the code that runs depend on: who has the same one plays the same runs. */
+/** A hash of all the code that a run depends on. Machines with the same hash produce the same runs. */
 import { createHash } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
 import { createRequire } from "node:module"
@@ -7,9 +7,9 @@ import { fileURLToPath, pathToFileURL } from "node:url"
 import { importedBy } from "./load/imports.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
-/** A clone has its sources, and what is compiled from them may be older. */
-const own = join(root, existsSync(join(root, "src/index.ts")) ? "src" : "dist")
-/** The libraries that have a part in every run. */
+/** A clone hashes its sources, because its compiled files may be stale. */
+const ownRoot = join(root, existsSync(join(root, "src/index.ts")) ? "src" : "dist")
+/** The libraries that affect every run. */
 const libraries = ["effect", "fast-check"]
 
 interface Package {
@@ -22,24 +22,24 @@ const versionIn = (path: string): string => {
   return `${name} ${version}`
 }
 
-/** What a file of somebody's own consists of; a package is known by its version. */
-const textOf = (url: string): string => {
+/** The text to hash for a module: the source of a user's file, or the name and version of a package. */
+const fingerprintOf = (url: string): string => {
   if (!url.startsWith("file:")) return url
   const path = fileURLToPath(url)
   const [folder] = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(path) ?? []
   return folder === undefined ? readFileSync(path, "utf8") : versionIn(join(folder, "package.json"))
 }
 
-/** The name of this code together with files that were loaded, wherever they lie. */
-export const codeOf = (load: readonly string[]): string => {
-  const sources = readdirSync(own, { recursive: true, encoding: "utf8" })
+/** Hashes Snowglobe, its libraries and the `--load` files into 12 hex digits. The paths of the files do not affect the hash. */
+export const codeHash = (load: readonly string[]): string => {
+  const sources = readdirSync(ownRoot, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.[jt]sx?$/.test(name))
     .sort()
-  const brought = load.flatMap((file) => importedBy(pathToFileURL(realpathSync(file)).href))
+  const loaded = load.flatMap((file) => importedBy(pathToFileURL(realpathSync(file)).href))
   const parts = [
     ...libraries.map((name) => versionIn(`${name}/package.json`)),
-    ...sources.map((name) => readFileSync(join(own, name), "utf8")),
-    ...[...new Set(brought.map(textOf))].sort(),
+    ...sources.map((name) => readFileSync(join(ownRoot, name), "utf8")),
+    ...[...new Set(loaded.map(fingerprintOf))].sort(),
   ]
   const hash = createHash("sha256")
   for (const part of parts) hash.update(part).update("\0")

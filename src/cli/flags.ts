@@ -1,4 +1,4 @@
-/** The flags that several commands share. Their values are read as text and judged by us, so that every answer is one line. */
+/** The flags that several commands share. Values are read as text and validated by the commands, so that every error fits in one line. */
 import * as Flag from "effect/cli/Flag"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
@@ -9,23 +9,25 @@ export const json = Flag.Boolean("json").pipe(
   Flag.withDescription("Print the result as one line of JSON"),
 )
 
-const valued = (name: string, metavar: string, description: string) =>
+const stringFlag = (name: string, metavar: string, description: string) =>
   Flag.String(name).pipe(Flag.withMetavar(metavar), Flag.withDescription(description))
 
 export const text = (name: string, metavar: string, description: string) =>
-  valued(name, metavar, description).pipe(Flag.optional)
+  stringFlag(name, metavar, description).pipe(Flag.optional)
 
 export const seed = text("seed", "N", "Random seed, from 0 to 4294967295 (default 1)")
 
-export const design = valued(
+export const design = stringFlag(
   "design",
   "CHOICE=VALUE",
   "Choose a design, such as ack=quorum (repeatable; see `list SYSTEM`)",
 ).pipe(Flag.atLeast(0))
 
-export const param = valued("param", "NAME=N", "Set a parameter, such as nodes=5 (repeatable; see `list SYSTEM`)").pipe(
-  Flag.atLeast(0),
-)
+export const param = stringFlag(
+  "param",
+  "NAME=N",
+  "Set a parameter, such as nodes=5 (repeatable; see `list SYSTEM`)",
+).pipe(Flag.atLeast(0))
 
 export const tui = Flag.Boolean("tui").pipe(
   Flag.withoutNegation,
@@ -39,7 +41,7 @@ export const trace = Flag.Boolean("trace").pipe(
   Flag.withDescription("Print every event: messages, disk operations, recorded facts and logs"),
 )
 
-/** How far a run may go. */
+/** The resource limits of a single run. */
 export const limits = {
   maxEvents: text("max-events", "N", "Stop the run after N events (default 1500000)"),
   maxMemory: text("max-memory", "SIZE", "Stop the run if it needs more memory than this, such as 2GB (default 200MB)"),
@@ -50,7 +52,7 @@ export const limits = {
   ),
 }
 
-/** Where the URL of the queue may be, too: it holds a password, and others can read a command line. */
+/** The queue's URL can come from this variable, because it contains a password and other users can read a command line. */
 export const queueVariable = "SNOWGLOBE_QUEUE"
 
 export const queue = text(
@@ -59,15 +61,15 @@ export const queue = text(
   `Share runs between machines through this Postgres database (default: $${queueVariable})`,
 )
 
-export const queueOf = (typed: { readonly queue: Option.Option<string> }): string | undefined =>
+export const queueUrl = (typed: { readonly queue: Option.Option<string> }): string | undefined =>
   Option.getOrUndefined(typed.queue) ?? (process.env[queueVariable] || undefined)
 
-/** The queue whose workers are to play; none where `--jobs` says that it is done here. */
-export const othersOf = (typed: {
+/** The URL of the queue to submit runs to. It is undefined if there is no queue, or if `--jobs` selects local processes. */
+export const remoteQueueUrl = (typed: {
   readonly queue: Option.Option<string>
   readonly jobs: Option.Option<string>
 }): Result.Result<string | undefined, string> => {
-  if (Option.isNone(typed.jobs)) return Result.succeed(queueOf(typed))
+  if (Option.isNone(typed.jobs)) return Result.succeed(queueUrl(typed))
   return Option.isNone(typed.queue)
     ? Result.succeed(undefined)
     : Result.fail("--queue uses remote workers and --jobs uses local processes; pass only one of them")

@@ -1,7 +1,7 @@
-/** The commands. This door is for programs that are talked to in the same way. */
+/** The parts of the command line that the development tools reuse. */
 
 export { parseTalk, tenMinutes } from "./lesson/talk.ts"
 export { wantsColour } from "./output/console.ts"
-export { guard } from "./process/events.ts"
+export { installErrorHandlers } from "./process/events.ts"
 export { invocationOf } from "./process/invocation.ts"
-export { accept, parseSpan, refuse, type UsageError } from "./usage.ts"
+export { accept, parseDuration, refuse, type UsageError } from "./usage.ts"

@@ -1,4 +1,4 @@
-/** From what was typed to the input of a run: seed, design, faults and end, each refused in one line where it is wrong. */
+/** Builds the input of a run from flags, a token or a saved file, and rejects invalid values with a one-line error. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { inputOfRun } from "#explore"
@@ -17,37 +17,37 @@ import {
   wrongInput,
 } from "#run"
 import { scenarios as builtIn } from "#scenarios"
-import { accept, find, note, parsePairs, parseSpan, parseWhole, refuse } from "./usage.ts"
+import { accept, find, note, parseDesign, parseDuration, parseInteger, refuse } from "./usage.ts"
 
 export const seedOf = (text: Option.Option<string>) =>
   Option.match(text, {
     onNone: () => Effect.succeed(1),
-    onSome: (typed) => accept(parseWhole("seed", typed, 0, 0xffff_ffff)),
+    onSome: (typed) => accept(parseInteger("seed", typed, 0, 0xffff_ffff)),
   })
 
-/** The input under another design. */
-export const underDesign = Effect.fnUntraced(function* (scenario: Scenario, input: Input, pairs: readonly string[]) {
-  const design = yield* accept(parsePairs(pairs))
+/** Applies the `CHOICE=VALUE` pairs of `--design` to an input. */
+export const withDesign = Effect.fnUntraced(function* (scenario: Scenario, input: Input, pairs: readonly string[]) {
+  const design = yield* accept(parseDesign(pairs))
   const applied = applyDesign(scenario, input, design)
   return applied._tag === "ok" ? applied.input : yield* refuse(applied.line)
 })
 
-/** The input with these faults besides its own, or with none at all, as `--faults` spells them. */
+/** Adds the faults of `--faults` to an input. The value `none` removes all faults. */
 export const withFaults = (scenario: Scenario, input: Input, spelled: Option.Option<string>, endIsGiven: boolean) =>
   Option.isNone(spelled) ? Effect.succeed(input) : accept(addFaults(scenario, input, spelled.value, endIsGiven))
 
-/** The input with another end; the calm comes no later than that. */
+/** Applies `--until`. The recovery phase then starts no later than the new end. */
 export const withUntil = Effect.fnUntraced(function* (input: Input, text: Option.Option<string>) {
   if (Option.isNone(text)) return input
-  const until = yield* accept(parseSpan("until", text.value, 1))
+  const until = yield* accept(parseDuration("until", text.value, 1))
   return { ...input, until, calmAt: Math.min(input.calmAt, until) }
 })
 
 // The range of a parameter belongs to a system, but a scenario's load and time limits are tuned for its own values. With other values,
 // even the correct design can miss a deadline, and that must not be reported as a bug in the design.
 
-/** How much of a script is checked before a command starts: about a second's worth. */
-const usualEvents = 300_000
+/** How many events of a script are checked before a command starts. They take about 1 s. */
+const defaultCheckedEvents = 300_000
 
 /** The scenario's script under the default design, or under its own design if that is expected to hold. */
 const correctScript = (scenario: Scenario, seed: number): Input => {
@@ -67,7 +67,7 @@ const violationsOf = (scenario: Scenario, seed: number, events: number) => {
 }
 
 /** The fixed parameters that differ from the scenario's own values. */
-const changed = (original: Scenario, { fixed = {} }: Scenario) =>
+const changedParameters = (original: Scenario, { fixed = {} }: Scenario) =>
   parametersOf(original).flatMap(({ name, value }) =>
     (fixed[name] ?? value) === value ? [] : [{ name, given: `${name}=${fixed[name]}`, own: `${name}=${value}` }],
   )
@@ -76,9 +76,9 @@ const changed = (original: Scenario, { fixed = {} }: Scenario) =>
  * Refuses values with which the correct design violates an invariant in the first `events` events of a built-in script. A loaded scenario
  * is never refused, because there such a violation may be the bug that its author is looking for.
  */
-export const refuseUntuned = (original: Scenario, scenario: Scenario, seed: number, events = usualEvents) =>
+export const refuseUntuned = (original: Scenario, scenario: Scenario, seed: number, events = defaultCheckedEvents) =>
   Effect.suspend(() => {
-    const values = changed(original, scenario)
+    const values = changedParameters(original, scenario)
     if (values.length === 0 || named(builtIn, original.name.replace(/\+monitoring$/, "")) === undefined) {
       return Effect.void
     }
@@ -95,7 +95,7 @@ export const refuseUntuned = (original: Scenario, scenario: Scenario, seed: numb
 /** After a violation, warns about values that the scenario's random runs never have without `--param`. */
 export const warnOfUntuned = (original: Scenario, scenario: Scenario) => {
   const { size } = inputOfRun(original, 0, 1)
-  const values = changed(original, scenario).filter(({ name }) => !Object.hasOwn(size, name))
+  const values = changedParameters(original, scenario).filter(({ name }) => !Object.hasOwn(size, name))
   return values.length === 0
     ? Effect.void
     : note(
@@ -105,7 +105,7 @@ export const warnOfUntuned = (original: Scenario, scenario: Scenario) => {
 }
 
 /** Decodes a token, or reads a file that `--save` wrote. Fails with a `UsageError` if no known scenario can run the input. */
-export const recordedIn = Effect.fnUntraced(function* (what: string, scenarios: readonly Scenario[]) {
+export const loadRecorded = Effect.fnUntraced(function* (what: string, scenarios: readonly Scenario[]) {
   const recorded = yield* accept(/^\s*sg\d+\./.test(what) ? decodeToken(what, scenarios) : readSaved(what))
   const scenario = yield* accept(find("scenario", recorded.input.scenario, scenarios))
   // Applying the design replaces earlier names of its values. A design that cannot be applied is refused below.

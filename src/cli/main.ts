@@ -1,4 +1,4 @@
-/** The commands put together. */
+/** Assembles the subcommands into the `snowglobe` command. */
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { check } from "./commands/check.ts"
@@ -15,7 +15,7 @@ import { root } from "./commands/root.ts"
 import { run } from "./commands/run.ts"
 import { shake } from "./commands/shake.ts"
 import { work } from "./commands/work.ts"
-import { spareMemory } from "./process/heap.ts"
+import { collectGarbageSooner } from "./process/heap.ts"
 import { invocationOf } from "./process/invocation.ts"
 import { watchLoops } from "./process/loop-detector.ts"
 
@@ -40,9 +40,9 @@ export const commands = [
 export const invoke = invocationOf(root.pipe(Command.withSubcommands(commands)))
 
 export const main = async (args: readonly string[]): Promise<void> => {
-  // Systems of our own are known to let go.
+  // Only loaded systems need the detector, because the built-in ones are tested for infinite loops.
   if (args.some((each) => each.startsWith("--load"))) watchLoops()
-  // A token may be anybody's.
-  if (args.includes("replay")) spareMemory()
+  // A token is untrusted, and may describe a run that needs a lot of memory.
+  if (args.includes("replay")) collectGarbageSooner()
   process.exitCode = await Effect.runPromise(invoke(args))
 }

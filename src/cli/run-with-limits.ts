@@ -1,27 +1,27 @@
 /**
- * Plays one run for whoever waits at a terminal. After a second they see how far it is; a signal ends it with what it has; and one that goes
- * on for too long is stopped before it takes the whole machine.
+ * Executes one run for a command, within limits on events, memory and CPU time. It shows progress after 1 s, and a signal stops the run with a
+ * partial result.
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { formatTime, type Input, processorMillis, type Run, type RunResult, runInSteps, type Scenario } from "#run"
-import { clock, terminalLine } from "./output/progress.ts"
-import { inCallback, interrupted } from "./process/events.ts"
+import { formatClock, statusLine } from "./output/progress.ts"
+import { awaitSignal, nextMacrotask } from "./process/events.ts"
 import { heapUsed } from "./process/heap.ts"
-import { accept, note, parseSize, parseSpan, parseWhole } from "./usage.ts"
+import { accept, note, parseDuration, parseInteger, parseSize } from "./usage.ts"
 
-const usualEvents = 1_500_000
-const mostEvents = 1_000_000_000
-const usualMemory = 200e6
+const defaultMaxEvents = 1_500_000
+const maxEventsLimit = 1_000_000_000
+const defaultMaxMemory = 200e6
 /**
- * Of the processor, in microseconds, for what somebody else may have made. What is played is the same everywhere, but how long that takes
- * is not: so nothing else is stopped by it, unless somebody wants that.
+ * The default CPU time limit for tokens and files, which are untrusted, in microseconds. Other runs have no default limit, because it would
+ * make their results depend on the machine's speed.
  */
-export const recordedTime = 5_000_000
-/** It lets go after so many events: mostly they take a millisecond, and where thousands of requests are one of them, a second. */
+export const replayCpuLimit = 5_000_000
+/** The number of events between checks of the limits. They usually take 1 ms, or up to 1 s if one event stands for thousands of requests. */
 const stepEvents = 250
-/** How long nobody needs to be told how far it is, in real milliseconds. */
-const patience = 1000
+/** The delay before progress is shown, in real milliseconds. */
+const progressAfterMillis = 1000
 
 interface Limits {
   readonly maxEvents: Option.Option<string>
@@ -29,43 +29,44 @@ interface Limits {
   readonly maxTime: Option.Option<string>
 }
 
-const at = ({ now, input }: Run): string => `${clock(now / 1000)} of ${clock(input.until / 1000)}`
+const formatPosition = ({ now, input }: Run): string =>
+  `${formatClock(now / 1000)} of ${formatClock(input.until / 1000)}`
 
-const howFar = (run: Run): string => {
+const formatRunProgress = (run: Run): string => {
   const percent = Math.floor((100 * run.now) / run.input.until)
-  return `${percent} % · ${at(run)} · ${run.world.simulation.events} events · Ctrl-C stops`
+  return `${percent} % · ${formatPosition(run)} · ${run.world.simulation.events} events · Ctrl-C stops`
 }
 
-export const play = Effect.fnUntraced(function* (
+export const runWithLimits = Effect.fnUntraced(function* (
   scenario: Scenario,
   input: Input,
   limits: Limits,
-  usualTime = Number.POSITIVE_INFINITY,
+  defaultTime = Number.POSITIVE_INFINITY,
 ) {
   const { maxEvents, maxMemory, maxTime } = limits
   const events = Option.isNone(maxEvents)
-    ? usualEvents
-    : yield* accept(parseWhole("max-events", maxEvents.value, 1, mostEvents))
-  const memory = Option.isNone(maxMemory) ? usualMemory : yield* accept(parseSize("max-memory", maxMemory.value))
-  const time = Option.isNone(maxTime) ? usualTime : yield* accept(parseSpan("max-time", maxTime.value, 1))
+    ? defaultMaxEvents
+    : yield* accept(parseInteger("max-events", maxEvents.value, 1, maxEventsLimit))
+  const memory = Option.isNone(maxMemory) ? defaultMaxMemory : yield* accept(parseSize("max-memory", maxMemory.value))
+  const time = Option.isNone(maxTime) ? defaultTime : yield* accept(parseDuration("max-time", maxTime.value, 1))
   const startedAt = performance.now()
   const end = processorMillis() + time / 1000
-  // Collecting takes longer than most runs, so only who names a limit has it kept exactly.
+  // A garbage collection takes longer than most runs, so the baseline is exact only with `--max-memory`.
   const before = heapUsed(Option.isNone(maxMemory) ? Number.POSITIVE_INFINITY : 0)
-  const line = terminalLine()
-  /** Why it was stopped, and what to do about it. */
+  const line = statusLine()
+  /** Why the run was stopped, and which flag raises the limit. */
   let why: string | undefined
   let isInterrupted = false
 
-  const steps = runInSteps(scenario, input, { budget: mostEvents }, stepEvents)
-  /** Plays on until it is over, or somebody wants to know how far it is. */
-  const goOn = (): RunResult | undefined => {
+  const steps = runInSteps(scenario, input, { budget: maxEventsLimit }, stepEvents)
+  /** Advances the run until it ends. Returns undefined when it is time to yield to the event loop. */
+  const advance = (): RunResult | undefined => {
     for (;;) {
       const next = steps.next()
       if (next.done === true) return next.value
       const run = next.value
       const stop = (reason: string) => {
-        why = `stopped at ${at(run)}${reason}`
+        why = `stopped at ${formatPosition(run)}${reason}`
         run.stop()
       }
       if (isInterrupted) stop("")
@@ -74,25 +75,25 @@ export const play = Effect.fnUntraced(function* (
         stop(`: the run needs more than ${memory / 1e6} MB; raise the limit with --max-memory`)
       else if (processorMillis() > end)
         stop(`: the run needs more than ${formatTime(time)} of CPU time; raise the limit with --max-time`)
-      if (performance.now() - startedAt < patience) continue
-      line?.write(howFar(run))
+      if (performance.now() - startedAt < progressAfterMillis) continue
+      line?.write(formatRunProgress(run))
       return undefined
     }
   }
-  const whole: Effect.Effect<RunResult> = Effect.andThen(
-    inCallback,
+  const runToEnd: Effect.Effect<RunResult> = Effect.andThen(
+    nextMacrotask,
     Effect.suspend(() => {
-      const result = goOn()
-      return result === undefined ? whole : Effect.succeed(result)
+      const result = advance()
+      return result === undefined ? runToEnd : Effect.succeed(result)
     }),
   )
   const signal = Effect.andThen(
-    interrupted,
+    awaitSignal,
     Effect.sync(() => {
       isInterrupted = true
     }),
   )
-  const result = yield* Effect.raceFirst(whole, Effect.andThen(signal, Effect.never)).pipe(
+  const result = yield* Effect.raceFirst(runToEnd, Effect.andThen(signal, Effect.never)).pipe(
     Effect.ensuring(Effect.sync(() => line?.wipe())),
   )
   if (why !== undefined) yield* note(why)

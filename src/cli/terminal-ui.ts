@@ -1,6 +1,6 @@
 /**
- * Opens the screen, and says in plain text afterwards what came of it: verdict, token, and the line that plays it again. It
- * ends in 0 whatever was broken; only a signal or a defect of ours has another code.
+ * Opens the terminal UI. When the session ends, it prints the verdict and the replay command, and adds the session to the recent ones. The
+ * exit code is 0 for any verdict, and differs only after a signal or an error.
  */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
@@ -23,46 +23,49 @@ import {
   withLoaded,
 } from "#run"
 import type { Ended, Ending, Recent, ShowOptions } from "#ui"
-import { patiently, reportOn, save } from "./output/report.ts"
-import { exitWith, mistaken, ourDefect } from "./process/exit-code.ts"
+import { buildReport, save, withTimeLimit } from "./output/report.ts"
+import { exitWith, exitWithInternalError, exitWithRunError } from "./process/exit-code.ts"
 import { refuse } from "./usage.ts"
 
 const seconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
 
 const signs = { violated: "✗", holds: "✔", unknown: "…" } as const
 
-const sayTrial = ({ label, verdict, brokeAt }: Ending["designRuns"][number]): string =>
+const formatDesignRun = ({ label, verdict, brokeAt }: Ending["designRuns"][number]): string =>
   `${label} ${signs[verdict]}${brokeAt === undefined ? "" : ` at ${seconds(brokeAt)}`}`
 
-/** What a run came to, in one line. */
-const sayResult = (result: RunResult): string => {
+/** Formats a run's verdict and faults as one line. */
+const formatResult = (result: RunResult): string => {
   const { input, verdict } = result
-  const broken = firstViolated(result)
+  const violated = firstViolated(result)
   const faults = input.faults.length === 0 ? "" : `, ${input.faults.map(sayFaultAt).join(", ")}`
-  const came =
-    broken?.violation === undefined
+  const outcome =
+    violated?.violation === undefined
       ? verdict
-      : `✗ ${inPart(broken.part, broken.name)} at ${seconds(broken.violation.at)}`
-  return `${came}${faults}`
+      : `✗ ${inPart(violated.part, violated.name)} at ${seconds(violated.violation.at)}`
+  return `${outcome}${faults}`
 }
 
-/** `load` are the files that were loaded for it. */
-const tellEnding = ({ result, designRuns, otherwise }: Ending, load: readonly string[]): readonly string[] => {
+/** The text that is printed after a session. `load` has the files of `--load`, for the replay command. */
+const formatSessionSummary = (
+  { result, designRuns, otherwise }: Ending,
+  load: readonly string[],
+): readonly string[] => {
   const { scenario, input, verdict } = result
-  const broken = firstViolated(result)
+  const violated = firstViolated(result)
   const token = tokenOfRun(result)
   const others = Object.entries(otherwise).map(([choice, value]) => ` --design ${choice}=${value}`)
   return [
     `${scenario.name}, seed ${input.seed}, ${seconds(input.calmAt)}: ${verdict}`,
-    ...(broken?.violation === undefined
+    ...(violated?.violation === undefined
       ? []
       : [
-          `✗ ${inPart(broken.part, broken.name)}, violated at ${seconds(broken.violation.at)}`,
-          `  ${legible(input)(broken.violation.because)}`,
-          ...(broken.untolerated === undefined ? [] : [`  ${sayUntolerated(broken.untolerated)}`]),
+          `✗ ${inPart(violated.part, violated.name)}, violated at ${seconds(violated.violation.at)}`,
+          `  ${legible(input)(violated.violation.because)}`,
+          ...(violated.untolerated === undefined ? [] : [`  ${sayUntolerated(violated.untolerated)}`]),
         ]),
     ...(input.faults.length === 0 ? [] : [`  faults: ${input.faults.map(sayFaultAt).join(", ")}`]),
-    ...(designRuns.length < 2 ? [] : [`  designs: ${designRuns.map(sayTrial).join(" │ ")}`]),
+    ...(designRuns.length < 2 ? [] : [`  designs: ${designRuns.map(formatDesignRun).join(" │ ")}`]),
     "",
     token === undefined
       ? "This run is too long for a token. Pass --save FILE next time to record it."
@@ -71,8 +74,7 @@ const tellEnding = ({ result, designRuns, otherwise }: Ending, load: readonly st
   ]
 }
 
-/** So many are remembered. */
-const most = 12
+const maxRecentSessions = 12
 
 const pathOf = ({ XDG_STATE_HOME: state }: NodeJS.ProcessEnv): string =>
   join(state || join(homedir(), ".local", "state"), "snowglobe", "recent.json")
@@ -82,11 +84,11 @@ const isRecent = (value: unknown): value is Recent => {
   return typeof token === "string" && typeof words === "string"
 }
 
-/** The latest first. */
+/** The recent sessions, latest first, from `$XDG_STATE_HOME/snowglobe` or `~/.local/state/snowglobe`. Empty if the file is unreadable. */
 const recentSessions = (env: NodeJS.ProcessEnv): readonly Recent[] => {
   try {
     const kept: unknown = JSON.parse(readFileSync(pathOf(env), "utf8"))
-    return Array.isArray(kept) ? kept.filter(isRecent).slice(0, most) : []
+    return Array.isArray(kept) ? kept.filter(isRecent).slice(0, maxRecentSessions) : []
   } catch {
     return []
   }
@@ -97,14 +99,14 @@ const rememberSession = (env: NodeJS.ProcessEnv, session: Recent): void => {
   const others = recentSessions(env).filter(({ token }) => token !== session.token)
   try {
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, `${JSON.stringify([session, ...others].slice(0, most), undefined, 2)}\n`)
+    writeFileSync(path, `${JSON.stringify([session, ...others].slice(0, maxRecentSessions), undefined, 2)}\n`)
   } catch {
-    // A home that cannot be written to is no reason to fail.
+    // The list is optional, so a read-only home directory is not an error.
   }
 }
 
-/** Whether there is a terminal that can show a screen, and somebody who can press keys. */
-export const hasScreen = (): boolean =>
+/** Whether the terminal is interactive and can show the UI. It cannot in CI or with a screen reader. */
+export const supportsTui = (): boolean =>
   process.stdin.isTTY === true &&
   process.stdout.isTTY === true &&
   process.env.TERM !== "dumb" &&
@@ -113,39 +115,39 @@ export const hasScreen = (): boolean =>
 
 const signalCodes = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
 
-/** What the screen covered while it was open, and how it ended if nobody quit. */
-export const explain = Effect.fnUntraced(function* (ended: Ended) {
+/** Prints the output that was held back while the UI was open, and sets the exit code after a signal or an error. */
+export const reportTuiExit = Effect.fnUntraced(function* (ended: Ended) {
   for (const line of ended.printed) yield* Console.error(line)
   if (ended.by === "signal") yield* exitWith(signalCodes[ended.signal])
   if (ended.by === "error") {
     const { error } = ended
-    yield* ourDefect(error instanceof Error ? (error.stack ?? error.message) : String(error))
+    yield* exitWithInternalError(error instanceof Error ? (error.stack ?? error.message) : String(error))
   }
 })
 
-type ScreenOptions = Pick<ShowOptions, "scenarios" | "session" | "ascii" | "at"> & {
+type TuiOptions = Pick<ShowOptions, "scenarios" | "session" | "ascii" | "at"> & {
   readonly save: Option.Option<string>
-  /** The files that were loaded for it. */
+  /** The files of `--load`. */
   readonly load: readonly string[]
 }
 
-/** The screen, where it was asked for by name. */
-export const screenOnly = Effect.fnUntraced(function* (
+/** Handles `--tui`. Fails with a `UsageError` if `--json` is also given, or if the terminal cannot show the UI. */
+export const requireTui = Effect.fnUntraced(function* (
   scenario: Scenario,
-  { json, ...options }: ScreenOptions & { readonly json: boolean },
+  { json, ...options }: TuiOptions & { readonly json: boolean },
 ) {
   if (json) return yield* refuse("--tui and --json cannot be combined; pass only one of them")
-  if (!hasScreen()) return yield* refuse("--tui needs an interactive terminal; omit it to print the run as text")
-  yield* screen(scenario, options)
+  if (!supportsTui()) return yield* refuse("--tui needs an interactive terminal; omit it to print the run as text")
+  yield* openTui(scenario, options)
 })
 
-/** Keeps a session for the next time that somebody picks one. */
+/** Adds a session to the recent sessions, unless it is too long for a token. */
 const remember = ({ result }: Ending): void => {
   const token = tokenOfRun(result)
-  if (token !== undefined) rememberSession(process.env, { token, words: sayResult(result) })
+  if (token !== undefined) rememberSession(process.env, { token, words: formatResult(result) })
 }
 
-export const screen = Effect.fnUntraced(function* (scenario: Scenario, options: ScreenOptions) {
+export const openTui = Effect.fnUntraced(function* (scenario: Scenario, options: TuiOptions) {
   const { show } = yield* Effect.promise(() => import("#ui"))
   const { stdin, stdout } = process
   const { save: file, load, ...rest } = options
@@ -153,12 +155,12 @@ export const screen = Effect.fnUntraced(function* (scenario: Scenario, options: 
     show({ stdin, stdout, process, scenario, recent: recentSessions(process.env), ...rest }),
   )
   const { outcome, defect } = ending.result
-  if (isMistaken(ending.result)) yield* mistaken(defect ?? outcome)
-  yield* explain(ended)
+  if (isMistaken(ending.result)) yield* exitWithRunError(defect ?? outcome)
+  yield* reportTuiExit(ended)
   remember(ending)
-  const told = [...(frame === undefined ? [] : [frame, ""]), ...tellEnding(ending, load)]
-  yield* Console.log((options.ascii ? asciiOnly(told) : told).join("\n"))
+  const lines = [...(frame === undefined ? [] : [frame, ""]), ...formatSessionSummary(ending, load)]
+  yield* Console.log((options.ascii ? asciiOnly(lines) : lines).join("\n"))
   if (Option.isSome(file)) {
-    yield* save(file, { result: ending.result, report: reportOn(ending.result, load, patiently), load })
+    yield* save(file, { result: ending.result, report: buildReport(ending.result, load, withTimeLimit), load })
   }
 })

@@ -1,7 +1,4 @@
-/**
- * What people get wrong, answered in one line: it names the value and says what would be right. Every such answer is a
- * `UsageError` and ends in exit code 3.
- */
+/** Parsers of flag values, and usage errors. A `UsageError` is one line that names the invalid value and the valid ones, and leads to exit code 3. */
 import { readFileSync } from "node:fs"
 import * as Console from "effect/Console"
 import type * as CliError from "effect/cli/CliError"
@@ -27,7 +24,7 @@ export class UsageError extends Data.TaggedError("UsageError")<{ readonly line: 
 
 export const refuse = (line: string) => Effect.fail(new UsageError({ line }))
 
-/** Goes on with what was read, or refuses with the line that says why it could not be. */
+/** Converts a parser's result to an Effect that fails with a `UsageError`. */
 export const accept = <A>(result: Result.Result<A, string>): Effect.Effect<A, UsageError> =>
   Result.match(result, { onFailure: refuse, onSuccess: Effect.succeed })
 
@@ -38,23 +35,23 @@ export const readText = (path: string): Effect.Effect<string, UsageError> =>
     catch: (error) => new UsageError({ line: `cannot read ${path}: ${trouble(error)}` }),
   })
 
-export const complain = (line: string) => Console.error(`snowglobe: ${line.replace(/\s+/g, " ")}`)
+export const printError = (line: string) => Console.error(`snowglobe: ${line.replace(/\s+/g, " ")}`)
 
-/** Something worth knowing that is not what was asked for. */
+/** Prints a notice to standard error, after erasing the status line. */
 export const note = (line: string) => Effect.andThen(Effect.sync(clearProgress), Console.error(`snowglobe: ${line}`))
 
 const wholeNumber = (text: string): number => (/^[+-]?\d{1,15}$/.test(text) ? Number(text) : Number.NaN)
 
-/** A whole number of a flag, from `min` to `max`. */
-export const parseWhole = (flag: string, text: string, min: number, max: number): Result.Result<number, string> => {
+/** Parses a flag's value as an integer from `min` to `max`, inclusive. */
+export const parseInteger = (flag: string, text: string, min: number, max: number): Result.Result<number, string> => {
   const number = wholeNumber(text)
   return number >= min && number <= max
     ? Result.succeed(number)
     : Result.fail(`--${flag} ${quote(text)} must be a whole number from ${min} to ${max}`)
 }
 
-/** A length of time or an instant of a flag, in microseconds. */
-export const parseSpan = (flag: string, text: string, min: number): Result.Result<number, string> => {
+/** Parses a flag's value, such as `60s`, into microseconds. `min` is in microseconds too. */
+export const parseDuration = (flag: string, text: string, min: number): Result.Result<number, string> => {
   const micros = parseTime(text)
   const right = "must be a time such as 60s, 1500ms or 250us"
   if (micros === undefined) {
@@ -65,7 +62,7 @@ export const parseSpan = (flag: string, text: string, min: number): Result.Resul
     : Result.fail(`--${flag} ${quote(text)} must be from ${formatTime(min)} to ${formatTime(latest)}`)
 }
 
-/** A size of memory of a flag, in bytes. */
+/** Parses a flag's value, such as `400MB`, into bytes. */
 export const parseSize = (flag: string, text: string): Result.Result<number, string> => {
   const [, number, unit] = /^(\d{1,6})(MB|GB)$/i.exec(text) ?? []
   return Number(number) > 0
@@ -73,8 +70,8 @@ export const parseSize = (flag: string, text: string): Result.Result<number, str
     : Result.fail(`--${flag} ${quote(text)} must be a size such as 400MB or 2GB`)
 }
 
-/** `k=v` pairs; the last of two that name the same choice counts. */
-export const parsePairs = (pairs: readonly string[]): Result.Result<Readonly<Record<string, string>>, string> => {
+/** Parses the `CHOICE=VALUE` pairs of `--design`. If a choice is repeated, the last value wins. */
+export const parseDesign = (pairs: readonly string[]): Result.Result<Readonly<Record<string, string>>, string> => {
   const design: Record<string, string> = Object.create(null)
   for (const pair of pairs) {
     const equals = pair.indexOf("=")
@@ -100,10 +97,10 @@ export const parseParameters = (scenario: Scenario, pairs: readonly string[]): R
   return Result.mapError(withParameters(scenario, Object.fromEntries(values)), (line) => `--param: ${line}`)
 }
 
-/** So many names still fit into a line. */
-const mostNames = 12
+/** An error message lists the valid names only if there are at most this many. */
+const maxListedNames = 12
 
-/** The value of that name, or the names there are. */
+/** Finds an item by name or alias. The error message lists the valid names, or suggests the nearest one. */
 export const find = <A extends { readonly name: string; readonly aliases?: readonly string[] }>(
   noun: string,
   word: string,
@@ -112,7 +109,7 @@ export const find = <A extends { readonly name: string; readonly aliases?: reado
   const found = named(all, word)
   if (found !== undefined) return Result.succeed(found)
   const names = all.map((each) => each.name)
-  if (names.length <= mostNames) return Result.fail(instead(word, names, noun))
+  if (names.length <= maxListedNames) return Result.fail(instead(word, names, noun))
   const meant = nearest(word, names)
   const hint = meant === undefined ? "" : `did you mean ${meant}? `
   return Result.fail(`unknown ${noun} ${quote(word)}; ${hint}see snowglobe list, or add your own with --load FILE`)
@@ -136,8 +133,8 @@ const commands = [
 
 const suggestion = (names: readonly string[]): string => (names[0] === undefined ? "" : `; did you mean ${names[0]}?`)
 
-/** What effect/cli found wrong with an invocation, in our words. */
-export const sayCliError = (error: CliError.CliError): string => {
+/** Formats a parse error of effect/cli as one line. */
+export const formatCliError = (error: CliError.CliError): string => {
   switch (error._tag) {
     case "UnrecognizedOption":
       return `unknown flag ${quote(error.option)}${suggestion(error.suggestions)}`
@@ -157,7 +154,7 @@ export const sayCliError = (error: CliError.CliError): string => {
   }
 }
 
-/** Joins `--at -5s` into `--at=-5s`: a negative value is an answer to the flag, though a wrong one, not a flag itself. */
+/** Joins `--at -5s` into `--at=-5s`, so that a negative value is reported as invalid instead of as an unknown flag. */
 export const joinNegatives = (args: readonly string[]): readonly string[] => {
   const joined: string[] = []
   for (const [index, arg] of args.entries()) {

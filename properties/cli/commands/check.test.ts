@@ -1,6 +1,6 @@
 /**
- * `snowglobe check`: verdicts with their exit codes, as text and as JSON, and one line for whatever is wrong with a file.
- * What only a process of its own can show (standard input, pipes, memory) is asked of the built one.
+ * `snowglobe check`: verdicts and exit codes, text and JSON output, and one-line errors for invalid files. Tests of standard input, pipes and
+ * memory start the built binary.
  */
 import { execFileSync, spawn } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs"
@@ -15,14 +15,14 @@ const folder = mkdtempSync(join(tmpdir(), "snowglobe-check-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 let files = 0
-/** A file that holds this. */
+/** Writes a temporary file and returns its path. */
 const fileOf = (content: string | Uint8Array): string => {
   const path = join(folder, `history-${++files}`)
   writeFileSync(path, content)
   return path
 }
 
-const askJson = async (...args: readonly string[]) => {
+const checkJson = async (...args: readonly string[]) => {
   const answer = await ask(...args, "--json")
   expect(answer.err).toEqual([])
   expect(answer.out.split("\n")).toHaveLength(1)
@@ -31,18 +31,18 @@ const askJson = async (...args: readonly string[]) => {
 
 const lines = (...events: readonly object[]): string => events.map((event) => `${JSON.stringify(event)}\n`).join("")
 const called = (process: string, f: string, more: object = {}) => ({ process, type: "invoke", f, ...more })
-const answered = (process: string, more: object = {}) => ({ process, type: "ok", ...more })
+const returned = (process: string, more: object = {}) => ({ process, type: "ok", ...more })
 
-/** c2 reads what was overwritten before it asked; c1 still reads its own write. */
+/** c2 reads a value that was overwritten before its read began. c1 still reads its own write. */
 const stale = lines(
   called("c1", "write", { value: 1 }),
-  answered("c1"),
+  returned("c1"),
   called("c1", "write", { value: 2 }),
-  answered("c1"),
+  returned("c1"),
   called("c2", "read"),
-  answered("c2", { value: 1 }),
+  returned("c2", { value: 1 }),
   called("c1", "read"),
-  answered("c1", { value: 2 }),
+  returned("c1", { value: 2 }),
 )
 const fresh = stale.replace(
   '"value":1}\n{"process":"c1","type":"invoke","f":"read"',
@@ -61,34 +61,34 @@ const skewed = lines(
       ["r", "x", null],
     ],
   }),
-  answered("c1", {
+  returned("c1", {
     value: [
       ["append", "x", 1],
       ["r", "y", []],
     ],
   }),
-  answered("c2", {
+  returned("c2", {
     value: [
       ["append", "y", 1],
       ["r", "x", []],
     ],
   }),
   called("c1", "txn", { value: [["append", "z", 1]] }),
-  answered("c1", { value: [["append", "z", 1]] }),
+  returned("c1", { value: [["append", "z", 1]] }),
 )
-const untold = lines(
+const undecidable = lines(
   called("c1", "txn", { value: [["append", "x", 1]] }),
-  answered("c1", { value: [["append", "x", 1]] }),
+  returned("c1", { value: [["append", "x", 1]] }),
 )
 
-describe("what is wrong is said in one line, with exit code 3", () => {
+describe("invalid input gives a one-line error and exit code 3", () => {
   const big = join(folder, "big")
   writeFileSync(big, "")
   truncateSync(big, 200 * 1024 * 1024)
   const emptyFolder = join(folder, "empty")
   mkdirSync(emptyFolder)
 
-  it.each<readonly [args: readonly string[], says: string]>([
+  it.each<readonly [args: readonly string[], message: string]>([
     [["check"], "missing argument <file>"],
     [["check", join(folder, "missing")], "there is no such file"],
     [["check", emptyFolder], "the directory contains no history"],
@@ -116,24 +116,24 @@ describe("what is wrong is said in one line, with exit code 3", () => {
     ],
     [["check", fileOf(skewed), "--level", "serialisable"], "unknown level 'serialisable'; did you mean serializable?"],
     [["chek", fileOf(stale)], "unknown command 'chek'; did you mean check?"],
-  ])("%j", { tags: "slow" }, async (args, says) => {
+  ])("%j", { tags: "slow" }, async (args, message) => {
     const { code, out, err } = await ask(...args)
     expect(err).toHaveLength(1)
-    expect(err[0]).toContain(says)
+    expect(err[0]).toContain(message)
     expect(err[0]).toMatch(/^snowglobe: \P{Cc}*$/u)
     expect({ code, out }).toEqual({ code: 3, out: "" })
   })
 })
 
 describe("a verdict", () => {
-  it("ends the command: 0 where it holds, 1 where it is violated, 2 where nobody can say", async () => {
+  it("sets the exit code: 0 for holds, 1 for violated, 2 for unknown", async () => {
     expect((await ask("check", fileOf(fresh))).code).toBe(0)
     expect((await ask("check", fileOf(stale))).code).toBe(1)
-    expect((await ask("check", fileOf(untold))).code).toBe(2)
+    expect((await ask("check", fileOf(undecidable))).code).toBe(2)
   })
 
-  it("of linearizability is proved by few operations, and the ladder says what still holds", async () => {
-    const { code, json } = await askJson("check", fileOf(stale))
+  it("on linearizability has a short proof, and lists the weaker models that still hold", async () => {
+    const { code, json } = await checkJson("check", fileOf(stale))
     expect(code).toBe(1)
     expect(json).toMatchObject({
       notation: "JSON Lines",
@@ -149,29 +149,29 @@ describe("a verdict", () => {
     expect(json.evidence.length).toBeLessThanOrEqual(4)
     expect(json.ladder).toContainEqual({ name: "linearizable", verdict: "violated" })
     expect(json.ladder).toContainEqual({ name: "sequential", verdict: "holds" })
-    expect((await askJson("check", fileOf(fresh))).json).toMatchObject({
+    expect((await checkJson("check", fileOf(fresh))).json).toMatchObject({
       verdict: "holds",
       anomaly: null,
       evidence: [],
     })
   })
 
-  it("of transactions is that on a level", async () => {
-    const strict = await askJson("check", fileOf(skewed))
+  it("on transactions depends on the isolation level", async () => {
+    const strict = await checkJson("check", fileOf(skewed))
     expect(strict).toMatchObject({ code: 1, json: { model: "list-append", engine: "transactions", anomaly: "G2" } })
     expect(strict.json).toMatchObject({ level: "strict-serializable", operations: 3 })
     expect(strict.json.evidence.map(({ id }: { readonly id: string }) => id)).toEqual(["line 1", "line 2"])
     expect(strict.json.ladder).toContainEqual({ name: "snapshot-isolation", verdict: "holds" })
-    expect(await askJson("check", fileOf(skewed), "--level", "serializable")).toMatchObject({ code: 1 })
-    expect(await askJson("check", fileOf(skewed), "--level", "snapshot-isolation")).toMatchObject({
+    expect(await checkJson("check", fileOf(skewed), "--level", "serializable")).toMatchObject({ code: 1 })
+    expect(await checkJson("check", fileOf(skewed), "--level", "snapshot-isolation")).toMatchObject({
       code: 0,
       json: { anomaly: null },
     })
   })
 
-  it("is proved by operations that have the lines of the file, and are data", async () => {
-    const open = lines(called("c1", "write", { value: 1 }), called("c2", "read"), answered("c2", { value: 2 }))
-    const { json } = await askJson("check", fileOf(open))
+  it("has evidence in JSON that refers to the lines of the file", async () => {
+    const open = lines(called("c1", "write", { value: 1 }), called("c2", "read"), returned("c2", { value: 2 }))
+    const { json } = await checkJson("check", fileOf(open))
     expect(Object.keys(json)).toEqual([
       "notation",
       "model",
@@ -197,33 +197,33 @@ describe("a verdict", () => {
     ])
   })
 
-  it("of a history too large for it has no ladder but what follows", { tags: "slow" }, async () => {
+  it("on a very large history skips the checks of weaker models", { tags: "slow" }, async () => {
     const reads = (many: number, value: number | null) =>
-      Array.from({ length: many }, () => [called("c1", "read"), answered("c1", { value })]).flat()
-    const { json } = await askJson("check", fileOf(lines(...reads(50_000, null), ...reads(1, 7))))
+      Array.from({ length: many }, () => [called("c1", "read"), returned("c1", { value })]).flat()
+    const { json } = await checkJson("check", fileOf(lines(...reads(50_000, null), ...reads(1, 7))))
     expect(json).toMatchObject({ verdict: "violated", ladder: [{ name: "linearizable", verdict: "violated" }] })
-    const right = await askJson("check", fileOf(lines(...reads(2, null))))
+    const right = await checkJson("check", fileOf(lines(...reads(2, null))))
     expect(right.json.ladder).toContainEqual({ name: "monotonic reads", verdict: "holds" })
   })
 
-  it("depends on what a register held at first", async () => {
-    const first = fileOf(lines(called("c1", "read"), answered("c1", { value: 7 })))
+  it("depends on the register's initial value", async () => {
+    const first = fileOf(lines(called("c1", "read"), returned("c1", { value: 7 })))
     expect((await ask("check", first)).code).toBe(1)
     expect((await ask("check", first, "--model", "register:7")).code).toBe(0)
     expect((await ask("check", first, "--model", "cas-register:7")).code).toBe(0)
     expect((await ask("check", first, "--model", "register:8")).code).toBe(1)
-    const { json } = await askJson("check", first, "--model", "register:7")
+    const { json } = await checkJson("check", first, "--model", "register:7")
     expect(json.ladder).toContainEqual({ name: "sequential", verdict: "holds" })
   })
 
-  it("on a history in which nothing happened holds; where nothing was answered it is unknown", async () => {
-    expect(await askJson("check", fileOf("[]"))).toMatchObject({ code: 0, json: { operations: 0, verdict: "holds" } })
+  it("holds for an empty history, and is unknown if no operation completed", async () => {
+    expect(await checkJson("check", fileOf("[]"))).toMatchObject({ code: 0, json: { operations: 0, verdict: "holds" } })
     const unanswered = lines(called("c1", "write", { value: 1 }), { process: "c1", type: "info" })
-    expect(await askJson("check", fileOf(unanswered))).toMatchObject({ code: 2, json: { verdict: "unknown" } })
+    expect(await checkJson("check", fileOf(unanswered))).toMatchObject({ code: 2, json: { verdict: "unknown" } })
   })
 })
 
-describe("the text", () => {
+describe("the text output", () => {
   it.each([
     [
       "a violation",
@@ -276,12 +276,12 @@ Whatever is weaker follows: sequential, causal, and what a session expects.`,
    ruled out   repeatable-read, and all stronger
    holds       strong-snapshot-isolation, and all weaker`,
     ],
-  ])("of %s is always the same", async (_, content, told) => {
+  ])("for %s matches the expected text", async (_, content, expected) => {
     const file = fileOf(content)
-    expect((await ask("check", file)).out).toBe(`'${file}', JSON Lines\n${told}`)
+    expect((await ask("check", file)).out).toBe(`'${file}', JSON Lines\n${expected}`)
   })
 
-  it("moves no cursor, whatever a stranger wrote into a value", async () => {
+  it("has no control characters from the history's values", async () => {
     const hostile = "\\u001b[2J\\ud800\\u202e\\u0000"
     const evil = stale.replaceAll('"value":1', `"value":"${hostile}"`).replaceAll('"c1"', `"c1${hostile}"`)
     for (const keyed of [evil, evil.replaceAll('"f"', `"key":"${hostile}","f"`)]) {
@@ -292,15 +292,15 @@ Whatever is weaker follows: sequential, causal, and what a session expects.`,
     }
   })
 
-  it("is plain ASCII if asked", async () => {
-    for (const text of [stale, fresh, skewed, untold]) {
+  it("is only ASCII with --ascii", async () => {
+    for (const text of [stale, fresh, skewed, undecidable]) {
       // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is a range
       expect((await ask("--ascii", "check", fileOf(text))).out).toMatch(/^[\x00-\x7f]+$/)
     }
   })
 
-  it("fits on a screen", async () => {
-    for (const text of [stale, fresh, skewed, untold]) {
+  it("fits in 80 columns and 40 lines", async () => {
+    for (const text of [stale, fresh, skewed, undecidable]) {
       const { out } = await ask("check", fileOf(text))
       for (const line of out.split("\n").slice(1)) expect(line.length).toBeLessThanOrEqual(80)
       expect(out.split("\n").length).toBeLessThanOrEqual(40)
@@ -308,12 +308,12 @@ Whatever is weaker follows: sequential, causal, and what a session expects.`,
   })
 })
 
-describe("what people have", () => {
+describe("check", () => {
   const edn = (...events: readonly string[]) => events.map((event) => `{${event}}\n`).join("")
   const write = edn(":process 0 :type :invoke :f :write :value 1", ":process 0 :type :ok :f :write :value 1")
   const valid = `${write}${edn(":process 1 :type :invoke :f :read", ":process 1 :type :ok :f :read :value 1")}`
-  const broken = valid.replace("read :value 1", "read :value 2")
-  /** A folder of its own with these files. */
+  const invalid = valid.replace("read :value 1", "read :value 2")
+  /** Creates a temporary directory with these files. */
   const folderOf = (files: Readonly<Record<string, string | Uint8Array>>): string => {
     const path = join(folder, `folder-${++folders}`)
     for (const [name, content] of Object.entries(files)) {
@@ -324,9 +324,9 @@ describe("what people have", () => {
   }
   let folders = 0
 
-  it("is the folder of a run, or one above it, of which the latest run counts", async () => {
+  it("accepts a run's directory, or a parent directory, where it picks the latest run", async () => {
     const store = folderOf({
-      "register/20260101T000000/history.edn": broken,
+      "register/20260101T000000/history.edn": invalid,
       "register/20260102T000000/history.edn": valid,
       "register/20260102T000000/jepsen.log": "nothing",
       "register/20260102T000000/results.edn": "{}",
@@ -339,7 +339,7 @@ describe("what people have", () => {
     }
   })
 
-  it("is a run of Maelstrom's, whose workload says what was promised", async () => {
+  it("infers the model of a Maelstrom run from its workload", async () => {
     const stale = edn(
       ":process 0 :type :invoke :f :add :value 3",
       ":process 0 :type :ok :f :add :value 3",
@@ -350,11 +350,11 @@ describe("what people have", () => {
     )
     const unread = edn(":process 0 :type :invoke :f :read", ":process 0 :type :ok :f :read :value []")
     const store = folderOf({ "g-counter/1/history.edn": stale, "broadcast/1/history.edn": unread })
-    expect(await askJson("check", join(store, "g-counter"))).toMatchObject({ code: 0, json: { model: "counter" } })
-    expect(await askJson("check", join(store, "broadcast"))).toMatchObject({ code: 2, json: { model: "set" } })
+    expect(await checkJson("check", join(store, "g-counter"))).toMatchObject({ code: 0, json: { model: "counter" } })
+    expect(await checkJson("check", join(store, "broadcast"))).toMatchObject({ code: 2, json: { model: "set" } })
   })
 
-  it("is what all clients of etcd's robustness tests did, also where only one of them is named", async () => {
+  it("combines all clients of an etcd robustness test, even if only one file is named", async () => {
     const request = (client: number, input: object, output: object, call: number) =>
       `${JSON.stringify({ ClientId: client, Input: input, Call: call, Output: output, Return: call + 1 })}\n`
     const put = {
@@ -367,19 +367,19 @@ describe("what people have", () => {
       "client-2/operations.json": request(2, range, { Range: { KVs: [{ Value: { Value: "3" } }] } }, 3),
     })
     for (const path of [store, join(store, "client-2/operations.json")]) {
-      expect(await askJson("check", path)).toMatchObject({ code: 0, json: { model: "register", operations: 2 } })
+      expect(await checkJson("check", path)).toMatchObject({ code: 0, json: { model: "register", operations: 2 } })
     }
   })
 
-  it("is packed, and refused in one line where it is cut short", async () => {
-    const packed = gzipSync(broken)
+  it("reads gzip, and rejects truncated gzip in one line", async () => {
+    const packed = gzipSync(invalid)
     expect((await ask("check", fileOf(packed))).code).toBe(1)
     const { code, err } = await ask("check", fileOf(packed.subarray(0, packed.length - 12)))
     expect([code, err]).toEqual([3, [expect.stringMatching(/the gzip data is truncated$/)]])
   })
 
-  it("is several files, of which the gravest verdict counts, and one that cannot be read keeps none from being judged", async () => {
-    const [good, bad, none] = [fileOf(valid), fileOf(broken), fileOf("hello")]
+  it("checks several files, continues after an unreadable one, and exits with the worst code", async () => {
+    const [good, bad, none] = [fileOf(valid), fileOf(invalid), fileOf("hello")]
     expect((await ask("check", good, good)).code).toBe(0)
     expect((await ask("check", good, none)).code).toBe(3)
     const { code, out, err } = await ask("check", none, bad, good)
@@ -394,7 +394,7 @@ describe("what people have", () => {
     expect((await ask("check", folder)).out.match(/^(?:NOT )?LINEARIZABLE/gm)).toHaveLength(2)
   })
 
-  it("can be drawn, with all that a stranger wrote spelled as text", async () => {
+  it("saves an SVG diagram in which the history's text is escaped", async () => {
     const picture = join(folder, "picture.svg")
     const hostile = stale.replaceAll('"c2"', '"<script>&\\u0000"')
     expect((await ask("check", fileOf(hostile), "--svg", picture)).code).toBe(1)
@@ -407,7 +407,7 @@ describe("what people have", () => {
     expect([code, err]).toEqual([3, [expect.stringContaining("cannot write")]])
   })
 
-  it("has weaker guarantees judged on request", async () => {
+  it("checks the weaker guarantees with --ladder", async () => {
     expect((await ask("check", fileOf(fresh))).out).not.toContain("monotonic writes")
     expect((await ask("check", fileOf(fresh), "--ladder")).out).toContain("monotonic writes")
   })
@@ -418,13 +418,13 @@ describe("the built binary", () => {
   const start = (file: string) => {
     const { FORCE_COLOR: _, NO_COLOR: __, ...env } = process.env
     const child = spawn(process.execPath, [bin, "check", file], { env })
-    const said = { out: "", err: "" }
-    child.stdout.on("data", (chunk) => (said.out += chunk))
-    child.stderr.on("data", (chunk) => (said.err += chunk))
-    // It may have stopped to listen.
+    const output = { out: "", err: "" }
+    child.stdout.on("data", (chunk) => (output.out += chunk))
+    child.stderr.on("data", (chunk) => (output.err += chunk))
+    // The child may have closed its standard input.
     child.stdin.on("error", () => {})
     const ended = new Promise<{ readonly code: number | null; readonly out: string; readonly err: string }>((resolve) =>
-      child.on("close", (code) => resolve({ code, ...said })),
+      child.on("close", (code) => resolve({ code, ...output })),
     )
     return { stdin: child.stdin, ended }
   }
@@ -437,7 +437,7 @@ describe("the built binary", () => {
     expect(out).toContain("standard input, JSON Lines\n4 operations of register, initial value nil\n")
   })
 
-  it("waits for whoever writes into a pipe", async () => {
+  it("waits for the writer of a named pipe", async () => {
     const pipe = join(folder, "pipe")
     execFileSync("mkfifo", [pipe])
     const { ended } = start(pipe)
@@ -445,7 +445,7 @@ describe("the built binary", () => {
     expect(await ended).toMatchObject({ code: 0, err: "" })
   })
 
-  it("does not read for ever, and ends in one line", async () => {
+  it("rejects endless input with a one-line error", async () => {
     const { stdin, ended } = start("-")
     const brackets = Buffer.alloc(1024 * 1024, "[")
     const more = () => {

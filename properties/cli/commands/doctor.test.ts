@@ -1,4 +1,4 @@
-/** What would leave a simulation is found in the source, with its line, and nothing else is. */
+/** `snowglobe doctor` finds the source lines that cannot be simulated, without false positives. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -16,11 +16,11 @@ const found = async (file: string) => {
 }
 
 describe("doctor", () => {
-  it("finds nothing in a service that leaves its surroundings to others", async () => {
+  it("finds nothing in a service whose I/O layers are provided from outside", async () => {
     expect(await found(fileOf("demos/bank/simulation.ts"))).toEqual({ code: 0, found: [] })
   })
 
-  it("names the layers for production, in the file and in what it imports", async () => {
+  it("finds production layers in the file and in its imports", async () => {
     const guide = "node_modules/effect/ai-docs/src/51_http-server/10_basics.ts"
     expect(await found(fileOf(guide))).toEqual({
       code: 1,
@@ -28,7 +28,7 @@ describe("doctor", () => {
     })
   })
 
-  it("tells what is done in a run from what is done before, and from what only reads like it", async () => {
+  it("ignores calls at load time, in comments and in strings", async () => {
     const file = join(folder, "service.ts")
     writeFileSync(
       join(folder, "config.ts"),
@@ -58,14 +58,14 @@ describe("doctor", () => {
 
   const f = "const f = () =>"
   it.each([
-    // What is in quotes is no code, and what is put into a template is.
+    // String contents are not code, but template substitutions are.
     [`${f} [/'/, fetch(1), /'/]`, ["1 fetch"]],
     [`${f} /[/"] fetch(1)/.test(a)`, []],
     [`${f} a / 2 + fetch(1) / 3`, ["1 fetch"]],
     [`// don't\n${f} fetch(1) // isn't`, ["2 fetch"]],
     [`${f} \`fetch(1) \${a ? \`\${fetch(2)} }\` : {}} fetch(3)\``, ["1 fetch"]],
     [`const a = \`\nimport { connect } from "net"\n\`\n${f} connect(1)`, []],
-    // Others may have a name of their own for something else.
+    // A local name or a property may be spelled like a global.
     [`${f} a?.fetch(1)`, []],
     ["const a = { async fetch(b) { return b } }", []],
     ["interface A {\n  fetch(a: string): void\n}", []],
@@ -75,7 +75,7 @@ describe("doctor", () => {
     ["type F = { f: typeof fetch }", []],
     [`${f} globalThis.fetch(1)`, ["1 fetch"]],
     [`${f} a({ fetch })`, ["1 fetch"]],
-    // Modules are brought in many ways.
+    // The different forms of import.
     [`import { // the network's\n  connect as go } from "node:net"\n${f} go(1)`, ["3 connect of node:net"]],
     [`const { connect: go } = require("net")\n${f} go(1)`, ["2 connect of node:net"]],
     ['const f = async () => {\n  const tls = await import("node:tls")\n  tls.connect(1) }', ["3 tls of node:tls"]],

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** `shake` in processes: what it finds does not depend on how many there are, and nothing that goes wrong in one is lost. */
+/** `shake` with worker processes: the result does not depend on their number, and a failure in any worker is reported. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { decodeToken, scenarioOf } from "#run"
 import { oneNode } from "../../../demos/register.ts"
-import { tellProgress } from "../../../src/cli/output/progress.ts"
+import { formatProgress } from "../../../src/cli/output/progress.ts"
 import { emptyTally } from "../../../src/explore/sweep.ts"
 import { isThorough } from "../../thorough.ts"
 import { ask, askJson } from "../run-cli.ts"
@@ -19,15 +19,15 @@ const folder = mkdtempSync(join(tmpdir(), "snowglobe-shake-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const storm = "replication/storm"
-/** Where it does not matter how many processes there are: each takes a second to start. */
-const alone = ["--jobs", "1"]
+/** For tests in which the number of processes does not matter. Each process takes 1 s to start. */
+const oneJob = ["--jobs", "1"]
 const codes = { holds: 0, violated: 1, unknown: 2 } as const
 const fixture = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 
 describe("shake", () => {
-  it("finds what an unsound design breaks, in a token that a sound one survives", async () => {
+  it("finds a counterexample for a flawed design, which the correct design passes", async () => {
     const saved = join(folder, "found.json")
-    const { code, json } = await askJson("shake", storm, "--design", "read=any", "--save", saved, ...alone)
+    const { code, json } = await askJson("shake", storm, "--design", "read=any", "--save", saved, ...oneJob)
     expect(json).toMatchObject({ verdict: "violated", violation: { shrinks: expect.any(Number) } })
     expect(code).toBe(1)
     const { token, operations, faults, invariant } = json.violation
@@ -41,24 +41,24 @@ describe("shake", () => {
     expect((await askJson("replay", token, "--design", "read=session")).json.verdict).not.toBe("violated")
   })
 
-  it("says the same in any number of processes, and in none", async () => {
+  it("gives the same result with any number of workers, and in this process", async () => {
     const design = { write: "in-memory" }
     const load = ["--load", fixture("../../../demos/register.ts")]
     const args = ["shake", "register/storm", "--design", "write=in-memory", "--seed", "5", "--runs", "40", ...load]
-    const told = await Promise.all(
+    const results = await Promise.all(
       (isThorough ? ["1", "2", "3"] : ["1", "2"]).map((jobs) => askJson(...args, "--jobs", jobs)),
     )
-    expect(told[0]?.json.violation).toBeDefined()
-    // All but how long it really took.
+    expect(results[0]?.json.violation).toBeDefined()
+    // Ignore the wall-clock durations.
     const untimed = (json: unknown): unknown =>
       JSON.parse(JSON.stringify(json, (key, value) => (key === "millis" ? 0 : value)))
-    for (const { json } of told) expect(untimed(json)).toEqual(untimed(told[0]?.json))
+    for (const { json } of results) expect(untimed(json)).toEqual(untimed(results[0]?.json))
     const { runs, exercised, faultsFired, violation } = shake(register, { seed: 5, runs: 40, design })
-    expect(told[0]?.json).toMatchObject({ runs, exercised, faultsFired })
-    expect(told[0]?.json.violation.run).toBe(violation?.run)
+    expect(results[0]?.json).toMatchObject({ runs, exercised, faultsFired })
+    expect(results[0]?.json.violation.run).toBe(violation?.run)
   })
 
-  it("counts what was put to the test", async () => {
+  it("counts the runs and the exercised invariants", async () => {
     const { code, json, err } = await askJson("shake", storm, "--runs", "7", "--jobs", "2")
     expect(json).toMatchObject({ runs: 7, verdict: expect.stringMatching(/^(holds|unknown)$/) })
     expect(Object.keys(json.exercised).length).toBeGreaterThan(0)
@@ -66,9 +66,9 @@ describe("shake", () => {
     expect(err).toEqual([])
   })
 
-  it("cut short by a signal, says what it found", async () => {
+  it("prints the partial result after a signal", async () => {
     const before = process.listenerCount("SIGTERM")
-    const answer = askJson("shake", storm, "--time", "100s", ...alone)
+    const answer = askJson("shake", storm, "--time", "100s", ...oneJob)
     while (process.listenerCount("SIGTERM") === before) await new Promise((resolve) => setTimeout(resolve, 20))
     const stop = process.listeners("SIGTERM").at(-1) as () => void
     stop()
@@ -76,20 +76,26 @@ describe("shake", () => {
     expect(process.listenerCount("SIGTERM")).toBe(before)
   })
 
-  it("kills a run that never comes back, and reports it with its input", async () => {
+  it("kills a run that hangs, and reports it with its input", async () => {
     const args = ["shake", "hermit/storm", "--load", fixture("../../fixtures/stuck.ts"), "--watchdog", "2s"]
     const { code, json, err } = await askJson(...args, "--runs", "200", "--jobs", "2")
     expect(code).toBe(1)
     expect(json.verdict).toBe("violated")
     expect(json.defect).toMatch(/^run \d+ did not finish: it timed out after 2 s$/)
     const run = Number(/\d+/.exec(json.defect)?.[0])
-    // Every run before it was played, and none after it counts.
+    // All earlier runs are counted, and no later ones.
     expect(json.runs).toBe(run)
     expect(err.join("\n")).toMatch(/snowglobe replay sg1\./)
   })
 
-  it("plays what it finds in a fresh process, and says so where something outlives a run", async () => {
-    const { code, out, err } = await ask("shake", "guest/storm", "--load", fixture("../../fixtures/guest.ts"), ...alone)
+  it("repeats a counterexample in a fresh process, and reports state that leaks between runs", async () => {
+    const { code, out, err } = await ask(
+      "shake",
+      "guest/storm",
+      "--load",
+      fixture("../../fixtures/guest.ts"),
+      ...oneJob,
+    )
     expect(code).toBe(1)
     expect(out).toContain("and not in a fresh process")
     expect(err.join()).toMatch(
@@ -97,8 +103,8 @@ describe("shake", () => {
     )
   })
 
-  it("keeps going where it is told to, and tells of each invariant that broke", async () => {
-    const args = ["shake", storm, "--design", "promote=latest", "--keep-going", "--runs", "60", ...alone]
+  it("reports each violated invariant with --keep-going", async () => {
+    const args = ["shake", storm, "--design", "promote=latest", "--keep-going", "--runs", "60", ...oneJob]
     const { json, code } = await askJson(...args)
     expect(code).toBe(1)
     expect(json.runs).toBe(60)
@@ -111,7 +117,7 @@ describe("shake", () => {
     expect(seen).toBe(json.verdicts.violated)
   })
 
-  it.runIf(isThorough)("keeps what it finds in a corpus, and tries that first", async () => {
+  it.runIf(isThorough)("saves counterexamples in a corpus, and runs them first", async () => {
     const corpus = join(folder, "corpus")
     const args = [
       "shake",
@@ -120,7 +126,7 @@ describe("shake", () => {
       fixture("../../../demos/register.ts"),
       "--corpus",
       corpus,
-      ...alone,
+      ...oneJob,
     ]
     const first = await askJson(...args, "--design", "write=in-memory")
     expect(first.json.violation.run).toBeGreaterThan(0)
@@ -128,9 +134,9 @@ describe("shake", () => {
     const again = await askJson(...args, "--design", "write=in-memory", "--seed", "99")
     expect(again.json.violation).toMatchObject({ run: -1, invariant: first.json.violation.invariant })
     expect(again.json.violation.operations).toBeLessThanOrEqual(first.json.violation.operations)
-    const sound = await askJson(...args, "--runs", "5")
-    expect(sound.json).toMatchObject({ runs: 5 + readdirSync(corpus).length })
-    expect(sound.code).not.toBe(1)
+    const correct = await askJson(...args, "--runs", "5")
+    expect(correct.json).toMatchObject({ runs: 5 + readdirSync(corpus).length })
+    expect(correct.code).not.toBe(1)
 
     const [kept = ""] = readdirSync(corpus).map((name) => join(corpus, name))
     const input = JSON.parse(readFileSync(kept, "utf8"))
@@ -142,7 +148,7 @@ describe("shake", () => {
     ])
   })
 
-  it("refuses a corpus that is none, in one line", async () => {
+  it("rejects an invalid corpus in one line", async () => {
     const file = join(folder, "a-file")
     writeFileSync(file, "")
     expect(await ask("shake", storm, "--corpus", file)).toMatchObject({
@@ -157,25 +163,25 @@ describe("shake", () => {
     })
   })
 
-  it("follows imports as TypeScript has them written, in every process", async () => {
+  it("resolves TypeScript-style import paths in every process", async () => {
     const load = ["--load", fixture("../../fixtures/imports.ts")]
     const { json } = await askJson("list", ...load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(expect.arrayContaining(["guest", "hermit"]))
-    expect((await ask("shake", "guest/storm", ...load, ...alone)).out).toContain("and not in a fresh process")
+    expect((await ask("shake", "guest/storm", ...load, ...oneJob)).out).toContain("and not in a fresh process")
   })
 
-  it("plays scenarios of the user's own, and refuses what brings none", async () => {
+  it("runs loaded scenarios, and rejects a file that exports none", async () => {
     const load = fixture("../../../demos/register.ts")
-    const broken = await askJson("shake", "register/storm", "--load", load, "--design", "write=in-memory", ...alone)
-    expect(broken).toMatchObject({ code: 1, json: { violation: { invariant: "linearizable", operations: 2 } } })
-    for (const { replay } of [broken.json.report, broken.json.report.nearest])
+    const violated = await askJson("shake", "register/storm", "--load", load, "--design", "write=in-memory", ...oneJob)
+    expect(violated).toMatchObject({ code: 1, json: { violation: { invariant: "linearizable", operations: 2 } } })
+    for (const { replay } of [violated.json.report, violated.json.report.nearest])
       expect(replay).toContain(`--load ${load}`)
-    const again = await askJson("replay", broken.json.violation.token, "--load", load)
+    const again = await askJson("replay", violated.json.violation.token, "--load", load)
     expect(again).toMatchObject({ code: 1, err: [], json: { changed: false } })
-    expect(decodeToken(broken.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
-    const kept = await askJson("replay", broken.json.violation.token, "--load", load, "--design", "write=durable")
+    expect(decodeToken(violated.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
+    const kept = await askJson("replay", violated.json.violation.token, "--load", load, "--design", "write=durable")
     expect(kept.code).not.toBe(1)
-    expect((await askJson("shake", "register/storm", "--load", load, "--runs", "60", ...alone)).code).toBe(0)
+    expect((await askJson("shake", "register/storm", "--load", load, "--runs", "60", ...oneJob)).code).toBe(0)
     const { json } = await askJson("list", "--load", load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toContain("register")
     const none = join(folder, "none.mjs")
@@ -198,22 +204,24 @@ describe("shake", () => {
   })
 })
 
-describe("the line of progress", () => {
-  it("has the rate, the time, the verdicts and what was tested least", () => {
+describe("the progress line", () => {
+  it("shows the rate, the remaining time, the verdicts and the least checked invariant", () => {
     const tally = {
       ...emptyTally,
       runs: 120,
       verdicts: { holds: 118, violated: 0, unknown: 2 },
       exercised: { a: 90, b: 3 },
     }
-    const aim = { about: ["a", "b"], runs: 1000, millis: undefined }
+    const goal = { about: ["a", "b"], runs: 1000, millis: undefined }
     const progress = { tally, findings: 0, shrinks: 0 }
-    expect(tellProgress(aim, progress, 60_000)).toBe(
+    expect(formatProgress(goal, progress, 60_000)).toBe(
       "120 of 1000 runs · 2/s · 7:20 left · 118 hold, 2 unknown · least checked: b (3 runs)",
     )
-    expect(tellProgress({ ...aim, about: ["a", "c"], millis: 90_000 }, progress, 60_000)).toBe(
+    expect(formatProgress({ ...goal, about: ["a", "c"], millis: 90_000 }, progress, 60_000)).toBe(
       "120 of 1000 runs · 2/s · 0:30 left · 118 hold, 2 unknown · not checked yet: c",
     )
-    expect(tellProgress(aim, { tally, findings: 1, shrinks: 7 }, 1000)).toContain("shrinking, at least 7 inputs tried")
+    expect(formatProgress(goal, { tally, findings: 1, shrinks: 7 }, 1000)).toContain(
+      "shrinking, at least 7 inputs tried",
+    )
   })
 })

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** What people write in a folder of their own is loaded as it is, with the built commands; where it cannot be, its line is told. */
+/** The built command loads a user's project without extra configuration, and reports the source line of any load error. */
 import { execFile } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -35,10 +35,10 @@ const node = (...args: readonly string[]) =>
     )
   })
 
-const play = (...args: readonly string[]) => node(join(root, "src/bin/snowglobe"), ...args)
+const snowglobe = (...args: readonly string[]) => node(join(root, "src/bin/snowglobe"), ...args)
 
 describe("Bun", () => {
-  it("gets one line from the command", async () => {
+  it("gets a one-line error from the command", async () => {
     const asBun = "data:text/javascript,process.versions.bun='1.5.0'"
     expect(await node("--import", asBun, join(root, "src/bin/snowglobe"), "list")).toEqual({
       code: 3,
@@ -47,15 +47,15 @@ describe("Bun", () => {
     })
   })
 
-  it("cannot import the library, and learns why", async () => {
+  it("gets an explanation when it imports the library", async () => {
     const { out } = await node("--conditions=bun", "--eval", 'import("snowglobe").catch(console.log)')
     expect(out).toBe("snowglobe: needs Node 22.19 or newer, and does not run on Bun\n")
   })
 })
 
-describe("a folder of one's own", () => {
-  it("needs no more than the README says", async () => {
-    const shaken = await play(
+describe("a user's project", () => {
+  it("needs only the setup in the README", async () => {
+    const found = await snowglobe(
       "shake",
       "register/storm",
       "--load",
@@ -65,10 +65,10 @@ describe("a folder of one's own", () => {
       "--jobs",
       "2",
     )
-    expect(shaken).toMatchObject({ code: 1, err: "" })
-    const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(shaken.out) ?? []
+    expect(found).toMatchObject({ code: 1, err: "" })
+    const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(found.out) ?? []
     expect(line).toMatch(/--load register\.ts$/)
-    expect(await play(...line.split(" "))).toMatchObject({ code: 1, err: "" })
+    expect(await snowglobe(...line.split(" "))).toMatchObject({ code: 1, err: "" })
   })
 
   it("may use all of TypeScript, and shares Snowglobe and Effect between ES modules and CommonJS", async () => {
@@ -99,24 +99,26 @@ describe("a folder of one's own", () => {
         console.error(kinds.Kind.First, typeof __dirname, imported.succeed === Effect.succeed, imported.holds === holds)
         export const second = { ...oneNode, name: "second" }`,
     })
-    expect(await play("run", "register/storm", "--load", "all/modern.ts", "--load", "all/common.ts")).toMatchObject({
+    expect(
+      await snowglobe("run", "register/storm", "--load", "all/modern.ts", "--load", "all/common.ts"),
+    ).toMatchObject({
       code: 0,
       err: "7 a 2 open b\n7 string true true\n",
     })
   })
 
-  it("has the line of a refused call named in its source, also by a job", async () => {
+  it("gets the source line of a call that the sandbox refuses, also from a worker process", async () => {
     const lines = ["enum Mode {", "  Real,", "}", ...readFileSync(join(folder, "register.ts"), "utf8").split("\n")]
     const read = lines.findIndex((line) => line.includes("read: () =>"))
     lines[read] = 'read: () => Effect.sync(() => fetch("http://localhost/") && Mode.Real),'
     write({ "escaping.ts": lines.join("\n") })
-    const { err } = await play("shake", "register/storm", "--load", "escaping.ts", "--jobs", "2", "--seed", "1")
+    const { err } = await snowglobe("shake", "register/storm", "--load", "escaping.ts", "--jobs", "2", "--seed", "1")
     expect(err).toContain(`escaping.ts:${read + 1}:31`)
   })
 
   it("is refused if it imports another copy of Effect than the command", async () => {
     write({ "other/node_modules/effect/index.js": "", "other/system.ts": 'import "effect"' })
-    expect(await play("list", "--load", "other/system.ts")).toMatchObject({
+    expect(await snowglobe("list", "--load", "other/system.ts")).toMatchObject({
       code: 3,
       err: expect.stringMatching(/^snowglobe: .*it imports a second copy of effect .*\n$/),
     })
@@ -124,16 +126,16 @@ describe("a folder of one's own", () => {
 
   it.each([
     [
-      "an error of a library",
+      "an error thrown in a library",
       'import { Schema } from "effect"\n\nexport const a = Schema.Struct({ a: undefined as never })',
       3,
     ],
-    ["what cannot be parsed", "export const a = 1\nconst b = (1))", 2],
-    ["a name that there is twice", "export const a = 1\n\nconst a = 2", 3],
-    ["a name that nobody exports", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
-  ])("has files with mistakes, whose line is told: %s", async (_, text, line) => {
+    ["a syntax error", "export const a = 1\nconst b = (1))", 2],
+    ["a duplicate declaration", "export const a = 1\n\nconst a = 2", 3],
+    ["a missing export", 'enum A {}\n\nimport { nothing } from "snowglobe"\nexport const a = nothing', 3],
+  ])("gets the source line of a load error: %s", async (_, text, line) => {
     writeFileSync(join(folder, "wrong.ts"), text)
-    const { code, err } = await play("list", "--load", "wrong.ts")
+    const { code, err } = await snowglobe("list", "--load", "wrong.ts")
     expect({ code, err }).toEqual({
       code: 3,
       err: expect.stringMatching(RegExp(`^snowglobe: .*wrong\\.ts:${line}(?::\\d+)?\\n$`)),

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** What people bring along is run right, or refused in one line that says where, and what to use instead. */
+/** A system from `--load` runs correctly, or is rejected with one line that gives the location and a fix. */
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
@@ -12,15 +12,15 @@ import { ask, askJson } from "../run-cli.ts"
 const load = ["--load", fileURLToPath(new URL("../../fixtures/user-systems.ts", import.meta.url))]
 const squeezed = (text: string): string => text.replace(/\s+/g, " ")
 
-describe("a system that somebody brings along", () => {
-  it("may print: its lines are told with their node and their time, and JSON stays JSON", async () => {
+describe("a loaded system", () => {
+  it("may log: each line shows its node and time, and --json stays valid", async () => {
     const { code, out } = await ask("run", "log/storm", ...load)
     expect(code).toBe(0)
     expect(out).toMatch(/^ +0\.\d+ ms {2}server asked for \d+$/m)
     expect(await askJson("run", "log/storm", ...load)).toMatchObject({ code: 0, json: { verdict: "holds" } })
   })
 
-  it("may ask for the time in any way: a clock that is wrong is wrong for all", async () => {
+  it("sees the same clock skew through every time API", async () => {
     const skewed = await askJson("run", "time/storm", "--faults", "skew:server=+300ms@0", ...load)
     expect(skewed).toMatchObject({ code: 0, json: { verdict: "holds", faultsFired: { skew: 1 } } })
   })
@@ -30,7 +30,7 @@ describe("a system that somebody brings along", () => {
     await expect(holds(lookup, { numRuns: 10 })).resolves.toBeUndefined()
   })
 
-  it("is said to have gone on in the order of a release of Node, where it has waited for promises", async () => {
+  it("that awaits promises gets a note if it was recorded on another Node release", async () => {
     const scenario = scenarioOf(lookup)
     const { json } = await askJson("run", "lookup/storm", ...load)
     const { input } = Result.getOrThrow(decodeToken(json.token, [scenario]))
@@ -40,13 +40,13 @@ describe("a system that somebody brings along", () => {
     expect({ code, err }).toEqual({ code: 0, err: [expect.stringContaining("this was recorded on Node 22, and")] })
   })
 
-  it("is played again by the line that a test prints", async () => {
+  it("is replayed by the command that a failed test prints", async () => {
     const message = await holds(oneNode, { design: { write: "in-memory" }, seed: 1 }).catch(String)
     const [, line = ""] = /^replay +npx snowglobe (.*)$/m.exec(message ?? "") ?? []
     expect(line).toMatch(/--load \S*register\.ts$/)
     const again = await ask(...line.split(" "), "--trace")
     expect(again).toMatchObject({ code: 1, err: [] })
-    // Every message is told.
+    // The trace shows the messages.
     expect(again.out).toMatch(/ → server$/m)
     const unknown = await ask(...line.replace(/ --load.*/, "").split(" "))
     expect(unknown).toEqual({ code: 3, out: "", err: [expect.stringContaining("add your own with --load FILE")] })
@@ -57,20 +57,20 @@ describe("a system that somebody brings along", () => {
     expect({ code, err }).toEqual({ code: 3, err: [expect.stringMatching(/foo.*none is defined$/)] })
   })
 
-  it("may draw no call that cannot be kept", async () => {
+  it("is rejected if it generates a call that does not match its Schema", async () => {
     const { code, err } = await ask("shake", "missing/storm", "--jobs", "1", ...load)
     const line = 'missing: the payload of "ask" does not match its Schema: expected an integer at n, not NaN'
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${line}; use Schema.Number`] })
   })
 
-  it("is told where two runs part, if something outlives them", async () => {
+  it("gets a report of where two runs diverge if state leaks between them", async () => {
     const { out } = await ask("run", "tally/storm", ...load)
     expect(squeezed(out)).toMatch(
       /two runs of this input diverge at [\d.]+ ms, with .*: `answered` \(user-systems\.ts:\d+\) is defined outside the nodes/,
     )
   })
 
-  it("is told what was lost and by which fault, where something never came true", async () => {
+  it("gets a report of the lost message and its fault after a liveness violation", async () => {
     const { code, out } = await ask("run", "rumour/storm", "--faults", "cut:first->second@0+1s", ...load)
     expect(code).toBe(1)
     expect(out).toMatch(/^ FAULTS +① one-way cut first→second at 0 ms for 1 s/m)
@@ -78,7 +78,7 @@ describe("a system that somebody brings along", () => {
     expect(squeezed(out)).toContain("NEAREST The run passes if fault ① is removed")
   })
 
-  it("is told how to wait longer, where time was up", async () => {
+  it("gets a suggestion for a longer deadline after a timeout", async () => {
     const { code, out } = await ask("run", "repair/storm", ...load)
     expect(code).toBe(1)
     expect(squeezed(out)).toMatch(/It becomes true by [\d.]+ ms: set within: "59 seconds" to allow for that/)

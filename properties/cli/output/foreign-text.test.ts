@@ -9,7 +9,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
 import { encodeToken, scenarioOf } from "#run"
 import { holds } from "#testing"
 import { cellsOf, cut, widthOf, writeCells } from "#text"
-import { tellMatrix } from "../../../src/cli/commands/matrix.ts"
+import { formatMatrix } from "../../../src/cli/commands/matrix.ts"
 import { controls, noisy, wide, wideText } from "../../fixtures/foreign-text.ts"
 import { ask, askJson } from "../run-cli.ts"
 
@@ -139,7 +139,7 @@ describe("wide characters", () => {
       cell: { ...cell, design: { tone }, runs: 1, exercised: 1 },
       token: undefined,
     }))
-    const rows = narrowed(tellMatrix("wide", cells, { runs: 1, seed: 1 }).join("\n"))
+    const rows = narrowed(formatMatrix("wide", cells, { runs: 1, seed: 1 }).join("\n"))
     expect(rows.filter((row) => row.includes("tone=")).map((row) => row.indexOf("✔"))).toEqual([18, 18])
   })
 

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** What `run`, `replay`, `shake` and `diff` print of a failure and of a pass, and in which code they end. */
+/** The output and the exit codes of `run`, `replay`, `shake` and `diff`, for violations and for passes. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -15,7 +15,7 @@ const tokenOf = async (...args: readonly string[]): Promise<string> =>
   JSON.parse((await ask(...args, "--json")).out).token
 
 describe("a run that violates an invariant", () => {
-  it("is told as a story, and below it in a report that ends in the line that plays it again", async () => {
+  it("prints its events, and then a report that ends with the replay command", async () => {
     const { code, out } = await ask(...lost)
     expect(code).toBe(1)
     const lines = out.split("\n")
@@ -41,7 +41,7 @@ describe("a run that violates an invariant", () => {
     expect(ascii.split("\n").length).toBe(text.split("\n").length)
   })
 
-  it("is reported when it is replayed, but not where only its beginning is asked for", async () => {
+  it("is reported by replay, but not with --at", async () => {
     const token = await tokenOf(...lost)
     const again = await ask("replay", token)
     expect(again.code).toBe(1)
@@ -52,7 +52,7 @@ describe("a run that violates an invariant", () => {
   })
 })
 
-describe("a run that keeps its invariants", () => {
+describe("a run without a violation", () => {
   it("has no report, in text or in JSON", async () => {
     const { out } = await ask(...kept)
     expect(out).not.toContain(" NEAREST ")
@@ -62,7 +62,7 @@ describe("a run that keeps its invariants", () => {
 })
 
 describe("shake", () => {
-  it("prints the report of what it found, and nothing twice", async () => {
+  it("prints the report of its counterexample once", async () => {
     const { code, out } = await ask("shake", "replication/storm", "--design", "recover=trust-length", "--jobs", "1")
     expect(code).toBe(1)
     const lines = out.split("\n")
@@ -74,7 +74,7 @@ describe("shake", () => {
     expect(out).toMatch(/ COVERAGE runs \(of \d+\) that checked each invariant: /)
   })
 
-  it("prints the evidence of a pass, and what is missing where it proves nothing", async () => {
+  it("prints the coverage of a pass, and what is missing if the verdict is unknown", async () => {
     const { code, out } = await ask("shake", "replication/storm", "--runs", "3", "--jobs", "1")
     expect(code).toBe(2)
     expect(out).toMatch(/^\? replication\/storm is unknown in 3 runs, seed 1/)
@@ -85,7 +85,7 @@ describe("shake", () => {
 })
 
 describe("diff", () => {
-  it("ends in 0 where two runs are the same, and in 1 where they differ", async () => {
+  it("exits with 0 for identical runs, and with 1 for different runs", async () => {
     const [a, b] = [await tokenOf(...lost), await tokenOf(...kept)]
     const same = await ask("diff", a, a)
     expect(same).toMatchObject({ code: 0, err: [] })
@@ -109,11 +109,11 @@ describe("diff", () => {
     expect((await ask("diff", file, token)).code).toBe(0)
   })
 
-  it("refuses what it cannot read, in one line and with exit code 3", async () => {
+  it("rejects unreadable input with a one-line error and exit code 3", async () => {
     const token = await tokenOf(...lost)
     const text = join(folder, "text.json")
     writeFileSync(text, "not JSON")
-    for (const [args, says] of [
+    for (const [args, message] of [
       [[], "missing argument <a>"],
       [[token], "missing argument <b>"],
       [[token, "sg1.abcdefgh"], "token is corrupt or truncated"],
@@ -124,7 +124,7 @@ describe("diff", () => {
       const { code, out, err } = await ask("diff", ...args)
       expect({ code, out }).toEqual({ code: 3, out: "" })
       expect(err).toHaveLength(1)
-      expect(err[0]).toContain(says)
+      expect(err[0]).toContain(message)
     }
   })
 })

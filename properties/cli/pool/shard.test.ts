@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Shards of a batch: however many there are, `merge` says what one process says. */
+/** Merging any number of shards gives the same result as a single process. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -9,7 +9,7 @@ import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { shakeJson } from "../../../src/cli/output/json.ts"
 import { isThorough } from "../../thorough.ts"
-import { ask, askJson, untimed } from "../run-cli.ts"
+import { ask, askJson, withoutTimings } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-shard-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -19,7 +19,7 @@ const runs = 12
 const batch = ["shake", storm.name, "--runs", `${runs}`, "--jobs", "1"]
 const fileOf = (name: string): string => join(folder, `${name}.json`)
 
-const play = async (nth: number, of: number, args: readonly string[], name = `${nth}`): Promise<string> => {
+const runShard = async (nth: number, of: number, args: readonly string[], name = `${nth}`): Promise<string> => {
   const { code, out } = await ask(...args, "--shard", `${nth}/${of}`, "--out", fileOf(name))
   expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/saved to .* for snowglobe merge$/) })
   return fileOf(name)
@@ -27,17 +27,17 @@ const play = async (nth: number, of: number, args: readonly string[], name = `${
 
 describe("shards", () => {
   beforeAll(async () => {
-    for (const nth of [1, 2]) await play(nth, 2, batch)
+    for (const nth of [1, 2]) await runShard(nth, 2, batch)
   })
 
-  it("add up to what one process says", async () => {
+  it("merge to the result of a single process", async () => {
     const whole = shake(storm, { seed: 1, runs })
     const { out, err } = await askJson("merge", fileOf("2"), fileOf("1"))
     expect(err).toEqual([])
     expect(out).toBe(JSON.stringify(shakeJson(storm, 1, whole, [])))
   })
 
-  it("are refused in one line where one is missing, where they do not belong together, or are none", async () => {
+  it("are rejected in one line if they are missing, mismatched or invalid", async () => {
     const changed = (name: string, change: (text: string) => string): string => {
       writeFileSync(fileOf(name), change(readFileSync(fileOf("1"), "utf8")))
       return fileOf(name)
@@ -60,18 +60,18 @@ describe("shards", () => {
     }
   })
 
-  it.runIf(isThorough)("add up to the same finding, for which those behind it do not matter", async () => {
-    // It breaks in run 14.
-    const unsound = ["shake", storm.name, "--runs", "30", "--design", "recover=trust-length", "--jobs", "1"]
-    const merged = await askJson("merge", await play(1, 3, unsound, "a"), await play(2, 3, unsound, "b"))
-    const whole = await askJson(...unsound)
+  it.runIf(isThorough)("merge to the same counterexample without the shards after it", async () => {
+    // The first violation is in run 14.
+    const flawed = ["shake", storm.name, "--runs", "30", "--design", "recover=trust-length", "--jobs", "1"]
+    const merged = await askJson("merge", await runShard(1, 3, flawed, "a"), await runShard(2, 3, flawed, "b"))
+    const whole = await askJson(...flawed)
     expect(merged).toMatchObject({ code: 1, err: whole.err })
-    expect(untimed(merged.out)).toBe(untimed(whole.out))
+    expect(withoutTimings(merged.out)).toBe(withoutTimings(whole.out))
   })
 
-  it.runIf(isThorough)("add up where single faults are tried", async () => {
+  it.runIf(isThorough)("merge to the same result with --every", async () => {
     const every = ["shake", "replication/lost-write", "--every", "crash", "--keep-going", "--jobs", "2"]
-    const files = [await play(1, 2, every, "a"), await play(2, 2, every, "b")]
-    expect(untimed((await askJson("merge", ...files)).out)).toBe(untimed((await askJson(...every)).out))
+    const files = [await runShard(1, 2, every, "a"), await runShard(2, 2, every, "b")]
+    expect(withoutTimings((await askJson("merge", ...files)).out)).toBe(withoutTimings((await askJson(...every)).out))
   })
 })

@@ -1,27 +1,27 @@
 // @module-tag slow
-/** The watchdog counts the time in which a job could have been heard: not that between Ctrl-Z and `fg`. */
+/** The watchdog does not count the time for which the command is suspended, as between Ctrl-Z and `fg`. */
 import { expect, it, onTestFinished, vi } from "vitest"
-import { Job } from "../../../src/cli/pool/worker-process.ts"
+import { WorkerProcess } from "../../../src/cli/pool/worker-process.ts"
 
-it("a job is given up after a minute of silence, and not after a day in which the command was suspended", async () => {
-  const lost = vi.fn()
-  const job = new Job(
+it("a worker times out after 60 s of silence, but not after the command was suspended for a day", async () => {
+  const onLost = vi.fn()
+  const worker = new WorkerProcess(
     { load: [], batch: { scenario: "table/storm", seed: 1, keepGoing: false } },
-    { hear: () => {}, lost },
+    { onMessage: () => {}, onLost },
   )
-  onTestFinished(() => job.kill())
-  job.ask({ _tag: "sweep", from: 0, to: 1 })
-  await vi.waitUntil(() => job.at !== undefined, { timeout: 60_000 })
+  onTestFinished(() => worker.kill())
+  worker.send({ _tag: "sweep", from: 0, to: 1 })
+  await vi.waitUntil(() => worker.currentRun !== undefined, { timeout: 60_000 })
 
   let now = performance.now()
   using _ = vi.spyOn(performance, "now").mockImplementation(() => now)
   const watchAfter = (seconds: number) => {
     now += seconds * 1000
-    job.watch(60_000)
+    worker.checkTimeout(60_000)
   }
   watchAfter(86_400)
   for (let second = 1; second < 60; second++) watchAfter(1)
-  expect(lost).not.toHaveBeenCalled()
+  expect(onLost).not.toHaveBeenCalled()
   watchAfter(2)
-  expect(lost).toHaveBeenCalledWith(job, "it timed out after 60 s")
+  expect(onLost).toHaveBeenCalledWith(worker, "it timed out after 60 s")
 })

@@ -1,6 +1,6 @@
 /**
- * A Postgres for tests: the one that TEST_DATABASE_URL names, or one that is installed here, started for as long as they run. Its tables of ours are
- * gone before and after.
+ * A Postgres server for tests: the one in TEST_DATABASE_URL, or a temporary instance of the local installation. Snowglobe's tables are dropped
+ * before and after the tests.
  */
 import { execFileSync, spawnSync } from "node:child_process"
 import { chownSync, globSync, mkdtempSync, rmSync } from "node:fs"
@@ -16,12 +16,13 @@ const given = process.env.TEST_DATABASE_URL
 const folders = [...(process.env.PATH ?? "").split(":"), ...globSync("/usr/lib/postgresql/*/bin")]
 const programs = folders.find((folder) => globSync(join(folder, "{initdb,pg_ctl,postgres}")).length === 3)
 
-/** Why there is none, if so. */
-export const lacks = (given ?? programs) ? undefined : "there is no Postgres: install one, or set TEST_DATABASE_URL"
+/** Why the tests must be skipped, or undefined if Postgres is available. */
+export const skipReason =
+  (given ?? programs) ? undefined : "there is no Postgres: install one, or set TEST_DATABASE_URL"
 
 export interface Server {
   readonly url: string
-  /** Ends it as a power cut does, and starts it again. Nothing where it is not ours. */
+  /** Crashes the server and starts it again. It does nothing to the server in TEST_DATABASE_URL. */
   readonly restart: () => void
   readonly stop: () => Promise<void>
 }
@@ -40,7 +41,7 @@ const clear = (url: string): Promise<unknown> =>
     yield* sql`DROP TABLE IF EXISTS snowglobe_task, snowglobe_batch, snowglobe_queue, snowglobe_queue_migrations`
   }).pipe(Effect.provide(PgClient.layer({ url: Redacted.make(url) })), Effect.runPromise)
 
-/** It refuses to run as root. */
+/** The user or group id for the server, because Postgres refuses to run as root. */
 const idOf = (flag: string): number => {
   const { status, stdout } = spawnSync("id", [flag, "postgres"], { encoding: "utf8" })
   return status === 0 ? Number(stdout) : 65534

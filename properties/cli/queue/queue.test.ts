@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * A batch that other processes play, by way of a real Postgres. Whoever is killed meanwhile, and however often, the result is that of one process, byte
- * for byte.
+ * Searches on a real Postgres queue. The result equals that of a single process byte for byte, even if the coordinator, a worker or the
+ * database is killed.
  */
 import { type ChildProcess, spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
@@ -9,15 +9,15 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { holds } from "#testing"
 import { oneNode } from "../../../demos/register.ts"
 import { isThorough } from "../../thorough.ts"
-import { ask, untimed } from "../run-cli.ts"
-import { lacks, type Server, startPostgres } from "./postgres.ts"
+import { ask, withoutTimings } from "../run-cli.ts"
+import { type Server, skipReason, startPostgres } from "./postgres.ts"
 
 const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
 const shake = ["shake", "replication/storm", "--json"]
 
-if (lacks !== undefined) console.warn(`cli/queue/queue.test.ts is skipped: ${lacks}`)
+if (skipReason !== undefined) console.warn(`cli/queue/queue.test.ts is skipped: ${skipReason}`)
 
-describe.skipIf(lacks !== undefined)("a queue", () => {
+describe.skipIf(skipReason !== undefined)("a queue", () => {
   let server: Server
   const children = new Set<ChildProcess>()
   beforeAll(async () => {
@@ -28,24 +28,24 @@ describe.skipIf(lacks !== undefined)("a queue", () => {
     await server?.stop()
   })
 
-  /** A command with a process of its own. */
+  /** Starts a command in a child process. */
   const start = (...args: readonly string[]) => {
     const env = { ...process.env, SNOWGLOBE_QUEUE: server.url }
     const child = spawn(process.execPath, [bin, ...args], { env, stdio: ["ignore", "pipe", "pipe"] })
     children.add(child)
-    const said = { out: "", err: "" }
-    child.stdout.on("data", (text) => (said.out += text))
-    child.stderr.on("data", (text) => (said.err += text))
+    const output = { out: "", err: "" }
+    child.stdout.on("data", (text) => (output.out += text))
+    child.stderr.on("data", (text) => (output.err += text))
     const ended = new Promise<{ readonly code: number | null }>((resolve) => {
       child.on("close", (code) => {
         children.delete(child)
         resolve({ code })
       })
     })
-    /** Once it has said something. */
-    const says = async (what: RegExp) => {
-      while (!what.test(said.err)) {
-        if (child.exitCode !== null) throw new Error(`it ended before it said ${what}: ${said.err}`)
+    /** Waits until standard error matches. */
+    const waitForLog = async (what: RegExp) => {
+      while (!what.test(output.err)) {
+        if (child.exitCode !== null) throw new Error(`it ended before it printed ${what}: ${output.err}`)
         await new Promise((resolve) => setTimeout(resolve, 20))
       }
     }
@@ -53,7 +53,7 @@ describe.skipIf(lacks !== undefined)("a queue", () => {
       child.kill("SIGKILL")
       return ended
     }
-    return { said, ended, says, kill, end: () => child.kill("SIGTERM") }
+    return { output, ended, waitForLog, kill, end: () => child.kill("SIGTERM") }
   }
   const work = () => start("work", "--jobs", "1", "--lease", "2s")
 
@@ -64,42 +64,45 @@ describe.skipIf(lacks !== undefined)("a queue", () => {
       : []),
   ]
 
-  it.each(batches)("says of a batch that $which what one process says, whoever is killed", async ({ options }) => {
-    const asking = start(...shake, ...options)
-    const lost = work()
-    await lost.says(/running replication\/storm/)
-    await Promise.all([lost.kill(), asking.kill()])
-    const again = start(...shake, ...options)
-    const worker = work()
-    await worker.says(/running replication\/storm/)
-    server.restart()
-    const { code } = await again.ended
-    worker.end()
-    const one = start(...shake, ...options, "--jobs", "1")
-    expect(await one.ended, again.said.err).toEqual({ code })
-    expect(untimed(again.said.out)).toBe(untimed(one.said.out))
-    expect(JSON.parse(one.said.out)).toMatchObject({ scenario: "replication/storm" })
-    expect(await worker.ended).toEqual({ code: 0 })
-  })
+  it.each(batches)(
+    "gives the result of a single process for a batch that $which, even if processes are killed",
+    async ({ options }) => {
+      const coordinator = start(...shake, ...options)
+      const lost = work()
+      await lost.waitForLog(/running replication\/storm/)
+      await Promise.all([lost.kill(), coordinator.kill()])
+      const again = start(...shake, ...options)
+      const worker = work()
+      await worker.waitForLog(/running replication\/storm/)
+      server.restart()
+      const { code } = await again.ended
+      worker.end()
+      const one = start(...shake, ...options, "--jobs", "1")
+      expect(await one.ended, again.output.err).toEqual({ code })
+      expect(withoutTimings(again.output.out)).toBe(withoutTimings(one.output.out))
+      expect(JSON.parse(one.output.out)).toMatchObject({ scenario: "replication/storm" })
+      expect(await worker.ended).toEqual({ code: 0 })
+    },
+  )
 
-  it.runIf(isThorough)("judges a matrix, and what a test asserts, as one process does", async () => {
+  it.runIf(isThorough)("runs a matrix and a test's `holds` with the same results as a single process", async () => {
     const load = ["--load", fileURLToPath(new URL("../../../demos/register.ts", import.meta.url))]
     const worker = start("work", "--jobs", "2", ...load)
-    const judge = ["matrix", "register", "--json", ...load]
-    const [asked, one] = [start(...judge), start(...judge, "--jobs", "1")]
+    const matrix = ["matrix", "register", "--json", ...load]
+    const [asked, one] = [start(...matrix), start(...matrix, "--jobs", "1")]
     expect(await asked.ended).toEqual(await one.ended)
-    expect(asked.said.out).toBe(one.said.out)
+    expect(asked.output.out).toBe(one.output.out)
     await holds(oneNode, { queue: server.url, numRuns: 200 })
     const lost = holds(oneNode, { queue: server.url, numRuns: 200, design: { write: "in-memory" } })
     await expect(lost).rejects.toThrow(/RULE[\s\S]*replay/)
     worker.end()
-    const stranger = start("work", "--jobs", "1")
-    const asking = start("shake", "register/storm", ...load)
-    await stranger.says(/skipping register\/storm: it needs snowglobe work --load \S+register\.ts/)
-    await asking.says(/no worker yet, and 1 with different code or --load files/)
+    const incompatible = start("work", "--jobs", "1")
+    const coordinator = start("shake", "register/storm", ...load)
+    await incompatible.waitForLog(/skipping register\/storm: it needs snowglobe work --load \S+register\.ts/)
+    await coordinator.waitForLog(/no worker yet, and 1 with different code or --load files/)
   })
 
-  it("says in one line what is wrong with it", async () => {
+  it("reports an invalid URL or role in one line", async () => {
     const url = server.url.replace("snowglobe", "nobody")
     for (const [queue, line] of [
       [

@@ -1,6 +1,6 @@
 /**
- * `snowglobe check FILE…`: the verdict on recorded histories, its proof, and what else holds. A file is a stranger's: it is
- * checked event by event, and what is wrong with it is said in one line.
+ * `snowglobe check FILE…` checks recorded histories, and prints the verdict, its proof and the weaker guarantees that hold. The files are
+ * untrusted: every event is validated, and an invalid file gets a one-line error.
  */
 
 import { writeFileSync } from "node:fs"
@@ -29,20 +29,20 @@ import {
 import { asciiOnly, instead, plural, quote, trouble } from "#run"
 import { printable } from "#text"
 import * as flags from "../flags.ts"
-import { filesOf, nameOf, readRecording } from "../load/history-files.ts"
+import { displayName, readRecording, resolveHistoryFiles } from "../load/history-files.ts"
 import { exitCodes } from "../output/json.ts"
-import { terminalLine } from "../output/progress.ts"
+import { statusLine } from "../output/progress.ts"
 import { exitWith } from "../process/exit-code.ts"
-import { accept, complain, refuse, UsageError } from "../usage.ts"
+import { accept, printError, refuse, UsageError } from "../usage.ts"
 import { root } from "./root.ts"
 
-const levelOf = (typed: string): Result.Result<IsolationLevel, string> => {
+const parseLevel = (typed: string): Result.Result<IsolationLevel, string> => {
   const level = isolationLevels.find((each) => each === typed)
   return level === undefined ? Result.fail(instead(typed, isolationLevels, "level")) : Result.succeed(level)
 }
 
 const heading = (file: string, { notation, recording }: Reading, judgement: Judgement): readonly string[] => [
-  `${nameOf(file)}, ${notation}`,
+  `${displayName(file)}, ${notation}`,
   `${plural(judgement.operations, "operation")} of ${judgement.model}${
     recording.model === "register" || recording.model === "cas-register"
       ? `, initial value ${recording.initial ?? "nil"}`
@@ -51,14 +51,14 @@ const heading = (file: string, { notation, recording }: Reading, judgement: Judg
   "",
 ]
 
-interface Asked {
+interface CheckOptions {
   readonly model: ModelChoice | undefined
   readonly level: IsolationLevel | undefined
   readonly ladder: boolean
   readonly svg: string | undefined
 }
 
-/** As plain data; the `returnedAt` of an operation that nobody saw return is null. */
+/** The output of `--json`. An operation that never returned has a null `returnedAt`. */
 const checkJson = (
   file: string | undefined,
   reading: Reading,
@@ -80,40 +80,46 @@ const checkJson = (
   otherwise: otherwise(reading, judgement),
 })
 
-/** More operations take longer than a moment. */
-const many = 50_000
+/** A history with more operations than this shows a status line while it is checked. */
+const largeHistoryOperations = 50_000
 
-/** Judges one file and prints what there is to say; succeeds with the exit code. */
-const checkFile = Effect.fnUntraced(function* (file: string, asked: Asked, isJson: boolean, isOneOfMany: boolean) {
+/** Checks one file, prints the result, and succeeds with the exit code. */
+const checkFile = Effect.fnUntraced(function* (
+  file: string,
+  request: CheckOptions,
+  isJson: boolean,
+  isOneOfMany: boolean,
+) {
   const { ascii } = yield* root
-  const terminal = terminalLine()
+  const terminal = statusLine()
   const print = (lines: readonly string[]) => {
     const shown = lines.map(printable)
     return Console.log((ascii ? asciiOnly(shown) : shown).join("\n"))
   }
   const startedAt = performance.now()
-  const tell = (bytes: number): void => {
-    if (performance.now() - startedAt > 1000) terminal?.write(`reading ${nameOf(file)}: ${Math.round(bytes / 1e6)} MB`)
+  const onProgress = (bytes: number): void => {
+    if (performance.now() - startedAt > 1000)
+      terminal?.write(`reading ${displayName(file)}: ${Math.round(bytes / 1e6)} MB`)
   }
-  const read = yield* Effect.promise(() => readRecording(file, asked.model, tell))
+  const read = yield* Effect.promise(() => readRecording(file, request.model, onProgress))
   terminal?.wipe()
   const reading = yield* accept(read)
   const { recording, unit } = reading
-  if (asked.level !== undefined && recording.model !== "transactions" && recording.model !== "rw-register") {
+  if (request.level !== undefined && recording.model !== "transactions" && recording.model !== "rw-register") {
     return yield* refuse(`--level applies only to transactions, but this is a ${recording.model} history; omit it`)
   }
-  const options = { unit, ladder: asked.ladder, ...(asked.level === undefined ? {} : { level: asked.level }) }
+  const options = { unit, ladder: request.ladder, ...(request.level === undefined ? {} : { level: request.level }) }
   const during = <A>(what: string, act: () => A): A => {
-    if (recording.history.length > many) terminalLine()?.write(`checking ${what}`)
+    if (recording.history.length > largeHistoryOperations) statusLine()?.write(`checking ${what}`)
     const result = act()
     terminal?.wipe()
     return result
   }
   const judgement = during(plural(recording.history.length, "operation"), () => judgeRecording(recording, options))
-  // What was asked for is told before anything else is looked into.
+  // Print the main verdict first, because checking the weaker guarantees can be slow.
   if (!isJson) yield* print([...heading(file, reading, judgement), ...judgement.explanation])
-  if (asked.svg !== undefined) {
-    const { svg } = asked
+  if (request.svg !== undefined) {
+    const { svg } = request
     const written = Result.try({
       try: () => writeFileSync(svg, pictureOf(reading, judgement, basename(file))),
       catch: (error) => `cannot write ${quote(svg)}: ${trouble(error)}`,
@@ -134,8 +140,8 @@ const checkFile = Effect.fnUntraced(function* (file: string, asked: Asked, isJso
   return exitCodes[judgement.verdict]
 })
 
-/** Of several exit codes the one that says most: something is violated, cannot be read, is unknown, or all is well. */
-const gravest = (codes: readonly number[]): number => [1, 3, 2].find((code) => codes.includes(code)) ?? 0
+/** Combines exit codes in this order of priority: violated, unreadable, unknown, holds. */
+const worstExitCode = (codes: readonly number[]): number => [1, 3, 2].find((code) => codes.includes(code)) ?? 0
 
 export const check = Command.make(
   "check",
@@ -166,27 +172,27 @@ export const check = Command.make(
   },
   Effect.fnUntraced(function* (typed) {
     const model = Option.isNone(typed.model) ? undefined : yield* accept(parseModel(typed.model.value))
-    const level = Option.isNone(typed.level) ? undefined : yield* accept(levelOf(typed.level.value))
-    const files = (yield* Effect.forEach(typed.files, (path) => accept(filesOf(path)))).flat()
+    const level = Option.isNone(typed.level) ? undefined : yield* accept(parseLevel(typed.level.value))
+    const files = (yield* Effect.forEach(typed.files, (path) => accept(resolveHistoryFiles(path)))).flat()
     const [first] = files
     const svg = Option.getOrUndefined(typed.svg)
     if (svg !== undefined && files.length > 1) return yield* refuse("--svg draws a single history; pass only one file")
-    const asked: Asked = { model, level, ladder: typed.ladder, svg }
+    const request: CheckOptions = { model, level, ladder: typed.ladder, svg }
     if (files.length === 1 && first !== undefined) {
-      return yield* exitWith(yield* checkFile(first, asked, typed.json, false))
+      return yield* exitWith(yield* checkFile(first, request, typed.json, false))
     }
     const codes: number[] = []
     for (const [nth, file] of files.entries()) {
       if (nth > 0 && !typed.json) yield* Console.log("")
-      // One that cannot be read does not keep the others from being judged.
+      // An unreadable file does not stop the remaining checks.
       const code = yield* Effect.catchIf(
-        checkFile(file, asked, typed.json, true),
+        checkFile(file, request, typed.json, true),
         (error) => error instanceof UsageError,
-        ({ line }) => Effect.as(complain(line), 3),
+        ({ line }) => Effect.as(printError(line), 3),
       )
       codes.push(code)
     }
-    yield* exitWith(gravest(codes))
+    yield* exitWith(worstExitCode(codes))
   }),
 ).pipe(
   Command.withDescription("Check recorded histories for linearizability or transaction isolation"),

@@ -1,4 +1,4 @@
-/** `snowglobe claims [ARTICLE[:LINE]]`: what the articles claim, measured while one waits. It ends in 1 where a verdict is not what it was. */
+/** `snowglobe claims [ARTICLE[:LINE]]` measures the claims of the source articles. It exits with 1 if a verdict differs from the recorded one. */
 import { setImmediate } from "node:timers/promises"
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
@@ -22,9 +22,9 @@ import {
 import { asciiOnly, replayCommand } from "#run"
 import { scenarios } from "#scenarios"
 import * as flags from "../flags.ts"
-import { printPainted } from "../output/console.ts"
+import { printColoured } from "../output/console.ts"
 import { exitWith } from "../process/exit-code.ts"
-import { screenOnly } from "../terminal-ui.ts"
+import { requireTui } from "../terminal-ui.ts"
 import { refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
@@ -54,38 +54,38 @@ export const claims = Command.make(
   },
   Effect.fnUntraced(function* ({ place, tui, json }) {
     const { ascii, load } = yield* root
-    const asked = Option.getOrUndefined(place)
-    const chosen = claimsAt(articles, asked)
+    const reference = Option.getOrUndefined(place)
+    const chosen = claimsAt(articles, reference)
     if (chosen.length === 0) {
-      const [number = ""] = (asked ?? "").split(":")
+      const [number = ""] = (reference ?? "").split(":")
       const article = articles.find((each) => each.number === number)
       const known = article === undefined ? articles.map((each) => each.number) : article.claims.map(({ at }) => at)
-      return yield* refuse(`no claim is recorded for ${asked}; choose from ${[...new Set(known)].join(", ")}`)
+      return yield* refuse(`no claim is recorded for ${reference}; choose from ${[...new Set(known)].join(", ")}`)
     }
     const played = new Played(scenarios)
-    const say = (lines: readonly string[]) => {
+    const print = (lines: readonly string[]) => {
       const drawn = ascii ? asciiOnly(lines) : lines
-      return json ? Effect.void : printPainted(drawn, painted)
+      return json ? Effect.void : printColoured(drawn, painted)
     }
-    const isOne = asked?.includes(":") === true
+    const isOne = reference?.includes(":") === true
     if (tui && !isOne) return yield* refuse("--tui needs one line of an article, such as 003:60")
-    const judged: JudgedClaim[] = []
+    const checked: JudgedClaim[] = []
     for (const article of chosen) {
-      yield* say(tellArticle(article))
+      yield* print(tellArticle(article))
       for (const claim of article.claims) {
-        // Each line is there as soon as it is known, and a signal is heard in between.
+        // Yield to the event loop, so that output appears claim by claim and signals are handled.
         yield* Effect.promise(() => setImmediate())
         if (!isMeasured(claim)) {
-          yield* say(tellUnmeasured(claim))
+          yield* print(tellUnmeasured(claim))
           continue
         }
         const one = judge(played, claim)
-        judged.push(one)
-        yield* say(tellClaim(one))
-        if (isOne) yield* say(tellEvidence(one, (run) => played.play(run)))
+        checked.push(one)
+        yield* print(tellClaim(one))
+        if (isOne) yield* print(tellEvidence(one, (run) => played.play(run)))
         for (const { run } of tui ? one.findings : [])
           if (run !== undefined)
-            yield* screenOnly(run.scenario, {
+            yield* requireTui(run.scenario, {
               ascii,
               load,
               scenarios,
@@ -96,9 +96,9 @@ export const claims = Command.make(
       }
     }
     yield* json
-      ? Console.log(JSON.stringify({ claims: judged.map((each) => asJson(played, each)) }))
-      : say(tellSummary(chosen, judged))
-    yield* exitWith(judged.every(({ claim, verdict }) => verdict === claim.verdict) ? 0 : 1)
+      ? Console.log(JSON.stringify({ claims: checked.map((each) => asJson(played, each)) }))
+      : print(tellSummary(chosen, checked))
+    yield* exitWith(checked.every(({ claim, verdict }) => verdict === claim.verdict) ? 0 : 1)
   }),
 ).pipe(
   Command.withDescription("Compare the claims of the source articles with simulated measurements"),

@@ -1,6 +1,6 @@
 /**
- * `snowglobe diff A B`: two runs side by side, from where they part. It ends in 0 where the runs are the same, whatever their
- * inputs are, in 1 where they differ, and in 2 where they were stopped before they did.
+ * `snowglobe diff A B` shows two runs side by side from the point where they diverge. It exits with 0 if the runs are identical (even with
+ * different inputs), 1 if they differ, and 2 if a run was stopped before they diverged.
  */
 import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
@@ -8,13 +8,13 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { diff as compare, type Difference, formatDiff, readable } from "#report"
 import * as flags from "../flags.ts"
-import { recordedIn } from "../input.ts"
+import { loadRecorded } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { exitWith } from "../process/exit-code.ts"
-import { play, recordedTime } from "../run-with-limits.ts"
+import { replayCpuLimit, runWithLimits } from "../run-with-limits.ts"
 import { root } from "./root.ts"
 
-/** As plain data; of the rows only those in which the runs differ. */
+/** The output of `--json`, which has only the rows in which the runs differ. */
 const diffJson = (difference: Difference) => {
   const { before: _, rows: __, ...rest } = difference
   return { ...rest, rows: readable(difference).filter(({ mark }) => mark !== "=") }
@@ -31,12 +31,12 @@ export const diff = Command.make(
   Effect.fnUntraced(function* ({ a, b, json, ...limits }) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
-    const [one, other] = [yield* recordedIn(a, scenarios), yield* recordedIn(b, scenarios)]
-    const first = yield* play(one.scenario, one.input, limits, recordedTime)
-    const second = yield* play(other.scenario, other.input, limits, recordedTime)
+    const [one, other] = [yield* loadRecorded(a, scenarios), yield* loadRecorded(b, scenarios)]
+    const first = yield* runWithLimits(one.scenario, one.input, limits, replayCpuLimit)
+    const second = yield* runWithLimits(other.scenario, other.input, limits, replayCpuLimit)
     const difference = compare(first, second)
     yield* Console.log(json ? JSON.stringify(diffJson(difference)) : formatDiff(difference, { ascii }).join("\n"))
-    // Of runs that were stopped nobody knows whether they would have parted later.
+    // Stopped runs might have diverged later.
     const isWhole = first.outcome !== "stopped" && second.outcome !== "stopped"
     yield* exitWith(!difference.same ? 1 : isWhole ? 0 : 2)
   }),

@@ -1,4 +1,4 @@
-/** `snowglobe doctor FILE`: what of a service would leave a simulation, with its line and with what to use instead. It ends in 1 if anything does. */
+/** `snowglobe doctor FILE` lists the lines of a service that cannot be simulated, each with a replacement. It exits with 1 if it finds any. */
 import { existsSync } from "node:fs"
 import { relative, resolve } from "node:path"
 import * as Console from "effect/Console"

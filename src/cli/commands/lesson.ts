@@ -1,4 +1,4 @@
-/** `snowglobe lesson [NUMBER]`: lessons to pick from, and to take; and what somebody gave in one, judged anew. */
+/** `snowglobe lesson [NUMBER]` lists the lessons, teaches one, or grades answers that are given as flags. */
 
 import { extname } from "node:path"
 import * as Argument from "effect/cli/Argument"
@@ -20,13 +20,13 @@ import {
 } from "#lessons"
 import { asciiOnly, quote, run, withLoaded, writeText } from "#run"
 import * as flags from "../flags.ts"
-import { findLesson, judgeGiven, notebook } from "../lesson/answers.ts"
-import { type Say, teachAloud } from "../lesson/line-mode.ts"
+import { findLesson, gradeAnswers, openProgressStore } from "../lesson/answers.ts"
+import { type Print, teachInLineMode } from "../lesson/line-mode.ts"
 import { knownLessons, knownScenarios } from "../load/catalogue.ts"
-import { printPainted } from "../output/console.ts"
-import { patiently, reportOn, save } from "../output/report.ts"
+import { printColoured } from "../output/console.ts"
+import { buildReport, save, withTimeLimit } from "../output/report.ts"
 import { exitWith } from "../process/exit-code.ts"
-import { explain, hasScreen } from "../terminal-ui.ts"
+import { reportTuiExit, supportsTui } from "../terminal-ui.ts"
 import { accept, note, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
@@ -39,27 +39,26 @@ const saveLesson = Effect.fnUntraced(function* (path: string, teaching: Teaching
     if (page._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${page.failure}`)
     yield* accept(writeText(path, page.success))
     yield* note(`saved lesson ${number} to ${quote(path)}; open it in a browser`)
-    // Whoever hands on a page hands on what it plays.
+    // Warn the user, because sharing the page also shares the loaded code.
     if (!course.includes(lesson))
       yield* note(`${quote(path)} contains the source code of ${load.map(quote).join(", ")}`)
     return
   }
   const { scenario, input } = played.input(lesson, {})
   const result = run(scenario, input)
-  yield* save(Option.some(path), { result, report: reportOn(result, load, patiently), load })
+  yield* save(Option.some(path), { result, report: buildReport(result, load, withTimeLimit), load })
 })
 
-/** Whether there is somebody to ask. */
-const isAnswered = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true
+const isInteractive = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true
 
-/** Tells whether all is so that a lesson claims, and what to write into it where it is not. */
-const prove = Effect.fnUntraced(function* (played: Played, lesson: Lesson, say: Say) {
+/** Handles `--prove`: verifies each claim of a lesson, and prints the values that would correct it. Sets exit code 1 if a claim is false. */
+const prove = Effect.fnUntraced(function* (played: Played, lesson: Lesson, print: Print) {
   let isProved = true
   for (const each of mend(played, lesson)) {
-    if ("field" in each) yield* say([`  Write ${each.field}: ${each.value}`])
+    if ("field" in each) yield* print([`  Write ${each.field}: ${each.value}`])
     else {
       isProved &&= each.holds
-      yield* say([`${each.holds ? "✔" : "✗"} ${each.says}`])
+      yield* print([`${each.holds ? "✔" : "✗"} ${each.says}`])
     }
   }
   if (!isProved) yield* exitWith(1)
@@ -90,14 +89,14 @@ export const lesson = Command.make(
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
     const played = new Played(scenarios)
-    const say: Say = (lines) => {
+    const print: Print = (lines) => {
       const drawn = ascii ? asciiOnly(lines) : lines
-      return printPainted(drawn, painted)
+      return printColoured(drawn, painted)
     }
     const lessons = yield* knownLessons(load)
-    // Whoever brings a lesson along wants that one.
-    const brought = load.length === 0 ? undefined : lessons[course.length]
-    const named = Option.isNone(typed.number) ? brought : yield* accept(findLesson(lessons, typed.number.value))
+    // With `--load`, the first loaded lesson is the default.
+    const loaded = load.length === 0 ? undefined : lessons[course.length]
+    const named = Option.isNone(typed.number) ? loaded : yield* accept(findLesson(lessons, typed.number.value))
     const given: Given = {
       ...(Option.isSome(typed.answers) && { answers: typed.answers.value }),
       ...(Option.isSome(typed.picks) && { solution: typed.picks.value }),
@@ -107,7 +106,7 @@ export const lesson = Command.make(
     const numberOf = (lesson: Lesson) => lessons.indexOf(lesson) + 1
     if (typed.prove) {
       if (named === undefined) return yield* refuse("--prove needs a lesson number, as in snowglobe lesson 2 --prove")
-      return yield* prove(played, named, say)
+      return yield* prove(played, named, print)
     }
     if (Option.isSome(typed.save)) {
       if (named === undefined)
@@ -117,15 +116,15 @@ export const lesson = Command.make(
     if (Object.keys(given).length > 0 && !typed.tui) {
       if (named === undefined)
         return yield* refuse("checking answers needs a lesson number, as in snowglobe lesson 2 --answers b")
-      return yield* say(yield* accept(judgeGiven(played, numberOf(named), named, given)))
+      return yield* print(yield* accept(gradeAnswers(played, numberOf(named), named, given)))
     }
-    if (!isAnswered()) {
-      if (named === undefined) return yield* say(tellMenu(played, lessons))
-      for (const lines of tellLesson(played, numberOf(named), named)) yield* say(lines)
+    if (!isInteractive()) {
+      if (named === undefined) return yield* print(tellMenu(played, lessons))
+      for (const lines of tellLesson(played, numberOf(named), named)) yield* print(lines)
       return
     }
-    const { notesOf, keep } = yield* notebook
-    if (!hasScreen()) return yield* teachAloud({ ascii, say, played, lessons, notesOf, keep }, named)
+    const { notesOf, keep } = yield* openProgressStore
+    if (!supportsTui()) return yield* teachInLineMode({ ascii, print, played, lessons, notesOf, keep }, named)
     const { showLessons } = yield* Effect.promise(() => import("#ui"))
     const { stdin, stdout } = process
     const ended = yield* Effect.promise(() =>
@@ -136,7 +135,7 @@ export const lesson = Command.make(
         share: (lesson, notes) => withLoaded(shared(numberOf(lesson), notes), load),
       }),
     )
-    yield* explain(ended)
+    yield* reportTuiExit(ended)
   }, Effect.scoped),
 ).pipe(
   Command.withDescription("Take an interactive lesson: predict a run, watch it, break the system and fix it"),

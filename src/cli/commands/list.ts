@@ -52,15 +52,15 @@ const rows = (items: readonly string[], indent: number, width: number): readonly
 const paragraph = (text: string, indent: number, width: number): readonly string[] =>
   wrap(printable(text), width - indent).map((line) => `${" ".repeat(indent)}${line}`)
 
-/** The least room for text beside a name, in columns. */
-const narrowest = 36
+/** The minimum width of the text beside a name, in columns. */
+const minTextWidth = 36
 
 /** Names with their text beside them, or below them where the terminal is too narrow. */
 const table = (entries: readonly (readonly [string, string])[], indent: number, width: number): readonly string[] => {
   const all = entries.map(([name, text]) => [`${" ".repeat(indent)}${printable(name)}`, printable(text)] as const)
   const left = Math.max(0, ...all.map(([name]) => widthOf(name))) + 2
   return all.flatMap(([name, text]) =>
-    width - left < narrowest ? [name, ...paragraph(text, indent + 4, width)] : beside(name, text, width, left),
+    width - left < minTextWidth ? [name, ...paragraph(text, indent + 4, width)] : beside(name, text, width, left),
   )
 }
 
@@ -160,9 +160,9 @@ export const formatSystem = (system: ListedSystem, scenarios: readonly ListedSce
     ...section(
       ["PARAMETERS", "Set one with --param NAME=N.", "A scenario may have its own defaults."],
       table(
-        system.parameters.map(({ name, description, min, max, default: usual }) => [
+        system.parameters.map(({ name, description, min, max, default: defaultValue }) => [
           name,
-          `(${min} to ${max}, default ${usual}) ${description}`,
+          `(${min} to ${max}, default ${defaultValue}) ${description}`,
         ]),
         2,
         width,
@@ -186,8 +186,8 @@ export const list = Command.make(
   Effect.fnUntraced(function* ({ system: name, json }) {
     const { ascii, load } = yield* root
     const scenarios = (yield* knownScenarios(load)).filter(({ isListed = true }) => isListed)
-    const theirs = scenarios.flatMap(({ parts }) => Object.values(parts).map(({ system }) => system))
-    const all = listJson(scenarios, [...new Set([...systems, ...theirs])])
+    const used = scenarios.flatMap(({ parts }) => Object.values(parts).map(({ system }) => system))
+    const all = listJson(scenarios, [...new Set([...systems, ...used])])
     const width = Math.max(minWidth, Math.min(maxWidth, process.stdout.columns || maxWidth))
     const print = (data: typeof all, lines: readonly string[]) =>
       Console.log(json ? JSON.stringify(data) : (ascii ? asciiOnly(lines) : lines).join("\n"))

@@ -1,6 +1,6 @@
 /**
- * `snowglobe matrix [SYSTEM]`: every design against every invariant, judged in storms. It ends in 1 where what is observed
- * is not what the design declares.
+ * `snowglobe matrix [SYSTEM]` tests every design against every invariant under random faults. It exits with 1 if an observed verdict differs
+ * from what the design declares.
  */
 
 import { availableParallelism } from "node:os"
@@ -17,15 +17,15 @@ import { padEnd, printable, widthOf } from "#text"
 import * as flags from "../flags.ts"
 import { seedOf } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
-import { defectCode } from "../output/json.ts"
-import { judgeRows, type RowTask } from "../pool/pool.ts"
-import { inCallback } from "../process/events.ts"
+import { internalErrorCode } from "../output/json.ts"
+import { checkRowsInPool, type RowTask } from "../pool/pool.ts"
+import { nextMacrotask } from "../process/events.ts"
 import { exitWith } from "../process/exit-code.ts"
-import { accept, find, note, parseWhole, refuse } from "../usage.ts"
+import { accept, find, note, parseInteger, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
-/** A cell, and the token of an input that breaks it. */
-interface ToldCell {
+/** A cell, with the token of its counterexample if it has one. */
+interface CellWithToken {
   readonly cell: Cell
   readonly token: string | undefined
 }
@@ -45,8 +45,8 @@ const markOf = ({ declared, observed, agrees }: Cell): string => {
 const letter = (index: number): string =>
   index < 26 ? String.fromCharCode(0x61 + index) : letter(Math.floor(index / 26) - 1) + letter(index % 26)
 
-/** What a cell says in words, besides its mark. */
-const sayCell = ({ cell, token }: ToldCell): readonly string[] => {
+/** Describes a cell below the grid: its run counts, and its token on a second line. */
+const formatCell = ({ cell, token }: CellWithToken): readonly string[] => {
   const { design, invariant, declared, observed, runs, exercised } = cell
   const what = `${nameOfRow(design)}  ${invariant}`
   const tokenLine = token === undefined ? [] : [`    ${token}`]
@@ -59,13 +59,13 @@ const sayCell = ({ cell, token }: ToldCell): readonly string[] => {
 }
 
 /** One line for each invariant and reason: a reason of a default value applies to most rows. */
-const sayUnspecified = (cells: readonly ToldCell[]): readonly string[] => [
+const formatUnspecified = (cells: readonly CellWithToken[]): readonly string[] => [
   ...new Set(cells.flatMap(({ cell }) => (cell.reason === undefined ? [] : [`  ${cell.invariant}: ${cell.reason}`]))),
 ]
 
-export const tellMatrix = (
+export const formatMatrix = (
   system: string,
-  cells: readonly ToldCell[],
+  cells: readonly CellWithToken[],
   { runs, seed }: { readonly runs: number; readonly seed: number },
 ): readonly string[] => {
   const invariants = [...new Set(cells.map(({ cell }) => cell.invariant))]
@@ -83,7 +83,7 @@ export const tellMatrix = (
   const declaredAs = (declared: Cell["declared"]) =>
     cells.filter(({ cell }) => cell.agrees && cell.declared === declared)
   const section = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : ["", title, ...lines])
-  const odd = cells.filter(({ cell }) => !cell.agrees)
+  const mismatches = cells.filter(({ cell }) => !cell.agrees)
   const asDeclared = cells.filter(({ cell }) => cell.agrees).length
   return [
     `MATRIX ${system}: ${plural(runs, "run")} per design (more for rare flaws), seed ${seed}`,
@@ -93,19 +93,19 @@ export const tellMatrix = (
     ...grid,
     "  ✔ no violation found  ✗ violated, as declared  ! can break (stored token)",
     "  · does not apply  ? not checked  [ ] not as declared",
-    ...section("violated, as declared", declaredAs("violated").flatMap(sayCell)),
-    ...section("can break", declaredAs("can-break").flatMap(sayCell)),
-    ...section("does not apply", sayUnspecified(cells)),
-    ...section("NOT AS DECLARED", odd.flatMap(sayCell)),
+    ...section("violated, as declared", declaredAs("violated").flatMap(formatCell)),
+    ...section("can break", declaredAs("can-break").flatMap(formatCell)),
+    ...section("does not apply", formatUnspecified(cells)),
+    ...section("NOT AS DECLARED", mismatches.flatMap(formatCell)),
     "",
     `${asDeclared} of ${plural(cells.length, "cell")} as declared`,
     "",
   ].map(printable)
 }
 
-const mostRuns = 1_000_000
+const maxRuns = 1_000_000
 
-/** How long a row may be silent, in real milliseconds. */
+/** How long a worker may be silent before it is killed, in real milliseconds. */
 const watchdogMillis = 120_000
 
 /** The system of a storm, which has only one part. */
@@ -115,17 +115,17 @@ const systemOf = (storm: Scenario) => {
   return part.system
 }
 
-/** The scenario that each system is judged on. */
+/** The `SYSTEM/storm` scenarios, on which the systems are tested. */
 const stormsOf = (scenarios: readonly Scenario[]): readonly Scenario[] =>
   scenarios.filter((each) => Object.keys(each.parts).length === 1 && each.name === `${systemOf(each).name}/storm`)
 
-/** Sound variants play all of their runs, and unsound ones mostly stop early: the former first. */
+/** Puts correct designs first. They need all their runs, while flawed designs usually stop early. */
 const longestFirst = (tasks: readonly RowTask[]): readonly RowTask[] => {
-  const isUnsound = ({ variant }: RowTask) => Object.values(variant.declared).includes("violated")
-  return [...tasks.filter((each) => !isUnsound(each)), ...tasks.filter(isUnsound)]
+  const isFlawed = ({ variant }: RowTask) => Object.values(variant.declared).includes("violated")
+  return [...tasks.filter((each) => !isFlawed(each)), ...tasks.filter(isFlawed)]
 }
 
-/** A cell as `--json` tells it. */
+/** A cell in the output of `--json`. */
 const cellJson = ({ input: _, design, ...cell }: Cell, token: string | undefined) => ({
   system: cell.system,
   design: nameOfRow(design),
@@ -170,36 +170,36 @@ export const matrix = Command.make(
     const seed = yield* seedOf(typed.seed)
     const runs = Option.isNone(typed.runs)
       ? usualMatrixRuns
-      : yield* accept(parseWhole("runs", typed.runs.value, 1, mostRuns))
+      : yield* accept(parseInteger("runs", typed.runs.value, 1, maxRuns))
     const jobs = Option.isNone(typed.jobs)
       ? availableParallelism()
-      : yield* accept(parseWhole("jobs", typed.jobs.value, 1, 64))
+      : yield* accept(parseInteger("jobs", typed.jobs.value, 1, 64))
 
-    const queue = yield* accept(flags.othersOf(typed))
+    const queue = yield* accept(flags.remoteQueueUrl(typed))
 
     const tasks = chosen.flatMap(({ storm }) =>
       variantsOf(systemOf(storm)).map((variant): RowTask => {
         return { _tag: "judge", scenario: storm.name, variant, seed, runs, keepGoing: typed.keepGoing }
       }),
     )
-    const isTold = process.stderr.isTTY && !typed.json
-    const judging = {
-      setting: { load },
+    const showsProgress = process.stderr.isTTY && !typed.json
+    const options = {
+      setup: { load },
       tasks: longestFirst(tasks),
       jobs,
       watchdogMillis,
-      see: (done: number) => isTold && process.stderr.write(`\r${done} of ${tasks.length} designs `),
+      onProgress: (done: number) => showsProgress && process.stderr.write(`\r${done} of ${tasks.length} designs `),
     }
-    const { rows, cut } =
+    const { rows, isInterrupted } =
       queue === undefined
-        ? yield* judgeRows(judging)
+        ? yield* checkRowsInPool(options)
         : yield* Effect.flatMap(
             Effect.promise(() => import("../queue/coordinator.ts")),
-            ({ judgeElsewhere }) => judgeElsewhere(queue, judging),
+            ({ checkRowsOnQueue }) => checkRowsOnQueue(queue, options),
           )
-    if (isTold) process.stderr.write("\r\u001b[K")
+    if (showsProgress) process.stderr.write("\r\u001b[K")
 
-    yield* inCallback
+    yield* nextMacrotask
     const scenarioOf = new Map(chosen.map(({ name, storm }) => [name, storm]))
     const tokenOf = ({ system, input, invariant }: Cell): string | undefined => {
       const scenario = scenarioOf.get(system)
@@ -210,7 +210,7 @@ export const matrix = Command.make(
       const row = rows.get(task)
       return row === undefined || "lost" in row ? [] : row.cells.map((cell) => ({ cell, token: tokenOf(cell) }))
     })
-    const mistakes = tasks.flatMap((task) => {
+    const errors = tasks.flatMap((task) => {
       const row = rows.get(task)
       const design = nameOfRow(task.variant.design)
       if (row === undefined) return []
@@ -218,8 +218,8 @@ export const matrix = Command.make(
       return row.defect === undefined ? [] : [`${task.scenario} with ${design}: ${row.defect.line}`]
     })
     const agrees = cells.every(({ cell }) => cell.agrees)
-    const told = chosen.flatMap(({ name }) =>
-      tellMatrix(
+    const lines = chosen.flatMap(({ name }) =>
+      formatMatrix(
         name,
         cells.filter(({ cell }) => cell.system === name),
         { runs, seed },
@@ -228,15 +228,15 @@ export const matrix = Command.make(
     yield* Console.log(
       typed.json
         ? JSON.stringify({ seed, runs, agrees, cells: cells.map(({ cell, token }) => cellJson(cell, token)) })
-        : (ascii ? asciiOnly(told) : told).join("\n"),
+        : (ascii ? asciiOnly(lines) : lines).join("\n"),
     )
-    for (const mistake of mistakes) yield* note(mistake)
+    for (const error of errors) yield* note(error)
     for (const { storm } of chosen) {
       const outside = formatOutside(storm)
       if (outside !== undefined) yield* note(outside)
     }
-    if (cut) yield* note(`interrupted after ${rows.size} of ${tasks.length} designs`)
-    yield* exitWith(mistakes.length > 0 ? defectCode : !agrees ? 1 : cut ? 2 : 0)
+    if (isInterrupted) yield* note(`interrupted after ${rows.size} of ${tasks.length} designs`)
+    yield* exitWith(errors.length > 0 ? internalErrorCode : !agrees ? 1 : isInterrupted ? 2 : 0)
   }),
 ).pipe(
   Command.withDescription("Test every design of a system against every invariant"),

@@ -1,20 +1,20 @@
-/** `snowglobe merge FILE…`: adds up the shards of a batch, and says what one process would say of it. */
+/** `snowglobe merge FILE…` combines the shards of a search, and prints the same result as a single process would. */
 import { availableParallelism } from "node:os"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { Sum } from "#explore"
 import { listed, quote, withParameters } from "#run"
-import { codeOf } from "../code-hash.ts"
+import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
-import { tellShaken } from "../output/shake-result.ts"
-import { shakeInJobs } from "../pool/pool.ts"
-import { pieceOf, readShard, type Shard, stretchOf } from "../pool/shard.ts"
+import { printShakeOutcome } from "../output/shake-result.ts"
+import { shakeInPool } from "../pool/pool.ts"
+import { chunkOf, readShard, runRangeOf, type Shard } from "../pool/shard.ts"
 import { accept, find, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
-/** How long a smaller input may take, in real milliseconds. */
+/** How long a shrink candidate may run before its worker is killed, in real milliseconds. */
 const watchdogMillis = 60_000
 
 const batchOf = ({ batch, runs, of }: Shard): string => JSON.stringify([batch, runs, of])
@@ -39,7 +39,7 @@ export const merge = Command.make(
     const { batch, runs, of } = first
     const original = yield* accept(find("scenario", batch.scenario, scenarios))
     const scenario = yield* accept(withParameters(original, batch.parameters))
-    const code = codeOf(load)
+    const code = codeHash(load)
     for (const [nth, shard] of shards.entries()) {
       const file = quote(typed.files[nth] ?? "")
       if (shard.code !== code) {
@@ -53,21 +53,21 @@ export const merge = Command.make(
         )
       }
     }
-    const sum = new Sum(batch, stretchOf({ ...first, nth: 1 }).from, runs)
-    for (const shard of shards) sum.add(pieceOf(shard))
+    const sum = new Sum(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
+    for (const shard of shards) sum.add(chunkOf(shard))
     if (!sum.isWhole) {
       const missing = Array.from({ length: of }, (_, nth) => nth + 1).filter(
-        (nth) => shards.every((each) => each.nth !== nth) && stretchOf({ ...first, nth }).from <= sum.last,
+        (nth) => shards.every((each) => each.nth !== nth) && runRangeOf({ ...first, nth }).from <= sum.last,
       )
       return yield* refuse(
         `missing shard ${listed(missing.map((nth) => `${nth}/${of}`))}; pass the file of every shard`,
       )
     }
     const jobs = availableParallelism()
-    const shaken = yield* shakeInJobs(scenario, { batch, load, sum, jobs, watchdogMillis, see: () => {} })
+    const outcome = yield* shakeInPool(scenario, { batch, load, sum, jobs, watchdogMillis, onProgress: () => {} })
     const isRepeatable = shards.every((each) => each.isRepeatable)
     const millis = performance.now() - startedAt
-    yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, { ...shaken, isRepeatable })
+    yield* printShakeOutcome({ ...typed, scenario, batch, load, ascii, millis }, { ...outcome, isRepeatable })
   }),
 ).pipe(
   Command.withDescription("Combine the results of `shake --shard` into one report"),

@@ -1,4 +1,4 @@
-/** `snowglobe present [FILE]`: a talk on the screen; `--rehearse` times it, and `--notes` shows the speaker's lines in a second terminal. */
+/** `snowglobe present [FILE]` shows a talk in the terminal UI. `--rehearse` times it, and `--notes` shows the speaker notes in a second terminal. */
 
 import { existsSync, mkdirSync, writeFileSync } from "node:fs"
 import * as Console from "effect/Console"
@@ -13,25 +13,25 @@ import { escapeControls, padEnd } from "#text"
 import { parseTalk, tenMinutes } from "../lesson/talk.ts"
 import { knownLessons, knownScenarios } from "../load/catalogue.ts"
 import { Styled } from "../output/console.ts"
-import { explain, hasScreen } from "../terminal-ui.ts"
+import { reportTuiExit, supportsTui } from "../terminal-ui.ts"
 import { accept, readText, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
-/** Where the talk says how far it is. */
+/** A running talk writes its position to a file in this folder, which `--notes` reads. */
 const folder = ".snowglobe"
 const file = `${folder}/talk.json`
 
-interface Now {
+interface TalkPosition {
   readonly nth: number
   readonly of: number
   readonly line: string
   readonly note: string
   readonly next: string
-  /** When the talk began, in milliseconds. */
+  /** When the talk began, in milliseconds since the Unix epoch. */
   readonly since: number
 }
 
-const tell = ({ nth, of, line, note, next, since }: Now): string => {
+const formatNotes = ({ nth, of, line, note, next, since }: TalkPosition): string => {
   const seconds = Math.max(0, Math.round((Date.now() - since) / 1000))
   const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`
   return [
@@ -43,13 +43,13 @@ const tell = ({ nth, of, line, note, next, since }: Now): string => {
   ].join("\n")
 }
 
-/** Shows the speaker's lines, and keeps up with the talk. */
+/** Shows the speaker notes of the current step. On a terminal, it refreshes them every 500 ms. */
 const followNotes = Effect.gen(function* () {
   if (!existsSync(file)) return yield* refuse("no talk is running in this directory; start one with snowglobe present")
   for (;;) {
-    const now: Now = JSON.parse(yield* readText(file))
-    if (process.stdout.isTTY !== true) return yield* Console.log(tell(now))
-    yield* Console.log(new Styled(`\u001b[2J\u001b[H${escapeControls(tell(now))}`))
+    const now: TalkPosition = JSON.parse(yield* readText(file))
+    if (process.stdout.isTTY !== true) return yield* Console.log(formatNotes(now))
+    yield* Console.log(new Styled(`\u001b[2J\u001b[H${escapeControls(formatNotes(now))}`))
     yield* Effect.sleep("500 millis")
   }
 })
@@ -92,17 +92,17 @@ export const present = Command.make(
       }
       return yield* Console.log(row("Total, without speaking time", moves))
     }
-    if (!hasScreen())
+    if (!supportsTui())
       return yield* refuse("present needs an interactive terminal; use --rehearse to print the steps instead")
     const since = Date.now()
     const begins = (nth: number): void => {
       const { line = "", note = "" } = beats[nth] ?? {}
-      const now: Now = { nth, of: beats.length, line, note, next: beats[nth + 1]?.line ?? "", since }
+      const now: TalkPosition = { nth, of: beats.length, line, note, next: beats[nth + 1]?.line ?? "", since }
       mkdirSync(folder, { recursive: true })
       writeFileSync(file, JSON.stringify(now))
     }
     const { stdin, stdout } = process
-    yield* explain(yield* Effect.promise(() => showTalk({ ...options, begins, stdin, stdout, process, ascii })))
+    yield* reportTuiExit(yield* Effect.promise(() => showTalk({ ...options, begins, stdin, stdout, process, ascii })))
   }),
 ).pipe(
   Command.withDescription("Present a talk made of lesson steps and runs"),

@@ -1,6 +1,6 @@
 /**
- * `snowglobe replay TOKEN|FILE`: that very run again. Where the digest is another one the code has changed since, and
- * the run is judged anew; where two runs in a row differ, it says where they part.
+ * `snowglobe replay TOKEN|FILE` repeats a recorded run. If the digest differs, it reports that the code has changed and checks the invariants
+ * again. If two runs of the input differ from each other, it reports where they diverge.
  */
 
 import * as Argument from "effect/cli/Argument"
@@ -19,15 +19,15 @@ import {
   withoutVerdict,
 } from "#run"
 import * as flags from "../flags.ts"
-import { recordedIn, underDesign } from "../input.ts"
+import { loadRecorded, withDesign } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
 import { runJson } from "../output/json.ts"
-import { patiently, printed, reportOn, save } from "../output/report.ts"
-import { exitAfter, mistaken } from "../process/exit-code.ts"
-import { play, recordedTime } from "../run-with-limits.ts"
-import { screenOnly } from "../terminal-ui.ts"
-import { accept, note, parseSpan, refuse } from "../usage.ts"
+import { buildReport, save, styledReport, withTimeLimit } from "../output/report.ts"
+import { exitWithRunError, exitWithVerdict } from "../process/exit-code.ts"
+import { replayCpuLimit, runWithLimits } from "../run-with-limits.ts"
+import { requireTui } from "../terminal-ui.ts"
+import { accept, note, parseDuration, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 export const replay = Command.make(
@@ -47,14 +47,14 @@ export const replay = Command.make(
   Effect.fnUntraced(function* ({ what, at, design, trace, save: file, tui, json, ...limits }) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
-    const { scenario, ...recorded } = yield* recordedIn(what, scenarios)
-    const input = yield* underDesign(scenario, recorded.input, design)
-    const instant = Option.isNone(at) ? undefined : yield* accept(parseSpan("at", at.value, 0))
+    const { scenario, ...recorded } = yield* loadRecorded(what, scenarios)
+    const input = yield* withDesign(scenario, recorded.input, design)
+    const instant = Option.isNone(at) ? undefined : yield* accept(parseDuration("at", at.value, 0))
     if (tui) {
       const seen = instant === undefined ? {} : { at: instant }
-      return yield* screenOnly(scenario, { scenarios, session: { input }, ascii, json, save: file, load, ...seen })
+      return yield* requireTui(scenario, { scenarios, session: { input }, ascii, json, save: file, load, ...seen })
     }
-    const result = yield* play(scenario, input, limits, recordedTime)
+    const result = yield* runWithLimits(scenario, input, limits, replayCpuLimit)
     if (instant !== undefined && instant > result.virtualMicros) {
       return yield* refuse(
         `--at ${formatTime(instant)} is after the end of the run at ${formatTime(result.virtualMicros)}`,
@@ -63,12 +63,12 @@ export const replay = Command.make(
     const digest = result.digest.slice(0, 8)
     const sameDesign = design.length === 0
     const changed = sameDesign && digest !== recorded.digest && result.outcome !== "stopped"
-    // Who asks what had happened by an instant is not told what came of it.
-    const report = instant === undefined ? reportOn(result, load, patiently, recorded.invariant) : undefined
+    // `--at` shows only the beginning of the run, so it prints no report.
+    const report = instant === undefined ? buildReport(result, load, withTimeLimit, recorded.invariant) : undefined
     yield* save(file, { result, report, load })
-    // A report has played it twice already.
+    // Building a report has already run the input twice.
     const again = () => (report === undefined ? partingOf(result) : report.build.parting)
-    const parting = changed ? patiently(result, () => ifTimeAllows(again)) : undefined
+    const parting = changed ? withTimeLimit(result, () => ifTimeAllows(again)) : undefined
     const otherVersions = describeVersionChange(recorded.versions)
     if (changed && parting === undefined) {
       const { node = nodeRelease } = input
@@ -87,8 +87,8 @@ export const replay = Command.make(
     if (recorded.invariant !== undefined && isComparable && !isStillViolated) {
       yield* note(`the recorded run violated ${quote(recorded.invariant)}; this run does not`)
     }
-    const judged = parting === undefined ? result : withoutVerdict(result, "two runs of this input differ")
-    const told = {
+    const checked = parting === undefined ? result : withoutVerdict(result, "two runs of this input differ")
+    const formatOptions = {
       ascii,
       load,
       trace,
@@ -99,7 +99,7 @@ export const replay = Command.make(
       json
         ? [
             JSON.stringify({
-              ...runJson(judged, tokenOfRun(result)),
+              ...runJson(checked, tokenOfRun(result)),
               ...(sameDesign ? { recorded: recorded.digest, changed } : {}),
               ...(instant === undefined
                 ? {}
@@ -107,10 +107,10 @@ export const replay = Command.make(
               ...(report === undefined ? {} : { report }),
             }),
           ]
-        : [...formatRun(judged, told), ...(report === undefined ? [] : ["", ...printed(report, ascii)])],
+        : [...formatRun(checked, formatOptions), ...(report === undefined ? [] : ["", ...styledReport(report, ascii)])],
     )
-    if (parting !== undefined) return yield* mistaken(parting)
-    yield* exitAfter(result)
+    if (parting !== undefined) return yield* exitWithRunError(parting)
+    yield* exitWithVerdict(result)
   }),
 ).pipe(
   Command.withDescription("Replay a recorded run exactly"),

@@ -1,7 +1,6 @@
 /**
- * `snowglobe` alone: the screen, or where there is no terminal the first minute in plain text. A running log, a fault that kills an acknowledged write, and the
- * same fault survived under the other design. It ends in 0 whatever was broken, since nobody asked for a verdict; the
- * verdicts are printed all the same.
+ * `snowglobe` without a command opens the terminal UI. Without a terminal it prints an introduction: a crash loses an acknowledged write, and
+ * another design survives the same crash. It is a demonstration, so it exits with 0 despite the violation.
  */
 import * as Console from "effect/Console"
 import * as Command from "effect/cli/Command"
@@ -11,60 +10,60 @@ import { formatStory } from "#report"
 import { asciiOnly, type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { save } from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
-import { hasScreen, screen } from "../terminal-ui.ts"
+import { openTui, supportsTui } from "../terminal-ui.ts"
 import { accept, find } from "../usage.ts"
 
 const seed = 1
-const pressed = "crash:n1@3s"
-const sound = { ack: "quorum", promote: "fenced" }
+const crash = "crash:n1@3s"
+const correctDesign = { ack: "quorum", promote: "fenced" }
 
-const design = (chosen: Readonly<Record<string, string>>): string =>
+const formatDesign = (chosen: Readonly<Record<string, string>>): string =>
   Object.entries(chosen)
     .map(([choice, value]) => `${choice}=${value}`)
     .join(" ")
 
-const figure = (result: RunResult, name: string): string => {
+const formatMetric = (result: RunResult, name: string): string => {
   const found = result.figures.find((each) => each.name === name)
   return found === undefined ? "none" : `${found.value} ${found.unit}`
 }
 
-/** The verdict on what the scenario is about, and what the design cost. */
-const verdict = (result: RunResult, name: string | undefined): readonly string[] => {
+/** Formats the verdict of the named invariant, with the design's data loss and write latency. */
+const formatVerdict = (result: RunResult, name: string | undefined): readonly string[] => {
   const invariant = result.invariants.find((each) => each.name === name)
   const sign = invariant?.verdict === "violated" ? "✗" : "✔"
   return [
     `  ${sign} ${invariant?.description}`,
-    `    acknowledged writes lost: ${figure(result, "RPO").split(" ")[0]} · median write latency: ${figure(result, "write p50")}`,
+    `    acknowledged writes lost: ${formatMetric(result, "RPO").split(" ")[0]} · median write latency: ${formatMetric(result, "write p50")}`,
   ]
 }
 
-const tellFirstMinute = (
+const formatIntroduction = (
   scenario: Scenario,
   before: RunResult,
-  broken: RunResult,
-  kept: RunResult,
+  violated: RunResult,
+  survived: RunResult,
 ): readonly string[] => [
   "SNOWGLOBE  a distributed system you can hold in your hand, and shake.",
   "",
   "The primary n1 replicates a log to n2 and n3. Client c1 writes, and c2 reads.",
-  `n1 acknowledges a write as soon as it is on its own disk (${design(scenario.parts[""]?.design ?? {})}).`,
+  `n1 acknowledges a write as soon as it is on its own disk (${formatDesign(scenario.parts[""]?.design ?? {})}).`,
   "",
   ...formatStory(before, 3_000_000),
   "",
   "Now n1 crashes. Does every acknowledged write survive?",
   "",
-  ...formatStory(broken).slice(formatStory(before, 3_000_000).length),
+  ...formatStory(violated).slice(formatStory(before, 3_000_000).length),
   "",
-  ...verdict(broken, scenario.about[0]),
+  ...formatVerdict(violated, scenario.about[0]),
   "",
-  `The same crash, but n1 now waits for a quorum (${design(sound)}):`,
+  `The same crash, but n1 now waits for a quorum (${formatDesign(correctDesign)}):`,
   "",
-  ...formatStory(kept),
+  ...formatStory(survived),
   "",
-  ...verdict(kept, scenario.about[0]),
+  ...formatVerdict(survived, scenario.about[0]),
   "",
   "Try it yourself:",
-  `  npx snowglobe run ${scenario.name} --faults ${pressed}`,
+  `  npx snowglobe run ${scenario.name} --faults ${crash}`,
   `  npx snowglobe shake replication/storm --design ack=local`,
   "  npx snowglobe list",
 ]
@@ -86,17 +85,17 @@ export const root = Command.make("snowglobe", { save }).pipe(
     Effect.gen(function* () {
       const scenarios = yield* knownScenarios(load)
       const scenario = yield* accept(find("scenario", "replication/lost-write", scenarios))
-      if (hasScreen()) return yield* screen(scenario, { scenarios, session: { seed }, ascii, save: file, load })
-      const story = scenario.story(seed)
-      const faults = yield* accept(parseFaults(pressed))
-      const struck: Input = { ...story, faults: [...story.faults, ...faults] }
-      const told = tellFirstMinute(
+      if (supportsTui()) return yield* openTui(scenario, { scenarios, session: { seed }, ascii, save: file, load })
+      const script = scenario.story(seed)
+      const faults = yield* accept(parseFaults(crash))
+      const crashed: Input = { ...script, faults: [...script.faults, ...faults] }
+      const lines = formatIntroduction(
         scenario,
-        run(scenario, story),
-        run(scenario, struck),
-        run(scenario, { ...struck, design: sound }),
+        run(scenario, script),
+        run(scenario, crashed),
+        run(scenario, { ...crashed, design: correctDesign }),
       )
-      yield* Console.log((ascii ? asciiOnly(told) : told).join("\n"))
+      yield* Console.log((ascii ? asciiOnly(lines) : lines).join("\n"))
     }),
   ),
   Command.withDescription(

@@ -1,4 +1,4 @@
-/** `snowglobe run SCENARIO`: one run of its story, told as text. */
+/** `snowglobe run SCENARIO` runs the scenario's script once and prints the result. */
 
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
@@ -7,14 +7,14 @@ import * as Option from "effect/Option"
 import { formatRun } from "#report"
 import { tokenOfRun } from "#run"
 import * as flags from "../flags.ts"
-import { refuseUntuned, seedOf, underDesign, withFaults, withUntil } from "../input.ts"
+import { refuseUntuned, seedOf, withDesign, withFaults, withUntil } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
 import { runJson } from "../output/json.ts"
-import { printed, reportOn, save } from "../output/report.ts"
-import { exitAfter } from "../process/exit-code.ts"
-import { play } from "../run-with-limits.ts"
-import { screenOnly } from "../terminal-ui.ts"
+import { buildReport, save, styledReport } from "../output/report.ts"
+import { exitWithVerdict } from "../process/exit-code.ts"
+import { runWithLimits } from "../run-with-limits.ts"
+import { requireTui } from "../terminal-ui.ts"
 import { accept, find, parseParameters } from "../usage.ts"
 import { root } from "./root.ts"
 
@@ -50,25 +50,25 @@ export const run = Command.make(
     const original = yield* accept(find("scenario", typed.scenario, scenarios))
     const scenario = yield* accept(parseParameters(original, typed.param))
     const seed = yield* seedOf(typed.seed)
-    const designed = yield* underDesign(scenario, scenario.story(seed), typed.design)
+    const designed = yield* withDesign(scenario, scenario.story(seed), typed.design)
     const ended = yield* withUntil(designed, typed.until)
     const input = yield* withFaults(scenario, ended, typed.faults, Option.isSome(typed.until))
     if (typed.tui) {
       yield* refuseUntuned(original, scenario, seed)
-      // A story is held open, unless somebody said when it ends.
+      // Without `--until`, the session has no fixed end.
       const { design, faults } = input
       const session = Option.isSome(typed.until) ? { input } : { seed, design, faults }
-      return yield* screenOnly(scenario, { scenarios, session, ascii, json: typed.json, save: typed.save, load })
+      return yield* requireTui(scenario, { scenarios, session, ascii, json: typed.json, save: typed.save, load })
     }
 
-    const result = yield* play(scenario, input, typed)
+    const result = yield* runWithLimits(scenario, input, typed)
     if (result.verdict === "violated") yield* refuseUntuned(original, scenario, seed, 2 * result.events)
     if (Option.isSome(typed.otlp)) {
-      // Whoever sends nothing need not wait for it.
+      // Loaded on demand, to keep startup fast.
       const { sendTelemetry } = yield* Effect.promise(() => import("../output/otlp.ts"))
       yield* sendTelemetry(result, typed.otlp.value)
     }
-    const report = reportOn(result, load)
+    const report = buildReport(result, load)
     yield* save(typed.save, { result, report, load })
     const reported = report === undefined ? {} : { reported: report.invariant }
     yield* printLines(
@@ -81,10 +81,10 @@ export const run = Command.make(
           ]
         : [
             ...formatRun(result, { ascii, load, trace: typed.trace, ...reported }),
-            ...(report === undefined ? [] : ["", ...printed(report, ascii)]),
+            ...(report === undefined ? [] : ["", ...styledReport(report, ascii)]),
           ],
     )
-    yield* exitAfter(result)
+    yield* exitWithVerdict(result)
   }),
 ).pipe(
   Command.withDescription("Run a scenario once and check its invariants"),

@@ -1,6 +1,6 @@
 /**
- * `snowglobe shake SCENARIO`: many runs until one breaks, then the smallest story in which it does. Cut short by a
- * signal, it still says what it found: 1 if an invariant broke, else 2.
+ * `snowglobe shake SCENARIO` runs random inputs until an invariant is violated, then shrinks the input to a minimal counterexample. After a
+ * signal it prints the partial result, and exits with 1 if it found a violation and with 2 otherwise.
  */
 import { availableParallelism } from "node:os"
 import * as Argument from "effect/cli/Argument"
@@ -13,32 +13,32 @@ import { type EveryKind, everyKinds, readCorpus, Sum, sizeOfBatch } from "#explo
 import { declarationOf } from "#kit"
 import { type Input, inPart, instead, resolve, type Scenario } from "#run"
 import * as flags from "../flags.ts"
-import { refuseUntuned, seedOf, underDesign, warnOfUntuned } from "../input.ts"
+import { refuseUntuned, seedOf, warnOfUntuned, withDesign } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { invariantsOf } from "../output/json.ts"
-import { tellProgress, terminalLine } from "../output/progress.ts"
-import { tellShaken } from "../output/shake-result.ts"
-import { type Progress, shakeInJobs } from "../pool/pool.ts"
-import { parseShard, playShard } from "../pool/shard.ts"
-import { accept, find, note, parsePairs, parseParameters, parseSpan, parseWhole, refuse } from "../usage.ts"
+import { formatProgress, statusLine } from "../output/progress.ts"
+import { printShakeOutcome } from "../output/shake-result.ts"
+import { type Progress, shakeInPool } from "../pool/pool.ts"
+import { parseShard, runShard } from "../pool/shard.ts"
+import { accept, find, note, parseDesign, parseDuration, parseInteger, parseParameters, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
-const ordinaryRuns = 1000
-const mostRuns = 1_000_000_000
-const mostJobs = 64
-/** An ordinary run takes some milliseconds, and the longest a few seconds. */
-const ordinaryWatchdog = 60_000_000
+const defaultRuns = 1000
+const maxRuns = 1_000_000_000
+const maxJobs = 64
+/** In microseconds. A typical run takes a few milliseconds, and the longest take a few seconds. */
+const defaultWatchdog = 60_000_000
 
-/** A flag's number or time, or what it is without. */
-const orElse = <A, E>(typed: Option.Option<string>, usual: A, read: (text: string) => Effect.Effect<A, E>) =>
-  Option.match(typed, { onNone: () => Effect.succeed(usual), onSome: read })
+/** Parses an optional flag, or returns its default. */
+const orElse = <A, E>(typed: Option.Option<string>, fallback: A, read: (text: string) => Effect.Effect<A, E>) =>
+  Option.match(typed, { onNone: () => Effect.succeed(fallback), onSome: read })
 
 const parseEvery = (text: string): Result.Result<EveryKind, string> => {
   const kind = everyKinds.find((each) => each === text)
   return kind === undefined ? Result.fail(`--every: ${instead(text, everyKinds, "fault")}`) : Result.succeed(kind)
 }
 
-/** The inputs of a corpus that this scenario can still play; of the others a note says why not. */
+/** Reads the inputs of `--corpus`. An input that the scenario can no longer run is skipped with a note. */
 const corpusOf = Effect.fnUntraced(function* (folder: Option.Option<string>, scenario: Scenario) {
   if (Option.isNone(folder)) return []
   const inputs: Input[] = []
@@ -49,7 +49,7 @@ const corpusOf = Effect.fnUntraced(function* (folder: Option.Option<string>, sce
   return inputs
 })
 
-/** Which part is to be played, if not all, and where it goes. */
+/** Parses `--shard` and `--out`, and rejects the flags that conflict with them. Returns undefined without `--shard`. */
 const shardOf = Effect.fnUntraced(function* (
   typed: {
     readonly [flag in "shard" | "out" | "time" | "save" | "queue"]: Option.Option<string>
@@ -73,7 +73,7 @@ export const shake = Command.make(
   {
     scenario: Argument.String("scenario").pipe(Argument.withDescription("The scenario to test (see `list`)")),
     seed: flags.seed,
-    runs: flags.text("runs", "N", `Stop after N runs (default ${ordinaryRuns}, or no limit with --time or --every)`),
+    runs: flags.text("runs", "N", `Stop after N runs (default ${defaultRuns}, or no limit with --time or --every)`),
     time: flags.text("time", "TIME", "Stop after this much real time, such as 60s"),
     jobs: flags.text("jobs", "N", "Use N processes (default: one per CPU core)"),
     design: flags.design,
@@ -113,15 +113,15 @@ export const shake = Command.make(
     }
     const after = Option.getOrUndefined(typed.after)
     if (after !== undefined && every === undefined) return yield* refuse("--after needs --every, such as --every crash")
-    const usual = every !== undefined || Option.isSome(typed.time) ? mostRuns : ordinaryRuns
-    const runs = yield* orElse(typed.runs, usual, (text) => accept(parseWhole("runs", text, 1, mostRuns)))
-    const time = yield* orElse(typed.time, undefined, (text) => accept(parseSpan("time", text, 1000)))
-    const cores = Math.min(availableParallelism(), mostJobs)
-    const jobs = yield* orElse(typed.jobs, cores, (text) => accept(parseWhole("jobs", text, 1, mostJobs)))
-    const watchdog = yield* orElse(typed.watchdog, ordinaryWatchdog, (text) =>
-      accept(parseSpan("watchdog", text, 100_000)),
+    const fallback = every !== undefined || Option.isSome(typed.time) ? maxRuns : defaultRuns
+    const runs = yield* orElse(typed.runs, fallback, (text) => accept(parseInteger("runs", text, 1, maxRuns)))
+    const time = yield* orElse(typed.time, undefined, (text) => accept(parseDuration("time", text, 1000)))
+    const cores = Math.min(availableParallelism(), maxJobs)
+    const jobs = yield* orElse(typed.jobs, cores, (text) => accept(parseInteger("jobs", text, 1, maxJobs)))
+    const watchdog = yield* orElse(typed.watchdog, defaultWatchdog, (text) =>
+      accept(parseDuration("watchdog", text, 100_000)),
     )
-    const scripted = yield* underDesign(scenario, scenario.story(seed), typed.design)
+    const scripted = yield* withDesign(scenario, scenario.story(seed), typed.design)
     const invariant = yield* orElse(typed.invariant, undefined, (text) =>
       Effect.map(accept(find("invariant", text, invariantsOf(scenario))), ({ name }) => name),
     )
@@ -137,9 +137,9 @@ export const shake = Command.make(
       )
     }
     const shard = yield* shardOf(typed)
-    const queue = shard === undefined ? yield* accept(flags.othersOf(typed)) : undefined
+    const queue = shard === undefined ? yield* accept(flags.remoteQueueUrl(typed)) : undefined
     yield* refuseUntuned(original, scenario, seed)
-    const design = yield* accept(parsePairs(typed.design))
+    const design = yield* accept(parseDesign(typed.design))
     const batch = {
       scenario: scenario.name,
       seed,
@@ -155,40 +155,40 @@ export const shake = Command.make(
       return yield* refuse(`--after: no step of the scripted run contains “${after}”; use text such as “sends Written”`)
     }
 
-    const aim = {
+    const goal = {
       about: scenario.about,
-      runs: runs === mostRuns ? undefined : runs,
+      runs: runs === maxRuns ? undefined : runs,
       millis: time === undefined ? undefined : time / 1000,
     }
     const startedAt = performance.now()
-    const line = typed.json ? undefined : terminalLine()
+    const line = typed.json ? undefined : statusLine()
     const first = 0 - batch.corpus.length
-    const shaking = {
+    const options = {
       batch,
       load,
       jobs: Math.min(jobs, runs - first),
       watchdogMillis: watchdog / 1000,
-      see: (progress: Progress) => line?.write(tellProgress(aim, progress, performance.now() - startedAt)),
-      ...(aim.millis !== undefined && { timeMillis: aim.millis }),
+      onProgress: (progress: Progress) => line?.write(formatProgress(goal, progress, performance.now() - startedAt)),
+      ...(goal.millis !== undefined && { timeMillis: goal.millis }),
     }
     const wipe = Effect.sync(() => line?.wipe())
     if (shard !== undefined) {
       const all = Math.min(runs, sizeOfBatch(scenario, batch) ?? runs)
-      return yield* Effect.ensuring(playShard(scenario, shaking, { batch, runs: all, ...shard }, shard.out), wipe)
+      return yield* Effect.ensuring(runShard(scenario, options, { batch, runs: all, ...shard }, shard.out), wipe)
     }
     const sum = new Sum(batch, first, runs)
-    const shaken = yield* Effect.ensuring(
+    const outcome = yield* Effect.ensuring(
       queue === undefined
-        ? shakeInJobs(scenario, { ...shaking, sum })
+        ? shakeInPool(scenario, { ...options, sum })
         : Effect.flatMap(
             Effect.promise(() => import("../queue/coordinator.ts")),
-            ({ shakeByOthers }) => shakeByOthers(scenario, { ...shaking, sum }, { url: queue, runs, aim }),
+            ({ shakeOnQueue }) => shakeOnQueue(scenario, { ...options, sum }, { url: queue, runs, aim: goal }),
           ),
       wipe,
     )
     const millis = performance.now() - startedAt
-    yield* tellShaken({ ...typed, scenario, batch, load, ascii, millis }, shaken)
-    if (scenario.fixed && shaken.result.violations.length > 0) yield* warnOfUntuned(original, scenario)
+    yield* printShakeOutcome({ ...typed, scenario, batch, load, ascii, millis }, outcome)
+    if (scenario.fixed && outcome.result.violations.length > 0) yield* warnOfUntuned(original, scenario)
   }),
 ).pipe(
   Command.withDescription(

@@ -1,16 +1,16 @@
-/** `snowglobe work`: plays runs for whoever asks at a queue, on every core, until it is ended. */
+/** `snowglobe work` runs tasks from the Postgres queue on every core until it is stopped. */
 import { availableParallelism } from "node:os"
 import * as Command from "effect/cli/Command"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { codeOf } from "../code-hash.ts"
+import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
-import { accept, parseSpan, parseWhole, refuse } from "../usage.ts"
+import { accept, parseDuration, parseInteger, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
-const ordinaryLease = 30_000_000
+const defaultLease = 30_000_000
 
 export const work = Command.make(
   "work",
@@ -21,20 +21,20 @@ export const work = Command.make(
   },
   Effect.fnUntraced(function* (typed) {
     const { load } = yield* root
-    // Whoever cannot load the scenarios must not take any of their runs.
+    // Fail before taking any task if the scenarios do not load.
     yield* knownScenarios(load)
-    const url = flags.queueOf(typed)
+    const url = flags.queueUrl(typed)
     if (url === undefined)
       return yield* refuse(`work needs --queue URL, or the URL in the environment variable ${flags.queueVariable}`)
     const jobs = Option.isNone(typed.jobs)
       ? availableParallelism()
-      : yield* accept(parseWhole("jobs", typed.jobs.value, 1, 64))
+      : yield* accept(parseInteger("jobs", typed.jobs.value, 1, 64))
     const lease = Option.isNone(typed.lease)
-      ? ordinaryLease
-      : yield* accept(parseSpan("lease", typed.lease.value, 2_000_000))
-    // Others need none of what a queue needs.
+      ? defaultLease
+      : yield* accept(parseDuration("lease", typed.lease.value, 2_000_000))
+    // Loaded on demand, because other commands do not need the SQL modules.
     const { work: begin } = yield* Effect.promise(() => import("../queue/remote-worker.ts"))
-    yield* begin({ url, code: codeOf(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
+    yield* begin({ url, code: codeHash(load), load, jobs, lease: Duration.micros(BigInt(lease)) })
   }),
 ).pipe(
   Command.withDescription("Start a worker that runs the tasks queued by `shake --queue` and `matrix --queue`"),

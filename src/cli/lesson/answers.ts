@@ -1,4 +1,4 @@
-/** A score is a command line: whoever carries it out sees it judged anew. */
+/** A learner's answers: grading those that are given as flags, and saving progress to a file. */
 
 import { existsSync, mkdirSync, writeFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
@@ -26,7 +26,7 @@ import {
 import { quote } from "#run"
 import { readText, refuse, type UsageError } from "../usage.ts"
 
-/** The lesson with a number, as somebody typed it. */
+/** Finds a lesson by the number that the user typed. */
 export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Result<Lesson, string> => {
   const found = /^\d+$/.test(typed) ? lessons[Number(typed) - 1] : undefined
   return found === undefined
@@ -34,8 +34,8 @@ export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Re
     : Result.succeed(found)
 }
 
-/** What is wrong with what somebody says they gave. */
-const wrongWith = (lesson: Lesson, given: Given): string | undefined => {
+/** Returns an error message if `--answers` or `--repair` has letters that the lesson does not offer. */
+const validateAnswers = (lesson: Lesson, given: Given): string | undefined => {
   const { questions, repairs } = lesson
   if (isGiven(lesson, given)) return undefined
   if (!isGiven(lesson, { answers: given.answers ?? "" }))
@@ -43,14 +43,14 @@ const wrongWith = (lesson: Lesson, given: Given): string | undefined => {
   return `--repair ${given.repair} must be one of ${lettersOf(repairs).join(", ")}`
 }
 
-/** What becomes of all that somebody gave in a lesson. */
-export const judgeGiven = (
+/** Grades the predictions, the solution and the fix. Returns the lines to print, or an error message. */
+export const gradeAnswers = (
   played: Played,
   number: number,
   lesson: Lesson,
   given: Given,
 ): Result.Result<readonly string[], string> => {
-  const wrong = wrongWith(lesson, given)
+  const wrong = validateAnswers(lesson, given)
   if (wrong !== undefined) return Result.fail(wrong)
   const { answers = "", solution, repair } = given
   const [title = ""] = tellTitle(number, lesson)
@@ -77,20 +77,20 @@ const Entry = Schema.Struct({
   repair: Schema.optionalKey(Schema.String),
   seconds: Schema.Finite,
 })
-/** By the titles of lessons: their numbers may change. */
+/** Progress is keyed by title, because the numbers of lessons may change. */
 const File = Schema.fromJsonString(Schema.Record(Schema.String, Entry))
 
-/** Where learners' things are kept, in the folder where they learn. */
+/** Progress is saved below the working directory. */
 const folder = ".snowglobe"
 const file = `${folder}/lessons.json`
 
-export interface Notebook {
+export interface ProgressStore {
   readonly notesOf: (lesson: Lesson) => Notes
   readonly keep: (lesson: Lesson, notes: Notes) => void
 }
 
-/** Opens the file. Where nothing can be written, lessons are given all the same, and forgotten. */
-export const notebook: Effect.Effect<Notebook, UsageError> = Effect.gen(function* () {
+/** Reads the saved progress, and fails with a `UsageError` if the file is unreadable. Failures to save are ignored. */
+export const openProgressStore: Effect.Effect<ProgressStore, UsageError> = Effect.gen(function* () {
   let all = existsSync(file) ? yield* Schema.decodeEffect(File)(yield* readText(file)) : {}
   return {
     notesOf: ({ title }) => all[title] ?? noNotes,
@@ -100,8 +100,8 @@ export const notebook: Effect.Effect<Notebook, UsageError> = Effect.gen(function
         mkdirSync(folder, { recursive: true })
         writeFileSync(file, `${JSON.stringify(all, undefined, 2)}\n`)
       } catch {
-        // Whoever learns here may not be allowed to write here.
+        // The directory may be read-only. The lesson still works without saving.
       }
     },
-  } satisfies Notebook
+  } satisfies ProgressStore
 }).pipe(Effect.catch(() => refuse(`cannot read the lesson progress in ${file}; delete the file to start over`)))

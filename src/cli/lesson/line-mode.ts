@@ -1,6 +1,6 @@
 /**
- * A lesson for somebody who answers at a terminal, but has no use for the screen. What there is to choose from is printed once and
- * answered with a letter, so that it can be read aloud; and whatever is typed wrong is answered with a line that says what would be right.
+ * Line mode teaches a lesson with prompts instead of the terminal UI, so that it works with a screen reader. Options are printed once and
+ * chosen by letter, and invalid input gets a line that lists the valid choices.
  */
 
 import * as Clock from "effect/Clock"
@@ -38,22 +38,22 @@ import {
 import { quote } from "#run"
 import { findLesson } from "./answers.ts"
 
-/** No tick beside an answer: it would look right. */
+/** The theme has no check mark after an answer, because that would suggest that the answer is correct. */
 const themeOf = (ascii: boolean): Partial<Prompt.Theme> => {
   const pointer = ascii ? ">" : "›"
   return { prefix: "", tick: "", ellipsis: pointer, pointerSmall: pointer }
 }
 
-/** Asks for a line, without the blanks around it. */
-export type Ask = (message: string) => Effect.Effect<string, Terminal.QuitError>
+/** Prompts for a line and returns it trimmed. */
+export type ReadLine = (message: string) => Effect.Effect<string, Terminal.QuitError>
 
-/** One reader for all questions: a reader for each would lose what is typed, or pasted, ahead of the next. */
-export const asking = Effect.fnUntraced(function* (ascii: boolean) {
+/** All prompts share one key reader. A reader per prompt would lose input that is typed or pasted ahead. */
+export const makeLineReader = Effect.fnUntraced(function* (ascii: boolean) {
   const context = yield* Effect.context<Prompt.Environment>()
   const terminal = Context.get(context, Terminal.Terminal)
   const keys = yield* RcRef.make({ acquire: terminal.readInput, idleTimeToLive: Duration.infinity })
   const keeping = Context.add(context, Terminal.Terminal, { ...terminal, readInput: RcRef.get(keys) })
-  const ask: Ask = (message) =>
+  const ask: ReadLine = (message) =>
     Prompt.String({ message, theme: themeOf(ascii) }).pipe(
       Effect.map((typed) => typed.trim()),
       Effect.provide(keeping),
@@ -61,66 +61,68 @@ export const asking = Effect.fnUntraced(function* (ascii: boolean) {
   return ask
 })
 
-export type Say = (lines: readonly string[]) => Effect.Effect<void>
+export type Print = (lines: readonly string[]) => Effect.Effect<void>
 
-export interface Listener {
-  readonly ask: Ask
-  readonly say: Say
+export interface LineIo {
+  readonly prompt: ReadLine
+  readonly print: Print
 }
 
-/** A letter, or nothing where the question is skipped. */
-const choose = Effect.fnUntraced(function* ({ ask, say }: Listener, options: readonly unknown[]) {
+/** Prompts for the letter of an option. Returns undefined if the learner skips the question. */
+const choose = Effect.fnUntraced(function* ({ prompt, print }: LineIo, options: readonly unknown[]) {
   const letters = lettersOf(options)
-  const may = `${letters.slice(0, -1).join(", ")} or ${letters.at(-1)}`
+  const choices = `${letters.slice(0, -1).join(", ")} or ${letters.at(-1)}`
   for (;;) {
-    const typed = (yield* ask(`${may} (Enter skips)`)).toLowerCase()
+    const typed = (yield* prompt(`${choices} (Enter skips)`)).toLowerCase()
     if (typed === "") return undefined
     if (letters.includes(typed)) return typed
-    yield* say([`${quote(typed)} is not an option; type ${may}`])
+    yield* print([`${quote(typed)} is not an option; type ${choices}`])
   }
 })
 
-/** Lets somebody try until the goal is reached; answers with the faults that did, or with nothing where they have had enough. */
-const takeChallenge = Effect.fnUntraced(function* ({ ask, say }: Listener, played: Played, lesson: Lesson) {
+/** Prompts for attempts until one reaches the goal, and returns that solution. Returns undefined if the learner gives up. */
+const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, played: Played, lesson: Lesson) {
   const { challenge } = lesson
   const { hints } = challenge
   const [what, like] = isPuzzle(challenge) ? ["letters", "abc"] : ["faults", "crash:n1@2s"]
-  yield* say([
+  yield* print([
     ...tellChallenge(played, lesson),
     `Type ${what}, such as ${like}. Type ? for a hint, or press Enter to continue.`,
   ])
   for (let hinted = 0; ; ) {
-    const typed = yield* ask(what)
+    const typed = yield* prompt(what)
     if (typed === "") return undefined
     if (typed === "?") {
-      yield* say(tellWords(hints[Math.min(hinted++, 1)] ?? ""))
+      yield* print(tellWords(hints[Math.min(hinted++, 1)] ?? ""))
       continue
     }
-    const judged = attempt(played, lesson, typed)
-    yield* say(Result.match(judged, { onFailure: tellWords, onSuccess: tellAttempt }))
-    if (Result.isSuccess(judged) && judged.success.isMet) return judged.success.solution
+    const checked = attempt(played, lesson, typed)
+    yield* print(Result.match(checked, { onFailure: tellWords, onSuccess: tellAttempt }))
+    if (Result.isSuccess(checked) && checked.success.isMet) return checked.success.solution
   }
 })
 
-/** Whom lessons are told to, and which there are. */
-export interface Classroom {
+export interface LineModeOptions {
   readonly ascii: boolean
-  readonly say: Say
+  readonly print: Print
   readonly played: Played
   readonly lessons: readonly Lesson[]
   readonly notesOf: (lesson: Lesson) => Notes
   readonly keep: (lesson: Lesson, notes: Notes) => void
 }
 
-/** The lesson that somebody picks, or the first that is not over if they do not mind. */
-const pick = Effect.fnUntraced(function* ({ ask, say }: Listener, { played, lessons, notesOf }: Classroom) {
+/** Prompts for a lesson from the menu. The default is the first unfinished lesson. */
+const pickLesson = Effect.fnUntraced(function* (
+  { prompt, print }: LineIo,
+  { played, lessons, notesOf }: LineModeOptions,
+) {
   const next = lessons.findIndex((lesson) => !notesOf(lesson).isOver)
-  yield* say(tellMenu(played, lessons, notesOf))
+  yield* print(tellMenu(played, lessons, notesOf))
   for (;;) {
-    const typed = yield* ask(`Which lesson? (Enter starts ${Math.max(0, next) + 1})`)
+    const typed = yield* prompt(`Which lesson? (Enter starts ${Math.max(0, next) + 1})`)
     const found = findLesson(lessons, typed === "" ? String(Math.max(0, next) + 1) : typed)
     if (Result.isSuccess(found)) return found.success
-    yield* say([found.failure])
+    yield* print([found.failure])
   }
 })
 
@@ -138,7 +140,11 @@ const noDisplay: Display = {
 }
 
 /** Runs a lesson from its saved progress. `Tutor` orders the steps and saves the progress; this function prints and prompts. */
-const give = Effect.fnUntraced(function* (io: Listener, { played, lessons, notesOf, keep }: Classroom, lesson: Lesson) {
+const runLesson = Effect.fnUntraced(function* (
+  io: LineIo,
+  { played, lessons, notesOf, keep }: LineModeOptions,
+  lesson: Lesson,
+) {
   const number = lessons.indexOf(lesson) + 1
   const tutor = new Tutor({
     lesson,
@@ -155,49 +161,49 @@ const give = Effect.fnUntraced(function* (io: Listener, { played, lessons, notes
     tutor.frame(now - frameAt)
     frameAt = now
   })
-  const waitForEnter = Effect.andThen(io.ask("Press Enter to continue"), countTime)
+  const waitForEnter = Effect.andThen(io.prompt("Press Enter to continue"), countTime)
   const unanswered = [...lesson.questions]
-  yield* io.say(tellTitle(number, lesson))
+  yield* io.print(tellTitle(number, lesson))
   while (tutor.step !== "take away") {
-    yield* io.say(tellStep(tutor.step))
+    yield* io.print(tellStep(tutor.step))
     const question = tutor.step === "predict" ? unanswered.shift() : undefined
     if (question !== undefined) {
-      yield* io.say(tellQuestion(question))
+      yield* io.print(tellQuestion(question))
       const letter = yield* choose(io, question.answers)
       if (letter !== undefined) tutor.press(letter)
-      yield* io.say(tellStep("watch"))
+      yield* io.print(tellStep("watch"))
       // Skipping a question skips the later ones too, and reveals all their answers.
       for (const each of letter === undefined ? [question, ...unanswered] : [question])
-        yield* io.say(tellReply(replyTo(played, lesson, each, letter === undefined ? undefined : placeOf(letter))))
+        yield* io.print(tellReply(replyTo(played, lesson, each, letter === undefined ? undefined : placeOf(letter))))
       yield* waitForEnter
       if (letter === undefined) tutor.finishStep()
       else tutor.press("enter")
     } else if (tutor.step === "break it") {
-      const solution = yield* takeChallenge(io, played, lesson)
+      const solution = yield* runChallenge(io, played, lesson)
       yield* countTime
       tutor.finishStep(solution === undefined ? {} : { solution })
     } else {
-      yield* io.say(tellRepairs(lesson))
+      yield* io.print(tellRepairs(lesson))
       const repair = yield* choose(io, lesson.repairs)
-      yield* io.say([...tellStep("verify"), ...tellFates(played, lesson)])
+      yield* io.print([...tellStep("verify"), ...tellFates(played, lesson)])
       yield* waitForEnter
       tutor.finishStep(repair === undefined ? {} : { repair })
     }
   }
-  yield* io.say([...tellStep("take away"), ...tellWords(lesson.takeAway)])
-  yield* io.say(["", `To share: ${shared(number, notesOf(lesson))}`])
+  yield* io.print([...tellStep("take away"), ...tellWords(lesson.takeAway)])
+  yield* io.print(["", `To share: ${shared(number, notesOf(lesson))}`])
 })
 
-/** Teaches the lesson that was named, or one that somebody picks; whoever leaves can go on there. */
-export const teachAloud = Effect.fnUntraced(function* (classroom: Classroom, named: Lesson | undefined) {
-  const { ascii, say } = classroom
-  const listener = { ask: yield* asking(ascii), say }
-  const lesson = named ?? (yield* Effect.catchTag(pick(listener, classroom), "QuitError", () => Effect.undefined))
+/** Teaches the given lesson, or one from the menu. If the learner quits, it prints how to resume. */
+export const teachInLineMode = Effect.fnUntraced(function* (options: LineModeOptions, named: Lesson | undefined) {
+  const { ascii, print } = options
+  const io = { prompt: yield* makeLineReader(ascii), print }
+  const lesson = named ?? (yield* Effect.catchTag(pickLesson(io, options), "QuitError", () => Effect.undefined))
   if (lesson === undefined) return
-  const { lessons, notesOf } = classroom
-  yield* Effect.catchTag(give(listener, classroom, lesson), "QuitError", () => {
+  const { lessons, notesOf } = options
+  yield* Effect.catchTag(runLesson(io, options, lesson), "QuitError", () => {
     const { next = "predict" } = notesOf(lesson)
     const number = lessons.indexOf(lesson) + 1
-    return say(["", `You left lesson ${number} at ${nameOf(next)}. Run snowglobe lesson ${number} to continue.`])
+    return print(["", `You left lesson ${number} at ${nameOf(next)}. Run snowglobe lesson ${number} to continue.`])
   })
 })

@@ -1,12 +1,12 @@
-/** A talk as it is written: a line for each beat, and after `#` what is for the speaker. */
+/** The parser of talk files. Each line is one beat (a lesson step or a run), and the text after `#` is a speaker note. */
 import * as Result from "effect/Result"
 import { type Lesson, type Step, steps } from "#lessons"
 import { applyDesign, quote, type Scenario, withFaults } from "#run"
 import type { Beat } from "#ui"
-import { find, parsePairs } from "../usage.ts"
+import { find, parseDesign } from "../usage.ts"
 import { findLesson } from "./answers.ts"
 
-/** Ten minutes, for those who have brought no talk: three things go wrong, and a test that does not notice. */
+/** The built-in 10-minute talk: three failures, and a test that misses a bug. */
 export const tenMinutes = `
 2 predict       # Let them vote, and press what most of them say.
 2 watch         # Say nothing until the red mark is on n2.
@@ -27,28 +27,28 @@ export const tenMinutes = `
 
 const stepOf = (word: string): Step | undefined => steps.find((step) => step === word || step.split(" ")[0] === word)
 
-/** What comes after a flag, wherever it stands. */
-const flagged = (words: readonly string[], flag: string): readonly string[] =>
+/** The values of all occurrences of a flag. */
+const flagValues = (words: readonly string[], flag: string): readonly string[] =>
   words.flatMap((word, nth) => (word === flag ? [words[nth + 1] ?? ""] : []))
 
-const runOf = (scenarios: readonly Scenario[], [name = "", ...words]: readonly string[]) =>
+const parseRun = (scenarios: readonly Scenario[], [name = "", ...words]: readonly string[]) =>
   Result.gen(function* () {
     const scenario = yield* find("scenario", name, scenarios)
     const stray = words.find((word, nth) => nth % 2 === 0 && word !== "--faults" && word !== "--design")
     if (stray !== undefined) return yield* Result.fail(`${quote(stray)} must be --faults or --design`)
-    const design = yield* parsePairs(flagged(words, "--design"))
+    const design = yield* parseDesign(flagValues(words, "--design"))
     const applied = applyDesign(scenario, scenario.story(1), design)
     if (applied._tag !== "ok") return yield* Result.fail(applied.line)
     let { input } = applied
-    for (const faults of flagged(words, "--faults")) input = yield* withFaults(scenario, input, faults)
+    for (const faults of flagValues(words, "--faults")) input = yield* withFaults(scenario, input, faults)
     return { _tag: "run", scenario, input } as const
   })
 
-const beatOf = (lessons: readonly Lesson[], scenarios: readonly Scenario[], written: string) =>
+const parseBeat = (lessons: readonly Lesson[], scenarios: readonly Scenario[], written: string) =>
   Result.gen(function* () {
     const [line = "", ...notes] = written.split("#").map((part) => part.trim())
     const [first = "", ...words] = line.split(/\s+/)
-    if (first === "run") return { line, note: notes.join("#"), ...(yield* runOf(scenarios, words)) }
+    if (first === "run") return { line, note: notes.join("#"), ...(yield* parseRun(scenarios, words)) }
     const lesson = yield* findLesson(lessons, first)
     const step = stepOf(words.join(" "))
     if (step === undefined)
@@ -57,7 +57,7 @@ const beatOf = (lessons: readonly Lesson[], scenarios: readonly Scenario[], writ
     return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step } as const
   })
 
-/** Reads a talk; what is wrong with a line is said with its number. */
+/** Parses a talk. An error message starts with the line number. */
 export const parseTalk = (
   text: string,
   lessons: readonly Lesson[],
@@ -67,7 +67,7 @@ export const parseTalk = (
     const beats: Beat[] = []
     for (const [nth, written] of text.split("\n").entries()) {
       if (/^\s*(#|$)/.test(written)) continue
-      beats.push(yield* Result.mapError(beatOf(lessons, scenarios, written), (why) => `line ${nth + 1}: ${why}`))
+      beats.push(yield* Result.mapError(parseBeat(lessons, scenarios, written), (why) => `line ${nth + 1}: ${why}`))
     }
     return beats.length === 0 ? yield* Result.fail("the talk is empty; add a line such as `2 predict`") : beats
   })

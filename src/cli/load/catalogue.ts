@@ -1,6 +1,6 @@
 /**
- * The scenarios that the commands know: the project's own, and those of modules that a user names with `--load`. A module
- * brings what it exports, one by one or in lists: scenarios, and systems, each as its storm.
+ * The scenarios and lessons that commands can use: the built-in ones, and those that `--load` modules export, singly or in arrays. An exported
+ * system contributes its storm scenario.
  */
 import { existsSync, statSync } from "node:fs"
 import { resolve } from "node:path"
@@ -9,12 +9,11 @@ import { type Lesson, lessons, lessonsIn } from "#lessons"
 import { named, type Scenario, scenariosIn } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { wrapPlatform } from "#sim"
-import { inCallback } from "../process/events.ts"
+import { nextMacrotask } from "../process/events.ts"
 import { UsageError } from "../usage.ts"
 import { describeImportError, importFile } from "./imports.ts"
 
-/** What a file brings along. */
-interface Brought {
+interface ModuleExports {
   readonly scenarios: readonly Scenario[]
   readonly lessons: readonly Lesson[]
 }
@@ -22,14 +21,14 @@ interface Brought {
 const firstLine = (error: unknown): string =>
   String(error instanceof Error ? error.message : error).split("\n")[0] ?? ""
 
-const load = async (file: string): Promise<Brought> => {
+const load = async (file: string): Promise<ModuleExports> => {
   wrapPlatform()
   const path = resolve(file)
   const refused = (why: string) => new UsageError({ line: `cannot load ${file}: ${why}` })
   if (!existsSync(path)) throw refused("there is no such file")
   if (statSync(path).isDirectory()) throw refused("it is a directory")
   const limit = Error.stackTraceLimit
-  // What a file gets wrong may be noticed deep in a library.
+  // The error may be thrown deep inside a library, and the stack must still reach the user's file.
   Error.stackTraceLimit = 50
   const module = await importFile(path)
     .catch((error: unknown) => {
@@ -39,17 +38,20 @@ const load = async (file: string): Promise<Brought> => {
       Error.stackTraceLimit = limit
     })
   const found = scenariosIn(module)
-  const taught = lessonsIn(module)
-  if (found.length + taught.length === 0) {
+  const exportedLessons = lessonsIn(module)
+  if (found.length + exportedLessons.length === 0) {
     throw new UsageError({
       line: `--load ${file} exports no system, scenario or lesson; export the result of defineSystem or defineScenario`,
     })
   }
-  return { scenarios: found, lessons: taught }
+  return { scenarios: found, lessons: exportedLessons }
 }
 
-/** Every scenario there is, those of the loaded files last, and each of them monitored; two of one name are refused. */
-export const catalogue = async (files: readonly string[]): Promise<readonly Scenario[]> => {
+/**
+ * Returns the built-in scenarios, then the loaded ones, then a `+monitoring` variant of each. Rejects with a `UsageError` if a file does not
+ * load or a name is taken.
+ */
+export const loadScenarios = async (files: readonly string[]): Promise<readonly Scenario[]> => {
   const all = [...scenarios]
   for (const file of files) {
     for (const scenario of (await load(file)).scenarios) {
@@ -64,22 +66,22 @@ export const catalogue = async (files: readonly string[]): Promise<readonly Scen
   return [...all, ...all.map(monitored)]
 }
 
-const asked = <A>(loading: () => Promise<A>): Effect.Effect<A, UsageError> =>
+const loadAsEffect = <A>(loading: () => Promise<A>): Effect.Effect<A, UsageError> =>
   Effect.tap(
     Effect.tryPromise({
       try: loading,
       catch: (error) => (error instanceof UsageError ? error : new UsageError({ line: firstLine(error) })),
     }),
-    inCallback,
+    nextMacrotask,
   )
 
-/** The same, as a command asks for it. */
+/** `loadScenarios` as an Effect. */
 export const knownScenarios = (files: readonly string[]): Effect.Effect<readonly Scenario[], UsageError> =>
-  asked(() => catalogue(files))
+  loadAsEffect(() => loadScenarios(files))
 
-/** The project's lessons, and after them those of the loaded files. */
+/** The built-in lessons, followed by those of the loaded files. */
 export const knownLessons = (files: readonly string[]): Effect.Effect<readonly Lesson[], UsageError> =>
-  asked(async () => {
+  loadAsEffect(async () => {
     const all = [...lessons]
     for (const file of files) all.push(...(await load(file)).lessons)
     return all

@@ -1,6 +1,6 @@
 /**
- * Where recorded histories are: in files, in what a pipe brings, and in the folders that Jepsen and Maelstrom leave behind,
- * `store/TEST/TIME`, or any folder above. Whatever they are packed in, they are read piece by piece.
+ * Finds and reads recorded histories: files, standard input, and the `store/TEST/TIME` directories of Jepsen and Maelstrom or their parents.
+ * Input is streamed in chunks, and may be gzipped.
  */
 import { createReadStream, readdirSync, realpathSync, statSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
@@ -10,15 +10,14 @@ import { createGunzip } from "node:zlib"
 import * as Result from "effect/Result"
 import { type ModelChoice, type Reading, RecordingReader } from "#check"
 import { quote, trouble } from "#run"
-import { heapSize, heapUsed } from "../process/heap.ts"
+import { heapLimit, heapUsed } from "../process/heap.ts"
 
-/** What standard input is called. */
 const standardInput = "-"
 
-export const nameOf = (file: string): string => (file === standardInput ? "standard input" : quote(file))
+export const displayName = (file: string): string => (file === standardInput ? "standard input" : quote(file))
 
-/** What a run leaves behind, the best first. */
-const histories = ["history.edn", "history.edn.gz", "history.jsonl", "history.json", "history.txt", "jepsen.log"]
+/** The files in a test's directory that can contain its history, in order of preference. */
+const historyFileNames = ["history.edn", "history.edn.gz", "history.jsonl", "history.json", "history.txt", "jepsen.log"]
 
 const isRecording = (name: string): boolean => /\.(?:edn|jsonl?|ndjson|log|txt)(?:\.gz)?$/i.test(name)
 
@@ -30,20 +29,20 @@ const isFolder = (path: string): boolean => {
   }
 }
 
-/** What each client of etcd's robustness tests leaves behind, `client-1/operations.json`; together they are one history. */
+/** Each client of etcd's robustness tests writes a file such as `client-1/operations.json`. Together, these files are one history. */
 const clientFile = "operations.json"
 const isClient = (folder: string): boolean => /^client-\d+$/.test(basename(folder))
 
 /** The files of all clients in a folder. */
-const clientsIn = (folder: string): readonly string[] =>
+const clientFilesIn = (folder: string): readonly string[] =>
   readdirSync(folder)
     .filter(isClient)
     .map((client) => join(folder, client, clientFile))
     .filter(isFile)
 
-/** The files that are meant by a path: itself, the history of a run, or all recordings of a folder. */
-export const filesOf = (path: string): Result.Result<readonly string[], string> => {
-  // What one client did can only be judged beside what the others did.
+/** Resolves a path to the histories to check: the file itself, the history of a test's latest run, or all recordings in a directory. */
+export const resolveHistoryFiles = (path: string): Result.Result<readonly string[], string> => {
+  // One client's operations can only be checked together with those of the other clients.
   const folder = dirname(resolve(path))
   if (basename(path) === clientFile && isClient(folder)) return Result.succeed([dirname(folder)])
   if (path === standardInput || !isFolder(path)) return Result.succeed([path])
@@ -54,13 +53,13 @@ export const filesOf = (path: string): Result.Result<readonly string[], string> 
   } catch (error) {
     return refuse(trouble(error))
   }
-  const history = histories.find((name) => names.includes(name))
+  const history = historyFileNames.find((name) => names.includes(name))
   if (history !== undefined) return Result.succeed([join(path, history)])
-  if (clientsIn(path).length > 0) return Result.succeed([path])
-  if (names.includes("latest")) return filesOf(join(path, "latest"))
-  const runs = names.filter((name) => histories.some((each) => isFile(join(path, name, each))))
+  if (clientFilesIn(path).length > 0) return Result.succeed([path])
+  if (names.includes("latest")) return resolveHistoryFiles(join(path, "latest"))
+  const runs = names.filter((name) => historyFileNames.some((each) => isFile(join(path, name, each))))
   const last = runs.at(-1)
-  if (last !== undefined) return filesOf(join(path, last))
+  if (last !== undefined) return resolveHistoryFiles(join(path, last))
   const recordings = names.filter((name) => isRecording(name) && !isFolder(join(path, name)))
   if (recordings.length > 0) return Result.succeed(recordings.map((name) => join(path, name)))
   return refuse(
@@ -78,7 +77,7 @@ const isFile = (path: string): boolean => {
   }
 }
 
-/** What Maelstrom calls its workloads, by which it names the folder of a test. */
+/** The models of Maelstrom's workloads. Maelstrom names a test's directory after its workload. */
 const workloads: Readonly<Record<string, ModelChoice["name"]>> = {
   "lin-kv": "cas-register",
   broadcast: "set",
@@ -92,7 +91,7 @@ const workloads: Readonly<Record<string, ModelChoice["name"]>> = {
   "txn-rw-register": "rw-register",
 }
 
-/** The model of a file's workload, where its folder is called after one. */
+/** Infers the model from the file's directory, if that is named after a Maelstrom workload. */
 const likelyModel = (file: string): ModelChoice | undefined => {
   if (file === standardInput) return undefined
   try {
@@ -103,86 +102,82 @@ const likelyModel = (file: string): ModelChoice | undefined => {
   }
 }
 
-/** So much of the heap may be full of a history that is still to be judged. */
-const share = 0.6
+/** The fraction of the heap that reading a history may fill. The checker needs the rest. */
+const maxHeapShare = 0.6
 
-/** A history of which so much is in the heap, in bytes, is a large one. */
-const large = 100e6
+/** Above this heap usage, in bytes, garbage is collected before the check. */
+const largeHistoryBytes = 100e6
 
-/** Pieces of this size, in bytes, are read at a time. */
-const pieceSize = 1024 * 1024
+const chunkBytes = 1024 * 1024
 
 const isGzip = ([one, two]: Uint8Array): boolean => one === 0x1f && two === 0x8b
 
-async function* oneAfterTheOther(files: readonly string[]): AsyncGenerator<Uint8Array> {
+async function* concatFiles(files: readonly string[]): AsyncGenerator<Uint8Array> {
   for (const file of files) yield* createReadStream(file)
 }
 
 const sourceOf = (file: string): Readable => {
   if (file === standardInput) return process.stdin
-  if (isFolder(file)) return Readable.from(oneAfterTheOther(clientsIn(file)))
-  return createReadStream(file, { highWaterMark: pieceSize })
+  if (isFolder(file)) return Readable.from(concatFiles(clientFilesIn(file)))
+  return createReadStream(file, { highWaterMark: chunkBytes })
 }
 
-/** The pieces of something, of which the first has been taken off already. */
-async function* whole(first: Uint8Array, rest: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
+/** Puts an already consumed first chunk back in front of a stream. */
+async function* prepend(first: Uint8Array, rest: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield first
   for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value
 }
 
-const said: Readonly<Record<string, string>> = {
+const gzipErrors: Readonly<Record<string, string>> = {
   Z_BUF_ERROR: "the gzip data is truncated",
   Z_DATA_ERROR: "the gzip data is corrupt",
 }
 
-const say = (error: unknown): string => {
+const describeReadError = (error: unknown): string => {
   if (!(error instanceof Error && "code" in error)) throw error
-  return said[String(error.code)] ?? trouble(error)
+  return gzipErrors[String(error.code)] ?? trouble(error)
 }
 
-/**
- * Reads the history of a file, or says what is wrong in one line.
- *
- * @param tell is told now and then how many bytes have been read.
- */
+/** Reads a history, or returns a one-line error. `onProgress` receives the number of bytes read so far after each chunk. */
 export const readRecording = async (
   file: string,
   choice: ModelChoice | undefined,
-  tell: (bytes: number) => void,
+  onProgress: (bytes: number) => void,
 ): Promise<Result.Result<Reading, string>> => {
   const reader = new RecordingReader()
-  const most = heapSize() * share
+  const maxHeap = heapLimit() * maxHeapShare
   let read = 0
-  const readAll = async (pieces: AsyncIterable<Uint8Array>): Promise<void> => {
-    for await (const piece of pieces) {
-      reader.push(piece)
-      read += piece.length
-      tell(read)
+  const readAll = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
+    for await (const chunk of chunks) {
+      reader.push(chunk)
+      read += chunk.length
+      onProgress(read)
       if (reader.refusal !== undefined) return
-      if (heapUsed(most) > most) {
+      if (heapUsed(maxHeap) > maxHeap) {
         reader.refuse(
-          `it needs more than the ${Math.round(most / 1e6)} MB of available heap; raise the limit with NODE_OPTIONS=--max-old-space-size=16000`,
+          `it needs more than the ${Math.round(maxHeap / 1e6)} MB of available heap; raise the limit with NODE_OPTIONS=--max-old-space-size=16000`,
         )
       }
     }
   }
   const source = sourceOf(file)
   try {
-    const pieces: AsyncIterator<Uint8Array> = source[Symbol.asyncIterator]()
-    const first = await pieces.next()
+    const chunks: AsyncIterator<Uint8Array> = source[Symbol.asyncIterator]()
+    const first = await chunks.next()
     if (first.done !== true) {
-      const bytes = whole(first.value, pieces)
-      if (isGzip(first.value)) await pipeline(Readable.from(bytes), createGunzip({ chunkSize: pieceSize }), readAll)
+      const bytes = prepend(first.value, chunks)
+      if (isGzip(first.value)) await pipeline(Readable.from(bytes), createGunzip({ chunkSize: chunkBytes }), readAll)
       else await readAll(bytes)
     }
   } catch (error) {
-    if (reader.refusal === undefined) return Result.fail(`cannot read ${nameOf(file)}: ${say(error)}`)
+    if (reader.refusal === undefined)
+      return Result.fail(`cannot read ${displayName(file)}: ${describeReadError(error)}`)
   } finally {
     source.destroy()
   }
-  // What reading left behind need not wait until there is as much again; nor what the history was made of.
-  heapUsed(large)
+  // Collect the garbage of reading, and then that of building the history, before the heap doubles.
+  heapUsed(largeHistoryBytes)
   const reading = reader.end(choice, likelyModel(file))
-  heapUsed(large)
-  return Result.mapError(reading, (line) => `${nameOf(file)}: ${line}`)
+  heapUsed(largeHistoryBytes)
+  return Result.mapError(reading, (line) => `${displayName(file)}: ${line}`)
 }

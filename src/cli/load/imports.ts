@@ -4,11 +4,11 @@ import { createRequire, type ResolveHookSync, registerHooks } from "node:module"
 import { dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { placeIn } from "#sim"
-import { codeOf } from "./source-text.ts"
+import { stripCommentsAndStrings } from "./source-text.ts"
 
-const own = new URL("../..", import.meta.url).href
-const isUsers = (url: string): boolean =>
-  url.startsWith("file:") && !url.includes("/node_modules/") && !url.startsWith(own)
+const ownRoot = new URL("../..", import.meta.url).href
+const isUserFile = (url: string): boolean =>
+  url.startsWith("file:") && !url.includes("/node_modules/") && !url.startsWith(ownRoot)
 
 /** The URLs that each file of the user imports. */
 const imports = new Map<string, Set<string>>()
@@ -17,7 +17,7 @@ const imports = new Map<string, Set<string>>()
 export const importedBy = (url: string): readonly string[] => {
   const all = new Set([url])
   for (const each of all) for (const other of imports.get(each) ?? []) all.add(other)
-  return [...all].filter((each) => !each.startsWith(own))
+  return [...all].filter((each) => !each.startsWith(ownRoot))
 }
 
 const moduleSyntax = /^\s*(?:import\s*[\w${*"']|export\s)/m
@@ -26,19 +26,19 @@ const commonJsSyntax = /(?<![\w$.])(?:require\s*[(.]|__dirname\b|__filename\b|mo
 /** `npm init` declares a folder as CommonJS, which forbids top-level `await`. vitest runs such files as ES modules, so the command does too. */
 const isEsModule = (url: string): boolean => {
   if (!/\.[jt]sx?$/.test(url)) return /\.m[jt]s$/.test(url)
-  const code = codeOf(readFileSync(new URL(url), "utf8"))
+  const code = stripCommentsAndStrings(readFileSync(new URL(url), "utf8"))
   return moduleSyntax.test(code) && (!commonJsSyntax.test(code) || /\bimport\.meta\b/.test(code))
 }
 
 /** The packages that keep state in their modules, so that a run cannot mix two copies. */
-const shared = /^(?:snowglobe|effect)(?=\/|$)/
+const sharedPackages = /^(?:snowglobe|effect)(?=\/|$)/
 
 const resolve: ResolveHookSync = (specifier, context, next) => {
   const { parentURL: parent = "" } = context
   const found = next(specifier, context)
-  if (isUsers(parent)) {
+  if (isUserFile(parent)) {
     imports.set(parent, (imports.get(parent) ?? new Set()).add(found.url))
-    const [name] = shared.exec(specifier) ?? []
+    const [name] = sharedPackages.exec(specifier) ?? []
     if (name !== undefined && found.url !== import.meta.resolve(specifier)) {
       throw new Error(
         `it imports a second copy of ${name} (${fileURLToPath(found.url)}); install Snowglobe in that project and run npx snowglobe there`,
@@ -46,7 +46,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
     }
   }
   // With this format tsx compiles JavaScript too, and names the line of a syntax error, which Node does not.
-  return isUsers(found.url) && isEsModule(found.url) ? { ...found, format: "module-typescript" } : found
+  return isUserFile(found.url) && isEsModule(found.url) ? { ...found, format: "module-typescript" } : found
 }
 
 const nearestTsconfig = (folder: string): string | false => {
@@ -67,7 +67,7 @@ const registerCommonJs = async (tsconfig: string | false): Promise<() => void> =
   if (isSetHere) delete env.TSX_TSCONFIG_PATH
   const compile = extensions[".js"]
   // tsx would also compile the ES modules of packages to CommonJS, which makes second copies of Snowglobe and Effect.
-  extensions[".js"] = (module, file) => (isUsers(pathToFileURL(file).href) ? compile : native)(module, file)
+  extensions[".js"] = (module, file) => (isUserFile(pathToFileURL(file).href) ? compile : native)(module, file)
   return () => {
     extensions[".js"] = compile
     unregister()

@@ -1,4 +1,4 @@
-/** The code in a text: without comments, and with nothing in its quotes. What is left stays in its place. */
+/** Blanks out the comments and the contents of string literals in source text. The remaining code keeps its offsets. */
 
 const comment = /\/\*.*?\*\/|\/\/[^\n]*/sy
 const quoted = /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/sy
@@ -13,7 +13,7 @@ const beforeValue = /^(?:|[^\w$)\]}"'`/<]|return|typeof|case|await|yield|throw|e
 
 export const blank = (text: string): string => text.replace(/[^\n]/g, " ")
 
-export const codeOf = (text: string): string => {
+export const stripCommentsAndStrings = (text: string): string => {
   let code = ""
   let before = ""
   /** For each template that is open, how many braces are in what is put in. */

@@ -1,11 +1,11 @@
 /**
- * What in a program would leave a simulation, read off its source: a file and all that it imports, up to packages. Nothing is loaded, for
- * whoever imports a service may start it.
+ * Scans a file and its relative imports for APIs that cannot be simulated. It reads the source without importing it, because importing a
+ * service may start it.
  */
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { closed, closedGlobals } from "#sim"
-import { blank, codeOf } from "./source-text.ts"
+import { blank, stripCommentsAndStrings } from "./source-text.ts"
 
 export interface Escaping {
   readonly file: string
@@ -145,7 +145,7 @@ export const escapesFrom = (path: string): { readonly files: number; readonly fo
   const found: Escaping[] = []
   for (const file of files) {
     const text = readFileSync(file, "utf8")
-    const code = codeOf(text)
+    const code = stripCommentsAndStrings(text)
     const imported = importedBy(text, code)
     found.push(...escapesIn(file, text, code, imported))
     for (const { from } of imported) {

@@ -11,22 +11,24 @@ export class Styled {
   }
 }
 
-const textOf = (said: unknown): string => (said instanceof Styled ? said.text : escapeControls(String(said)))
+const toSafeText = (values: unknown): string =>
+  values instanceof Styled ? values.text : escapeControls(String(values))
 
 /** A console that escapes control characters in everything except `Styled` text. */
-export const escaping = (console: Console.Console): Console.Console => ({
+export const escapingConsole = (console: Console.Console): Console.Console => ({
   ...console,
-  log: (...said) => console.log(...said.map(textOf)),
-  error: (...said) => console.error(...said.map(textOf)),
+  log: (...values) => console.log(...values.map(toSafeText)),
+  error: (...values) => console.error(...values.map(toSafeText)),
 })
 
 /** Prints lines of which some are styled. */
-export const printLines = (lines: readonly (string | Styled)[]) => Console.log(new Styled(lines.map(textOf).join("\n")))
+export const printLines = (lines: readonly (string | Styled)[]) =>
+  Console.log(new Styled(lines.map(toSafeText).join("\n")))
 
-/** Whether there is a terminal that wants colours. */
+/** Whether standard output is a terminal with colours enabled. */
 export const wantsColour = (): boolean =>
   process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb"
 
 /** Prints lines, coloured by `paint` if the terminal wants colours. */
-export const printPainted = (lines: readonly string[], paint: (line: string) => string) =>
+export const printColoured = (lines: readonly string[], paint: (line: string) => string) =>
   printLines(wantsColour() ? lines.map((line) => new Styled(paint(escapeControls(line)))) : lines)

@@ -1,4 +1,4 @@
-/** What the commands say in JSON, and the plain facts behind it: pure functions of scenarios and results. */
+/** The `--json` output of `list`, `run` and `shake`, and the exit codes of results. All functions are pure. */
 import type { InvariantKind, Verdict } from "#consistency"
 import type { ShakeResult, ViolationFound } from "#explore"
 import { type Design, isCorrect, type System } from "#kit"
@@ -7,13 +7,13 @@ import { formatFault, inPart, isMistaken, type RunResult, resolve, type Scenario
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }
 
-/** Our own defects: an escape from under the glass, an uncaught error. */
-export const defectCode = 4
+/** The exit code of a run that ends in an error, such as a sandbox escape, and of an uncaught exception. */
+export const internalErrorCode = 4
 
 export const exitCodeOf = (result: Pick<RunResult, "verdict" | "outcome">): number =>
-  isMistaken(result) ? defectCode : exitCodes[result.verdict]
+  isMistaken(result) ? internalErrorCode : exitCodes[result.verdict]
 
-/** What each choice is under an input: the system's default, the scenario's own, the input's. */
+/** The effective value of every design choice. The input overrides the scenario, which overrides the system's default. */
 export const designOf = (scenario: Scenario, design: Design): Design =>
   Object.fromEntries(
     resolve(scenario, { design, size: {} }).flatMap((part) =>
@@ -69,12 +69,12 @@ export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySy
     })),
     invariants: system.invariants.map(({ name, kind, description }) => ({ name, kind, description })),
     pairs: (system.pairs ?? []).map(({ values, breaks, canBreak }) => ({ values, breaks, canBreak })),
-    parameters: Object.entries(system.parameters).map(([name, { description, min, max, default: usual }]) => ({
+    parameters: Object.entries(system.parameters).map(([name, { description, min, max, default: defaultValue }]) => ({
       name,
       description,
       min,
       max,
-      default: usual,
+      default: defaultValue,
     })),
   })),
 })
@@ -111,13 +111,16 @@ export const runJson = (result: RunResult, token: string | undefined) => ({
   token: token ?? null,
 })
 
-/** A violation, played once more. */
-interface Replayed {
+/** The replay of a counterexample. */
+interface ReplayedViolation {
   readonly result: RunResult
   readonly token: string | undefined
 }
 
-const violationJson = ({ invariant, run, how, input, shrinks }: ViolationFound, { result, token }: Replayed) => ({
+const violationJson = (
+  { invariant, run, how, input, shrinks }: ViolationFound,
+  { result, token }: ReplayedViolation,
+) => ({
   invariant,
   because: result.invariants.find(({ part, name }) => inPart(part, name) === invariant)?.violation?.because,
   run,
@@ -128,10 +131,15 @@ const violationJson = ({ invariant, run, how, input, shrinks }: ViolationFound, 
   shrinks,
 })
 
-/** A batch, with each violation it found as it was played again. */
-export const shakeJson = (scenario: Scenario, seed: number, result: ShakeResult, replayed: readonly Replayed[]) => {
+/** The JSON of a search. `replayed` has one entry for each violation, in the same order. */
+export const shakeJson = (
+  scenario: Scenario,
+  seed: number,
+  result: ShakeResult,
+  replayed: readonly ReplayedViolation[],
+) => {
   const violations = result.violations.map((each, nth) => ({
-    ...violationJson(each, replayed[nth] as Replayed),
+    ...violationJson(each, replayed[nth] as ReplayedViolation),
     seenIn: each.seenIn,
   }))
   return {

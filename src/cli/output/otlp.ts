@@ -1,4 +1,4 @@
-/** `--otlp URL`: what happened goes to a collector as traces and metrics, over HTTP, as OpenTelemetry's protocol has it. */
+/** `--otlp URL` exports a run to an OpenTelemetry collector as traces and metrics, over OTLP/HTTP. */
 import * as Effect from "effect/Effect"
 import * as FetchHttpClient from "effect/http/FetchHttpClient"
 import * as HttpClient from "effect/http/HttpClient"
@@ -8,7 +8,7 @@ import { telemetryOf } from "#report"
 import type { RunResult } from "#run"
 import { note, refuse } from "../usage.ts"
 
-/** Sends them to where collectors expect each, below an address. */
+/** Posts to `/v1/traces` and `/v1/metrics` below `url`. Fails with a `UsageError` if the collector is unreachable or returns an error. */
 export const sendTelemetry = Effect.fnUntraced(
   function* (result: RunResult, url: string) {
     const { traces, metrics } = telemetryOf(result, Date.now())

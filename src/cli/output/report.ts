@@ -1,4 +1,4 @@
-/** The report of a run that violates an invariant, as the commands print it: in colour where there is a terminal that wants it. */
+/** Builds the report of a run that violates an invariant, styles it for the terminal, and saves runs to files. */
 
 import { extname } from "node:path"
 import * as Effect from "effect/Effect"
@@ -21,70 +21,71 @@ import { heapUsed } from "../process/heap.ts"
 import { accept, note, refuse } from "../usage.ts"
 import { Styled, wantsColour } from "./console.ts"
 
-/** How long a run and its report take together, and the report at least, in milliseconds. */
-const together = 6000
-const least = 1000
+/** The time limit for a run and its report together, and the minimum time for the report, in milliseconds. */
+const totalMillis = 6000
+const minReportMillis = 1000
 
-/** Tells something of a run for whose sake others are played, as long as whoever waits has patience. */
-export const patiently = <A>({ wallMillis }: RunResult, tell: () => A): A => {
-  // What a long run has left behind makes room for the others.
-  if (wallMillis > least) heapUsed(0)
-  return withinTime(Math.max(least, together - wallMillis), tell)
+/** Runs an analysis that needs further runs, within the time that the run itself has left over. */
+export const withTimeLimit = <A>({ wallMillis }: RunResult, analyse: () => A): A => {
+  // Collect the garbage of a long run to make room for the further runs.
+  if (wallMillis > minReportMillis) heapUsed(0)
+  return withinTime(Math.max(minReportMillis, totalMillis - wallMillis), analyse)
 }
 
-/** The same, however long it takes. */
-const atLeisure: typeof patiently = (_, tell) => tell()
+const withoutTimeLimit: typeof withTimeLimit = (_, analyse) => analyse()
 
 /** The report on the `preferred` invariant if the run violates it, or else on the first violation, if there is one. */
-export const reportOn = (
+export const buildReport = (
   result: RunResult,
   load: readonly string[],
-  told = atLeisure,
+  limit = withoutTimeLimit,
   preferred?: string,
 ): Report | undefined => {
-  const broken =
+  const violated =
     result.invariants.find(({ part, name, verdict }) => verdict === "violated" && inPart(part, name) === preferred) ??
     firstViolated(result)
-  if (broken === undefined) return undefined
+  if (violated === undefined) return undefined
   const { scenario, input } = result
-  const finding = { scenario, input, result, invariant: inPart(broken.part, broken.name) }
+  const finding = { scenario, input, result, invariant: inPart(violated.part, violated.name) }
   return loading(
-    told(result, () => reportOf(finding)),
+    limit(result, () => reportOf(finding)),
     load,
   )
 }
 
-export const printed = (report: Report, ascii: boolean): readonly Styled[] =>
+export const styledReport = (report: Report, ascii: boolean): readonly Styled[] =>
   formatReport(report, { ascii, version: versions.snowglobe, colour: wantsColour() }).map((line) => new Styled(line))
 
-interface Saved {
+interface RunToSave {
   readonly result: RunResult
-  /** What broke, if anything did. */
+  /** Undefined if no invariant was violated. */
   readonly report: Report | undefined
-  /** The files that were loaded for it. */
+  /** The files of `--load`. */
   readonly load: readonly string[]
 }
 
 /** Handles `--save FILE`. The extension selects a page, an animation or a diagram. Any other file gets the input, which `replay` reads. */
-export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { result, report, load }: Saved) {
+export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { result, report, load }: RunToSave) {
   if (Option.isNone(file)) return
   const path = file.value
   const { isForm, tellIn } = yield* Effect.promise(() => import("#export"))
-  const ending = extname(path).toLowerCase()
-  if (!isForm(ending)) {
+  const extension = extname(path).toLowerCase()
+  if (!isForm(extension)) {
     yield* accept(saveInput(path, result.input, result.digest, report?.invariant ?? violatedIn(result)))
     yield* note(`saved; replay it with ${withLoaded(`snowglobe replay ${shellWord(path)}`, load)}`)
     return
   }
-  const broken = report && {
+  const violated = report && {
     invariant: report.invariant,
     report: formatReport(report, { version: versions.snowglobe }),
   }
-  const told = yield* Effect.promise(() => tellIn(ending, { result, load, ...(broken && { broken }) }))
-  if (told._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${told.failure}`)
-  yield* accept(writeText(path, told.success))
-  // Whoever hands on a page hands on what it plays.
+  const rendered = yield* Effect.promise(() =>
+    tellIn(extension, { result, load, ...(violated && { broken: violated }) }),
+  )
+  if (rendered._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${told.failure}`)
+  yield* accept(writeText(path, rendered.success))
+  // Warn the user, because sharing the page also shares the loaded code.
   const { file: source } = result.scenario
-  if (ending === ".html" && source !== undefined)
+  if (extension === ".html" && source !== undefined)
     yield* note(`${quote(path)} contains the source code of ${quote(source)}`)
 })

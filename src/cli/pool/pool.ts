@@ -16,14 +16,14 @@ import {
   type ViolationFound,
 } from "#explore"
 import type { Input, Scenario } from "#run"
-import { interrupted } from "../process/events.ts"
-import { type Batch, type FromJob, Job, type Setting, type Task } from "./worker-process.ts"
+import { awaitSignal } from "../process/events.ts"
+import { type Batch, type FromWorker, type Task, WorkerProcess, type WorkerSetup } from "./worker-process.ts"
 
 /** Decides which tasks a pool runs, and collects their results. */
 interface Scheduler {
   /** Returns the next task for an idle worker, if there is one now. `workers` is the size of the pool. */
   next(workers: number): Task | undefined
-  onMessage(task: Task, message: FromJob): void
+  onMessage(task: Task, message: FromWorker): void
   /** Called when a worker dies or times out in `run` of its task. The pool replaces the worker. */
   onLost?(task: Task, run: number, why: string): void
   /** Called when `next` has no task. If it returns true, the pool abandons the running tasks and calls `next` again. */
@@ -33,7 +33,7 @@ interface Scheduler {
 }
 
 interface PoolOptions {
-  readonly setting: Setting
+  readonly setup: WorkerSetup
   readonly initialWorkers: number
   /** How long a worker may be silent before it is killed, in real milliseconds. */
   readonly watchdogMillis: number
@@ -43,11 +43,11 @@ interface PoolOptions {
 const growAfterMillis = 1000
 
 /** Runs the scheduler's tasks until none is left. Dies if a worker is lost before its first run, or while it is idle. */
-const runPool = (scheduler: Scheduler, { setting, initialWorkers, watchdogMillis }: PoolOptions): Effect.Effect<void> =>
+const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }: PoolOptions): Effect.Effect<void> =>
   Effect.suspend(() => {
-    const workers = new Set<Job>()
+    const workers = new Set<WorkerProcess>()
     const timers: NodeJS.Timeout[] = []
-    const remove = (worker: Job): void => {
+    const remove = (worker: WorkerProcess): void => {
       worker.kill()
       workers.delete(worker)
     }
@@ -56,29 +56,29 @@ const runPool = (scheduler: Scheduler, { setting, initialWorkers, watchdogMillis
       for (const worker of workers) remove(worker)
     }
     const finished = Effect.callback<void>((resume) => {
-      const assign = (worker: Job): void => {
+      const assign = (worker: WorkerProcess): void => {
         worker.task = undefined
         const next = scheduler.next(workers.size)
         const running = [...workers].flatMap(({ task }) => task ?? [])
-        if (next !== undefined) worker.ask(next)
+        if (next !== undefined) worker.send(next)
         else if (scheduler.startNextPhase?.(running)) {
           for (const each of workers) if (each.task !== undefined) remove(each)
           for (const each of [...workers]) assign(each)
         } else if (running.length === 0) resume(Effect.void)
       }
       const spawn = (): void => {
-        const worker = new Job(setting, {
-          hear: (from, message) => {
+        const worker = new WorkerProcess(setup, {
+          onMessage: (from, message) => {
             if (from.task !== undefined) scheduler.onMessage(from.task, message)
             if (message._tag !== "alive") assign(from)
           },
-          lost: (from, why) => {
+          onLost: (from, why) => {
             workers.delete(from)
-            if (from.task === undefined || from.at === undefined) {
+            if (from.task === undefined || from.currentRun === undefined) {
               resume(Effect.die(new Error(`A worker process was lost: ${why}.`)))
               return
             }
-            scheduler.onLost?.(from.task, from.at, why)
+            scheduler.onLost?.(from.task, from.currentRun, why)
             spawn()
           },
         })
@@ -89,7 +89,7 @@ const runPool = (scheduler: Scheduler, { setting, initialWorkers, watchdogMillis
         while (scheduler.needsWorker?.(workers.size)) spawn()
       }
       const watchdog = (): void => {
-        for (const worker of [...workers]) worker.watch(watchdogMillis)
+        for (const worker of [...workers]) worker.checkTimeout(watchdogMillis)
       }
       timers.push(setTimeout(grow, growAfterMillis), setInterval(watchdog, Math.min(1000, watchdogMillis / 4)))
       for (let nth = 0; nth < initialWorkers; nth++) spawn()
@@ -99,39 +99,39 @@ const runPool = (scheduler: Scheduler, { setting, initialWorkers, watchdogMillis
 
 /** Runs a pool until it finishes or a signal arrives. Succeeds with true after a signal. */
 const untilInterrupted = (pool: Effect.Effect<void>): Effect.Effect<boolean> =>
-  Effect.raceFirst(Effect.as(pool, false), Effect.as(interrupted, true))
+  Effect.raceFirst(Effect.as(pool, false), Effect.as(awaitSignal, true))
 
 export interface Progress {
   readonly tally: Tally
-  /** How many of its runs were played earlier. */
-  readonly before?: number
-  /** How many invariants broke, and how many mistakes were met. */
+  /** How many of the tally's runs an earlier command completed. */
+  readonly resumedRuns?: number
+  /** The number of distinct violations and errors. */
   readonly findings: number
-  /** Smaller inputs played so far; 0 while runs are still being swept. */
+  /** The number of shrink candidates tried so far. It is 0 during the sweep. */
   readonly shrinks: number
 }
 
-export interface Shaking {
+export interface PoolShakeOptions {
   readonly batch: Batch
-  /** Files that bring scenarios of the user's own. */
+  /** The files of `--load`. */
   readonly load: readonly string[]
-  /** The runs, and what is known of them already. */
+  /** The range of runs, with the results that are already known. The pool adds its results to it. */
   readonly sum: Sum
-  /** Whether somebody else adds up what is found, and shrinks it. */
-  readonly isPart?: boolean
+  /** A shard does not shrink its findings, because `merge` does that. */
+  readonly isShard?: boolean
   readonly jobs: number
-  /** How long to sweep at most, in real milliseconds. */
+  /** The time limit of the sweep, in real milliseconds. */
   readonly timeMillis?: number
   /** How long a run may take before its process is killed, in real milliseconds. */
   readonly watchdogMillis: number
-  readonly see: (progress: Progress) => void
+  readonly onProgress: (progress: Progress) => void
 }
 
-/** What was found out, and whether a signal cut it short. */
-export interface Shaken {
+/** The result of a search, and whether a signal interrupted it. */
+export interface ShakeOutcome {
   readonly result: ShakeResult
-  readonly cut: boolean
-  /** Whether the story went as before once the others had been played. */
+  readonly isInterrupted: boolean
+  /** Whether the scripted run gave the same trace before and after the other runs. */
   readonly isRepeatable: boolean
 }
 
@@ -147,7 +147,7 @@ const minAlignedRuns = 5
  */
 class ShakeScheduler implements Scheduler {
   readonly #scenario: Scenario
-  readonly #options: Shaking
+  readonly #options: PoolShakeOptions
   readonly #startedAt = performance.now()
   readonly #violations: ViolationFound[] = []
   /** The runs that lost workers left unfinished. */
@@ -158,7 +158,7 @@ class ShakeScheduler implements Scheduler {
   #shrinks = 0
   isRepeatable = true
 
-  constructor(scenario: Scenario, options: Shaking) {
+  constructor(scenario: Scenario, options: PoolShakeOptions) {
     this.#scenario = scenario
     this.#options = options
     this.#nextRun = options.sum.next
@@ -194,16 +194,16 @@ class ShakeScheduler implements Scheduler {
    * system is checked for state that leaks between runs. The test suite checks the built-in systems for that.
    */
   startNextPhase(running: readonly Task[]): boolean {
-    const { sum, isPart, load } = this.#options
+    const { sum, isShard, load } = this.#options
     if (this.#followUps !== undefined) return false
     if (running.some((task) => task._tag === "sweep" && task.from < sum.last)) return false
     const { findings } = sum.swept
-    this.#followUps = isPart ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
+    this.#followUps = isShard ? [] : toShrink(findings).map((found) => ({ _tag: "shrink", found }))
     if (findings.length === 0 && load.length > 0) this.#followUps.push({ _tag: "repeat" })
     return true
   }
 
-  onMessage(task: Task, message: FromJob): void {
+  onMessage(task: Task, message: FromWorker): void {
     if (message._tag === "shrunk") this.#violations.push(message.violation)
     else if (message._tag === "repeated") this.isRepeatable = message.isSame
     else if (message._tag === "alive" && task._tag === "shrink") {
@@ -233,7 +233,7 @@ class ShakeScheduler implements Scheduler {
 
   #reportProgress(): void {
     const { tally, distinct } = this.#options.sum
-    this.#options.see({ tally, findings: distinct.length, shrinks: this.#shrinks })
+    this.#options.onProgress({ tally, findings: distinct.length, shrinks: this.#shrinks })
   }
 
   /** The result so far, without the runs after the finding that ended the search. */
@@ -245,16 +245,16 @@ class ShakeScheduler implements Scheduler {
 }
 
 /** Shakes a scenario in worker processes. After a signal, it succeeds with the partial result. */
-export const shakeInJobs = Effect.fnUntraced(function* (
+export const shakeInPool = Effect.fnUntraced(function* (
   scenario: Scenario,
-  options: Shaking,
-): Effect.fn.Return<Shaken> {
+  options: PoolShakeOptions,
+): Effect.fn.Return<ShakeOutcome> {
   const { load, batch, watchdogMillis } = options
   const scheduler = new ShakeScheduler(scenario, options)
-  const cut = yield* untilInterrupted(
-    runPool(scheduler, { setting: { load, batch }, initialWorkers: 1, watchdogMillis }),
+  const isInterrupted = yield* untilInterrupted(
+    runPool(scheduler, { setup: { load, batch }, initialWorkers: 1, watchdogMillis }),
   )
-  return { result: scheduler.result(), cut, isRepeatable: scheduler.isRepeatable }
+  return { result: scheduler.result(), isInterrupted, isRepeatable: scheduler.isRepeatable }
 })
 
 export type RowTask = Task & { readonly _tag: "judge" }
@@ -262,33 +262,39 @@ export type RowTask = Task & { readonly _tag: "judge" }
 /** A row of the matrix, or the reason why its worker was lost. */
 export type MatrixRow = Judged | { readonly lost: string }
 
-export interface Judging {
-  readonly setting: Setting
+export interface MatrixOptions {
+  readonly setup: WorkerSetup
   /** The longest tasks come first, so that the workers finish at about the same time. */
   readonly tasks: readonly RowTask[]
   readonly jobs: number
   readonly watchdogMillis: number
-  readonly see: (done: number) => void
+  readonly onProgress: (done: number) => void
 }
 
 /** Checks the rows of a matrix in worker processes. After a signal, it succeeds with the finished rows. */
-export const judgeRows = Effect.fnUntraced(function* ({ setting, tasks, jobs, watchdogMillis, see }: Judging) {
+export const checkRowsInPool = Effect.fnUntraced(function* ({
+  setup,
+  tasks,
+  jobs,
+  watchdogMillis,
+  onProgress,
+}: MatrixOptions) {
   const pending = [...tasks]
   const rows = new Map<Task, MatrixRow>()
   const scheduler: Scheduler = {
     next: () => pending.shift(),
     onMessage: (task, message) => {
-      if (message._tag === "judged") see(rows.set(task, message.judged).size)
+      if (message._tag === "judged") onProgress(rows.set(task, message.judged).size)
     },
     onLost: (task, run, why) => rows.set(task, { lost: `run ${run} did not finish: ${why}` }),
   }
   const initialWorkers = Math.min(jobs, tasks.length)
-  const cut = yield* untilInterrupted(runPool(scheduler, { setting, initialWorkers, watchdogMillis }))
-  return { rows, cut }
+  const isInterrupted = yield* untilInterrupted(runPool(scheduler, { setup, initialWorkers, watchdogMillis }))
+  return { rows, isInterrupted }
 })
 
 /** Whether an input violates an invariant in a process that has run nothing else. If it does not, state has leaked between runs. */
-export const breaksAfresh = Effect.fnUntraced(function* (
+export const violatesInFreshProcess = Effect.fnUntraced(function* (
   { name: scenario }: Scenario,
   input: Input,
   invariant: string,
@@ -302,6 +308,6 @@ export const breaksAfresh = Effect.fnUntraced(function* (
       if (message._tag === "played") results.push(message.isBroken)
     },
   }
-  yield* runPool(scheduler, { setting: { load }, initialWorkers: 1, watchdogMillis: Number.POSITIVE_INFINITY })
+  yield* runPool(scheduler, { setup: { load }, initialWorkers: 1, watchdogMillis: Number.POSITIVE_INFINITY })
   return results.includes(true)
 })

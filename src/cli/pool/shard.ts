@@ -1,4 +1,4 @@
-/** A shard: a stretch of a batch, played by one machine and kept in a file until `merge` adds it to the others. */
+/** A shard is a range of a search's runs. One machine runs it and writes the result to a file, which `merge` combines with the others. */
 import { readFileSync } from "node:fs"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
@@ -6,80 +6,80 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { type Piece, Sum, Swept } from "#explore"
 import { canonicalJson, plural, quote, type Scenario, trouble, writeText } from "#run"
-import { codeOf } from "../code-hash.ts"
+import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
 import { exitWith } from "../process/exit-code.ts"
 import { accept, note } from "../usage.ts"
-import { type Shaking, shakeInJobs } from "./pool.ts"
+import { type PoolShakeOptions, shakeInPool } from "./pool.ts"
 import { Batch } from "./worker-process.ts"
 
 /** The format that this version reads and writes. */
 const shardFormat = 1
-const mostShards = 10_000
+const maxShards = 10_000
 
 const Shard = Schema.Struct({
   format: Schema.Literal(shardFormat),
-  /** Of the code that has played it. */
+  /** The code hash of the machine that ran the shard. */
   code: Schema.String,
   batch: Batch,
   /** How many runs the whole batch has. */
   runs: Schema.Int,
-  /** It is the `nth` of so many, the first being 1. */
+  /** This is shard `nth` of `of`, counted from 1. */
   nth: Schema.Int,
   of: Schema.Int,
   swept: Swept,
-  /** Whether the story went as before once the others had been played. */
+  /** Whether the scripted run gave the same trace before and after the other runs. */
   isRepeatable: Schema.Boolean,
 })
 export type Shard = typeof Shard.Type
 
-/** Which runs it has. */
-export type Place = Pick<Shard, "batch" | "runs" | "nth" | "of">
+/** The fields that determine a shard's range of runs. */
+export type ShardPosition = Pick<Shard, "batch" | "runs" | "nth" | "of">
 
 const ShardJson = Schema.toCodecJson(Shard)
 
-/** `3/8` is the third of eight. */
+/** Parses `--shard`: `3/8` is the third of 8 shards. */
 export const parseShard = (text: string): Result.Result<Pick<Shard, "nth" | "of">, string> => {
   const [, nth, of] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number)
-  return nth !== undefined && of !== undefined && nth >= 1 && nth <= of && of <= mostShards
+  return nth !== undefined && of !== undefined && nth >= 1 && nth <= of && of <= maxShards
     ? Result.succeed({ nth, of })
     : Result.fail(`--shard ${quote(text)} must be N/M with N from 1 to M, such as 3/8`)
 }
 
-/** The runs of a shard: neighbours, so that the first finding ends the count where it does in one process. */
-export const stretchOf = ({ batch, runs, nth, of }: Place) => ({
+/** A shard's runs are contiguous, so that the first finding ends the merged search at the same run as in a single process. */
+export const runRangeOf = ({ batch, runs, nth, of }: ShardPosition) => ({
   from: nth === 1 ? 0 - (batch.corpus?.length ?? 0) : Math.floor((runs * (nth - 1)) / of),
   to: Math.floor((runs * nth) / of),
 })
 
-export const pieceOf = (shard: Shard): Piece => ({ ...stretchOf(shard), swept: shard.swept })
+export const chunkOf = (shard: Shard): Piece => ({ ...runRangeOf(shard), swept: shard.swept })
 
 const writeShard = (path: string, shard: Omit<Shard, "format">): Result.Result<void, string> => {
   const json = canonicalJson(Schema.encodeSync(ShardJson)({ format: shardFormat, ...shard }))
   return writeText(path, `${json}\n`)
 }
 
-/** Plays a shard, and keeps what is found. What it comes to is for `merge` to say. */
-export const playShard = Effect.fnUntraced(function* (
+/** Runs a shard and writes its result to `path`, without a verdict. After a signal it writes nothing and sets exit code 2. */
+export const runShard = Effect.fnUntraced(function* (
   scenario: Scenario,
-  shaking: Omit<Shaking, "sum">,
-  place: Place,
+  options: Omit<PoolShakeOptions, "sum">,
+  position: ShardPosition,
   path: string,
 ) {
-  const { from, to } = stretchOf(place)
-  const sum = new Sum(shaking.batch, from, to)
-  const { cut, isRepeatable } = yield* shakeInJobs(scenario, { ...shaking, sum, isPart: true })
-  if (cut)
+  const { from, to } = runRangeOf(position)
+  const sum = new Sum(options.batch, from, to)
+  const { isInterrupted, isRepeatable } = yield* shakeInPool(scenario, { ...options, sum, isShard: true })
+  if (isInterrupted)
     return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))
   const { swept } = sum
-  yield* accept(writeShard(path, { ...place, code: codeOf(shaking.load), swept, isRepeatable }))
+  yield* accept(writeShard(path, { ...position, code: codeHash(options.load), swept, isRepeatable }))
   const found = swept.findings.length === 0 ? "" : `, ${swept.findings.length} failed`
   yield* Console.log(
     `${scenario.name}: ${plural(swept.tally.runs, "run")}${found}, saved to ${path} for snowglobe merge`,
   )
 })
 
-/** The shard that a file holds, or one line that says what is wrong with it. */
+/** Reads a shard file, or returns a one-line error. */
 export const readShard = (path: string): Result.Result<Shard, string> => {
   const refuse = (what: string) => Result.fail(`cannot read ${quote(path)}: ${what}`)
   try {

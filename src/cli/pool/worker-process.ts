@@ -1,11 +1,11 @@
-/** A process that plays runs for `shake`, and the words between it and the one that the person talks to. */
+/** The parent's handle on a worker process, and the messages that the two exchange. */
 import { type ChildProcess, fork } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Schema from "effect/Schema"
 import { BatchOptions, type Break, type Judged, type Swept, type Variant, type ViolationFound } from "#explore"
 import type { Input } from "#run"
 
-/** A batch that is swept piece by piece. */
+/** The options of a search, which workers run in chunks. */
 export const Batch = Schema.Struct({
   ...BatchOptions.fields,
   scenario: Schema.String,
@@ -15,17 +15,17 @@ export const Batch = Schema.Struct({
 })
 export type Batch = typeof Batch.Type
 
-/** What every job is told first. */
-export interface Setting {
-  /** Files that bring scenarios of the user's own. */
+/** The first message to every worker. */
+export interface WorkerSetup {
+  /** The files of `--load`. */
   readonly load: readonly string[]
-  /** What is swept and shrunk, if anything is. */
+  /** The search that `sweep`, `shrink` and `repeat` tasks refer to. */
   readonly batch?: Batch
 }
 
 /**
- * What a job is asked to do next: to play the runs of its batch from `from` to before `to`, to shrink what one of them
- * found, to say whether the story still goes as it did before them, to judge a row of the matrix, or to play an input once.
+ * A worker's task. `sweep` executes the runs from `from` up to but excluding `to`. `shrink` minimizes a finding. `repeat` checks that the
+ * scripted run still gives the same trace. `judge` checks a row of the matrix. `play` runs one input.
  */
 export type Task =
   | { readonly _tag: "sweep"; readonly from: number; readonly to: number }
@@ -37,89 +37,89 @@ export type Task =
       readonly variant: Variant
       readonly seed: number
       readonly runs: number
-      /** Whether it plays all of them, to see what else breaks. */
+      /** Whether to finish all runs after a violation, to find other violated invariants. */
       readonly keepGoing: boolean
     }
   | { readonly _tag: "play"; readonly scenario: string; readonly input: Input; readonly invariant: string }
 
-export type ToJob = Task | ({ readonly _tag: "start"; readonly parent: number } & Setting)
+export type ToWorker = Task | ({ readonly _tag: "start"; readonly parent: number } & WorkerSetup)
 
-export type FromJob =
-  /** It is about to play this run, or another candidate of what it shrinks. */
+export type FromWorker =
+  /** A heartbeat: the worker is starting this run, or another shrink candidate of it. */
   | { readonly _tag: "alive"; readonly run: number }
   | { readonly _tag: "swept"; readonly swept: Swept }
   | { readonly _tag: "shrunk"; readonly violation: ViolationFound }
   | { readonly _tag: "repeated"; readonly isSame: boolean }
   | { readonly _tag: "judged"; readonly judged: Judged }
   | { readonly _tag: "played"; readonly isBroken: boolean }
-  /** It cannot go on, for what it plays is not written as it must be. */
+  /** The worker cannot continue, because the system's definition is invalid. */
   | { readonly _tag: "mistaken"; readonly line: string }
 
 export interface Listener {
-  readonly hear: (job: Job, message: FromJob) => void
-  /** It has ended, or was ended, before it came back from what it was at. */
-  readonly lost: (job: Job, why: string) => void
+  readonly onMessage: (job: WorkerProcess, message: FromWorker) => void
+  /** The process has exited, failed or timed out. `kill` does not trigger this. */
+  readonly onLost: (job: WorkerProcess, why: string) => void
 }
 
 const source = import.meta.url.endsWith(".ts")
 const worker = fileURLToPath(new URL(source ? "./worker.ts" : "./worker.js", import.meta.url))
 
-/** A job is watched every second at least. After a gap of more milliseconds than this, the whole command has been suspended. */
-const longestGap = 5000
+/** The watchdog checks at least once a second. A longer gap than this, in milliseconds, means that the command was suspended. */
+const maxGapMillis = 5000
 
-export class Job {
+export class WorkerProcess {
   readonly #child: ChildProcess
   readonly #listener: Listener
-  /** What it is asked to do, if anything. */
+  /** The current task, if any. */
   task: Task | undefined = undefined
-  /** The run it is at; undefined while it starts. */
-  at: number | undefined = undefined
-  #heardAt = performance.now()
-  #watchedAt = this.#heardAt
+  /** The run of the latest heartbeat. Undefined until the first heartbeat. */
+  currentRun: number | undefined = undefined
+  #lastMessageAt = performance.now()
+  #lastCheckAt = this.#lastMessageAt
 
-  constructor(setting: Setting, listener: Listener) {
+  constructor(setup: WorkerSetup, listener: Listener) {
     this.#listener = listener
     this.#child = fork(worker, {
       execArgv: source ? ["--conditions=snowglobe-source"] : [],
       stdio: ["ignore", "ignore", "inherit", "ipc"],
-      // JSON would make another input of one that holds a negative zero.
+      // JSON would turn -0 into 0, which changes the input.
       serialization: "advanced",
     })
-    this.#child.on("message", (message: FromJob) => {
-      this.#heardAt = performance.now()
-      if (message._tag === "alive") this.at = message.run
+    this.#child.on("message", (message: FromWorker) => {
+      this.#lastMessageAt = performance.now()
+      if (message._tag === "alive") this.currentRun = message.run
       if (message._tag === "mistaken") this.#lose(message.line)
-      else listener.hear(this, message)
+      else listener.onMessage(this, message)
     })
     this.#child.on("error", (error) => this.#lose(error.message))
     this.#child.on("exit", (code, signal) => this.#lose(`its process exited with ${signal ?? `code ${code}`}`))
-    this.#child.send({ _tag: "start", parent: process.pid, ...setting } satisfies ToJob)
+    this.#child.send({ _tag: "start", parent: process.pid, ...setup } satisfies ToWorker)
   }
 
-  ask(task: Task): void {
+  send(task: Task): void {
     this.task = task
-    this.#heardAt = performance.now()
-    this.#child.send(task satisfies ToJob)
+    this.#lastMessageAt = performance.now()
+    this.#child.send(task satisfies ToWorker)
   }
 
-  /** Ends it if it has been at one run for longer than so many real milliseconds. */
-  watch(patienceMillis: number): void {
+  /** Kills the worker if it is busy and has been silent for `timeoutMillis` real milliseconds. */
+  checkTimeout(timeoutMillis: number): void {
     const now = performance.now()
-    if (now - this.#watchedAt > longestGap) this.#heardAt = now
-    this.#watchedAt = now
-    if (this.task === undefined || this.at === undefined) return
-    if (now - this.#heardAt < patienceMillis) return
-    this.#lose(`it timed out after ${Math.round(patienceMillis / 100) / 10} s`)
+    if (now - this.#lastCheckAt > maxGapMillis) this.#lastMessageAt = now
+    this.#lastCheckAt = now
+    if (this.task === undefined || this.currentRun === undefined) return
+    if (now - this.#lastMessageAt < timeoutMillis) return
+    this.#lose(`it timed out after ${Math.round(timeoutMillis / 100) / 10} s`)
   }
 
   #lose(why: string): void {
     this.kill()
-    this.#listener.lost(this, why)
+    this.#listener.onLost(this, why)
   }
 
   kill(): void {
     this.#child.removeAllListeners()
-    // What is still on its way to a process that is gone is nobody's mistake.
+    // Messages that are still in flight to the killed process fail, which is harmless.
     this.#child.on("error", () => {})
     this.#child.kill("SIGKILL")
   }

@@ -1,40 +1,40 @@
 /**
- * A job: a process that plays runs and tells how far it is. A run cannot be interrupted, a process can be killed, so the
- * one that the person talks to stays free to listen.
+ * The entry point of a worker process, which executes tasks and sends heartbeats. Runs happen here so that the parent stays responsive to
+ * signals and can kill a run that hangs.
  */
 import * as Result from "effect/Result"
 import { inputOfBatch, judgeVariant, repeating, shrinkFound, storiesOf, sweep } from "#explore"
 import { Mistake } from "#kit"
 import { run, type Scenario, withParameters } from "#run"
-import { catalogue } from "../load/catalogue.ts"
+import { loadScenarios } from "../load/catalogue.ts"
 import { watchLoops } from "../process/loop-detector.ts"
-import type { Batch, FromJob, Task, ToJob } from "./worker-process.ts"
+import type { Batch, FromWorker, Task, ToWorker } from "./worker-process.ts"
 
-const tell = (message: FromJob) => process.send?.(message)
+const send = (message: FromWorker) => process.send?.(message)
 
-// A terminal sends its signals to every process of the group; whether to end is the parent's to say.
+// A terminal sends signals to the whole process group, but the parent decides when a worker ends.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {})
 
-/** A candidate takes a few milliseconds: to tell of each would cost more than to play it. */
-const tellEvery = 20
+/** The minimum time between throttled heartbeats, in milliseconds. A heartbeat for each shrink candidate would cost more than running it. */
+const heartbeatMillis = 20
 
-/** Whether the story still goes as it did before this process played anything else. */
+/** Checks that the scripted run gives the same trace as it did before this process ran anything else. */
 let repeats: (() => boolean) | undefined
 
-/** Carries out a task, and answers it. */
-const carryOut = (
+/** Executes a task and returns the response. */
+const execute = (
   task: Task,
   scenarios: readonly Scenario[],
   named: (name: string | undefined) => Scenario,
   batch: Batch | undefined,
-  isBrought: boolean,
+  isLoaded: boolean,
   alive: (run: number) => boolean,
-): FromJob => {
-  let told = performance.now()
-  const alivePerhaps = (run: number): void => {
+): FromWorker => {
+  let sentAt = performance.now()
+  const throttledAlive = (run: number): void => {
     const now = performance.now()
-    if (now - told < tellEvery) return
-    told = now
+    if (now - sentAt < heartbeatMillis) return
+    sentAt = now
     alive(run)
   }
   if (task._tag === "judge") {
@@ -44,7 +44,7 @@ const carryOut = (
     const known = storiesOf(scenarios, storm, variant)
     return {
       _tag: "judged",
-      judged: judgeVariant(storm, variant, { seed, runs, known, keepGoing, isTold: true, onRun: alivePerhaps }),
+      judged: judgeVariant(storm, variant, { seed, runs, known, keepGoing, isTold: true, onRun: throttledAlive }),
     }
   }
   if (task._tag === "play") {
@@ -56,47 +56,48 @@ const carryOut = (
   if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats?.() ?? true }
   if (task._tag === "sweep") {
     alive(task.from)
-    if (isBrought) repeats ??= repeating(scenario, inputOfBatch(scenario, batch as Batch, 0))
+    if (isLoaded) repeats ??= repeating(scenario, inputOfBatch(scenario, batch as Batch, 0))
     return { _tag: "swept", swept: sweep(scenario, { ...(batch as Batch), onRun: alive }, task.from, task.to) }
   }
   const { found } = task
   alive(found.run)
-  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, () => alivePerhaps(found.run)) }
+  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, () => throttledAlive(found.run)) }
 }
 
-process.once("message", async (first: ToJob) => {
+process.once("message", async (first: ToWorker) => {
   if (first._tag !== "start") throw new Error("The first message to a worker must be start.")
   const { parent, load, batch } = first
-  // What it is asked meanwhile waits until the files are loaded.
+  // Buffer the tasks that arrive while the files load.
   const tasks: Task[] = []
   let take = (task: Task): void => void tasks.push(task)
-  process.on("message", (message: ToJob) => {
+  process.on("message", (message: ToWorker) => {
     if (message._tag !== "start") take(message)
   })
   if (load.length > 0) watchLoops()
-  const scenarios = await catalogue(load)
+  const scenarios = await loadScenarios(load)
   const original = (name: string | undefined): Scenario => {
     const scenario = scenarios.find((each) => each.name === name)
     if (scenario === undefined) throw new Error(`There is no scenario ${name}.`)
     return scenario
   }
   // Built once, because recordings and planned faults are cached per scenario.
-  const shaken = batch && Result.getOrThrow(withParameters(original(batch.scenario), batch.parameters))
-  const named = (name: string | undefined): Scenario => (shaken && name === shaken.name ? shaken : original(name))
+  const batchScenario = batch && Result.getOrThrow(withParameters(original(batch.scenario), batch.parameters))
+  const named = (name: string | undefined): Scenario =>
+    batchScenario && name === batchScenario.name ? batchScenario : original(name)
   const alive = (run: number): boolean => {
     if (process.ppid !== parent) process.exit(1)
-    tell({ _tag: "alive", run })
+    send({ _tag: "alive", run })
     return true
   }
-  const play = (task: Task): void => {
+  const handle = (task: Task): void => {
     try {
-      tell(carryOut(task, scenarios, named, batch, load.length > 0, alive))
+      send(execute(task, scenarios, named, batch, load.length > 0, alive))
     } catch (error) {
       if (!(error instanceof Mistake)) throw error
-      tell({ _tag: "mistaken", line: error.message })
+      send({ _tag: "mistaken", line: error.message })
     }
   }
-  // In a callback of its own: programs may wait for promises, and Node keeps none for what goes on after one.
-  take = (task) => void setImmediate(play, task)
+  // Each task gets its own macrotask, because a run can settle a program's promises only when it is not itself inside a microtask.
+  take = (task) => void setImmediate(handle, task)
   for (const task of tasks) take(task)
 })

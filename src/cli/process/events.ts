@@ -1,11 +1,11 @@
-/** Waits for a signal that asks the process to end, and takes it upon itself to do so cleanly. */
+/** Helpers for Node's event loop and process events: signals, macrotasks and uncaught errors. */
 import * as Effect from "effect/Effect"
 import { escapeControls } from "#text"
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
 /** Completes on SIGINT, SIGTERM or SIGHUP. While it waits, these signals do not end the process. */
-export const interrupted = Effect.callback<void>((resume) => {
+export const awaitSignal = Effect.callback<void>((resume) => {
   const forget = () => {
     for (const signal of signals) process.off(signal, stop)
   }
@@ -17,13 +17,13 @@ export const interrupted = Effect.callback<void>((resume) => {
   return Effect.sync(forget)
 })
 
-/** Goes on in a callback of its own. */
-export const inCallback: Effect.Effect<void> = Effect.callback((resume) => {
+/** Continues in a new macrotask. A run can settle a program's promises only when it is not itself inside a microtask. */
+export const nextMacrotask: Effect.Effect<void> = Effect.callback((resume) => {
   setImmediate(() => resume(Effect.void))
 })
 
-/** A process that is quiet when the reader of a pipe has seen enough, and ends in 4 whatever of ours fails. */
-export const guard = (): void => {
+/** Makes the process exit quietly when its output pipe closes, and with code 4 after an uncaught exception. */
+export const installErrorHandlers = (): void => {
   process.on("uncaughtException", (error) => {
     console.error("snowglobe: internal error:", escapeControls(String(error?.stack ?? error)))
     process.exit(4)

@@ -1,30 +1,31 @@
-/** The exit code a command ends in. Kept beside the process, so that commands can run inside a test. */
+/** A command's exit code. It is stored in a service instead of `process.exitCode`, so that commands can run inside a test. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import { formatOutside } from "#explore"
 import type { RunResult } from "#run"
-import { defectCode, exitCodeOf } from "../output/json.ts"
+import { exitCodeOf, internalErrorCode } from "../output/json.ts"
 import { note } from "../usage.ts"
 
-export class Status extends Context.Service<Status, { code: number }>()("snowglobe/Status") {}
+export class ExitStatus extends Context.Service<ExitStatus, { code: number }>()("snowglobe/Status") {}
 
 export const exitWith = (code: number) =>
   Effect.gen(function* () {
-    const status = yield* Status
+    const status = yield* ExitStatus
     status.code = code
   })
 
-/** Says that something is our own mistake, and ends so. */
-export const ourDefect = (line: string) => Effect.andThen(note(`internal error: ${line}`), exitWith(defectCode))
+/** Reports a bug in Snowglobe and sets exit code 4. */
+export const exitWithInternalError = (line: string) =>
+  Effect.andThen(note(`internal error: ${line}`), exitWith(internalErrorCode))
 
-/** Says that a run ended by a mistake, whoever's, and ends so. */
-export const mistaken = (line: string) =>
-  Effect.andThen(note(`no verdict because of an error: ${line}`), exitWith(defectCode))
+/** Reports that a run ended in an error, in either Snowglobe or the system, and sets exit code 4. */
+export const exitWithRunError = (line: string) =>
+  Effect.andThen(note(`no verdict because of an error: ${line}`), exitWith(internalErrorCode))
 
-/** Ends as a run's verdict says, and says what no crash of it could take. */
-export const exitAfter = Effect.fnUntraced(function* (result: RunResult) {
+/** Sets the exit code for a run's result, and warns about state outside the nodes, which simulated crashes do not erase. */
+export const exitWithVerdict = Effect.fnUntraced(function* (result: RunResult) {
   const code = exitCodeOf(result)
   const outside = formatOutside(result.scenario)
   if (outside !== undefined) yield* note(outside)
-  yield* code === defectCode ? mistaken(result.defect ?? result.outcome) : exitWith(code)
+  yield* code === internalErrorCode ? exitWithRunError(result.defect ?? result.outcome) : exitWith(code)
 })

@@ -1,4 +1,4 @@
-/** How a command line is carried out: what becomes of it is an exit code, and one line where the invocation was wrong. */
+/** Runs a command line: provides the Node services, prints errors, and turns the outcome into an exit code. */
 import * as NodeChildProcessSpawner from "@effect/platform-node-shared/NodeChildProcessSpawner"
 import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
 import * as NodePath from "@effect/platform-node-shared/NodePath"
@@ -14,19 +14,21 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Mistake } from "#kit"
 import { versions } from "#run"
-import { escaping } from "../output/console.ts"
-import { defectCode } from "../output/json.ts"
-import { complain, joinNegatives, note, sayCliError, type UsageError } from "../usage.ts"
-import { Status } from "./exit-code.ts"
+import { escapingConsole } from "../output/console.ts"
+import { internalErrorCode } from "../output/json.ts"
+import { formatCliError, joinNegatives, note, printError, type UsageError } from "../usage.ts"
+import { ExitStatus } from "./exit-code.ts"
 
-/** The exit code of what the user got wrong. */
+/** The exit code for invalid input. */
 const usageCode = 3
 
 /** Help is our own text and has colours, so it goes to the console that escapes nothing. */
 const presenter = (terminal: Console.Console): CliOutput.Presenter => ({
   present: (event) =>
     event._tag === "InvalidInvocation"
-      ? complain(`${event.errors[0] === undefined ? "invalid command" : sayCliError(event.errors[0])} (try --help)`)
+      ? printError(
+          `${event.errors[0] === undefined ? "invalid command" : formatCliError(event.errors[0])} (try --help)`,
+        )
       : Effect.provideService(CliOutput.defaultPresenter.present(event), Console.Console, terminal),
 })
 
@@ -38,33 +40,33 @@ const nodeServices = Layer.provideMerge(
 
 const settings = (terminal: Console.Console) =>
   Layer.mergeAll(
-    Layer.succeed(Console.Console, escaping(terminal)),
+    Layer.succeed(Console.Console, escapingConsole(terminal)),
     nodeServices,
     CliOutput.layerPresenter(presenter(terminal)),
     CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
   )
 
-/** Runs command lines of a command; each succeeds with its exit code. */
+/** Returns a function that runs `command` with the given arguments and succeeds with the exit code. */
 export const invocationOf = <Name extends string, Input, Shared>(
-  command: Command.Command<Name, Input, Shared, UsageError, Status | Command.Environment>,
+  command: Command.Command<Name, Input, Shared, UsageError, ExitStatus | Command.Environment>,
 ) => {
-  const carryOut = Command.runWith(command, { version: versions.snowglobe })
+  const execute = Command.runWith(command, { version: versions.snowglobe })
   return (args: readonly string[]) =>
     Console.consoleWith((terminal) =>
       Effect.gen(function* () {
         const status = { code: 0 }
-        const ended = yield* carryOut(joinNegatives(args)).pipe(
+        const ended = yield* execute(joinNegatives(args)).pipe(
           Effect.as(undefined),
-          Effect.provideService(Status, status),
+          Effect.provideService(ExitStatus, status),
           Effect.catchTags({
             ShowHelp: (error) => Effect.succeed(error.errors.length > 0 ? usageCode : 0),
-            UsageError: (error) => Effect.as(complain(error.line), usageCode),
+            UsageError: (error) => Effect.as(printError(error.line), usageCode),
           }),
           Effect.catchCause((cause) => {
             const error = Cause.squash(cause)
             return error instanceof Mistake
-              ? Effect.as(complain(error.message), usageCode)
-              : Effect.as(note(`internal error: ${Cause.pretty(cause)}`), defectCode)
+              ? Effect.as(printError(error.message), usageCode)
+              : Effect.as(note(`internal error: ${Cause.pretty(cause)}`), internalErrorCode)
           }),
         )
         return ended ?? status.code

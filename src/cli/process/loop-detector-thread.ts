@@ -1,6 +1,6 @@
 /**
- * The thread that looks after the one that plays runs. When that has not been free for a while, its debugger says which event it is at; if
- * that is still the same one some seconds later, a program is in a loop, and the debugger knows the line.
+ * The loop detector's thread. When the main thread stops sending heartbeats, this thread uses the inspector to read its current event. If the
+ * event is the same at the next check, a node is in an infinite loop, and the thread prints the source line and ends the process.
  */
 import { closeSync, writeSync } from "node:fs"
 import { type Debugger, Session } from "node:inspector"
@@ -8,24 +8,24 @@ import { SourceMap, type SourceMapping } from "node:module"
 import { workerData } from "node:worker_threads"
 import { printable } from "#text"
 
-/** How often it looks, in milliseconds. An event takes microseconds. */
-const lookEvery = 3000
-/** A loop leads through libraries, too: so often it is stopped at most until it is in a line of its author. */
-const mostStops = 100
-/** How long it goes on in between, in milliseconds: it takes a moment to let go, and is not stopped before. */
-const betweenStops = 2
-/** How long the main thread takes to end, in milliseconds. */
-const ending = 100
+/** The time between checks, in milliseconds. An event normally takes microseconds. */
+const checkMillis = 3000
+/** A loop also runs through libraries, so the main thread is paused up to this many times to catch it in the user's code. */
+const maxPauses = 100
+/** The delay between pauses, in milliseconds. The main thread needs a moment to resume before it can be paused again. */
+const betweenPausesMillis = 2
+/** The time that the main thread gets to exit, in milliseconds. */
+const exitMillis = 100
 
-/** How often the main thread has been free. */
-const free = workerData as Int32Array
-let heard = -1
-/** The run and the event that were under way at the last look. */
-let seen: unknown
-let looks = 0
+/** A counter that the main thread increments while its event loop runs. */
+const heartbeats = workerData as Int32Array
+let lastBeat = -1
+/** The run and the event that were in progress at the last inspection. */
+let lastEvent: unknown
+let inspections = 0
 
-/** An expression that identifies an event. Many short runs may spend their time in the same event, so the first look at a world marks it. */
-const eventOfRun = (): string => `(this.firstLook ??= ${++looks}) + ":" + this.simulation.events`
+/** An expression that identifies an event. Many short runs may spend their time in the same event, so the first inspection of a world marks it. */
+const eventOfRun = (): string => `(this.firstLook ??= ${++inspections}) + ":" + this.simulation.events`
 
 /** The line and column in the user's source, from 1. The debugger counts from 0, in the code that tsx has compiled. */
 const originOf = ({ lineNumber, columnNumber = 0 }: Debugger.Location, sourceMapUrl = ""): string => {
@@ -35,15 +35,15 @@ const originOf = ({ lineNumber, columnNumber = 0 }: Debugger.Location, sourceMap
   return `${(entry.originalLine ?? lineNumber) + 1}:${(entry.originalColumn ?? columnNumber) + 1}`
 }
 
-/** Back to the ordinary screen, with its cursor. */
+/** The escape sequences that leave the alternate screen, show the cursor and turn off bracketed paste. */
 const leaveScreen = "\u001b[?1049l\u001b[?25h\u001b[?2004l"
 
-const own = new URL("../..", import.meta.url).href
+const ownRoot = new URL("../..", import.meta.url).href
 const isOwn = (url: string): boolean =>
-  url === "" || url.startsWith(own) || url.startsWith("node:") || url.includes("/node_modules/")
+  url === "" || url.startsWith(ownRoot) || url.startsWith("node:") || url.includes("/node_modules/")
 
-/** Stops the main thread for a moment, to see where it is. */
-class Look {
+/** Pauses the main thread briefly to inspect its stack. */
+class Inspection {
   readonly #session = new Session()
   readonly #scripts = new Map<string, Debugger.ScriptParsedEventDataType>()
   readonly #then: () => void
@@ -55,24 +55,24 @@ class Look {
     const session = this.#session
     session.connectToMainThread()
     session.on("Debugger.scriptParsed", ({ params }) => this.#scripts.set(params.scriptId, params))
-    session.on("Debugger.paused", ({ params: { callFrames } }) => this.#see(callFrames))
+    session.on("Debugger.paused", ({ params: { callFrames } }) => this.#onPaused(callFrames))
     session.post("Debugger.enable", () => session.post("Debugger.pause"))
   }
 
-  #see(frames: readonly Debugger.CallFrame[]): void {
-    // Whoever set it going, a method of the world lies below.
+  #onPaused(frames: readonly Debugger.CallFrame[]): void {
+    // Every run has a method of `World` on the stack, however it was started.
     const world = frames.findLast((each) => /\/world\/world\.[jt]s$/.test(this.#urlOf(each)))
-    if (world === undefined) this.#leave()
+    if (world === undefined) this.#resume()
     else
-      this.#ask(world, eventOfRun(), (event) => {
-        const isSame = event !== undefined && event === seen
-        seen = event
+      this.#evaluate(world, eventOfRun(), (event) => {
+        const isSame = event !== undefined && event === lastEvent
+        lastEvent = event
         if (isSame) this.#end(world, frames)
-        else this.#leave()
+        else this.#resume()
       })
   }
 
-  #leave(): void {
+  #resume(): void {
     this.#session.post("Debugger.resume", () => {
       this.#session.disconnect()
       this.#then()
@@ -88,47 +88,49 @@ class Look {
     return `${file}:${originOf(frame.location, this.#scripts.get(frame.location.scriptId)?.sourceMapURL)}`
   }
 
-  #ask({ callFrameId }: Debugger.CallFrame, expression: string, then: (answer: unknown) => void): void {
-    const question = { callFrameId, expression, returnByValue: true }
-    this.#session.post("Debugger.evaluateOnCallFrame", question, (_, answer) =>
+  #evaluate({ callFrameId }: Debugger.CallFrame, expression: string, then: (answer: unknown) => void): void {
+    const params = { callFrameId, expression, returnByValue: true }
+    this.#session.post("Debugger.evaluateOnCallFrame", params, (_, answer) =>
       then((answer as Debugger.EvaluateOnCallFrameReturnType | undefined)?.result.value),
     )
   }
 
-  /** Says where the program is that does not come back, and has the process end. */
+  /** Prints the node and the source line of the loop, and ends the process. */
   #end(world: Debugger.CallFrame, frames: readonly Debugger.CallFrame[]): void {
     const frame = frames.find((each) => !isOwn(this.#urlOf(each)))
-    if (frame === undefined && this.#stops++ < mostStops) {
-      this.#session.post("Debugger.resume", () => setTimeout(() => this.#session.post("Debugger.pause"), betweenStops))
+    if (frame === undefined && this.#stops++ < maxPauses) {
+      this.#session.post("Debugger.resume", () =>
+        setTimeout(() => this.#session.post("Debugger.pause"), betweenPausesMillis),
+      )
       return
     }
-    this.#ask(world, "this.nodes[this.simulation.runningNode()]?.id", (node) => {
+    this.#evaluate(world, "this.nodes[this.simulation.runningNode()]?.id", (node) => {
       const place = frame === undefined ? "" : ` at ${this.#placeOf(frame)}`
-      this.#ask(world, "process.stdin.isRaw === true", (hasScreen) => {
+      this.#evaluate(world, "process.stdin.isRaw === true", (hasScreen) => {
         if (hasScreen === true) writeSync(1, leaveScreen)
         const line = printable(`snowglobe: ${node} is stuck in an infinite loop${place}`)
         writeSync(2, `${line}${hasScreen === true ? "\r\n" : "\n"}`)
-        // Node would say that it waits for the debugger.
+        // Otherwise Node prints that it is waiting for the debugger.
         closeSync(2)
         this.#session.post("Debugger.evaluateOnCallFrame", {
           callFrameId: world.callFrameId,
           expression: "process.reallyExit(1)",
         })
-        setTimeout(() => this.#session.disconnect(), ending)
+        setTimeout(() => this.#session.disconnect(), exitMillis)
       })
     })
   }
 }
 
-let isLooking = false
+let isInspecting = false
 setInterval(() => {
-  const beat = Atomics.load(free, 0)
-  if (beat !== heard) seen = undefined
-  else if (!isLooking) {
-    isLooking = true
-    new Look(() => {
-      isLooking = false
+  const beat = Atomics.load(heartbeats, 0)
+  if (beat !== lastBeat) lastEvent = undefined
+  else if (!isInspecting) {
+    isInspecting = true
+    new Inspection(() => {
+      isInspecting = false
     })
   }
-  heard = beat
-}, lookEvery)
+  lastBeat = beat
+}, checkMillis)

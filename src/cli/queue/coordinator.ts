@@ -1,4 +1,4 @@
-/** Whoever waits for a batch that others play: hands out its tasks, a few at a time, and hears the answers. */
+/** The coordinator behind `shake --queue` and `matrix --queue`. It queues a few tasks at a time for remote workers, and collects their results. */
 
 import { createHash } from "node:crypto"
 import * as Duration from "effect/Duration"
@@ -6,107 +6,114 @@ import * as Effect from "effect/Effect"
 import { concluded, type Discovery, type Sum } from "#explore"
 import { canonicalJson, type Scenario } from "#run"
 import { printable } from "#text"
-import { codeOf } from "../code-hash.ts"
-import { type Aim, tellProgress, terminalLine } from "../output/progress.ts"
-import { type Judging, type MatrixRow, type RowTask, type Shaken, type Shaking, shakeInJobs } from "../pool/pool.ts"
-import type { Batch } from "../pool/worker-process.ts"
-import { interrupted } from "../process/events.ts"
-import { patient, withQueue } from "./database.ts"
+import { codeHash } from "../code-hash.ts"
+import { formatProgress, type SearchGoal, statusLine } from "../output/progress.ts"
 import {
-  type Answered,
-  type Asked,
-  type AskedBatch,
-  answersTo,
-  askMore,
-  awaitBatch,
-  type Crew,
-  crewOf,
+  type MatrixOptions,
+  type MatrixRow,
+  type PoolShakeOptions,
+  type RowTask,
+  type ShakeOutcome,
+  shakeInPool,
+} from "../pool/pool.ts"
+import type { Batch } from "../pool/worker-process.ts"
+import { awaitSignal } from "../process/events.ts"
+import { withQueue, withRetry } from "./database.ts"
+import {
+  type CompletedTask,
+  closeBatch,
+  completedTasks,
+  countWorkers,
+  enqueueTasks,
   hasDifferences,
-  leaveBatch,
+  type QueuedBatch,
+  type QueuedTask,
+  renewBatch,
   tasksAfter,
+  type WorkerCount,
 } from "./tables.ts"
 
-/** A task should take about so long, in real milliseconds: it costs a millisecond to hand out, and is played again where a machine is lost. */
+/** The target duration of a task, in real milliseconds. Queueing a task costs about 1 ms, and a lost machine's task must be repeated. */
 const taskMillis = 4000
-/** So many runs are in a task while nobody knows their pace. */
-const firstRuns = 24
-const mostRuns = 100_000
-/** How much of the pace so far counts beside each new answer: the first ones took long, for processes had to start. */
-const remembered = 0.7
-/** Each core has so many tasks: the one it is at, and the next. An abandoned batch leaves no more behind. */
-const tasksForACore = 2
-const leastOpen = 4
-/** So often somebody says that they still wait, and asks who works, in real milliseconds. */
-const beatMillis = 3000
+/** The number of runs per task until their rate is known. */
+const initialTaskRuns = 24
+const maxTaskRuns = 100_000
+/** The weight of earlier results in the moving average of the rate. The first results are slow, because processes had to start. */
+const rateDecay = 0.7
+/** Each core gets its current task and the next one, so an abandoned batch leaves few tasks behind. */
+const tasksPerCore = 2
+const minOpenTasks = 4
+/** How often the coordinator renews its batch and counts the workers, in real milliseconds. */
+const heartbeatMillis = 3000
 const pollMillis = 250
-/** So many answers are read at a time. */
-const page = 200
+/** The maximum number of results per query. */
+const pageSize = 200
 
-/** What to ask, and what becomes of the answers. */
-interface Questions {
+/** Produces the tasks of a batch and consumes their results. */
+interface TaskSource {
   readonly isOver: () => boolean
-  /** Some tasks were handed out, perhaps by an earlier command. */
-  readonly asked: (tasks: readonly Asked[]) => void
-  readonly hear: (answered: Answered) => void
-  /** What to ask next, where there is room for so many more tasks. */
-  readonly next: (room: number) => readonly Asked[]
-  /** Behind which task nothing counts. */
+  /** Called for tasks that were queued, possibly by an earlier command. */
+  readonly onQueued: (tasks: readonly QueuedTask[]) => void
+  readonly onCompleted: (answered: CompletedTask) => void
+  /** Returns up to `room` new tasks. */
+  readonly next: (room: number) => readonly QueuedTask[]
+  /** The number of the last task that still matters, if there is such a limit. */
   readonly last: () => number | undefined
-  readonly see: (crew: Crew) => void
+  readonly onProgress: (workers: WorkerCount) => void
 }
 
-interface Asking {
+interface QueueOptions {
   readonly url: string
   readonly code: string
   readonly load: readonly string[]
   readonly watchdogMillis: number
 }
 
-/** How it ended: whether a signal cut it short, and whether each machine gave the same answer. */
-export interface Ended {
-  readonly cut: boolean
+/** Whether a signal interrupted the batch, and whether repeated tasks gave the same results. */
+export interface BatchOutcome {
+  readonly isInterrupted: boolean
   readonly isRepeatable: boolean
 }
 
-const askUntilOver = Effect.fnUntraced(function* (batch: AskedBatch, questions: Questions) {
+const coordinate = Effect.fnUntraced(function* (batch: QueuedBatch, source: TaskSource) {
   const open = new Set<number>()
   let known = Number.MIN_SAFE_INTEGER
-  let crew: Crew = { workers: 0, cores: 0, others: 0 }
+  let workers: WorkerCount = { workers: 0, cores: 0, others: 0 }
   let beatAt = Number.NEGATIVE_INFINITY
-  const note = (tasks: readonly Asked[]) => {
+  const note = (tasks: readonly QueuedTask[]) => {
     for (const { nth } of tasks) open.add(nth)
     known = tasks.at(-1)?.nth ?? known
-    questions.asked(tasks)
+    source.onQueued(tasks)
   }
-  while (!questions.isOver()) {
-    if (performance.now() - beatAt > beatMillis) {
-      yield* patient(awaitBatch(batch, questions.last()))
-      crew = yield* patient(crewOf(batch.code))
-      // What an earlier command has asked, or another one that waits for the same.
-      note(yield* patient(tasksAfter(batch.id, known)))
+  while (!source.isOver()) {
+    if (performance.now() - beatAt > heartbeatMillis) {
+      yield* withRetry(renewBatch(batch, source.last()))
+      workers = yield* withRetry(countWorkers(batch.code))
+      // Adopt the tasks that an earlier or concurrent command queued for the same batch.
+      note(yield* withRetry(tasksAfter(batch.id, known)))
       beatAt = performance.now()
     }
-    const answers = open.size === 0 ? [] : yield* patient(answersTo(batch.id, [...open], page))
+    const answers = open.size === 0 ? [] : yield* withRetry(completedTasks(batch.id, [...open], pageSize))
     for (const answered of answers) {
       open.delete(answered.nth)
-      questions.hear(answered)
+      source.onCompleted(answered)
     }
-    if (answers.length === page || questions.isOver()) continue
-    questions.see(crew)
-    const tasks = questions.next(Math.max(leastOpen, tasksForACore * crew.cores) - open.size)
-    if (tasks.length > 0) note(yield* patient(askMore(batch, known, tasks)))
+    if (answers.length === pageSize || source.isOver()) continue
+    source.onProgress(workers)
+    const tasks = source.next(Math.max(minOpenTasks, tasksPerCore * workers.cores) - open.size)
+    if (tasks.length > 0) note(yield* withRetry(enqueueTasks(batch, known, tasks)))
     yield* Effect.sleep(pollMillis)
   }
-  return !(yield* patient(hasDifferences(batch.id)))
+  return !(yield* withRetry(hasDifferences(batch.id)))
 })
 
-/** The same question to the same code is the same batch: whoever asks again goes on where it was. */
-const ask = (
-  { url, code, load, watchdogMillis }: Asking,
+/** Runs a batch on the queue. Its id is a hash of the code and the options, so repeating a command resumes its batch. */
+const submitBatch = (
+  { url, code, load, watchdogMillis }: QueueOptions,
   name: string,
-  setting: Pick<AskedBatch["setting"], "batch">,
+  setting: Pick<QueuedBatch["setting"], "batch">,
   about: unknown,
-  questions: Questions,
+  source: TaskSource,
 ) => {
   const id = createHash("sha256")
     .update(canonicalJson([code, setting, about]))
@@ -114,53 +121,53 @@ const ask = (
     .slice(0, 16)
   const batch = { id, code, name, load, setting: { ...setting, watchdogMillis } }
   const waiting = Effect.raceFirst(
-    Effect.map(askUntilOver(batch, questions), (isRepeatable): Ended => ({ cut: false, isRepeatable })),
-    Effect.as(interrupted, { cut: true, isRepeatable: true }),
+    Effect.map(coordinate(batch, source), (isRepeatable): BatchOutcome => ({ isInterrupted: false, isRepeatable })),
+    Effect.as(awaitSignal, { isInterrupted: true, isRepeatable: true }),
   )
   return withQueue(
     { url, name: "snowglobe", lease: Duration.seconds(30) },
-    // Where the database is away, workers notice by themselves that nobody waits any more.
-    Effect.tap(waiting, () => Effect.ignore(Effect.timeout(leaveBatch(id), Duration.seconds(3)))),
+    // If the database is down, the batch expires, and workers drop its tasks anyway.
+    Effect.tap(waiting, () => Effect.ignore(Effect.timeout(closeBatch(id), Duration.seconds(3)))),
   )
 }
 
-interface SweepAsking extends Asking {
+interface SweepOptions extends QueueOptions {
   readonly batch: Batch
   readonly runs: number
-  /** Takes what is found. */
+  /** Accumulates the results. */
   readonly sum: Sum
-  /** How long to wait at most, in real milliseconds. */
+  /** The time limit, in real milliseconds. */
   readonly timeMillis?: number
-  readonly see: (crew: Crew) => void
+  readonly onProgress: (workers: WorkerCount) => void
 }
 
-/** Has others sweep a batch. */
-const sweepByOthers = (asking: SweepAsking) => {
-  const { batch, runs, sum, timeMillis = Number.POSITIVE_INFINITY, see } = asking
+/** Sweeps the runs of a search on remote workers. */
+const sweepRemotely = (options: SweepOptions) => {
+  const { batch, runs, sum, timeMillis = Number.POSITIVE_INFINITY, onProgress } = options
   const startedAt = performance.now()
-  const played = { runs: 0, millis: 0 }
+  const measured = { runs: 0, millis: 0 }
   let isRepeatable = true
   let asked = sum.next
   const size = (room: number): number => {
-    const pace = played.runs === 0 ? firstRuns : (played.runs / Math.max(1, played.millis)) * taskMillis
-    // In the end, nobody should wait for one core, and no task be too small to be worth it.
+    const pace = measured.runs === 0 ? initialTaskRuns : (measured.runs / Math.max(1, measured.millis)) * taskMillis
+    // Tasks get smaller near the end so that the cores finish together, but stay large enough to be worth queueing.
     const share = Math.max((sum.end - asked) / (2 * room), pace / 16)
-    return Math.ceil(Math.min(pace, mostRuns, share))
+    return Math.ceil(Math.min(pace, maxTaskRuns, share))
   }
-  return ask(asking, batch.scenario, { batch }, runs, {
+  return submitBatch(options, batch.scenario, { batch }, runs, {
     isOver: () => sum.isWhole || performance.now() - startedAt >= timeMillis,
-    asked: (tasks) => {
+    onQueued: (tasks) => {
       for (const { task } of tasks) if (task._tag === "sweep") asked = Math.max(asked, task.to)
     },
-    hear: ({ task, answer, millis }) => {
+    onCompleted: ({ task, answer, millis }) => {
       if (task._tag !== "sweep" || !("swept" in answer)) return
       sum.add({ from: task.from, to: task.to, swept: answer.swept })
-      played.runs = played.runs * remembered + answer.swept.tally.runs
-      played.millis = played.millis * remembered + millis
+      measured.runs = measured.runs * rateDecay + answer.swept.tally.runs
+      measured.millis = measured.millis * rateDecay + millis
       isRepeatable &&= answer.isRepeatable
     },
     next: (room) => {
-      const tasks: Asked[] = []
+      const tasks: QueuedTask[] = []
       for (let from = asked; tasks.length < room && from < sum.end && from <= sum.last; ) {
         const to = Math.min(sum.end, from + size(room))
         tasks.push({ nth: from, task: { _tag: "sweep", from, to } })
@@ -169,109 +176,116 @@ const sweepByOthers = (asking: SweepAsking) => {
       return tasks
     },
     last: () => (sum.last === Number.POSITIVE_INFINITY ? undefined : sum.last),
-    see,
-  }).pipe(Effect.map((ended): Ended => ({ ...ended, isRepeatable: ended.isRepeatable && isRepeatable })))
+    onProgress,
+  }).pipe(Effect.map((ended): BatchOutcome => ({ ...ended, isRepeatable: ended.isRepeatable && isRepeatable })))
 }
 
-interface RowsAsking extends Asking {
-  /** In words. */
+interface RowsOptions extends QueueOptions {
+  /** The name of the batch in the workers' logs. */
   readonly name: string
   readonly tasks: readonly RowTask[]
-  readonly see: (done: number, crew: Crew) => void
+  readonly onProgress: (done: number, workers: WorkerCount) => void
 }
 
-/** Has others judge the rows of a matrix. */
-const judgeByOthers = (asking: RowsAsking) => {
-  const { name, tasks, see } = asking
+/** Checks the rows of a matrix on remote workers. */
+const submitRows = (options: RowsOptions) => {
+  const { name, tasks, onProgress } = options
   const rows = new Map<RowTask, MatrixRow>()
   let asked = 0
-  return ask(asking, name, {}, tasks, {
+  return submitBatch(options, name, {}, tasks, {
     isOver: () => rows.size === tasks.length,
-    asked: (more) => {
+    onQueued: (more) => {
       asked += more.length
     },
-    hear: ({ nth, answer }) => {
+    onCompleted: ({ nth, answer }) => {
       const task = tasks[nth]
       if (task !== undefined && "row" in answer) rows.set(task, answer.row)
     },
     next: (room) =>
-      tasks.slice(asked, asked + Math.max(0, room)).map((task, nth): Asked => ({ nth: asked + nth, task })),
+      tasks.slice(asked, asked + Math.max(0, room)).map((task, nth): QueuedTask => ({ nth: asked + nth, task })),
     last: () => undefined,
-    see: (crew) => see(rows.size, crew),
-  }).pipe(Effect.map(({ cut }) => ({ rows, cut })))
+    onProgress: (workers) => onProgress(rows.size, workers),
+  }).pipe(Effect.map(({ isInterrupted }) => ({ rows, isInterrupted })))
 }
 
-export const judgeElsewhere = (url: string, { setting: { load }, tasks, watchdogMillis }: Judging) => {
-  const screen = watching()
+/** Handles `matrix --queue`: remote workers check the rows. */
+export const checkRowsOnQueue = (url: string, { setup: { load }, tasks, watchdogMillis }: MatrixOptions) => {
+  const screen = progressDisplay()
   const name = `the matrix of ${new Set(tasks.map(({ scenario }) => scenario)).size === 1 ? tasks[0]?.scenario : "all systems"}`
-  const judged = judgeByOthers({
+  const checked = submitRows({
     url,
-    code: codeOf(load),
+    code: codeHash(load),
     load,
     watchdogMillis,
     name,
     tasks,
-    see: (done, crew) => screen.write(`${done} of ${tasks.length} designs`, tellCrew(crew)),
+    onProgress: (done, workers) => screen.write(`${done} of ${tasks.length} designs`, formatWorkerCount(workers)),
   })
-  return Effect.ensuring(judged, Effect.sync(screen.wipe))
+  return Effect.ensuring(checked, Effect.sync(screen.wipe))
 }
 
-export const shakeByOthers = Effect.fnUntraced(function* (
+/** Handles `shake --queue`: remote workers sweep the runs, and local processes shrink the findings. */
+export const shakeOnQueue = Effect.fnUntraced(function* (
   scenario: Scenario,
-  shaking: Shaking,
-  { url, runs, aim }: { readonly url: string; readonly runs: number; readonly aim: Aim },
+  options: PoolShakeOptions,
+  { url, runs, goal }: { readonly url: string; readonly runs: number; readonly goal: SearchGoal },
 ) {
-  const { batch, sum, load } = shaking
-  const screen = watching()
+  const { batch, sum, load } = options
+  const screen = progressDisplay()
   const startedAt = performance.now()
-  let before: number | undefined
-  const see = (crew: Crew) => {
-    before ??= sum.tally.runs
-    const progress = { tally: sum.tally, findings: sum.distinct.length, shrinks: 0, before }
+  let resumedRuns: number | undefined
+  const onProgress = (workers: WorkerCount) => {
+    resumedRuns ??= sum.tally.runs
+    const progress = { tally: sum.tally, findings: sum.distinct.length, shrinks: 0, resumedRuns }
     screen.write(
       `${scenario.name}, seed ${batch.seed}`,
-      tellProgress(aim, progress, performance.now() - startedAt),
-      tellCrew(crew),
-      ...tellFindings(sum.distinct),
+      formatProgress(goal, progress, performance.now() - startedAt),
+      formatWorkerCount(workers),
+      ...formatFindings(sum.distinct),
     )
   }
-  const { cut, isRepeatable } = yield* Effect.ensuring(
-    sweepByOthers({ ...shaking, url, code: codeOf(load), runs, see }),
+  const { isInterrupted, isRepeatable } = yield* Effect.ensuring(
+    sweepRemotely({ ...options, url, code: codeHash(load), runs, onProgress }),
     Effect.sync(screen.wipe),
   )
-  if (cut) {
+  if (isInterrupted) {
     const { tally, findings } = sum.swept
-    return { result: concluded(scenario, batch, tally, findings, []), cut, isRepeatable } satisfies Shaken
+    return {
+      result: concluded(scenario, batch, tally, findings, []),
+      isInterrupted,
+      isRepeatable,
+    } satisfies ShakeOutcome
   }
-  // There is no time to play any run here.
-  const shaken = yield* shakeInJobs(scenario, { ...shaking, timeMillis: 0 })
-  return { ...shaken, isRepeatable }
+  // A time limit of 0 skips the sweep, so the local pool only shrinks the findings.
+  const outcome = yield* shakeInPool(scenario, { ...options, timeMillis: 0 })
+  return { ...outcome, isRepeatable }
 })
 
-/** So often a line is worth it where nothing can be written over, in real milliseconds. */
-const every = 10_000
-const mostFindings = 3
+/** The time between progress lines if there is no terminal, in real milliseconds. */
+const logMillis = 10_000
+const maxShownFindings = 3
 
-const watching = () => {
-  let toldAt = Number.NEGATIVE_INFINITY
-  const tell = (...lines: readonly string[]): void => {
-    if (performance.now() - toldAt < every) return
-    toldAt = performance.now()
+/** A status area on a terminal, and otherwise an occasional log line. */
+const progressDisplay = () => {
+  let loggedAt = Number.NEGATIVE_INFINITY
+  const log = (...lines: readonly string[]): void => {
+    if (performance.now() - loggedAt < logMillis) return
+    loggedAt = performance.now()
     console.error(`snowglobe: ${printable(lines.join(" · "))}`)
   }
-  return terminalLine() ?? { write: tell, wipe: () => {} }
+  return statusLine() ?? { write: log, wipe: () => {} }
 }
 
-const tellCrew = ({ workers, cores, others }: Crew): string => {
+const formatWorkerCount = ({ workers, cores, others }: WorkerCount): string => {
   const other = others === 0 ? "" : `, and ${others} with different code or --load files`
   if (workers === 0) return `no worker yet${other}; start one with snowglobe work`
   return `${workers} ${workers === 1 ? "worker" : "workers"} on ${cores} ${cores === 1 ? "core" : "cores"}${other}`
 }
 
-/** The first findings, a line for each. */
-const tellFindings = (findings: readonly Discovery[]): readonly string[] => [
+/** Formats the first findings, one per line. */
+const formatFindings = (findings: readonly Discovery[]): readonly string[] => [
   ...findings
-    .slice(0, mostFindings)
+    .slice(0, maxShownFindings)
     .map((each) => `run ${each.run}: ${each._tag === "defect" ? each.line : `violates ${each.invariant}`}`),
-  ...(findings.length > mostFindings ? [`and ${findings.length - mostFindings} more`] : []),
+  ...(findings.length > maxShownFindings ? [`and ${findings.length - maxShownFindings} more`] : []),
 ]

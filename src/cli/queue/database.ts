@@ -1,4 +1,4 @@
-/** The way to the queue: a Postgres that may be away for a while, and whatever is wrong with it in one line. */
+/** The connection to the queue's Postgres database. It retries during outages, and turns permanent errors into one-line messages. */
 import * as Cause from "effect/Cause"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -13,14 +13,14 @@ import { quote } from "#run"
 import { note, UsageError } from "../usage.ts"
 import { createTables } from "./tables.ts"
 
-/** How often somebody asks again for what is not there yet. */
+/** How often an empty queue is polled, in milliseconds. */
 const pollMillis = 250
-/** How long a database may be away when one begins: one that restarts is back by then, and a wrong address is not. */
-const patience = Duration.minutes(1)
+/** How long to retry the first connection. This outlasts a database restart, but a wrong address fails eventually. */
+const connectTimeout = Duration.minutes(1)
 
-/** What the database, or the way to it, says is wrong. */
+/** Extracts the code and the message of a database or connection error. */
 const reasonOf = (error: unknown): { readonly code: string; readonly message: string } => {
-  // The queue wraps what the client says.
+  // `PersistedQueue` wraps the errors of the SQL client.
   if (error instanceof PersistedQueue.PersistedQueueError && Cause.isCause(error.cause)) {
     return reasonOf(Cause.squash(error.cause))
   }
@@ -29,38 +29,38 @@ const reasonOf = (error: unknown): { readonly code: string; readonly message: st
   return { code, message }
 }
 
-/** Nobody waits for a password to become right, for a database that was never made, or for a right that nobody gives. */
-const isForGood = (error: unknown): boolean =>
+/** Whether retrying is pointless, as with a wrong password, a missing database or a missing privilege. */
+const isPermanent = (error: unknown): boolean =>
   error instanceof UsageError ||
   (isSqlError(error) && error.reason._tag === "AuthenticationError") ||
   /^(28|3D000|42|ERR_)/.test(reasonOf(error).code)
 
-/** What was last said to be wrong with it. */
-let trouble = ""
+/** The last error message that was printed. It is empty while the database works. */
+let lastError = ""
 
-/** Tries again for as long as the database is away or full, and says so once. */
-export const patient = <A, E, R>(
+/** Retries while the database is unreachable or full, and prints each new error once. A permanent error becomes a `UsageError`. */
+export const withRetry = <A, E, R>(
   effect: Effect.Effect<A, E, R>,
   schedule: Schedule.Schedule<unknown> = Schedule.spaced(2 * pollMillis),
 ): Effect.Effect<A, UsageError, R> =>
   Effect.suspend(() => {
-    // Of a full database one can read: what can't be written is back only once it is written.
+    // A full database still serves reads, so only an operation that has failed can report the recovery.
     let waits = false
     return effect.pipe(
-      // A transaction that can't be rolled back, or a task that can't be given back, dies of it. The database undoes both by itself.
+      // Failing to roll back a transaction or to release a task is a defect. It is safe to retry, because the database undoes both by itself.
       Effect.catchDefect((defect) => (isSqlError(defect) ? Effect.fail(defect) : Effect.die(defect))),
       Effect.tapError((error) => {
         const { message } = reasonOf(error)
-        if (isForGood(error)) return Effect.void
+        if (isPermanent(error)) return Effect.void
         waits = true
-        if (message === trouble) return Effect.void
-        trouble = message
+        if (message === lastError) return Effect.void
+        lastError = message
         return note(`waiting for the queue: ${message}`)
       }),
-      Effect.retry({ schedule, while: (error) => !isForGood(error) }),
+      Effect.retry({ schedule, while: (error) => !isPermanent(error) }),
       Effect.tap(() => {
-        if (!waits || trouble === "") return Effect.void
-        trouble = ""
+        if (!waits || lastError === "") return Effect.void
+        lastError = ""
         return note("reconnected to the queue")
       }),
       Effect.mapError((error) =>
@@ -74,13 +74,13 @@ export const patient = <A, E, R>(
 export interface Connection {
   /** postgres://user:password@host:port/database */
   readonly url: string
-  /** Who is there, as others see it. */
+  /** The connection's `application_name`, which other clients can see. */
   readonly name: string
-  /** After how long a task is given to somebody else, unless whoever has it says that it is at it. */
+  /** A task is reassigned if its worker does not renew the lock within this time. */
   readonly lease: Duration.Duration
 }
 
-/** Does something that needs the queue. */
+/** Connects, creates the tables if necessary, and runs `use`. Fails with a `UsageError` for an invalid URL or a missing driver. */
 export const withQueue = <A, E>(
   { url, name, lease }: Connection,
   use: Effect.Effect<A, E, SqlClient | PersistedQueue.PersistedQueueFactory>,
@@ -109,11 +109,14 @@ export const withQueue = <A, E>(
       lockExpiration: lease,
       lockRefreshInterval: Duration.times(lease, 0.25),
     })
-    const aWhile = Schedule.spaced(2 * pollMillis).pipe(Schedule.upTo({ duration: patience }))
+    const connectSchedule = Schedule.spaced(2 * pollMillis).pipe(Schedule.upTo({ duration: connectTimeout }))
     const work = Effect.gen(function* () {
-      yield* patient(createTables, aWhile)
-      // It makes tables as well, and dies where somebody else is faster, or where the database has gone again.
-      const queue = Layer.build(Layer.provide(PersistedQueue.layer, store)).pipe(Effect.sandbox, Effect.retry(aWhile))
+      yield* withRetry(createTables, connectSchedule)
+      // This layer also creates tables, and dies if another client creates them first or the database goes down again.
+      const queue = Layer.build(Layer.provide(PersistedQueue.layer, store)).pipe(
+        Effect.sandbox,
+        Effect.retry(connectSchedule),
+      )
       return yield* Effect.provide(use, yield* Effect.orDie(queue))
     })
     return yield* Effect.provide(Effect.scoped(work), [Layer.orDie(client), Logger.layer([])])

@@ -1,15 +1,26 @@
-/** Carries out tasks from the queue on every core, until it is ended. Told to end, it gives back what it is at; killed, it loses that after a while. */
+/**
+ * The worker behind `snowglobe work`, which runs queued tasks on every core. After a signal it releases its tasks. If it is killed, they are
+ * reassigned when their lease expires.
+ */
 
 import { hostname } from "node:os"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import { lostRun, Sum } from "#explore"
 import { plural, withLoaded } from "#run"
-import { type FromJob, Job, type Task } from "../pool/worker-process.ts"
-import { interrupted } from "../process/events.ts"
+import { type FromWorker, type Task, WorkerProcess } from "../pool/worker-process.ts"
+import { awaitSignal } from "../process/events.ts"
 import { note, UsageError } from "../usage.ts"
-import { patient, withQueue } from "./database.ts"
-import { type Answer, keepAnswer, type PlaySetting, queueOf, strangeBatches, taskToDo, workerName } from "./tables.ts"
+import { withQueue, withRetry } from "./database.ts"
+import {
+  incompatibleBatches,
+  pendingTask,
+  queueOf,
+  type RunSettings,
+  saveResult,
+  type TaskResult,
+  workerName,
+} from "./tables.ts"
 
 interface Lost {
   readonly _tag: "lost"
@@ -17,80 +28,84 @@ interface Lost {
   readonly why: string
 }
 
-class Player {
+/** Runs one task at a time in a worker process, so a run that hangs or exhausts memory costs only that process. */
+class TaskRunner {
   readonly #load: readonly string[]
-  #job: Job | undefined
-  /** What its process was told first. */
+  #worker: WorkerProcess | undefined
+  /** The batch with which the current process was started, as JSON. */
   #setting = ""
-  #resume: (came: Effect.Effect<FromJob | Lost, UsageError>) => void = () => {}
+  #resume: (response: Effect.Effect<FromWorker | Lost, UsageError>) => void = () => {}
 
   constructor(load: readonly string[]) {
     this.#load = load
   }
 
-  /** Ends its process. */
+  /** Kills the worker process. */
   end(): void {
-    this.#job?.kill()
-    this.#job = undefined
+    this.#worker?.kill()
+    this.#worker = undefined
   }
 
-  #hire({ batch }: PlaySetting): Job {
+  #spawn({ batch }: RunSettings): WorkerProcess {
     const setting = JSON.stringify(batch)
-    if (this.#job !== undefined && this.#setting === setting) return this.#job
+    if (this.#worker !== undefined && this.#setting === setting) return this.#worker
     this.end()
     this.#setting = setting
-    this.#job = new Job(
+    this.#worker = new WorkerProcess(
       { load: this.#load, ...(batch && { batch }) },
       {
-        hear: (_, message) => {
+        onMessage: (_, message) => {
           if (message._tag !== "alive") this.#resume(Effect.succeed(message))
         },
-        lost: ({ at }, why) => {
-          this.#job = undefined
+        onLost: ({ currentRun }, why) => {
+          this.#worker = undefined
           this.#resume(
-            at === undefined
+            currentRun === undefined
               ? Effect.fail(new UsageError({ line: `a worker process was lost: ${why}` }))
-              : Effect.succeed({ _tag: "lost", at, why }),
+              : Effect.succeed({ _tag: "lost", at: currentRun, why }),
           )
         },
       },
     )
-    return this.#job
+    return this.#worker
   }
 
-  #ask(setting: PlaySetting, task: Task): Effect.Effect<FromJob | Lost, UsageError> {
+  #request(setting: RunSettings, task: Task): Effect.Effect<FromWorker | Lost, UsageError> {
     return Effect.callback((resume) => {
-      const patrol = setInterval(() => this.#job?.watch(setting.watchdogMillis), 1000)
-      this.#resume = (came) => {
-        clearInterval(patrol)
-        resume(came)
+      const watchdog = setInterval(() => this.#worker?.checkTimeout(setting.watchdogMillis), 1000)
+      this.#resume = (response) => {
+        clearInterval(watchdog)
+        resume(response)
       }
-      this.#hire(setting).ask(task)
+      this.#spawn(setting).send(task)
       return Effect.sync(() => {
-        clearInterval(patrol)
+        clearInterval(watchdog)
         this.end()
       })
     })
   }
 
-  carryOut(setting: PlaySetting, task: Task): Effect.Effect<Answer, UsageError> {
-    return task._tag === "sweep" ? this.#sweep(setting, task) : this.#judge(setting, task)
+  execute(setting: RunSettings, task: Task): Effect.Effect<TaskResult, UsageError> {
+    return task._tag === "sweep" ? this.#sweep(setting, task) : this.#checkRow(setting, task)
   }
 
-  readonly #judge = Effect.fnUntraced(function* (this: Player, setting: PlaySetting, task: Task) {
-    const came = yield* this.#ask(setting, task)
-    if (came._tag === "judged") return { row: came.judged }
+  readonly #checkRow = Effect.fnUntraced(function* (this: TaskRunner, setting: RunSettings, task: Task) {
+    const response = yield* this.#request(setting, task)
+    if (response._tag === "judged") return { row: response.judged }
     return {
       row: {
-        lost: came._tag === "lost" ? `run ${came.at} did not finish: ${came.why}` : "the worker returned no result",
+        lost:
+          response._tag === "lost"
+            ? `run ${response.at} did not finish: ${response.why}`
+            : "the worker returned no result",
       },
     }
   })
 
-  /** A process may be lost by a fault of the machine, which is short of memory or being shut down: a run is to blame only if it happens twice. */
+  /** A process can also die because the machine is short of memory or shutting down, so a run is blamed only if it loses the process twice. */
   readonly #sweep = Effect.fnUntraced(function* (
-    this: Player,
-    setting: PlaySetting,
+    this: TaskRunner,
+    setting: RunSettings,
     { from, to }: Task & { readonly _tag: "sweep" },
   ) {
     const sum = new Sum(setting.batch ?? {}, from, to)
@@ -98,91 +113,94 @@ class Player {
     let suspect: number | undefined
     while (!sum.isWhole) {
       const task = { from: sum.next, to: end }
-      const came = yield* this.#ask(setting, { _tag: "sweep", ...task })
-      if (came._tag === "swept") {
-        sum.add({ ...task, swept: came.swept })
+      const response = yield* this.#request(setting, { _tag: "sweep", ...task })
+      if (response._tag === "swept") {
+        sum.add({ ...task, swept: response.swept })
         end = to
-      } else if (came._tag === "lost") {
-        // Until it tells of its first run, it is at the last one of the task before.
-        const at = Math.max(task.from, came.at)
-        if (at === suspect) sum.add(lostRun(at, came.why))
-        // What came before it counts first; then it is tried once more.
+      } else if (response._tag === "lost") {
+        // Until a worker reports the first run of a task, its run number is still from the previous task.
+        const at = Math.max(task.from, response.at)
+        if (at === suspect) sum.add(lostRun(at, response.why))
+        // Repeat the runs before the suspect first, and then retry the suspect.
         end = at > task.from && at !== suspect ? at : to
         suspect = at
       }
     }
     const { swept } = sum
     if (this.#load.length === 0 || swept.findings.length > 0) return { swept, isRepeatable: true }
-    const again = yield* this.#ask(setting, { _tag: "repeat" })
+    const again = yield* this.#request(setting, { _tag: "repeat" })
     return { swept, isRepeatable: again._tag !== "repeated" || again.isSame }
   })
 }
 
-/** How often it looks for batches that it cannot play. */
-const lookMillis = 5000
+/** How often the worker looks for batches that need different code. */
+const scanMillis = 5000
 
-interface Working {
+interface WorkOptions {
   readonly url: string
-  /** The code it has. */
+  /** The hash of this worker's code. */
   readonly code: string
   readonly load: readonly string[]
   readonly jobs: number
   readonly lease: Duration.Duration
 }
 
-/** One core: a task, then the next. */
-const carryOut = Effect.fnUntraced(function* ({ code, load }: Working, begin: (name: string) => Effect.Effect<void>) {
+/** The loop of one core: takes a task, runs it and saves the result. */
+const consumeTasks = Effect.fnUntraced(function* (
+  { code, load }: WorkOptions,
+  begin: (name: string) => Effect.Effect<void>,
+) {
   const queue = yield* queueOf(code)
-  const player = new Player(load)
-  yield* Effect.addFinalizer(() => Effect.sync(() => player.end()))
+  const runner = new TaskRunner(load)
+  yield* Effect.addFinalizer(() => Effect.sync(() => runner.end()))
   const one = queue.take(({ batch, nth }) =>
     Effect.gen(function* () {
-      const todo = yield* patient(taskToDo(batch, nth))
-      // It has been answered meanwhile, or nobody waits for it any more.
+      const todo = yield* withRetry(pendingTask(batch, nth))
+      // The task was completed in the meantime, or its batch was abandoned.
       if (todo === undefined) return
       yield* begin(todo.name)
       const startedAt = performance.now()
-      const answer = yield* player.carryOut(todo.setting, todo.task)
-      const isSame = yield* patient(keepAnswer(batch, nth, answer, performance.now() - startedAt))
+      const answer = yield* runner.execute(todo.setting, todo.task)
+      const isSame = yield* withRetry(saveResult(batch, nth, answer, performance.now() - startedAt))
       if (!isSame)
         yield* note(
           `${todo.name}, task ${nth}: another machine got a different result, so the runs are not deterministic`,
         )
     }),
   )
-  return yield* Effect.forever(patient(one))
+  return yield* Effect.forever(withRetry(one))
 })
 
-/** Says which batches wait for somebody else. */
-const lookForOthers = Effect.fnUntraced(function* ({ code, load }: Working) {
-  const told = new Set<string>()
+/** Prints a note for each active batch that needs different code or `--load` files. */
+const reportIncompatibleBatches = Effect.fnUntraced(function* ({ code, load }: WorkOptions) {
+  const reported = new Set<string>()
   const look = Effect.gen(function* () {
-    for (const { id, name, load: files } of yield* patient(strangeBatches(code))) {
-      if (told.has(id)) continue
-      told.add(id)
+    for (const { id, name, load: files } of yield* withRetry(incompatibleBatches(code))) {
+      if (reported.has(id)) continue
+      reported.add(id)
       const isLoaded = files.every((file) => load.includes(file)) && load.length === files.length
       const needs = isLoaded ? "the same code as the machine that submitted it" : withLoaded("snowglobe work", files)
       yield* note(`skipping ${name}: it needs ${needs}`)
     }
   })
-  return yield* Effect.forever(Effect.andThen(look, Effect.sleep(lookMillis)))
+  return yield* Effect.forever(Effect.andThen(look, Effect.sleep(scanMillis)))
 })
 
-export const work = (working: Working) => {
-  const { url, code, jobs, lease } = working
-  let playing = ""
+export const work = (options: WorkOptions) => {
+  const { url, code, jobs, lease } = options
+  let current = ""
   const begin = (name: string) => {
-    if (name === playing) return Effect.void
-    playing = name
+    if (name === current) return Effect.void
+    current = name
     return note(`running ${name}`)
   }
-  const cores = Array.from({ length: jobs }, () => Effect.scoped(carryOut(working, begin)))
+  const cores = Array.from({ length: jobs }, () => Effect.scoped(consumeTasks(options, begin)))
   const all = Effect.gen(function* () {
     yield* note(`worker started on ${plural(jobs, "core")}; press Ctrl-C to stop`)
-    yield* Effect.all([...cores, lookForOthers(working)], { concurrency: "unbounded", discard: true })
+    yield* Effect.all([...cores, reportIncompatibleBatches(options)], { concurrency: "unbounded", discard: true })
   })
   return withQueue(
     { url, name: workerName(code, jobs, `${hostname().slice(0, 20)}:${process.pid}`), lease },
-    Effect.raceFirst(all, interrupted),
+    Effect.raceFirst(all, awaitSignal),
   )
 }
