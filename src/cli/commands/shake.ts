@@ -182,7 +182,7 @@ export const shake = Command.make(
         ? shakeInPool(scenario, { ...options, sum })
         : Effect.flatMap(
             Effect.promise(() => import("../queue/coordinator.ts")),
-            ({ shakeOnQueue }) => shakeOnQueue(scenario, { ...options, sum }, { url: queue, runs, aim: goal }),
+            ({ shakeOnQueue }) => shakeOnQueue(scenario, { ...options, sum }, { url: queue, runs, goal }),
           ),
       wipe,
     )

@@ -82,7 +82,7 @@ export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { 
   const rendered = yield* Effect.promise(() =>
     tellIn(extension, { result, load, ...(violated && { broken: violated }) }),
   )
-  if (rendered._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${told.failure}`)
+  if (rendered._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${rendered.failure}`)
   yield* accept(writeText(path, rendered.success))
   // Warn the user, because sharing the page also shares the loaded code.
   const { file: source } = result.scenario
