@@ -36,7 +36,7 @@ const releaseCounter: Model<number, null, number> = {
   name: "release-counter",
   initial: first.number,
   step: (last, _, number) => (number === last + 1 ? number : illegal),
-  unseen: (last) => last + 1,
+  stepUnknown: (last) => last + 1,
   say: (_, outcome) => (outcome._tag === "ok" ? `release → ${outcome.value}` : "release"),
 }
 

@@ -329,7 +329,7 @@ export class Session {
     const { about, parts } = this.scenario
     if (about.includes(name)) return true
     // One failure often violates several invariants in turn. Only the first one after each action of the user pauses the run.
-    const previous = this.breaks.findLast((each) => each.entry < entry)
+    const previous = this.violations.findLast((each) => each.entry < entry)
     if (
       previous === undefined
         ? this.#changed || this.#actions.length > 0

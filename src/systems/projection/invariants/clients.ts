@@ -181,7 +181,7 @@ const prices: Model<number | null, Price, unknown> = {
   name: "table of prices",
   initial: null,
   step: (state, { order, euros }, read) => euros ?? (read === (state ?? eurosAtFirst(order)) ? state : illegal),
-  unseen: (state, { euros }) => euros ?? state,
+  stepUnknown: (state, { euros }) => euros ?? state,
   say: ({ order, euros }, outcome) =>
     euros === undefined
       ? `read order ${order} → ${outcome._tag === "ok" ? (outcome.value ?? "nothing") : "no response"}`

@@ -38,7 +38,7 @@ const bank: Model<Balances, BankInput, string | readonly number[]> = {
     if (typeof output === "string") return output === "committed" ? transferred(balances, input) : balances
     return output.every((balance, account) => balance === (balances[account] ?? opening)) ? balances : illegal
   },
-  unseen: transferred,
+  stepUnknown: transferred,
   observes: ({ _tag }) => _tag === "audit",
   say: (input, outcome) => {
     const call = input._tag === "audit" ? "audit" : `transfer ${input.amount} from account ${input.from} to ${input.to}`
