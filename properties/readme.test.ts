@@ -11,9 +11,9 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { faultKinds } from "#world"
 import { oneNode } from "../demos/register.ts"
-import { pages, placeOf, read, renewed } from "../src/dev/tools/docs/sections.ts"
+import { pages, pageUrl, read, regenerated } from "../src/dev/tools/docs/sections.ts"
 import * as snowglobe from "../src/index.ts"
-import { ask } from "./cli/run-cli.ts"
+import { runCli } from "./cli/run-cli.ts"
 
 const { scripts } = JSON.parse(read("package.json"))
 const readme = read("README.md")
@@ -23,7 +23,7 @@ const linesOf = (text: string): number => text.trimEnd().split("\n").length
 const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, each = ""]) => each)
 
-const root = fileURLToPath(placeOf(""))
+const root = fileURLToPath(pageUrl(""))
 const allPages = globSync(["*.md", "{.github,demos,properties,src}/**/*.md"], { cwd: root }).toSorted()
 const guide = allPages.filter((page) => page.startsWith("demos/guide/"))
 
@@ -57,7 +57,7 @@ const commandsIn = (text: string): readonly string[] =>
     .map((line) => line.replace(/ +# .*/, "").replaceAll("'", ""))
     .filter((line) => !/^(run|shake) (?!register\/).*--load/.test(line))
 
-const helpOf = async (...command: readonly string[]): Promise<string> => (await ask(...command, "--help")).out
+const helpOf = async (...command: readonly string[]): Promise<string> => (await runCli(...command, "--help")).out
 const flagsIn = (text: string): readonly string[] => found(text, /(?<![\w-])(--[a-z][a-z-]*)/g)
 const commandNames = async (): Promise<readonly string[]> =>
   found((await helpOf()).split("SUBCOMMANDS")[1]?.split("EXAMPLES")[0] ?? "", /^ {2}([a-z]+) /gm)
@@ -67,7 +67,7 @@ describe.each(pages)("%s", (page) => {
   const tags = /<!-- (short-)?report -->/.test(read(page)) ? ["slow"] : []
 
   it("is what `npm run readme` generates", { tags }, () => {
-    expect(renewed(page)).toBe(read(page))
+    expect(regenerated(page)).toBe(read(page))
   })
 })
 
@@ -76,7 +76,7 @@ describe.each(allPages)("%s", (page) => {
 
   it("links to files and headings that exist", () => {
     const dead = linksOf(page).filter(
-      ({ file, anchor }) => !existsSync(placeOf(file)) || (anchor !== undefined && !anchorsOf(file).includes(anchor)),
+      ({ file, anchor }) => !existsSync(pageUrl(file)) || (anchor !== undefined && !anchorsOf(file).includes(anchor)),
     )
     expect(dead).toEqual([])
   })
@@ -196,7 +196,7 @@ describe("the page on faults", () => {
 
 describe("the reference", () => {
   it("names every example", () => {
-    const examples = globSync("*.ts", { cwd: placeOf("demos/") })
+    const examples = globSync("*.ts", { cwd: pageUrl("demos/") })
     expect(examples.filter((file) => !manual.includes(`(${file})`))).toEqual([])
   })
 

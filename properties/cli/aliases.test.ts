@@ -5,18 +5,18 @@ import { join } from "node:path"
 import * as Result from "effect/Result"
 import { afterAll, describe, expect, it } from "vitest"
 import { readCorpus } from "#explore"
-import { applyDesign, encodeToken, inPart, named, run, type Scenario, saveInput } from "#run"
+import { applyDesign, encodeToken, findByName, inPart, run, type Scenario, saveInput } from "#run"
 import { scenarios } from "#scenarios"
 import { parseTalk } from "../../src/cli/lesson/talk.ts"
 import { loadScenarios } from "../../src/cli/load/catalogue.ts"
 import { playable } from "../../src/ui/controls/menus.ts"
-import { askJson } from "./run-cli.ts"
+import { runCliJson } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-aliases-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const [before, now] = ["replication/promise", "replication/lost-write"]
-const scenario = named(scenarios, now) as Scenario
+const scenario = findByName(scenarios, now) as Scenario
 /** A session of the terminal UI from before the renaming. Its token leaves the scripted operations out. */
 const old = { ...scenario.story(1, 1_000_000), scenario: before }
 const { digest } = run(scenario, old)
@@ -27,7 +27,7 @@ describe("an earlier name of a scenario", () => {
     const known = await loadScenarios([])
     for (const { name, aliases = [] } of scenarios) {
       for (const alias of aliases) {
-        expect([named(known, alias)?.name, named(known, `${alias}+monitoring`)?.name]).toEqual([
+        expect([findByName(known, alias)?.name, findByName(known, `${alias}+monitoring`)?.name]).toEqual([
           name,
           `${name}+monitoring`,
         ])
@@ -36,19 +36,19 @@ describe("an earlier name of a scenario", () => {
   })
 
   it("works in a command and in a talk", async () => {
-    expect((await askJson("run", before, "--until", "1s")).json.scenario).toBe(now)
+    expect((await runCliJson("run", before, "--until", "1s")).json.scenario).toBe(now)
     expect(Result.getOrThrow(parseTalk(`run ${before}`, [], scenarios))).toMatchObject([{ scenario: { name: now } }])
   })
 
   it("works in a token, also among the recent sessions", async () => {
-    expect((await askJson("replay", token)).json).toMatchObject({ scenario: now, changed: false })
+    expect((await runCliJson("replay", token)).json).toMatchObject({ scenario: now, changed: false })
     expect(playable([{ token, words: "" }], scenarios)).toMatchObject([{ value: { input: { scenario: now } } }])
   })
 
   it("works in a saved file and in a corpus", async () => {
     const file = join(folder, "old.json")
     Result.getOrThrow(saveInput(file, old, digest))
-    expect((await askJson("replay", file)).json).toMatchObject({ scenario: now, changed: false })
+    expect((await runCliJson("replay", file)).json).toMatchObject({ scenario: now, changed: false })
     expect(Result.getOrThrow(readCorpus(folder, scenario))).toMatchObject([
       { input: { scenario: now }, wrong: undefined },
     ])
@@ -75,11 +75,11 @@ describe("an earlier name of a design value", () => {
 
   it("works in a command and in a token", async () => {
     const { each, choice, value, alias } = renamed[0] as (typeof renamed)[number]
-    const { json } = await askJson("run", each.name, "--design", `${choice}=${alias}`, "--until", "1s")
+    const { json } = await runCliJson("run", each.name, "--design", `${choice}=${alias}`, "--until", "1s")
     expect(json.design[choice]).toBe(value)
     const replayed = async (name: string) => {
       const token = encodeToken({ ...each.story(1, 200_000), design: { [choice]: name } }, "00000000", each) ?? ""
-      return (await askJson("replay", token)).json.token
+      return (await runCliJson("replay", token)).json.token
     }
     expect(await replayed(alias)).toBe(await replayed(value))
   })

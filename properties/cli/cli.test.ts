@@ -15,7 +15,7 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { exitCodeOf } from "../../src/cli/output/json.ts"
 import { joinNegatives } from "../../src/cli/usage.ts"
-import { ask, askJson, type CliResult } from "./run-cli.ts"
+import { type CliResult, runCli, runCliJson } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-cli-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -98,7 +98,7 @@ describe("invalid input gives a one-line error and exit code 3", () => {
     [["list", "replicaton"], "unknown system 'replicaton'; did you mean replication?"],
     [["list", "ring", "all"], "unexpected argument 'all'"],
   ])("%j", async (args, message) => {
-    const { code, out, err } = await ask(...args)
+    const { code, out, err } = await runCli(...args)
     expect(err).toHaveLength(1)
     expect(err[0]).toContain(message)
     expect(err[0]).toMatch(/^snowglobe: \P{Cc}*$/u)
@@ -109,7 +109,7 @@ describe("invalid input gives a one-line error and exit code 3", () => {
 
 describe("run", () => {
   it("prints the result as JSON, and exits with the verdict's code", async () => {
-    const { json, code, err } = await askJson("run", storm, "--seed", "3")
+    const { json, code, err } = await runCliJson("run", storm, "--seed", "3")
     expect(json).toMatchObject({ scenario: storm, seed: 3, design: { ack: "quorum" } })
     expect(json.digest).toMatch(/^[0-9a-f]{16}$/)
     for (const metric of ["events", "virtualMillis", "wallMillis"]) expect(json[metric]).toBeGreaterThan(0)
@@ -130,48 +130,48 @@ describe("run", () => {
 
   it("gives the same digest for the same seed, and a different one for another seed", async () => {
     const [first, again, other] = [
-      await askJson("run", storm),
-      await askJson("run", storm, "--seed", "1"),
-      await askJson("run", storm, "--seed", "2"),
+      await runCliJson("run", storm),
+      await runCliJson("run", storm, "--seed", "1"),
+      await runCliJson("run", storm, "--seed", "2"),
     ]
     expect(again.json.digest).toBe(first.json.digest)
     expect(other.json.digest).not.toBe(first.json.digest)
   })
 
   it("adds --faults to the scripted faults, or removes them all", async () => {
-    const none = await askJson("run", storm, "--faults", "none")
+    const none = await runCliJson("run", storm, "--faults", "none")
     expect(none.json.faultsFired).toEqual({})
-    const more = await askJson("run", storm, "--faults", "pause:n3@1s+200,pause:n2@2s+200")
-    const scripted = await askJson("run", storm)
+    const more = await runCliJson("run", storm, "--faults", "pause:n3@1s+200,pause:n2@2s+200")
+    const scripted = await runCliJson("run", storm)
     expect(more.json.faultsFired).toEqual({ ...scripted.json.faultsFired, pause: 2 })
   })
 
   it("delays the recovery phase for a late fault", async () => {
-    const { json } = await askJson("run", storm, "--faults", "pause:n3@30s+500")
+    const { json } = await runCliJson("run", storm, "--faults", "pause:n3@30s+500")
     expect(json.faultsFired.pause).toBe(1)
     expect(json.virtualMillis).toBeGreaterThan(30_000)
   })
 
   it("applies every --design flag", async () => {
-    const { json } = await askJson("run", storm, "--design", "ack=local", "--design", "read=any")
+    const { json } = await runCliJson("run", storm, "--design", "ack=local", "--design", "read=any")
     expect(json.design).toMatchObject({ ack: "local", read: "any" })
   })
 
   it("prints text without escape sequences, and only ASCII with --ascii", async () => {
-    const { out } = await ask("run", storm)
+    const { out } = await runCli("run", storm)
     expect(stripVTControlCharacters(out)).toBe(out)
     expect(out).not.toBe("")
     // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is a range
-    expect((await ask("--ascii", "run", storm)).out).toMatch(/^[\x00-\x7f]*$/)
+    expect((await runCli("--ascii", "run", storm)).out).toMatch(/^[\x00-\x7f]*$/)
   })
 })
 
 describe("replay", () => {
   it("reproduces the run from a token and from a file", async () => {
     const saved = join(folder, "saved.json")
-    const { json, code } = await askJson("run", storm, "--faults", "pause:n2@1s+400", "--save", saved)
+    const { json, code } = await runCliJson("run", storm, "--faults", "pause:n2@1s+400", "--save", saved)
     for (const what of [json.token, saved]) {
-      const again = await askJson("replay", what)
+      const again = await runCliJson("replay", what)
       expect(again.json).toMatchObject({ digest: json.digest, verdict: json.verdict, changed: false })
       expect(again).toMatchObject({ code, err: [] })
     }
@@ -179,10 +179,10 @@ describe("replay", () => {
 
   it("reports a changed digest, and checks the invariants again", async () => {
     const saved = join(folder, "changed.json")
-    const { json } = await askJson("run", storm, "--save", saved)
+    const { json } = await runCliJson("run", storm, "--save", saved)
     const input = JSON.parse(readFileSync(saved, "utf8"))
     writeFileSync(saved, JSON.stringify({ ...input, digest: "00000000" }))
-    const again = await askJson("replay", saved)
+    const again = await runCliJson("replay", saved)
     expect(again.err).toHaveLength(1)
     expect(again.err[0]).toContain("the code has changed since this was recorded (digest 00000000 then, ")
     expect(again).toMatchObject({ code: codes[json.verdict], json: { digest: json.digest, changed: true } })
@@ -190,27 +190,27 @@ describe("replay", () => {
 
   it("says in one line when other versions recorded the run", async () => {
     const saved = join(folder, "versions.json")
-    await ask("run", storm, "--save", saved)
+    await runCli("run", storm, "--save", saved)
     const recorded = JSON.parse(readFileSync(saved, "utf8"))
     const versions = { ...recorded.versions, effect: "4.1.2" }
     const line = `snowglobe: recorded with Effect 4.1.2, replayed with Effect ${recorded.versions.effect}`
     writeFileSync(saved, JSON.stringify({ ...recorded, versions }))
-    expect((await ask("replay", saved)).err).toEqual([line])
+    expect((await runCli("replay", saved)).err).toEqual([line])
     writeFileSync(saved, JSON.stringify({ ...recorded, versions, digest: "00000000" }))
-    expect((await ask("replay", saved)).err).toEqual([expect.stringContaining(`${line} (digest 00000000 then, `)])
+    expect((await runCli("replay", saved)).err).toEqual([expect.stringContaining(`${line} (digest 00000000 then, `)])
   })
 
   it("says when the recorded invariant is no longer violated", async () => {
-    const { input, digest } = Result.getOrThrow(decodeToken((await askJson("run", storm)).json.token, scenarios))
+    const { input, digest } = Result.getOrThrow(decodeToken((await runCliJson("run", storm)).json.token, scenarios))
     const scenario = scenarios.find(({ name }) => name === storm)
-    expect((await ask("replay", encodeToken(input, digest, scenario, "linearizable") ?? "")).err).toEqual([
+    expect((await runCli("replay", encodeToken(input, digest, scenario, "linearizable") ?? "")).err).toEqual([
       "snowglobe: the recorded run violated 'linearizable'; this run does not",
     ])
   })
 
   it("validates an untrusted file like typed flags", async () => {
     const saved = join(folder, "stranger.json")
-    await ask("run", storm, "--save", saved)
+    await runCli("run", storm, "--save", saved)
     const input = JSON.parse(readFileSync(saved, "utf8"))
     const [operation] = input.operations
     const changes = [
@@ -225,7 +225,7 @@ describe("replay", () => {
     ] as const
     for (const [change, message] of changes) {
       writeFileSync(saved, JSON.stringify({ ...input, ...change }))
-      const { code, err, out } = await ask("replay", saved)
+      const { code, err, out } = await runCli("replay", saved)
       expect({ code, out }).toEqual({ code: 3, out: "" })
       expect(err).toHaveLength(1)
       expect(err[0]).toContain(message)
@@ -233,20 +233,20 @@ describe("replay", () => {
   })
 
   it("prints the run up to --at, which must be within the run", async () => {
-    const { json } = await askJson("run", storm)
-    const at = await askJson("replay", json.token, "--at", "1s")
+    const { json } = await runCliJson("run", storm)
+    const at = await runCliJson("replay", json.token, "--at", "1s")
     expect(at.json).toMatchObject({ atMillis: 1000, digest: json.digest })
     expect(at.json.eventsUntilThen).toBeGreaterThan(0)
-    const beyond = await ask("replay", json.token, "--at", "1000s")
+    const beyond = await runCli("replay", json.token, "--at", "1000s")
     expect(beyond.code).toBe(3)
     expect(beyond.err[0]).toContain("--at 1000s is after the end of the run at ")
-    expect((await ask("replay", json.token, "--at", "-1s")).err[0]).toContain("--at '-1s' is negative")
+    expect((await runCli("replay", json.token, "--at", "-1s")).err[0]).toContain("--at '-1s' is negative")
   })
 })
 
 describe("list", () => {
   it("lists every scenario and system, as text and as JSON", async () => {
-    const { json, code } = await askJson("list")
+    const { json, code } = await runCliJson("list")
     expect(code).toBe(0)
     expect(json.scenarios.map(({ name }: { name: string }) => name)).toEqual(scenarios.map(({ name }) => name))
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(systems.map(({ name }) => name))
@@ -267,13 +267,13 @@ describe("list", () => {
         expect(values).toContainEqual(expect.objectContaining({ name: sound, sound: true, breaks: [] }))
       }
     }
-    const { out } = await ask("list")
+    const { out } = await runCli("list")
     for (const { name } of [...scenarios, ...systems]) expect(out).toContain(name)
   })
 
   it("--help and --version exit with 0", async () => {
-    expect((await ask("--version")).code).toBe(0)
-    const help = await ask("run", "--help")
+    expect((await runCli("--version")).code).toBe(0)
+    const help = await runCli("run", "--help")
     expect(help).toMatchObject({ code: 0, err: [] })
     expect(help.out).toContain("--faults SPEC|none")
   })
@@ -346,7 +346,7 @@ describe("the built binary", () => {
 })
 
 describe("run --otlp", () => {
-  const run = (port: number) => ask("run", "list/storm", "--otlp", `http://localhost:${port}/`)
+  const run = (port: number) => runCli("run", "list/storm", "--otlp", `http://localhost:${port}/`)
 
   it("sends traces and metrics to the collector, and prints their counts", async () => {
     const bodies = new Map<string | undefined, number>()

@@ -3,14 +3,14 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"
-import { hostile } from "./hostile-tokens.ts"
-import { ask } from "./run-cli.ts"
+import { hostileTokens } from "./hostile-tokens.ts"
+import { runCli } from "./run-cli.ts"
 
 it("a hostile token ends in a verdict or a one-line error", async () => {
   const codes = new Set<number>()
   await fc.assert(
-    fc.asyncProperty(hostile(scenarios), async (token) => {
-      const { code, out, err } = await ask("replay", token, "--max-events", "20000")
+    fc.asyncProperty(hostileTokens(scenarios), async (token) => {
+      const { code, out, err } = await runCli("replay", token, "--max-events", "20000")
       codes.add(code)
       expect(code).toBeOneOf([0, 1, 2, 3])
       expect(out === "").toBe(code === 3)

@@ -4,7 +4,16 @@
  */
 import { deflateRawSync } from "node:zlib"
 import * as fc from "fast-check"
-import { encodeToken, type Input, inPart, latest, normalise, ordinaryStorm, type Scenario, storm } from "#run"
+import {
+  defaultStormOptions,
+  encodeToken,
+  type Input,
+  inPart,
+  maxRunMicros,
+  normalise,
+  type Scenario,
+  storm,
+} from "#run"
 import { hashText } from "#sim"
 
 /** Builds a token with an arbitrary body and a valid checksum. */
@@ -67,13 +76,13 @@ const designs = ({ parts }: Scenario): fc.Arbitrary<Input["design"]> =>
 const extreme = (scenario: Scenario): fc.Arbitrary<string> =>
   fc
     .record({
-      input: storm(scenario, { ...ordinaryStorm, operations: 30 }),
+      input: storm(scenario, { ...defaultStormOptions, operations: 30 }),
       story: fc.constantFrom("none", "scripted", "held open"),
       size: sizes(scenario),
       design: designs(scenario),
       strategy: fc.constantFrom("fifo", "yield/2"),
-      calmAt: fc.constantFrom(0, 4_000_000, 60_000_000, 3_600_000_000, latest - 60_000_000, latest),
-      until: fc.constantFrom(...Array.from({ length: 14 }, () => latest), 0, latest + 1),
+      calmAt: fc.constantFrom(0, 4_000_000, 60_000_000, 3_600_000_000, maxRunMicros - 60_000_000, maxRunMicros),
+      until: fc.constantFrom(...Array.from({ length: 14 }, () => maxRunMicros), 0, maxRunMicros + 1),
       times: fc.constantFrom(0, 1, 10, 1000),
       atOnce: fc.boolean(),
       forever: fc.boolean(),
@@ -131,7 +140,7 @@ const malformed = (wellFormed: fc.Arbitrary<string>): fc.Arbitrary<string> => {
 }
 
 /** Malicious tokens. 75 % encode an input of one of these scenarios, and the rest are malformed. */
-export const hostile = (scenarios: readonly Scenario[]): fc.Arbitrary<string> => {
+export const hostileTokens = (scenarios: readonly Scenario[]): fc.Arbitrary<string> => {
   const wellFormed = fc.oneof(...scenarios.map(extreme))
   return fc.oneof({ weight: 3, arbitrary: wellFormed }, malformed(wellFormed))
 }

@@ -10,7 +10,7 @@ export interface CliResult {
   readonly err: readonly string[]
 }
 
-export const ask = async (...args: readonly string[]): Promise<CliResult> => {
+export const runCli = async (...args: readonly string[]): Promise<CliResult> => {
   const out: string[] = []
   const err: string[] = []
   const console: Console.Console = {
@@ -22,8 +22,8 @@ export const ask = async (...args: readonly string[]): Promise<CliResult> => {
   return { code, out: out.join("\n"), err }
 }
 
-export const askJson = async (...args: readonly string[]) => {
-  const result = await ask(...args, "--json")
+export const runCliJson = async (...args: readonly string[]) => {
+  const result = await runCli(...args, "--json")
   expect(result.out.split("\n")).toHaveLength(1)
   return { ...result, json: JSON.parse(result.out) }
 }

@@ -4,10 +4,10 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { encodeToken, Run, run, scenarioOf } from "#run"
 import { holds, matrix } from "#testing"
-import { lookOf } from "../../src/export/summary.ts"
+import { verdictClass } from "../../src/export/summary.ts"
 import { statusesOf } from "../../src/ui/session/invariant-status.ts"
 import { drifting, dying, escaping, waiting } from "../fixtures/errors.ts"
-import { ask, askJson } from "./run-cli.ts"
+import { runCli, runCliJson } from "./run-cli.ts"
 
 const load = ["--load", fileURLToPath(new URL("../fixtures/errors.ts", import.meta.url))]
 
@@ -16,7 +16,7 @@ it("matrix does not pass a system whose runs end in a deadlock", async () => {
 })
 
 it("replay gives no verdict if two runs of the input differ", async () => {
-  const { code, out } = await ask("replay", encodeToken(scenarioOf(drifting).story(1), "00000000") ?? "", ...load)
+  const { code, out } = await runCli("replay", encodeToken(scenarioOf(drifting).story(1), "00000000") ?? "", ...load)
   expect(code).toBe(4)
   expect(out).toContain("? unknown after")
   expect(out).not.toMatch(/✔|holds/)
@@ -26,21 +26,21 @@ describe.each([dying, escaping])("a run of $name", (system) => {
   const scenario = scenarioOf(system)
 
   it("prints no invariant as holding", async () => {
-    const { code, out } = await ask("run", scenario.name, ...load)
+    const { code, out } = await runCli("run", scenario.name, ...load)
     expect(code).not.toBe(0)
     expect(out).toMatch(/\? answered +1×/)
     expect(out).not.toMatch(/✔|holds/)
-    expect((await askJson("run", scenario.name, ...load)).out).not.toContain('"holds"')
+    expect((await runCliJson("run", scenario.name, ...load)).out).not.toContain('"holds"')
   })
 
   it("has no check mark on its saved page", () => {
     const result = run(scenario, scenario.story(1))
-    expect(lookOf({ broken: undefined, result })).toBe(system === dying ? "bad" : "dim")
+    expect(verdictClass({ violation: undefined, result })).toBe(system === dying ? "bad" : "dim")
   })
 
   it("shows no invariant as holding in the terminal UI", () => {
     const played = new Run(scenario, scenario.story(1))
-    played.play()
+    played.runToEnd()
     const statuses = statusesOf(played.invariants, played.trace.length, true, scenario.about)
     expect(statuses.find(({ name }) => name === "answered")).toMatchObject({ state: "untested", exercised: 1 })
   })

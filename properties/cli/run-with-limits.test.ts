@@ -3,7 +3,7 @@ import { spawn } from "node:child_process"
 import { setTimeout } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { ask, askJson } from "./run-cli.ts"
+import { runCli, runCliJson } from "./run-cli.ts"
 
 /** The token of a 24-hour run with no operations. */
 const quietDay = "sg1.i1ZyBIFA16yg8GQluMEoIWNoYmKQq2BhZmBgUKykowRG0bFgBjzqYgE-GQ-"
@@ -29,7 +29,7 @@ describe("a run with limits", () => {
       /^snowglobe: stopped at .* of 24:00:00: the run needs more than 50ms of CPU time; raise the limit with --max-time/,
     ],
   ])("is stopped with the verdict unknown: %s", async (limit, why) => {
-    const { code, err, json } = await askJson("replay", quietDay, ...limit)
+    const { code, err, json } = await runCliJson("replay", quietDay, ...limit)
     expect({ code, verdict: json.verdict, outcome: json.outcome }).toEqual({
       code: 2,
       verdict: "unknown",
@@ -48,13 +48,13 @@ describe("a run with limits", () => {
   })
 
   it("is not reported as identical to another stopped run", async () => {
-    expect((await ask("diff", quietDay, quietDay, "--max-events", "5000")).code).toBe(2)
+    expect((await runCli("diff", quietDay, quietDay, "--max-events", "5000")).code).toBe(2)
   })
 
   it("has the same digest if it stays within them", async () => {
     const [whole, limited] = [
-      await askJson("run", "replication/lost-write"),
-      await askJson("run", "replication/lost-write", "--max-events", "100000"),
+      await runCliJson("run", "replication/lost-write"),
+      await runCliJson("run", "replication/lost-write", "--max-events", "100000"),
     ]
     expect(limited.json.digest).toBe(whole.json.digest)
   })
@@ -63,7 +63,7 @@ describe("a run with limits", () => {
     ["--max-events", "0", "must be a whole number from 1 to 1000000000"],
     ["--max-memory", "lots", "must be a size such as 400MB or 2GB"],
   ])("rejects an invalid limit: %s %s", async (flag, value, right) => {
-    const { code, err } = await ask("run", "replication/lost-write", flag, value)
+    const { code, err } = await runCli("run", "replication/lost-write", flag, value)
     expect({ code, err }).toEqual({ code: 3, err: [`snowglobe: ${flag} '${value}' ${right}`] })
   })
 

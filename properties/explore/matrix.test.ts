@@ -2,11 +2,11 @@
  * Tests that the matrix compares declared with observed verdicts, and flags a wrong declaration in either direction.
  */
 import { describe, expect, it } from "vitest"
-import { type Cell, judgeVariant, type Variant, variantsOf } from "#explore"
+import { type Cell, checkVariant, type Variant, variantsOf } from "#explore"
 import type { Choice, Declaration, DesignValue } from "#kit"
 import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { oneNode } from "../../demos/register.ts"
-import { askJson } from "../cli/run-cli.ts"
+import { runCliJson } from "../cli/run-cli.ts"
 
 const storm = scenarioOf(oneNode)
 
@@ -14,7 +14,7 @@ const [part] = Object.values(storm.parts)
 if (part === undefined) throw new Error("The storm has no part.")
 const { system } = part
 const cellsOf = (variant: Variant, runs = 60, scenario: Scenario = storm): readonly Cell[] =>
-  judgeVariant(scenario, variant, { seed: 1, runs }).cells
+  checkVariant(scenario, variant, { seed: 1, runs }).cells
 
 describe("the matrix", () => {
   it("has rows for the default, each changed choice, and each declared pair", () => {
@@ -76,7 +76,7 @@ describe("the matrix", () => {
     const [{ input } = { input: undefined }] = cellsOf(boast)
     const brokenAtOnce = { ...storm, story: (seed: number) => input ?? storm.story(seed) }
     const executed: number[] = []
-    judgeVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => executed.push(run) })
+    checkVariant(brokenAtOnce, boast, { seed: 1, runs: 2, onRun: (run) => executed.push(run) })
     expect(executed).toEqual([0, 1])
   })
 
@@ -84,7 +84,7 @@ describe("the matrix", () => {
     const executed = (keepGoing: boolean) => {
       let runs = 0
       const [, flawed] = variantsOf(system) as readonly [Variant, Variant]
-      judgeVariant(storm, flawed, {
+      checkVariant(storm, flawed, {
         seed: 1,
         runs: 40,
         keepGoing,
@@ -109,7 +109,7 @@ describe("the matrix", () => {
   it("gives the same result with any number of processes", { tags: "slow" }, async () => {
     const load = new URL("../../demos/register.ts", import.meta.url).pathname
     const outputs = await Promise.all(
-      ["1", "2"].map((jobs) => askJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),
+      ["1", "2"].map((jobs) => runCliJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),
     )
     expect(outputs[0]?.json).toMatchObject({ agrees: true, runs: 40 })
     expect(outputs[1]?.json).toEqual(outputs[0]?.json)

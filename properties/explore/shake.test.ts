@@ -8,21 +8,21 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Invariant, ok, type Returned } from "#consistency"
 import {
+  Aggregate,
+  type Chunk,
   distinct,
   inputOfBatch,
   lostRun,
   minExercisedRuns,
-  type Piece,
   type ShakeResult,
-  Sum,
   shake,
   sweep,
 } from "#explore"
 import type { System } from "#kit"
-import { decodeToken, encodeToken, type Input, ordinaryStorm, run, type Scenario, storm } from "#run"
+import { decodeToken, defaultStormOptions, encodeToken, type Input, run, type Scenario, storm } from "#run"
 import { scenarios } from "#scenarios"
 import { Kind } from "#sim"
-import { ordinaryTopology } from "#world"
+import { defaultTopology } from "#world"
 
 const sides = ["heads", "tails", "edge", "fatal"] as const
 type Side = (typeof sides)[number]
@@ -83,7 +83,7 @@ const tossing = (
   invariants: readonly Invariant[],
   story: readonly Side[] = [],
 ): Scenario => {
-  const parts = { "": { system: coin(tosses, invariants), parameters: {}, design: {}, topology: ordinaryTopology } }
+  const parts = { "": { system: coin(tosses, invariants), parameters: {}, design: {}, topology: defaultTopology } }
   return {
     name: "coin/toss",
     summary: "clients toss a coin",
@@ -167,18 +167,18 @@ describe("shake on a coin", () => {
       await fc.assert(
         fc.property(cuts, fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }), (inside, order) => {
           const bounds = [from, ...inside.sort((a, b) => a - b), to]
-          const pieces = bounds.slice(1).map((end, nth): Piece => {
+          const pieces = bounds.slice(1).map((end, nth): Chunk => {
             const start = bounds[nth] as number
             return { from: start, to: end, swept: sweep(scenario, batch, start, end) }
           })
-          const sum = new Sum(batch, from, to)
+          const sum = new Aggregate(batch, from, to)
           const left = [...pieces]
           while (left.length > 0) {
-            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [Piece]
+            const [piece] = left.splice((order.next().value as number) % left.length, 1) as [Chunk]
             // A chunk can arrive twice, if a worker that was presumed lost had finished it.
             for (const each of [piece, piece]) sum.add(each)
           }
-          expect(sum.isWhole).toBe(true)
+          expect(sum.isComplete).toBe(true)
           // Compare the JSON, because the order of keys must match too.
           expect(JSON.stringify(sum.swept)).toBe(JSON.stringify(whole))
         }),
@@ -189,8 +189,8 @@ describe("shake on a coin", () => {
 
   it("tracks the first missing run, and counts the other chunks", () => {
     const scenario = tossing({ edge: 20 }, [fewHeads])
-    const piece = (from: number, to: number): Piece => ({ from, to, swept: sweep(scenario, { seed: 1 }, from, to) })
-    const sum = new Sum({}, 0, 30)
+    const piece = (from: number, to: number): Chunk => ({ from, to, swept: sweep(scenario, { seed: 1 }, from, to) })
+    const sum = new Aggregate({}, 0, 30)
     for (const each of [piece(0, 10), piece(20, 30)]) sum.add(each)
     expect(sum).toMatchObject({ isWhole: false, next: 10, swept: { tally: { runs: 20 } } })
     sum.add(lostRun(10, "it is gone"))
@@ -288,7 +288,7 @@ describe("shake on a coin", () => {
 describe("shake on a log with asynchronous replication", () => {
   const [usual] = scenarios.filter(({ name }) => name === "replication/storm") as [Scenario]
   const small = {
-    ...ordinaryStorm,
+    ...defaultStormOptions,
     millis: 2000,
     operations: 12,
     faults: 6,

@@ -8,9 +8,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { isPuzzle, type Lesson, lessons, letterOf, Played } from "#lessons"
+import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
-import { ask, askJson } from "../cli/run-cli.ts"
+import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { isThorough } from "../thorough.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 
@@ -23,7 +23,7 @@ const load = ["--load", fileURLToPath(new URL("../fixtures/hostile-names.ts", im
 
 const save = async (name: string, ...run: readonly string[]): Promise<string> => {
   const file = join(folder, name)
-  await ask("run", ...run, "--save", file)
+  await runCli("run", ...run, "--save", file)
   return readFileSync(file, "utf8")
 }
 
@@ -46,7 +46,7 @@ describe("a Mermaid diagram", () => {
 
   it("is refused for a run without a violation", async () => {
     const file = join(folder, "whole.mmd")
-    const { code, err } = await ask("run", "replication/lost-write", "--save", file)
+    const { code, err } = await runCli("run", "replication/lost-write", "--save", file)
     expect({ code, err }).toEqual({
       code: 3,
       err: [expect.stringContaining("': a diagram needs a violation")],
@@ -94,7 +94,7 @@ const accessibilityViolations = async (page: Page): Promise<unknown> => {
 /** The digest that a replay command gives on the command line. */
 const digestOf = async (line: string): Promise<string> => {
   const [, , ...words] = line.split(" ")
-  return (await askJson(...words)).json.digest
+  return (await runCliJson(...words)).json.digest
 }
 
 describe.skipIf(chromium === undefined)("a page in Chromium", () => {
@@ -150,7 +150,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     async (name) => {
       const page = await open(name)
       const first = await finishedRun(page)
-      expect(first.digest).toBe((await askJson("run", name)).json.digest)
+      expect(first.digest).toBe((await runCliJson("run", name)).json.digest)
       await page.evaluate(`document.getElementById("crash").click()`)
       const { digest, line } = await finishedRun(page, first.digest)
       if (line.startsWith("npx")) expect(await digestOf(line)).toBe(digest)
@@ -158,13 +158,13 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     },
   )
 
-  const classroom = new Played(scenarios)
+  const classroom = new LessonRunner(scenarios)
   const taught = isThorough ? lessons : lessons.filter(({ title }) => title === "The cookie that expires too soon")
 
   it.each(taught)("runs the lesson $title by keyboard, with reduced motion", async (lesson: Lesson) => {
     const { questions, challenge, repairs } = lesson
     const file = join(folder, "lesson.html")
-    expect(await ask("lesson", String(lessons.indexOf(lesson) + 1), "--save", file)).toMatchObject({ code: 0 })
+    expect(await runCli("lesson", String(lessons.indexOf(lesson) + 1), "--save", file)).toMatchObject({ code: 0 })
     expect(readFileSync(file, "utf8").length).toBeLessThan(320_000)
     const page = await browser.open(file, true)
     const says = (words: string) => page.until(`document.getElementById("lesson").innerText.includes("${words}")`)
@@ -189,7 +189,7 @@ describe.skipIf(chromium === undefined)("a page in Chromium", () => {
     await says("✔ reached")
     await press(" ")
     await says("4 REPAIR IT")
-    const correct = letterOf(repairs.findIndex((repair) => classroom.isSound(lesson, repair)))
+    const correct = letterOf(repairs.findIndex((repair) => classroom.isCorrect(lesson, repair)))
     await press(correct)
     await says(`✔ ${correct} `)
     await press(" ")

@@ -5,12 +5,12 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { shapeOf } from "../../src/export/svg/glyphs.ts"
-import { pictureOf } from "../../src/export/svg/svg.ts"
+import { renderSvg } from "../../src/export/svg/svg.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { glyphs, heights } from "../../src/ui/terminal/glyphs.ts"
 import { type Style, style } from "../../src/ui/terminal/theme.ts"
 
-const still = (canvas: Canvas): string => pictureOf([{ canvas, millis: 0 }], "snowglobe")
+const still = (canvas: Canvas): string => renderSvg([{ canvas, millis: 0 }], "snowglobe")
 
 const canvases = fc
   .array(
@@ -117,7 +117,7 @@ describe("a still SVG", () => {
   })
 
   it("supports light and dark themes, and has an escaped title for screen readers", () => {
-    const svg = pictureOf([{ canvas: new Canvas(120, 40), millis: 0 }], "<snow & globe>")
+    const svg = renderSvg([{ canvas: new Canvas(120, 40), millis: 0 }], "<snow & globe>")
     expect(svg).toContain('viewBox="0 0 1104 766"')
     expect(svg).toMatch(/--ground:#fbfcfe.*@media screen and \(prefers-color-scheme:dark\).*--ground:#0b1016/)
     expect(svg).toContain("<title>&lt;snow &amp; globe&gt;</title>")
@@ -165,7 +165,7 @@ describe("an animated SVG", () => {
     )
     await fc.assert(
       fc.property(frames, (specs) => {
-        const svg = pictureOf(
+        const svg = renderSvg(
           specs.map(({ words, millis }) => ({ canvas: frame(words), millis })),
           "film",
         )
@@ -185,7 +185,7 @@ describe("an animated SVG", () => {
       canvas.float(x, 1, "w1", "warn")
       return { canvas, millis: 100 }
     })
-    const svg = pictureOf(frames, "film")
+    const svg = renderSvg(frames, "film")
     expect(svg.split(">w1<")).toHaveLength(2)
     const [, name = ""] = /<g class="(m\d+)">/.exec(svg) ?? []
     expect([0, 300].map((at) => ruleAt(svg, name, at))).toEqual([

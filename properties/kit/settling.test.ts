@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
-import { playOfBatch } from "#explore"
+import { executeBatchRun } from "#explore"
 import { always, client, defineSystem, durable, serve, starts } from "#kit"
 import { Run, scenarioOf } from "#run"
 import { play } from "./play.ts"
@@ -56,7 +56,7 @@ describe("a run that reaches its horizon without a violation", () => {
 
     serverStarts = 0
     const scenario = scenarioOf(system)
-    const result = playOfBatch(scenario, { input, begun: new Run(scenario, input) })
+    const result = executeBatchRun(scenario, { input, begun: new Run(scenario, input) })
     expect([result.outcome, serverStarts]).toEqual(["horizon", 2])
   })
 })

@@ -1,12 +1,12 @@
 // @module-tag slow
 /** Checks the articles' claims against their recorded verdicts. A changed verdict means that a system now teaches something else. */
 import { describe, expect, it } from "vitest"
-import { articles, isMeasured, judge, Played } from "#lessons"
+import { articles, checkClaim, isMeasured, LessonRunner } from "#lessons"
 import { scenarios } from "#scenarios"
-import { ask, askJson } from "../cli/run-cli.ts"
+import { runCli, runCliJson } from "../cli/run-cli.ts"
 import { sample } from "../thorough.ts"
 
-const runner = new Played(scenarios)
+const runner = new LessonRunner(scenarios)
 const claims = articles.flatMap((article) => article.claims.filter(isMeasured))
 
 it("every claim cites its article and a line", () => {
@@ -15,13 +15,13 @@ it("every claim cites its article and a line", () => {
 })
 
 it.each(sample(claims, 5))("$at has its recorded verdict: $claims", (claim) => {
-  const { verdict, findings } = judge(runner, claim)
+  const { verdict, findings } = checkClaim(runner, claim)
   expect(verdict, findings.map(({ says }) => says).join("; ")).toBe(claim.verdict)
 })
 
 describe("the command", () => {
   it("shows a line's claims, the measured values, and the commands that replay the runs", async () => {
-    const { code, out } = await ask("claims", "003:78")
+    const { code, out } = await runCli("claims", "003:78")
     expect(code).toBe(0)
     expect(out).toMatch(/003:78 +✔ right +8 %/)
     expect(out).toMatch(/003:78 +✗ wrong +under 1 %/)
@@ -30,7 +30,7 @@ describe("the command", () => {
   })
 
   it("prints the same verdicts as JSON", async () => {
-    const { code, json } = await askJson("claims", "003:78")
+    const { code, json } = await runCliJson("claims", "003:78")
     expect(code).toBe(0)
     expect(json.claims.map(({ at, verdict }: { at: string; verdict: string }) => [at, verdict])).toEqual([
       ["003:78", "right"],
@@ -42,6 +42,6 @@ describe("the command", () => {
     ["003:79", /^snowglobe: no claim is recorded for 003:79; choose from 003:12, /],
     ["005", /^snowglobe: no claim is recorded for 005; choose from 000, 001, 002, 003, 004$/],
   ])("lists the valid choices when given %s", async (place, line) => {
-    expect(await ask("claims", place)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })
+    expect(await runCli("claims", place)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })
   })
 })

@@ -1,6 +1,6 @@
 /** Checks of lessons that their proofs do not cover, and tests of the prover itself. proofs.test.ts proves every lesson. */
 import { describe, expect, it } from "vitest"
-import { type Lesson, lessons, Played, proveAnswers, provePar, proveParIsMinimal, proveTrials } from "#lessons"
+import { type Lesson, LessonRunner, lessons, proveAnswers, provePar, proveParIsMinimal, proveTrials } from "#lessons"
 import { scenarios } from "#scenarios"
 import { isThorough } from "../thorough.ts"
 
@@ -14,7 +14,7 @@ const failures = (all: Iterable<{ readonly holds: boolean; readonly says: string
   [...all].flatMap(({ holds, says }) => (holds ? [] : [says]))
 
 describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, lesson) => {
-  const runner = new Played(scenarios)
+  const runner = new LessonRunner(scenarios)
   const isShort = runner.input(lesson, {}).input.until <= maxCheapMicros
 
   it("has a different value for each answer to a question", () => {
@@ -23,7 +23,7 @@ describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, less
   })
 
   it("has both correct and flawed repairs", () => {
-    const isCorrect = lesson.repairs.map((repair) => runner.isSound(lesson, repair))
+    const isCorrect = lesson.repairs.map((repair) => runner.isCorrect(lesson, repair))
     expect(new Set(isCorrect)).toEqual(new Set([true, false]))
   })
 
@@ -35,7 +35,7 @@ describe.each(lessons.map((each) => [each.title, each] as const))("%s", (_, less
 
 describe("the prover", () => {
   const lesson = lessons.find(({ title }) => title === "The promotion that forgets") as Lesson
-  const runner = new Played(scenarios)
+  const runner = new LessonRunner(scenarios)
   const [question] = lesson.questions as [Lesson["questions"][number]]
 
   it("reports a wrong answer that has no run in which it is right, or names the wrong run", () => {

@@ -5,10 +5,10 @@
  */
 import { expect, it } from "vitest"
 import { lessons } from "#lessons"
-import { ask } from "../cli/run-cli.ts"
+import { runCli } from "../cli/run-cli.ts"
 
 it.each(lessons.map(({ title }, index) => [index + 1, title] as const))("lesson %i is proved: %s", async (number) => {
-  const { code, out } = await ask("lesson", String(number), "--prove")
+  const { code, out } = await runCli("lesson", String(number), "--prove")
   expect(code, out).toBe(0)
   expect(out).toMatch(/^✔ /m)
 })

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
-import { isPuzzle, type Lesson, lessons, letterOf, Played } from "#lessons"
+import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
 import { openPty } from "../../src/dev/tools/pty.ts"
 import { isThorough } from "../thorough.ts"
@@ -17,7 +17,7 @@ const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-lessons-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const runner = new Played(scenarios)
+const runner = new LessonRunner(scenarios)
 
 const sizes = [
   [80, 24],
@@ -37,7 +37,7 @@ const timeoutMillis = 240_000
 
 /** The letter of the first correct repair, or of the first flawed one. */
 const repairOf = (lesson: Lesson, isCorrect: boolean): string =>
-  letterOf(lesson.repairs.findIndex((repair) => runner.isSound(lesson, repair) === isCorrect))
+  letterOf(lesson.repairs.findIndex((repair) => runner.isCorrect(lesson, repair) === isCorrect))
 
 describe.concurrent("in a terminal", () => {
   it.each(chosen)("$title, $columns columns wide", async ({ number, lesson, size: [columns, rows] }) => {

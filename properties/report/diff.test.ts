@@ -2,13 +2,13 @@
 /** Tests the diff of two runs: it is empty for equal runs, finds the first difference, and is symmetric. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Difference, diff, formatDiff, readable } from "#report"
+import { type Difference, diff, diffRowsOf, formatDiff } from "#report"
 import { type Input, parseFaults, run } from "#run"
 import { Kind } from "#sim"
 import type { Fault } from "#world"
 import { align, inputDifferences, type Pair } from "../../src/report/diff/diff.ts"
 import type { SharedEntry } from "../../src/report/diff/entry-identity.ts"
-import { scenarioOf, smallestOf, unsound } from "./findings.ts"
+import { flawedDesigns, scenarioOf, smallestOf } from "./findings.ts"
 
 const faults = (text: string, firstOrdinal = 1): readonly Fault[] => {
   const parsed = parseFaults(text, firstOrdinal)
@@ -121,13 +121,13 @@ describe("two runs that differ", () => {
       ...input,
       faults: input.faults.map((each) => ({ ...each, for: (each.for ?? 0) - 100_000 })),
     })
-    const fate = readable(diff(result, shorter)).find(({ mark }) => mark === "≠")
+    const fate = diffRowsOf(diff(result, shorter)).find(({ mark }) => mark === "≠")
     expect(fate?.a).toMatchObject({ kind: "drop", reason: "isolated" })
     expect(fate?.b).toMatchObject({ kind: "deliver" })
     expect(fate?.a?.subject).toBe(fate?.b?.subject)
   })
 
-  it.each(unsound)("show how the correct design behaves instead: %s", (design) => {
+  it.each(flawedDesigns)("show how the correct design behaves instead: %s", (design) => {
     const { scenario, input, result } = smallestOf(design)
     const correct = run(scenario, { ...input, design: {} })
     const difference = diff(result, correct)

@@ -31,7 +31,7 @@ const smallest = {
 
 export type FlawedDesign = keyof typeof smallest
 
-export const unsound = Object.keys(smallest) as FlawedDesign[]
+export const flawedDesigns = Object.keys(smallest) as FlawedDesign[]
 
 export const scenarioOf = (name: string): Scenario => {
   const found = scenarios.find((each) => each.name === name)

@@ -10,12 +10,12 @@ import {
   proofOf,
   type ViolatedInvariant,
 } from "../../src/report/analysis/happened-before.ts"
-import { smallestOf, stormsOf, unsound } from "./findings.ts"
+import { flawedDesigns, smallestOf, stormsOf } from "./findings.ts"
 
 const brokenIn = (result: RunResult, invariant: string): ViolatedInvariant =>
   result.invariants.find(({ name, verdict }) => name === invariant && verdict === "violated") as ViolatedInvariant
 
-const small = unsound.map((design) => [design, smallestOf(design)] as const)
+const small = flawedDesigns.map((design) => [design, smallestOf(design)] as const)
 const storms = (["ack=local", "read=any", "promote=latest", "apply=on-arrival"] as const).flatMap((design) =>
   stormsOf(design, 2, 11).map((finding, nth) => [`${design}, storm ${nth + 1}`, finding] as const),
 )

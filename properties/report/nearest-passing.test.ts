@@ -3,7 +3,7 @@
  * difference.
  */
 import { describe, expect, it } from "vitest"
-import { diff, type Finding, readable, reportOf } from "#report"
+import { diff, diffRowsOf, type Finding, reportOf } from "#report"
 import { decodeToken, inPart, run } from "#run"
 import { scenarios } from "#scenarios"
 import {
@@ -13,11 +13,11 @@ import {
   type ViolatedInvariant,
 } from "../../src/report/analysis/happened-before.ts"
 import { findNearestPassing } from "../../src/report/analysis/nearest-passing.ts"
-import { findingOf, scenarioOf, smallestOf, unsound } from "./findings.ts"
+import { findingOf, flawedDesigns, scenarioOf, smallestOf } from "./findings.ts"
 
 const ownWrite = scenarioOf("replication/read-your-writes")
 const findings: readonly (readonly [string, Finding])[] = [
-  ...unsound.map((design) => [design, smallestOf(design)] as const),
+  ...flawedDesigns.map((design) => [design, smallestOf(design)] as const),
   ["the read-your-writes script", findingOf(run(ownWrite, ownWrite.story(1)))],
 ]
 
@@ -82,7 +82,7 @@ describe("the nearest passing run", () => {
     expect(first).toBeDefined()
     const changeItself = new Set(["fault", "heal", "call", "crash", "boot", "stop", "stopped", "pause", "resume"])
     expect(changeItself).not.toContain((first?.a ?? first?.b)?.kind)
-    const rows = readable(diff(finding.result, result))
+    const rows = diffRowsOf(diff(finding.result, result))
     const position = rows.findIndex(({ a, b }) => (first?.a ?? first?.b)?.meaning === (a ?? b)?.meaning)
     expect(position).toBeGreaterThanOrEqual(0)
     for (const { mark, a, b } of rows.slice(0, position)) {

@@ -1,11 +1,11 @@
 /** Tests that the report of a pass shows its evidence, and claims no more than that. */
 import { describe, expect, it } from "vitest"
-import { formatPass, type Held } from "#report"
+import { formatPass, type PassedBatch } from "#report"
 import { faultKinds } from "#world"
 import { scenarioOf } from "./findings.ts"
 
 const scenario = scenarioOf("replication/storm")
-const held: Held = {
+const held: PassedBatch = {
   scenario,
   seed: 7,
   verdict: "holds",

@@ -4,11 +4,11 @@ import { type Finding, formatReport, formatSlide, type Report, reportOf } from "
 import { replayCommand, run } from "#run"
 import { reasons } from "#sim"
 import { faultKinds } from "#world"
-import { type FlawedDesign, findingOf, scenarioOf, smallestOf, stormsOf, unsound } from "./findings.ts"
+import { type FlawedDesign, findingOf, flawedDesigns, scenarioOf, smallestOf, stormsOf } from "./findings.ts"
 import { effectiveWidth, isToPaste } from "./line-width.ts"
 import { lateLetters, lostLetter } from "./relay-system.ts"
 
-const small = new Map(unsound.map((design) => [design, smallestOf(design)]))
+const small = new Map(flawedDesigns.map((design) => [design, smallestOf(design)]))
 const reports = new Map([...small].map(([design, finding]) => [design, reportOf(finding)]))
 const reportOn = (design: FlawedDesign): Report => reports.get(design) as Report
 const finding = (design: FlawedDesign): Finding => small.get(design) as Finding
@@ -21,7 +21,7 @@ const section = (lines: readonly string[], heading: string): string => {
 }
 
 describe("the report of the smallest counterexample", () => {
-  it.each(unsound)("starts with the invariant, and names the flawed design and the fix: %s", (design) => {
+  it.each(flawedDesigns)("starts with the invariant, and names the flawed design and the fix: %s", (design) => {
     const report = reportOn(design)
     const lines = formatReport(report)
     const text = lines.join(" ").replace(/\s+/g, " ")
@@ -33,7 +33,7 @@ describe("the report of the smallest counterexample", () => {
     expect(report.repaired?.verdict).toBe("holds")
   })
 
-  it.each(unsound)("lists every operation with its response, and every fault with its number: %s", (design) => {
+  it.each(flawedDesigns)("lists every operation with its response, and every fault with its number: %s", (design) => {
     const report = reportOn(design)
     const lines = formatReport(report)
     const { input } = finding(design)
@@ -50,7 +50,7 @@ describe("the report of the smallest counterexample", () => {
     }
   })
 
-  it.each(unsound)("draws a lane for each active node, and marks the violation: %s", (design) => {
+  it.each(flawedDesigns)("draws a lane for each active node, and marks the violation: %s", (design) => {
     const lines = formatReport(reportOn(design))
     const head = lines.findIndex((line) => line.includes("t (ms)"))
     const ids = lines[head]?.trim().split(/\s+/).slice(2) ?? []
@@ -66,26 +66,34 @@ describe("the report of the smallest counterexample", () => {
     expect(instants).toEqual([...instants].sort((a, b) => a - b))
   })
 
-  it.each(unsound)("shows what was required and seen, and explains the violation in order of time: %s", (design) => {
-    const { rule, why, invariant, kind } = reportOn(design)
-    expect(rule.required, invariant).toBeDefined()
-    expect(rule.seen, invariant).toBeDefined()
-    expect(rule.calmAt !== undefined).toBe(kind === "eventually")
-    expect(why.length).toBeGreaterThan(1)
-    expect(why.length).toBeLessThanOrEqual(8)
-    const instants = why.map(({ at }) => at)
-    expect(instants).toEqual([...instants].sort((a, b) => a - b))
-    expect(Math.max(...instants)).toBeLessThanOrEqual(rule.at)
-  })
+  it.each(flawedDesigns)(
+    "shows what was required and seen, and explains the violation in order of time: %s",
+    (design) => {
+      const { rule, why, invariant, kind } = reportOn(design)
+      expect(rule.required, invariant).toBeDefined()
+      expect(rule.seen, invariant).toBeDefined()
+      expect(rule.calmAt !== undefined).toBe(kind === "eventually")
+      expect(why.length).toBeGreaterThan(1)
+      expect(why.length).toBeLessThanOrEqual(8)
+      const instants = why.map(({ at }) => at)
+      expect(instants).toEqual([...instants].sort((a, b) => a - b))
+      expect(Math.max(...instants)).toBeLessThanOrEqual(rule.at)
+    },
+  )
 
-  it.each(unsound)("ends with commands to replay the run, compare it and open it in the terminal UI: %s", (design) => {
-    const report = reportOn(design)
-    const lines = formatReport(report, { version: "9.9.9" })
-    expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
-    expect(lines.at(-2)).toContain(`--tui --at ${Math.ceil(report.rule.at / 1000)}ms`)
-    expect(lines.at(-1)).toMatch(/^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · run twice, same trace$/)
-    expect(lines.filter(isToPaste)).toHaveLength(2)
-  })
+  it.each(flawedDesigns)(
+    "ends with commands to replay the run, compare it and open it in the terminal UI: %s",
+    (design) => {
+      const report = reportOn(design)
+      const lines = formatReport(report, { version: "9.9.9" })
+      expect(lines.at(-3)).toBe(`replay  ${report.replay}`)
+      expect(lines.at(-2)).toContain(`--tui --at ${Math.ceil(report.rule.at / 1000)}ms`)
+      expect(lines.at(-1)).toMatch(
+        /^build {3}snowglobe 9\.9\.9 · format 1 · digest [0-9a-f]{8} · run twice, same trace$/,
+      )
+      expect(lines.filter(isToPaste)).toHaveLength(2)
+    },
+  )
 
   it("shows a detection delay only if the violation began before it was detected", () => {
     const [early, late] = [reportOn("ack=local"), reportOn("read=any")]
@@ -263,7 +271,7 @@ describe("a formatted report", () => {
     },
   })
 
-  it.each(unsound)("has at most 60 lines of 80 columns, with any batch statistics: %s", (design) => {
+  it.each(flawedDesigns)("has at most 60 lines of 80 columns, with any batch statistics: %s", (design) => {
     fits(formatReport(reportOn(design), { version: "10.20.30" }))
     fits(formatReport(talkative(reportOn(design)), { version: "10.20.30" }))
   })
@@ -304,7 +312,7 @@ describe("a formatted report", () => {
 })
 
 describe("a slide", () => {
-  it.each(unsound)("shows the diagram, the violation and the explanation in at most 21 lines: %s", (design) => {
+  it.each(flawedDesigns)("shows the diagram, the violation and the explanation in at most 21 lines: %s", (design) => {
     for (const ascii of [false, true]) {
       const lines = formatSlide(reportOn(design), { ascii })
       expect(lines.length).toBeLessThanOrEqual(21)

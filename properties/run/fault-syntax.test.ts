@@ -5,10 +5,10 @@ import { describe, expect, it } from "vitest"
 import { type Fault, type FaultKind, faultKinds, faultShape } from "#world"
 import {
   checkFault,
+  closestName,
   formatFault,
   formatFaults,
   formatTime,
-  nearest,
   parseFaults,
   parseTime,
 } from "../../src/run/input/fault-syntax.ts"
@@ -56,10 +56,10 @@ const values = {
 const kinds = Object.keys(faultKinds) as FaultKind[]
 
 const faultOf = (kind: FaultKind): fc.Arbitrary<Fault> => {
-  const { aim, unit, modes, instant } = faultShape(kind)
+  const { targetKind, unit, modes, instant } = faultShape(kind)
   return fc
     .record({
-      target: targets[aim],
+      target: targets[targetKind],
       at: micros,
       for: instant ? fc.constant(undefined) : fc.option(micros, { nil: undefined }),
       value: values[unit],
@@ -285,6 +285,6 @@ describe("closestName", () => {
     ["zebra", undefined],
     ["", undefined],
   ])("%s means %s", (word, name) => {
-    expect(nearest(word, names)).toBe(name)
+    expect(closestName(word, names)).toBe(name)
   })
 })

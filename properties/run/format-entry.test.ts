@@ -7,9 +7,9 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import { always, answers, client, defineSystem, serve } from "#kit"
 import { type Finding, formatReport, formatRun, reportOf } from "#report"
-import { entryDescriber, type Input, parseFaults, run, scenarioOf } from "#run"
+import { entryFormatter, type Input, parseFaults, run, scenarioOf } from "#run"
 import { epochMillis } from "#sim"
-import { legible } from "../../src/run/text/format-entry.ts"
+import { textSanitizer } from "../../src/run/text/format-entry.ts"
 
 /** A system with one node that returns the wall-clock time, and an invariant that the time is monotonic. */
 const Clocks = RpcGroup.make(Rpc.make("ask", { success: Schema.Finite }))
@@ -57,7 +57,7 @@ describe("a Unix timestamp", () => {
     const shown = [
       ...formatRun(result),
       ...formatReport(reportOf(finding)),
-      ...[...result.trace].map(entryDescriber(result)),
+      ...[...result.trace].map(entryFormatter(result)),
     ]
     expect(shown.filter((line) => line.includes(`${epochMillis}`.slice(0, 7)))).toEqual([])
     const report = reportOf(finding)
@@ -66,7 +66,7 @@ describe("a Unix timestamp", () => {
   })
 
   it("is converted only if it is within the run's length of the start", () => {
-    const shown = legible({ until: 30_000_000 })
+    const shown = textSanitizer({ until: 30_000_000 })
     expect(shown(`waits from ${epochMillis + 448} to ${epochMillis + 30_000}`)).toBe("waits from 448 ms to 30000 ms")
     expect(shown(`{"due":${epochMillis - 2590}}`)).toBe('{"due":-2590 ms}')
     for (const other of [
@@ -115,7 +115,7 @@ describe("text from a system", () => {
       ...formatRun(result, { trace: true }),
       ...formatRun(result),
       ...formatReport(report),
-      ...[...result.trace].map(entryDescriber(result)),
+      ...[...result.trace].map(entryFormatter(result)),
     ]
     const torn = lines.filter((line) => /[\p{Cc}\u202e]/u.test(line))
     expect(torn).toEqual([])

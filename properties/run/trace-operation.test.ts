@@ -8,7 +8,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { client, defineSystem, serve } from "#kit"
 import {
-  entryDescriber,
+  entryFormatter,
   type Input,
   inputFormat,
   type OperationTrace,
@@ -19,7 +19,7 @@ import {
 } from "#run"
 import { scenarios } from "#scenarios"
 import { Kind } from "#sim"
-import { ordinaryTopology } from "#world"
+import { defaultTopology } from "#world"
 
 const scenario = (name: string): Scenario => scenarios.find((each) => each.name === name) as Scenario
 
@@ -52,7 +52,7 @@ describe("the trace of an order", () => {
   const input = scriptUntil("checkout/outbox", 1200)
   const result = run(scenario("checkout/outbox"), input)
   const traced = traceOf(result, "o3")
-  const format = entryDescriber(result)
+  const format = entryFormatter(result)
 
   it("passes through the shop and the brokers to the client, and continues to every service", () => {
     expect(criticalPathOf(result, traced)).toEqual(["c1", "shop", "b1", "b3", "b1", "shop", "c1"])
@@ -121,7 +121,7 @@ describe("an operation in a scenario with several parts", () => {
     system: desk(next),
     parameters: {},
     design: {},
-    topology: ordinaryTopology,
+    topology: defaultTopology,
   })
   const parts = { front: part("middle.desk"), middle: part("back.desk"), back: part(undefined) }
   const input: Input = {

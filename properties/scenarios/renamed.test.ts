@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { type Input, named, run } from "#run"
+import { findByName, type Input, run } from "#run"
 import { scenarios } from "#scenarios"
 
 it.each([
@@ -8,11 +8,11 @@ it.each([
   ["cache/scan", "cache/scan-pollution"],
   ["backup/fourteen-hours", "backup/slow-backup"],
 ])("finds the scenario %s under its new name %s", (alias, name) => {
-  expect(named(scenarios, alias)?.name).toBe(name)
+  expect(findByName(scenarios, alias)?.name).toBe(name)
 })
 
 it("gives the same run for the old and the new names of design values", () => {
-  const scenario = named(scenarios, "cache/dual-write")
+  const scenario = findByName(scenarios, "cache/dual-write")
   if (scenario === undefined) throw new Error("cache/dual-write is missing")
   const digest = (design: Input["design"]) => run(scenario, { ...scenario.story(1), design }).digest
   const renamed = digest({ fill: "versioned", update: "change-feed" })

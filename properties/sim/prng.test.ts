@@ -6,7 +6,19 @@ import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { below, between, chance, draw, exponential, hashText, join, mix, pareto, Simulation, Stream } from "#sim"
+import {
+  below,
+  between,
+  draw,
+  exponential,
+  hashText,
+  join,
+  mix,
+  pareto,
+  Simulation,
+  Stream,
+  withProbability,
+} from "#sim"
 import { eventBudget, testNode } from "./test-node.ts"
 
 const word = fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff })
@@ -88,8 +100,8 @@ describe("the distributions", () => {
         expect(Number.isInteger(low) && low >= 0 && low < span).toBe(true)
         const inside = between(bits, min, min + span)
         expect(Number.isInteger(inside) && inside >= min && inside <= min + span).toBe(true)
-        expect(chance(bits, 0)).toBe(false)
-        expect(chance(bits, 1000)).toBe(true)
+        expect(withProbability(bits, 0)).toBe(false)
+        expect(withProbability(bits, 1000)).toBe(true)
         const late = exponential(bits, span)
         expect(Number.isInteger(late) && late >= 0 && late <= span * 23).toBe(true)
         const later = pareto(bits, span)
@@ -127,7 +139,7 @@ describe("the distributions", () => {
   })
 
   it.each([1, 50, 300, 999])("give true in %i of 1000 draws", (permille) => {
-    const hits = sample(3, Stream.loss).filter((bits) => chance(bits, permille)).length
+    const hits = sample(3, Stream.loss).filter((bits) => withProbability(bits, permille)).length
     const expected = (many * permille) / 1000
     const deviation = Math.sqrt(expected * (1 - permille / 1000))
     expect(Math.abs(hits - expected)).toBeLessThan(4 * deviation)

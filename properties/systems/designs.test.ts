@@ -3,7 +3,7 @@
  * exactly the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
-import { judgeVariant, replayCounterexample, shake, storiesOf, variantsOf } from "#explore"
+import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf } from "#explore"
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
@@ -66,8 +66,8 @@ describe.each(systems)("$name", ({ system, storm }) => {
     (variant) => {
       // The search for a declared violation stops when it is found. Any other design needs all of its runs.
       const isUnsound = Object.values(variant.declared).includes("violated")
-      const known = storiesOf(scenarios, storm, variant)
-      const { cells, defect } = judgeVariant(storm, variant, {
+      const known = scriptsOfVariant(scenarios, storm, variant)
+      const { cells, defect } = checkVariant(storm, variant, {
         seed: 1,
         runs: isThorough || isUnsound ? 300 : 20,
         known,

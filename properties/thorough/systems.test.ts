@@ -4,7 +4,15 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type BatchOptions, judgeVariant, sizeOfBatch, storiesOf, sweep, usualMatrixRuns, variantsOf } from "#explore"
+import {
+  type BatchOptions,
+  checkVariant,
+  defaultMatrixRuns,
+  scriptsOfVariant,
+  sizeOfBatch,
+  sweep,
+  variantsOf,
+} from "#explore"
 import { drawValues, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
@@ -55,9 +63,9 @@ function* designs(storm: Scenario | undefined, isOver: () => boolean): Check {
     if (isOver()) throw outOfTime
   }
   for (const variant of shuffled(variantsOf(system))) {
-    const options = { runs: usualMatrixRuns, known: storiesOf(scenarios, storm, variant), onRun }
+    const options = { runs: defaultMatrixRuns, known: scriptsOfVariant(scenarios, storm, variant), onRun }
     const disagreements = (seed: number) => {
-      const { cells, defect } = judgeVariant(storm, variant, { ...options, seed })
+      const { cells, defect } = checkVariant(storm, variant, { ...options, seed })
       expect(defect, `npx snowglobe matrix ${system.name} --seed ${seed}`).toBeUndefined()
       return cells.filter(({ agrees }) => !agrees)
     }

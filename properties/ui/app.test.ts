@@ -3,7 +3,7 @@ import { Console } from "node:console"
 import { EventEmitter } from "node:events"
 import { PassThrough } from "node:stream"
 import { afterEach, describe, expect, it, vi } from "vitest"
-import { type Ended, openScreen, type Screen, type ScreenOptions } from "../../src/ui/app.tsx"
+import { openScreen, type Screen, type ScreenOptions, type ScreenResult } from "../../src/ui/app.tsx"
 import { FrameClock } from "../../src/ui/terminal/frame-clock.ts"
 
 // Vitest's console lacks Node's `Console` constructor.
@@ -15,7 +15,7 @@ const settled = (): Promise<void> => new Promise((resolve) => setTimeout(resolve
 const eventually = (so: () => void): Promise<void> => vi.waitFor(so, { interval: 2, timeout: 10_000 })
 
 /** The screens that a test opened. They are closed after each test. */
-const open: { readonly screen: Screen; readonly ended: Promise<Ended> }[] = []
+const open: { readonly screen: Screen; readonly ended: Promise<ScreenResult> }[] = []
 afterEach(async () => {
   for (const { screen, ended } of open.splice(0)) {
     screen.quit()

@@ -15,7 +15,7 @@ const scenario = scenarios.find(({ name }) => name === "site/growing-up") as Sce
 
 /** Advances until a day fails or the game ends. */
 const playUntilChoice = (game: Game): void => {
-  do game.goOn()
+  do game.proceed()
   while (game.step === "play")
 }
 

@@ -1,21 +1,21 @@
 /** Tests of lessons in the terminal UI: scoring the learner's faults, saving progress, and resuming. */
 import { describe, expect, it } from "vitest"
-import { type Lesson, lessons, type Notes, noNotes, Played } from "#lessons"
+import { type Lesson, type LessonProgress, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Guide } from "../../src/ui/lesson/guide.ts"
 import { paintLesson } from "../../src/ui/lesson/paint.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 
-const played = new Played(scenarios)
+const played = new LessonRunner(scenarios)
 
 /** Creates a scripted learner at a terminal of the given size. Time advances only while the learner waits. */
-const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: Notes = noNotes) => {
+const learnerOf = (lesson: Lesson, [columns, rows]: readonly [number, number], before: LessonProgress = noProgress) => {
   let notes = before
-  const keep = (now: Notes) => {
+  const keep = (now: LessonProgress) => {
     notes = now
   }
   const number = lessons.indexOf(lesson) + 1
-  const share = ({ answers }: Notes) => `lesson ${number} --answers ${answers}`
+  const share = ({ answers }: LessonProgress) => `lesson ${number} --answers ${answers}`
   const guide = new Guide({ lesson, number, played, scenarios, notes, keep, share })
   const screen = () => {
     const canvas = new Canvas(columns, rows)
@@ -47,7 +47,7 @@ describe("the challenge", () => {
   const lesson = lessons.find(({ title }) => title === "Split brain") as Lesson
 
   it("counts the learner's faults and their duration, and saves the best solution", { tags: "slow" }, () => {
-    const learner = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
+    const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
     while (learner.guide.scene().scene.view.at < 100_000) learner.guide.frame(100)
     learner.press("i")
     learner.until(/^You 1 fault, \d+ ms$/)
@@ -60,7 +60,7 @@ describe("the challenge", () => {
   })
 
   it("can be reset, and saves no solution for a failed attempt", () => {
-    const learner = learnerOf(lesson, [80, 24], { ...noNotes, next: "break it" })
+    const learner = learnerOf(lesson, [80, 24], { ...noProgress, next: "break it" })
     learner.guide.frame(500)
     learner.press("x", "x")
     learner.until("✗ not reached")
@@ -72,6 +72,6 @@ describe("the challenge", () => {
 
 it("a lesson resumes at the saved step, and restarts if it was finished", () => {
   const lesson = lessons[7] as Lesson
-  expect(learnerOf(lesson, [80, 24], { ...noNotes, next: "verify" }).screen()).toContain("4 REPAIR IT")
-  expect(learnerOf(lesson, [80, 24], { ...noNotes, isOver: true }).screen()).toContain("1 PREDICT")
+  expect(learnerOf(lesson, [80, 24], { ...noProgress, next: "verify" }).screen()).toContain("4 REPAIR IT")
+  expect(learnerOf(lesson, [80, 24], { ...noProgress, isOver: true }).screen()).toContain("1 PREDICT")
 })

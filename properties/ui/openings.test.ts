@@ -47,7 +47,7 @@ it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name
   controller.press(/Press (.)\./.exec(question)?.[1] ?? "space")
   const hasBroken = () => session.violations.some((each) => about.includes(each.name))
   for (let waited = 0; waited < timeoutMillis && !hasBroken(); waited += frame) controller.frame(frame)
-  const { broken, playing } = controller.scene()
+  const { violation: broken, playing } = controller.scene()
   expect(about).toContain(broken?.name)
   const { violation } = session.run.invariants.find((each) => inPart(each.part, each.name) === broken?.name) ?? {}
   expect(violation?.steps?.length).toBeGreaterThanOrEqual(3)

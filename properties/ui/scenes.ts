@@ -103,7 +103,7 @@ export const scenes = {
     ),
   "a partition tears the picture": () => {
     const controller = startScenario("replication/split-brain")
-    while (controller.session.view.troubles.length === 0) controller.frame(10)
+    while (controller.session.view.activeFaults.length === 0) controller.frame(10)
     return press(controller, "space")
   },
   "keys move to a new shard": () => press(wait(startScenario("ring/join-under-load"), 30), "space"),

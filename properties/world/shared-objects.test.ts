@@ -8,14 +8,14 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Outcome, ok } from "#consistency"
 import type { System } from "#kit"
-import { drawValues, type Input, inputFormat, ordinaryStorm, run, type Scenario, storm } from "#run"
+import { defaultStormOptions, drawValues, type Input, inputFormat, run, type Scenario, storm } from "#run"
 import { scenarios } from "#scenarios"
-import { Network, ordinaryTopology } from "#world"
+import { defaultTopology, Network } from "#world"
 import { millis, second, withoutStackTraces } from "./test-world.ts"
 
 const storms = scenarios.filter(({ name }) => name.endsWith("/storm"))
 const each = Math.ceil(30 / storms.length)
-const short = { ...ordinaryStorm, millis: 1600, operations: 40, faults: 8 }
+const short = { ...defaultStormOptions, millis: 1600, operations: 40, faults: 8 }
 
 interface Counter {
   count: number
@@ -76,7 +76,7 @@ const counted = (how: "in place" | "in a copy", check: boolean): string => {
   const scenario: Scenario = {
     name: "counting/twice",
     summary: "a message is counted twice",
-    parts: { "": { system: counting(how), parameters: {}, design: {}, topology: ordinaryTopology } },
+    parts: { "": { system: counting(how), parameters: {}, design: {}, topology: defaultTopology } },
     expects: "holds",
     about: [],
     story: () => input,

@@ -1,7 +1,7 @@
 /** Helpers for tests of small worlds: a builder, minimal node programs, and queries on the trace. */
 import * as Effect from "effect/Effect"
 import { Kind, kindName, type Reason, reasons, type Strategy, type Trace } from "#sim"
-import { type Fault, type FaultKind, Network, ordinaryTopology, type Program, type Topology, World } from "#world"
+import { defaultTopology, type Fault, type FaultKind, Network, type Program, type Topology, World } from "#world"
 
 export interface TestWorldOptions {
   readonly seed?: number
@@ -34,7 +34,7 @@ export const testWorld = (programs: Readonly<Record<string, Program>>, more: Tes
       region: more.regions?.[id] ?? "east",
       client: more.clients?.includes(id) ?? false,
       part: "",
-      topology: { ...ordinaryTopology, ...more.topology },
+      topology: { ...defaultTopology, ...more.topology },
       program,
     })),
   })

@@ -4,7 +4,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Kind } from "#sim"
 import { earth } from "#systems"
-import { type Coordinates, kilometresBetween, lightInGlass, Network } from "#world"
+import { type Coordinates, fibreMicrosPerKilometre, kilometresBetween, Network } from "#world"
 import { eventBudget, listener, second, testWorld } from "./test-world.ts"
 
 const place = fc.record({
@@ -54,7 +54,7 @@ describe("the speed of light in fibre, plus 10 ms for each last mile,", () => {
 
   // Source: article 004, lines 237 to 240. Real cable routes are up to 1/3 longer than the great circle.
   it.each(article)("explains most of the article's round-trip time to %s", (_, city, reported) => {
-    const there = kilometresBetween(virginia, city as Coordinates) * lightInGlass
+    const there = kilometresBetween(virginia, city as Coordinates) * fibreMicrosPerKilometre
     const millis = (2 * there) / 1000 + 20
     expect(millis / reported).toBeGreaterThan(0.7)
     expect(millis / reported).toBeLessThan(1.2)

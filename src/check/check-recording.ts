@@ -25,7 +25,7 @@ import type { IsolationLevel } from "./isolation/level.ts"
 import { checkRegisterTransactions, type RegisterTransactionsResult } from "./isolation/registers/check.ts"
 import { explainRegisterTransactions } from "./isolation/registers/explain.ts"
 import type { RegisterTransactionHistory, TransactionHistory } from "./isolation/transaction.ts"
-import { explainLadder, ladder, rungNames } from "./models/hierarchy.ts"
+import { checkHierarchy, consistencyModels, explainHierarchy } from "./models/hierarchy.ts"
 import { drawDiagram, operationFormatter } from "./svg.ts"
 import { type BankOptions, banks } from "./workloads/bank.ts"
 import { counters } from "./workloads/counter.ts"
@@ -40,7 +40,7 @@ export interface GuaranteeVerdict {
   readonly verdict: Verdict
 }
 
-export interface Judgement {
+export interface CheckResult {
   readonly verdict: Verdict
   readonly model: ModelName
   /** The checker that gave the verdict. */
@@ -67,7 +67,7 @@ export interface RecordingCheckOptions {
   readonly ladder?: boolean
 }
 
-type CheckerResult = Pick<Judgement, "level" | "verdict" | "anomaly" | "evidence" | "ladder" | "explanation">
+type CheckerResult = Pick<CheckResult, "level" | "verdict" | "anomaly" | "evidence" | "ladder" | "explanation">
 
 const millis = (nanos: number): string => `${Math.round(nanos / 1e3) / 1e3} ms`
 
@@ -123,7 +123,7 @@ const checkRegister = (
   if (found.verdict !== "holds") return found
   return {
     ...found,
-    ladder: rungNames.map((name) => ({ name, verdict: "holds" })),
+    ladder: consistencyModels.map((name) => ({ name, verdict: "holds" })),
     explanation: [
       ...found.explanation,
       "",
@@ -132,7 +132,7 @@ const checkRegister = (
   }
 }
 
-export interface JudgedLadder {
+export interface WeakerModelsResult {
   /** The verdicts, from the strongest model to the weakest. */
   readonly ladder: readonly GuaranteeVerdict[]
   readonly explanation: readonly string[]
@@ -142,23 +142,23 @@ export interface JudgedLadder {
  * Checks a register history against the models weaker than linearizability. Returns undefined for other models. Unless
  * `options.ladder` is set, it also returns undefined if the verdict is not `violated` or the history is too large.
  */
-export const judgeLadder = (
+export const checkWeakerModels = (
   recording: Recording,
-  { verdict, ladder: known }: Judgement,
+  { verdict, ladder: known }: CheckResult,
   { unit, ladder: isAsked = false }: RecordingCheckOptions = {},
-): JudgedLadder | undefined => {
+): WeakerModelsResult | undefined => {
   if (recording.model !== "register") return undefined
   const { history, initial } = recording
   if (!isAsked && (verdict !== "violated" || !isSmallEnough(history))) return undefined
-  const whole = ladder(history, { initial })
+  const whole = checkHierarchy(history, { initial })
   // The linearizability verdict already has its own explanation.
-  const below = whole.rungs.filter(({ name }) => name !== "linearizable")
+  const below = whole.models.filter(({ name }) => name !== "linearizable")
   return {
     ladder: [
       ...known.filter(({ name }) => name === "linearizable"),
       ...below.map(({ name, verdict }) => ({ name, verdict })),
     ],
-    explanation: explainLadder({ ...whole, rungs: below }, durationFormatter(unit)),
+    explanation: explainHierarchy({ ...whole, models: below }, durationFormatter(unit)),
   }
 }
 
@@ -248,7 +248,7 @@ const runChecker = (recording: Recording, options: RecordingCheckOptions): Check
 const bankOptions = (initial: Value): BankOptions =>
   typeof initial === "number" ? { total: initial } : { mayOwe: initial === "negative" }
 
-const engineOf = ({ model }: Recording): Judgement["engine"] => {
+const engineOf = ({ model }: Recording): CheckResult["engine"] => {
   if (model === "transactions" || model === "rw-register") return "transactions"
   const promises: readonly Recording["model"][] = [
     "set",
@@ -263,7 +263,7 @@ const engineOf = ({ model }: Recording): Judgement["engine"] => {
 }
 
 /** Checks a recording against its model. Throws only if a checker's proof fails verification, which is a bug. */
-export const judgeRecording = (recording: Recording, options: RecordingCheckOptions = {}): Judgement => ({
+export const checkRecording = (recording: Recording, options: RecordingCheckOptions = {}): CheckResult => ({
   model: recording.model === "transactions" ? "list-append" : recording.model,
   engine: engineOf(recording),
   operations: recording.history.length,
@@ -277,19 +277,19 @@ const conditionalVerdicts: Readonly<Record<Verdict, string>> = {
 }
 
 /** Returns one sentence for each other interpretation of the recording that is worth reporting, with its verdict. */
-export const otherwise = ({ others, unit }: Reading, { verdict, evidence }: Judgement): readonly string[] =>
+export const alternativeVerdicts = ({ others, unit }: Reading, { verdict, evidence }: CheckResult): readonly string[] =>
   others.flatMap(({ what, isExcuse, recording }) => {
     if (isExcuse && verdict !== "violated") return []
     // Try the interpretation on the evidence first, because the whole history may have a million operations.
-    if (isExcuse && judgeRecording(recording(new Set(evidence))).verdict === "violated") return []
-    const other = judgeRecording(recording(), { unit })
+    if (isExcuse && checkRecording(recording(new Set(evidence))).verdict === "violated") return []
+    const other = checkRecording(recording(), { unit })
     return isExcuse && other.verdict !== "holds" ? [] : [`If ${what}, ${conditionalVerdicts[other.verdict]}.`]
   })
 
 /** Draws the verdict as an SVG diagram. */
-export const pictureOf = (
+export const recordingToSvg = (
   { recording, unit }: Reading,
-  { evidence, anomaly, verdict, model, explanation }: Judgement,
+  { evidence, anomaly, verdict, model, explanation }: CheckResult,
   title: string,
 ): string =>
   drawDiagram({

@@ -1,11 +1,11 @@
 /** The checker of recorded histories: file formats, consistency models, transaction isolation and workloads. */
 export {
-  type JudgedLadder,
-  type Judgement,
-  judgeLadder,
-  judgeRecording,
-  otherwise,
-  pictureOf,
+  alternativeVerdicts,
+  type CheckResult,
+  checkRecording,
+  checkWeakerModels,
+  recordingToSvg,
+  type WeakerModelsResult,
 } from "./check-recording.ts"
 export { writeRecording } from "./formats/json-lines-writer.ts"
 export { type ModelChoice, modelNames, parseModel } from "./formats/model-selection.ts"
@@ -29,12 +29,12 @@ export type {
 export { checkCausal, checkCausalConvergence, checkWeaklyCausal } from "./models/causal.ts"
 export type { Finding } from "./models/finding.ts"
 export {
-  explainLadder,
+  type ConsistencyModel,
+  checkHierarchy,
+  consistencyModels,
+  explainHierarchy,
   type HierarchyOptions,
-  ladder,
-  type Rung,
-  type RungName,
-  rungNames,
+  type ModelFinding,
 } from "./models/hierarchy.ts"
 export type { Access, AccessHistory, OrderOptions } from "./models/relations.ts"
 export { checkSequential } from "./models/sequential.ts"

@@ -157,7 +157,7 @@ const unkeyedFormatter = (recording: Recording) => {
   const by =
     <State, Input>(model: Model<State, Input, unknown>) =>
     ({ input, outcome }: Recorded<Input>): string =>
-      model.say(input, outcome)
+      model.format(input, outcome)
   switch (recording.model) {
     case "register":
     case "cas-register":

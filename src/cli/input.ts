@@ -6,15 +6,15 @@ import {
   withFaults as addFaults,
   applyDesign,
   decodeToken,
+  findByName,
   type Input,
   inPart,
   listed,
-  named,
   parametersOf,
   Run,
   readSaved,
   type Scenario,
-  wrongInput,
+  validateInput,
 } from "#run"
 import { scenarios as builtIn } from "#scenarios"
 import { accept, find, note, parseDesign, parseDuration, parseInteger, refuse } from "./usage.ts"
@@ -79,7 +79,7 @@ const changedParameters = (original: Scenario, { fixed = {} }: Scenario) =>
 export const refuseUntuned = (original: Scenario, scenario: Scenario, seed: number, events = defaultCheckedEvents) =>
   Effect.suspend(() => {
     const values = changedParameters(original, scenario)
-    if (values.length === 0 || named(builtIn, original.name.replace(/\+monitoring$/, "")) === undefined) {
+    if (values.length === 0 || findByName(builtIn, original.name.replace(/\+monitoring$/, "")) === undefined) {
       return Effect.void
     }
     const found = violationsOf(scenario, seed, events)
@@ -111,6 +111,6 @@ export const loadRecorded = Effect.fnUntraced(function* (what: string, scenarios
   // Applying the design replaces earlier names of its values. A design that cannot be applied is refused below.
   const renamed = applyDesign(scenario, recorded.input, recorded.input.design)
   const input = { ...(renamed._tag === "ok" ? renamed.input : recorded.input), scenario: scenario.name }
-  const wrong = wrongInput(scenario, input)
+  const wrong = validateInput(scenario, input)
   return wrong === undefined ? { ...recorded, scenario, input } : yield* refuse(wrong)
 })

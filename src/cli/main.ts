@@ -17,7 +17,7 @@ import { shake } from "./commands/shake.ts"
 import { work } from "./commands/work.ts"
 import { collectGarbageSooner } from "./process/heap.ts"
 import { invocationOf } from "./process/invocation.ts"
-import { watchLoops } from "./process/loop-detector.ts"
+import { startLoopDetector } from "./process/loop-detector.ts"
 
 /** The commands, in the order of `--help`. */
 export const commands = [
@@ -41,7 +41,7 @@ export const invoke = invocationOf(root.pipe(Command.withSubcommands(commands)))
 
 export const main = async (args: readonly string[]): Promise<void> => {
   // Only loaded systems need the detector, because the built-in ones are tested for infinite loops.
-  if (args.some((each) => each.startsWith("--load"))) watchLoops()
+  if (args.some((each) => each.startsWith("--load"))) startLoopDetector()
   // A token is untrusted, and may describe a run that needs a lot of memory.
   if (args.includes("replay")) collectGarbageSooner()
   process.exitCode = await Effect.runPromise(invoke(args))

@@ -4,7 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { formatTime, type Input, processorMillis, type Run, type RunResult, runInSteps, type Scenario } from "#run"
+import { cpuTimeMillis, formatTime, type Input, type Run, type RunResult, runInSteps, type Scenario } from "#run"
 import { formatClock, statusLine } from "./output/progress.ts"
 import { awaitSignal, nextMacrotask } from "./process/events.ts"
 import { heapUsed } from "./process/heap.ts"
@@ -50,7 +50,7 @@ export const runWithLimits = Effect.fnUntraced(function* (
   const memory = Option.isNone(maxMemory) ? defaultMaxMemory : yield* accept(parseSize("max-memory", maxMemory.value))
   const time = Option.isNone(maxTime) ? defaultTime : yield* accept(parseDuration("max-time", maxTime.value, 1))
   const startedAt = performance.now()
-  const end = processorMillis() + time / 1000
+  const end = cpuTimeMillis() + time / 1000
   // A garbage collection takes longer than most runs, so the baseline is exact only with `--max-memory`.
   const before = heapUsed(Option.isNone(maxMemory) ? Number.POSITIVE_INFINITY : 0)
   const line = statusLine()
@@ -73,7 +73,7 @@ export const runWithLimits = Effect.fnUntraced(function* (
       else if (run.world.simulation.events >= events) stop(` after ${events} events; raise the limit with --max-events`)
       else if (heapUsed(before + memory) > before + memory)
         stop(`: the run needs more than ${memory / 1e6} MB; raise the limit with --max-memory`)
-      else if (processorMillis() > end)
+      else if (cpuTimeMillis() > end)
         stop(`: the run needs more than ${formatTime(time)} of CPU time; raise the limit with --max-time`)
       if (performance.now() - startedAt < progressAfterMillis) continue
       line?.write(formatRunProgress(run))

@@ -11,18 +11,18 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import {
   asciiOnly,
+  describeFaultWithTime,
+  endedWithoutVerdict,
   firstViolated,
+  formatUntolerated,
   inPart,
-  isMistaken,
-  legible,
   type RunResult,
   type Scenario,
-  sayFaultAt,
-  sayUntolerated,
+  textSanitizer,
   tokenOfRun,
-  withLoaded,
+  withLoadFlags,
 } from "#run"
-import type { Ended, Ending, Recent, ShowOptions } from "#ui"
+import type { RecentSession, ScreenResult, SessionResult, ShowOptions } from "#ui"
 import { buildReport, save, withTimeLimit } from "./output/report.ts"
 import { exitWith, exitWithInternalError, exitWithRunError } from "./process/exit-code.ts"
 import { refuse } from "./usage.ts"
@@ -31,14 +31,14 @@ const seconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} 
 
 const signs = { violated: "✗", holds: "✔", unknown: "…" } as const
 
-const formatDesignRun = ({ label, verdict, brokeAt }: Ending["designRuns"][number]): string =>
-  `${label} ${signs[verdict]}${brokeAt === undefined ? "" : ` at ${seconds(brokeAt)}`}`
+const formatDesignRun = ({ label, verdict, violatedAt }: SessionResult["designRuns"][number]): string =>
+  `${label} ${signs[verdict]}${violatedAt === undefined ? "" : ` at ${seconds(violatedAt)}`}`
 
 /** Formats a run's verdict and faults as one line. */
 const formatResult = (result: RunResult): string => {
   const { input, verdict } = result
   const violated = firstViolated(result)
-  const faults = input.faults.length === 0 ? "" : `, ${input.faults.map(sayFaultAt).join(", ")}`
+  const faults = input.faults.length === 0 ? "" : `, ${input.faults.map(describeFaultWithTime).join(", ")}`
   const outcome =
     violated?.violation === undefined
       ? verdict
@@ -48,7 +48,7 @@ const formatResult = (result: RunResult): string => {
 
 /** The text that is printed after a session. `load` has the files of `--load`, for the replay command. */
 const formatSessionSummary = (
-  { result, designRuns, otherwise }: Ending,
+  { result, designRuns, otherwise }: SessionResult,
   load: readonly string[],
 ): readonly string[] => {
   const { scenario, input, verdict } = result
@@ -61,15 +61,15 @@ const formatSessionSummary = (
       ? []
       : [
           `✗ ${inPart(violated.part, violated.name)}, violated at ${seconds(violated.violation.at)}`,
-          `  ${legible(input)(violated.violation.because)}`,
-          ...(violated.untolerated === undefined ? [] : [`  ${sayUntolerated(violated.untolerated)}`]),
+          `  ${textSanitizer(input)(violated.violation.because)}`,
+          ...(violated.untolerated === undefined ? [] : [`  ${formatUntolerated(violated.untolerated)}`]),
         ]),
-    ...(input.faults.length === 0 ? [] : [`  faults: ${input.faults.map(sayFaultAt).join(", ")}`]),
+    ...(input.faults.length === 0 ? [] : [`  faults: ${input.faults.map(describeFaultWithTime).join(", ")}`]),
     ...(designRuns.length < 2 ? [] : [`  designs: ${designRuns.map(formatDesignRun).join(" │ ")}`]),
     "",
     token === undefined
       ? "This run is too long for a token. Pass --save FILE next time to record it."
-      : `replay  ${withLoaded(`npx snowglobe replay ${token}`, load)}`,
+      : `replay  ${withLoadFlags(`npx snowglobe replay ${token}`, load)}`,
     ...(others.length === 0 ? [] : [`        to replay it under the other design, add${others.join("")}`]),
   ]
 }
@@ -79,13 +79,13 @@ const maxRecentSessions = 12
 const pathOf = ({ XDG_STATE_HOME: state }: NodeJS.ProcessEnv): string =>
   join(state || join(homedir(), ".local", "state"), "snowglobe", "recent.json")
 
-const isRecent = (value: unknown): value is Recent => {
-  const { token, words } = (value ?? {}) as Partial<Recent>
+const isRecent = (value: unknown): value is RecentSession => {
+  const { token, words } = (value ?? {}) as Partial<RecentSession>
   return typeof token === "string" && typeof words === "string"
 }
 
 /** The recent sessions, latest first, from `$XDG_STATE_HOME/snowglobe` or `~/.local/state/snowglobe`. Empty if the file is unreadable. */
-const recentSessions = (env: NodeJS.ProcessEnv): readonly Recent[] => {
+const recentSessions = (env: NodeJS.ProcessEnv): readonly RecentSession[] => {
   try {
     const kept: unknown = JSON.parse(readFileSync(pathOf(env), "utf8"))
     return Array.isArray(kept) ? kept.filter(isRecent).slice(0, maxRecentSessions) : []
@@ -94,7 +94,7 @@ const recentSessions = (env: NodeJS.ProcessEnv): readonly Recent[] => {
   }
 }
 
-const rememberSession = (env: NodeJS.ProcessEnv, session: Recent): void => {
+const rememberSession = (env: NodeJS.ProcessEnv, session: RecentSession): void => {
   const path = pathOf(env)
   const others = recentSessions(env).filter(({ token }) => token !== session.token)
   try {
@@ -116,7 +116,7 @@ export const supportsTui = (): boolean =>
 const signalCodes = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
 
 /** Prints the output that was held back while the UI was open, and sets the exit code after a signal or an error. */
-export const reportTuiExit = Effect.fnUntraced(function* (ended: Ended) {
+export const reportTuiExit = Effect.fnUntraced(function* (ended: ScreenResult) {
   for (const line of ended.printed) yield* Console.error(line)
   if (ended.by === "signal") yield* exitWith(signalCodes[ended.signal])
   if (ended.by === "error") {
@@ -142,7 +142,7 @@ export const requireTui = Effect.fnUntraced(function* (
 })
 
 /** Adds a session to the recent sessions, unless it is too long for a token. */
-const remember = ({ result }: Ending): void => {
+const remember = ({ result }: SessionResult): void => {
   const token = tokenOfRun(result)
   if (token !== undefined) rememberSession(process.env, { token, words: formatResult(result) })
 }
@@ -155,7 +155,7 @@ export const openTui = Effect.fnUntraced(function* (scenario: Scenario, options:
     show({ stdin, stdout, process, scenario, recent: recentSessions(process.env), ...rest }),
   )
   const { outcome, defect } = ending.result
-  if (isMistaken(ending.result)) yield* exitWithRunError(defect ?? outcome)
+  if (endedWithoutVerdict(ending.result)) yield* exitWithRunError(defect ?? outcome)
   yield* reportTuiExit(ended)
   remember(ending)
   const lines = [...(frame === undefined ? [] : [frame, ""]), ...formatSessionSummary(ending, load)]

@@ -6,16 +6,16 @@ import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import {
+  closestName,
   describeRanges,
+  findByName,
+  formatFileError,
   formatTime,
-  instead,
-  latest,
-  named,
-  nearest,
+  formatUnknownName,
+  maxRunMicros,
   parseTime,
   quote,
   type Scenario,
-  trouble,
   withParameters,
 } from "#run"
 import { clearProgress } from "./output/progress.ts"
@@ -32,7 +32,7 @@ export const accept = <A>(result: Result.Result<A, string>): Effect.Effect<A, Us
 export const readText = (path: string): Effect.Effect<string, UsageError> =>
   Effect.try({
     try: () => readFileSync(path, "utf8"),
-    catch: (error) => new UsageError({ line: `cannot read ${path}: ${trouble(error)}` }),
+    catch: (error) => new UsageError({ line: `cannot read ${path}: ${formatFileError(error)}` }),
   })
 
 export const printError = (line: string) => Console.error(`snowglobe: ${line.replace(/\s+/g, " ")}`)
@@ -57,9 +57,9 @@ export const parseDuration = (flag: string, text: string, min: number): Result.R
   if (micros === undefined) {
     return Result.fail(`--${flag} ${quote(text)} ${text.startsWith("-") ? "is negative; it " : ""}${right}`)
   }
-  return micros >= min && micros <= latest
+  return micros >= min && micros <= maxRunMicros
     ? Result.succeed(micros)
-    : Result.fail(`--${flag} ${quote(text)} must be from ${formatTime(min)} to ${formatTime(latest)}`)
+    : Result.fail(`--${flag} ${quote(text)} must be from ${formatTime(min)} to ${formatTime(maxRunMicros)}`)
 }
 
 /** Parses a flag's value, such as `400MB`, into bytes. */
@@ -106,11 +106,11 @@ export const find = <A extends { readonly name: string; readonly aliases?: reado
   word: string,
   all: readonly A[],
 ): Result.Result<A, string> => {
-  const found = named(all, word)
+  const found = findByName(all, word)
   if (found !== undefined) return Result.succeed(found)
   const names = all.map((each) => each.name)
-  if (names.length <= maxListedNames) return Result.fail(instead(word, names, noun))
-  const meant = nearest(word, names)
+  if (names.length <= maxListedNames) return Result.fail(formatUnknownName(word, names, noun))
+  const meant = closestName(word, names)
   const hint = meant === undefined ? "" : `did you mean ${meant}? `
   return Result.fail(`unknown ${noun} ${quote(word)}; ${hint}see snowglobe list, or add your own with --load FILE`)
 }
@@ -139,7 +139,7 @@ export const formatCliError = (error: CliError.CliError): string => {
     case "UnrecognizedOption":
       return `unknown flag ${quote(error.option)}${suggestion(error.suggestions)}`
     case "UnknownSubcommand":
-      return instead(error.subcommand, commands, "command")
+      return formatUnknownName(error.subcommand, commands, "command")
     case "MissingArgument":
       return `missing argument <${error.argument}>`
     case "UnexpectedArgument":

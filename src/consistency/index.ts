@@ -32,7 +32,7 @@ export { empty, type QueueInput, queue, unorderedQueue } from "./linearizable/mo
 export { type CasRegisterInput, casRegister, type RegisterInput, register } from "./linearizable/models/register.ts"
 export { LinearizabilityMonitor } from "./linearizable/monitor.ts"
 export { drawTimeline } from "./linearizable/timeline.ts"
-export { replays } from "./linearizable/verify.ts"
+export { isValidWitness } from "./linearizable/verify.ts"
 export { Memory, ownReads, ownWrites, type SessionRule } from "./session-rules.ts"
 export {
   formatEntry,

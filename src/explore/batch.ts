@@ -16,7 +16,7 @@ import {
   type Scenario,
 } from "#run"
 import { cachedInputOfRun } from "./random-input.ts"
-import { type EveryKind, everyKinds, exhaustiveFaults } from "./targeted/exhaustive.ts"
+import { type ExhaustiveKind, exhaustiveFaults, exhaustiveKinds } from "./targeted/exhaustive.ts"
 import { type BatchRun, targetedRun } from "./targeted/targeted.ts"
 
 export const BatchOptions = Schema.Struct({
@@ -29,21 +29,21 @@ export const BatchOptions = Schema.Struct({
   /**
    * Searches exhaustively: injects each possible single fault of this kind into the script, instead of random faults.
    */
-  every: Schema.optionalKey(Schema.Literals(everyKinds)),
+  every: Schema.optionalKey(Schema.Literals(exhaustiveKinds)),
   /** Limits `every` to faults right after a step whose description contains this text. */
   after: Schema.optionalKey(Schema.String),
 })
 export type BatchOptions = typeof BatchOptions.Type
 
 /** Applies a batch's design to an input, and normalises the input. */
-export const underBatch = (scenario: Scenario, drawn: Input, design: Design): Input => {
+export const withBatchDesign = (scenario: Scenario, drawn: Input, design: Design): Input => {
   const applied = applyDesign(scenario, drawn, design)
   return applied._tag === "ok" ? normalise(scenario, applied.input) : drawn
 }
 
 /** The scenario's script under the batch's design, without its faults. */
 const faultFreeScript = (scenario: Scenario, { seed, design = {} }: BatchOptions): Input => ({
-  ...underBatch(scenario, scenario.story(seed), design),
+  ...withBatchDesign(scenario, scenario.story(seed), design),
   faults: [],
 })
 
@@ -53,7 +53,7 @@ const planned = new WeakMap<Scenario, { readonly name: string; readonly faults: 
 const plannedFaults = (
   scenario: Scenario,
   options: BatchOptions,
-  kind: EveryKind,
+  kind: ExhaustiveKind,
 ): ReturnType<typeof exhaustiveFaults> => {
   const name = JSON.stringify([kind, options.seed, options.design, options.after])
   const known = planned.get(scenario)
@@ -84,7 +84,7 @@ export const nextRecording = (nth: number): number => {
  */
 export const runOfBatch = (scenario: Scenario, options: BatchOptions, nth: number): BatchRun => {
   const { seed, design = {}, corpus = [], every } = options
-  const under = (drawn: Input) => underBatch(scenario, drawn, design)
+  const under = (drawn: Input) => withBatchDesign(scenario, drawn, design)
   if (every !== undefined) {
     const faults = (nth === 0 ? undefined : plannedFaults(scenario, options, every)[nth - 1]?.()) ?? []
     const how = nth === 0 ? "the scenario without its scripted faults" : `every single ${nameOfFault(every)} in turn`
@@ -113,12 +113,12 @@ export const unrecorded = {
  * Executes a run of a batch. A run that has already begun is continued, which halves its cost. If it fails, it is
  * repeated from the start, so that every failure is reproducible from its input.
  */
-export const playOfBatch = (
+export const executeBatchRun = (
   scenario: Scenario,
   { input, begun }: Pick<BatchRun, "input" | "begun">,
   options: Pick<RunOptions, "stopAtViolation" | "only"> = {},
 ): RunResult => {
-  const result = options.only === undefined ? begun?.play() : undefined
+  const result = options.only === undefined ? begun?.runToEnd() : undefined
   const passed = (result?.outcome === "done" || result?.outcome === "horizon") && result.verdict !== "violated"
   return passed ? result : run(scenario, input, { ...unrecorded, ...options })
 }

@@ -6,7 +6,16 @@
 import { mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import { type Input, named, quote, readSaved, type Scenario, saveInput, trouble, wrongInput } from "#run"
+import {
+  findByName,
+  formatFileError,
+  type Input,
+  quote,
+  readSaved,
+  type Scenario,
+  saveInput,
+  validateInput,
+} from "#run"
 
 /** A corpus file is named after the scenario, the violated invariant and the digest. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>
@@ -30,22 +39,22 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     names = readdirSync(folder)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return Result.succeed([])
-    return Result.fail(`cannot read the corpus ${quote(folder)}: ${trouble(error)}`)
+    return Result.fail(`cannot read the corpus ${quote(folder)}: ${formatFileError(error)}`)
   }
   const all: CorpusEntry[] = []
   for (const name of [...names].filter((each) => each.endsWith(".json")).sort()) {
     const path = join(folder, name)
     const read = readSaved(path)
     if (Result.isFailure(read)) return Result.fail(read.failure)
-    if (named([scenario], read.success.input.scenario) === undefined) continue
+    if (findByName([scenario], read.success.input.scenario) === undefined) continue
     const input = { ...read.success.input, scenario: scenario.name, design: {} }
-    all.push({ path, input, wrong: wrongInput(scenario, input) })
+    all.push({ path, input, wrong: validateInput(scenario, input) })
   }
   return Result.succeed(all)
 }
 
 /** Saves a counterexample to a corpus, and returns the file's path. Fails with a one-line error. */
-export const keepInCorpus = (
+export const saveToCorpus = (
   folder: string,
   input: Input,
   invariant: string,
@@ -54,7 +63,7 @@ export const keepInCorpus = (
   try {
     mkdirSync(folder, { recursive: true })
   } catch (error) {
-    return Result.fail(`cannot write the corpus ${quote(folder)}: ${trouble(error)}`)
+    return Result.fail(`cannot write the corpus ${quote(folder)}: ${formatFileError(error)}`)
   }
   const path = join(folder, nameOf(input, invariant, digest))
   return Result.map(saveInput(path, input, digest, invariant), () => path)

@@ -1,38 +1,52 @@
 /** Many runs: random and targeted search for a violation, shrinking, and the matrix of designs and invariants. */
-export { BatchOptions, inputOfBatch, nextRecording, playOfBatch, runOfBatch, sizeOfBatch, underBatch } from "./batch.ts"
-export { keepInCorpus, readCorpus } from "./corpus.ts"
+export {
+  BatchOptions,
+  executeBatchRun,
+  inputOfBatch,
+  nextRecording,
+  runOfBatch,
+  sizeOfBatch,
+  withBatchDesign,
+} from "./batch.ts"
+export { readCorpus, saveToCorpus } from "./corpus.ts"
 export {
   type Cell,
-  type Judged,
-  judgeVariant,
+  checkVariant,
+  defaultMatrixRuns,
   replayCounterexample,
-  storiesOf,
-  usualMatrixRuns,
+  scriptsOfVariant,
   type Variant,
+  type VariantResult,
   variantOf,
   variantsOf,
 } from "./matrix.ts"
-export { filesToLoad, formatOutside, outliving, repeating, unrepeatable } from "./module-state.ts"
-export { lostRun, type Piece, Sum } from "./partial-result.ts"
+export {
+  determinismCheck,
+  filesToLoad,
+  formatLeakedState,
+  formatModuleState,
+  formatNondeterminism,
+} from "./module-state.ts"
+export { Aggregate, type Chunk, lostRun } from "./partial-result.ts"
 export { inputOfRun } from "./random-input.ts"
-export { concluded, type ShakeOptions, type ShakeResult, shake, shrinkFound, type ViolationFound } from "./shake.ts"
+export { type ShakeOptions, type ShakeResult, shake, shrinkFound, toShakeResult, type ViolationFound } from "./shake.ts"
 export { type Counterexample, type Shrunk, shrink } from "./shrink/shrink.ts"
 export {
   addTallies,
-  type Break,
   checkOneRun,
-  type Discovery,
   distinct,
   emptyTally,
   minExercisedRuns,
   rarelyChecked,
   requiredIn,
-  Swept,
+  type SweepFinding,
+  SweepResult,
   signatureOf,
   sweep,
   Tally,
   toShrink,
+  type ViolationFinding,
   whyInconclusive,
 } from "./sweep.ts"
-export { claimOf, coveredBy, type EveryKind, everyKinds } from "./targeted/exhaustive.ts"
+export { claimOf, coveredBy, type ExhaustiveKind, exhaustiveKinds } from "./targeted/exhaustive.ts"
 export { targetedRun } from "./targeted/targeted.ts"

@@ -7,9 +7,9 @@ import { isDeepStrictEqual } from "node:util"
 import * as Result from "effect/Result"
 import type { Verdict } from "#consistency"
 import { type Design, declarationOf, type System } from "#kit"
-import { decodeToken, endedInError, firstViolated, type Input, type Scenario, wrongWith } from "#run"
-import { inBatch, traced } from "#sim"
-import { playOfBatch, runOfBatch, underBatch } from "./batch.ts"
+import { decodeToken, endedInError, firstViolated, type Input, type Scenario, validateDesignAndSize } from "#run"
+import { inBatch, withStackTraces } from "#sim"
+import { executeBatchRun, runOfBatch, withBatchDesign } from "./batch.ts"
 import { shrink } from "./shrink/shrink.ts"
 import { minExercisedRuns } from "./sweep.ts"
 
@@ -47,7 +47,7 @@ export interface Cell {
 }
 
 /** The cells of a variant. There are none if a run ended in an error. */
-export interface Judged {
+export interface VariantResult {
   readonly cells: readonly Cell[]
   readonly defect?: { readonly input: Input; readonly line: string }
 }
@@ -75,13 +75,13 @@ export const variantsOf = (system: AnySystem): readonly Variant[] =>
 /** The input of a stored counterexample, if it still violates the invariant under faults that the design tolerates. */
 export const replayCounterexample = (storm: Scenario, token: string, invariant: string): Input | undefined => {
   const input = Result.getOrUndefined(decodeToken(token, [storm]))?.input
-  if (input?.scenario !== storm.name || wrongWith(storm, input) !== undefined) return undefined
-  const { verdict } = playOfBatch(storm, { input }, { only: invariant, stopAtViolation: true })
+  if (input?.scenario !== storm.name || validateDesignAndSize(storm, input) !== undefined) return undefined
+  const { verdict } = executeBatchRun(storm, { input }, { only: invariant, stopAtViolation: true })
   return verdict === "violated" ? input : undefined
 }
 
 /** The default number of runs per design. Half of them are targeted, and those find more than 300 random runs do. */
-export const usualMatrixRuns = 80
+export const defaultMatrixRuns = 80
 /**
  * The search uses up to this many times the runs if a declared violation is missing, or an invariant was rarely
  * checked.
@@ -89,7 +89,11 @@ export const usualMatrixRuns = 80
 const maxRunsFactor = 15
 
 /** The scripts of the scenarios that use exactly this design, as inputs of the system's storm scenario. */
-export const storiesOf = (scenarios: readonly Scenario[], storm: Scenario, { design }: Variant): readonly Input[] => {
+export const scriptsOfVariant = (
+  scenarios: readonly Scenario[],
+  storm: Scenario,
+  { design }: Variant,
+): readonly Input[] => {
   const [system] = Object.values(storm.parts).map((part) => part.system)
   return scenarios.flatMap((scenario) => {
     const { "": part, ...others } = scenario.parts
@@ -131,7 +135,7 @@ export interface VariantOptions {
   /** Executes all runs, to find out what else a flawed design violates. */
   readonly keepGoing?: boolean
   /** Also shrinks long counterexamples of declared violations, because their tokens will be printed. */
-  readonly isTold?: boolean
+  readonly shrinksLongInputs?: boolean
   readonly onRun?: (run: number) => void
 }
 
@@ -139,11 +143,11 @@ export interface VariantOptions {
  * Checks a variant on its system's storm scenario. It stops once every declared violation was found and the other
  * invariants were checked often enough. A correct design gets at least `runs` runs.
  */
-export const judgeVariant = (
+export const checkVariant = (
   scenario: Scenario,
   { design, declared }: Variant,
-  { seed, runs, known = [], keepGoing = false, isTold = false, onRun }: VariantOptions,
-): Judged => {
+  { seed, runs, known = [], keepGoing = false, shrinksLongInputs = false, onRun }: VariantOptions,
+): VariantResult => {
   const part = scenario.parts[""]
   const system = part?.system.name ?? scenario.name
   const { canBreak, unspecified } = declarationOf(part?.system ?? { designs: {} }, design)
@@ -160,24 +164,24 @@ export const judgeVariant = (
     )
   /** Shrinks a cell's counterexample if that is useful. Run 0 is the script, whose token is short already. */
   const shorter = ({ run, input }: ViolatingRun, invariant: string): Input =>
-    run === 0 || (declared[invariant] === "violated" && !(isTold && isLong(input)))
+    run === 0 || (declared[invariant] === "violated" && !(shrinksLongInputs && isLong(input)))
       ? input
-      : shrink(scenario, input, invariant, { most: maxCandidates, onTry: () => onRun?.(run), anyReason: true }).input
+      : shrink(scenario, input, invariant, { maxCandidates, onTry: () => onRun?.(run), anyReason: true }).input
   return inBatch(() => {
     let done = 0
     const scripts = isFlawed ? known : []
     const runOf = (nth: number) => {
       const script = scripts[nth - 1]
-      if (script !== undefined) return { input: underBatch(scenario, script, design) }
+      if (script !== undefined) return { input: withBatchDesign(scenario, script, design) }
       return runOfBatch(scenario, { seed, design }, nth === 0 ? 0 : nth - scripts.length)
     }
     for (; done < runs * maxRunsFactor && !isSettled(done); done++) {
       onRun?.(done)
       const next = runOf(done)
       const { input } = next
-      const result = playOfBatch(scenario, next)
+      const result = executeBatchRun(scenario, next)
       if (endedInError(result)) {
-        const again = traced(() => playOfBatch(scenario, { input }))
+        const again = withStackTraces(() => executeBatchRun(scenario, { input }))
         const line = firstViolated(again)?.violation?.because ?? `${again.outcome}: ${again.defect}`
         return { cells: [], defect: { input, line } }
       }

@@ -136,7 +136,7 @@ export const filesToLoad = ({ file }: Scenario): readonly string[] =>
   file === undefined || testFile.test(file) ? [] : [relative("", file)]
 
 /** Runs an input, and returns a function that runs it again and reports whether the result is unchanged. */
-export const repeating = (scenario: Scenario, input: Input): (() => boolean) => {
+export const determinismCheck = (scenario: Scenario, input: Input): (() => boolean) => {
   const play = () => {
     const { digest, invariants } = run(scenario, input, { keep: "nothing" })
     // State that an invariant keeps between runs changes its verdict, but not the trace.
@@ -147,15 +147,15 @@ export const repeating = (scenario: Scenario, input: Input): (() => boolean) => 
 }
 
 /** The advice for a run whose result changes after other runs. It names the leaking variables if they were found. */
-export const outliving = (scenario: Scenario): string =>
-  formatOutside(scenario) ??
+export const formatLeakedState = (scenario: Scenario): string =>
+  formatModuleState(scenario) ??
   "Some state outlives a run, such as a module-level variable; create it when the node starts"
 
-export const unrepeatable = (scenario: Scenario): string =>
-  `the same input gives a different result after other runs. ${outliving(scenario)}`
+export const formatNondeterminism = (scenario: Scenario): string =>
+  `the same input gives a different result after other runs. ${formatLeakedState(scenario)}`
 
 /** A one-line warning about a scenario's mutable module-level state; undefined if there is none. */
-export const formatOutside = (scenario: Scenario): string | undefined => {
+export const formatModuleState = (scenario: Scenario): string | undefined => {
   const outside = moduleStateOf(scenario)
   if (outside.length === 0) return undefined
   const names = outside.map(({ name, file, line }) => `\`${name}\` (${basename(file)}:${line})`).join(", ")

@@ -2,17 +2,17 @@
  * Combines the partial results of a batch. A chunk is the result of a range of runs, from any process, machine or CI
  * job. Chunks are added in the order of the runs, so the total does not depend on how the batch was split.
  */
-import { addTallies, type Discovery, distinct, emptyTally, type SweepOptions, type Swept } from "./sweep.ts"
+import { addTallies, distinct, emptyTally, type SweepFinding, type SweepOptions, type SweepResult } from "./sweep.ts"
 
-export interface Piece {
+export interface Chunk {
   readonly from: number
   /** The exclusive end of the range. */
   readonly to: number
-  readonly swept: Swept
+  readonly swept: SweepResult
 }
 
 /** The chunk for a run that hung or whose process died. */
-export const lostRun = (run: number, why: string): Piece => ({
+export const lostRun = (run: number, why: string): Chunk => ({
   from: run,
   to: run + 1,
   swept: {
@@ -22,19 +22,19 @@ export const lostRun = (run: number, why: string): Piece => ({
 })
 
 /** Accepts chunks in any order, and tracks the first missing run. */
-export class Sum {
+export class Aggregate {
   readonly #options: Pick<SweepOptions, "keepGoing" | "every">
   readonly #to: number
   /** Every run before this one is counted. */
   next: number
   #counted = emptyTally
-  readonly #findings: Discovery[] = []
+  readonly #findings: SweepFinding[] = []
   /** Chunks that arrived before an earlier chunk, by their first run. */
-  readonly #early = new Map<number, Piece>()
+  readonly #early = new Map<number, Chunk>()
   /** The total of all chunks so far, including those after the first finding. */
   tally = emptyTally
   /** The first finding of each kind so far. */
-  distinct: readonly Discovery[] = []
+  distinct: readonly SweepFinding[] = []
 
   /** Covers the runs from `from` (inclusive) to `to` (exclusive). */
   constructor(options: Pick<SweepOptions, "keepGoing" | "every">, from: number, to: number) {
@@ -58,17 +58,17 @@ export class Sum {
   }
 
   /** Whether no further chunk can change the result. */
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     return this.next >= this.end || this.next > this.last
   }
 
   /** Adds a chunk. Duplicates are ignored. */
-  add(chunk: Piece): void {
+  add(chunk: Chunk): void {
     if (chunk.from < this.next || chunk.from === chunk.to || this.#early.has(chunk.from)) return
     this.#early.set(chunk.from, chunk)
     this.tally = addTallies(this.tally, chunk.swept.tally)
     this.distinct = distinct([...this.distinct, ...chunk.swept.findings])
-    while (!this.isWhole) {
+    while (!this.isComplete) {
       const next = this.#early.get(this.next)
       if (next === undefined) break
       this.#early.delete(this.next)
@@ -79,7 +79,7 @@ export class Sum {
   }
 
   /** The result that a single process would give. If runs are missing, it covers the others. */
-  get swept(): Swept {
+  get swept(): SweepResult {
     const { last } = this
     const early = [...this.#early.values()].filter(({ from }) => from <= last).sort((a, b) => a.from - b.from)
     return {

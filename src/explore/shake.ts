@@ -6,20 +6,20 @@
  */
 import type { Verdict } from "#consistency"
 import { type Input, type RunResult, run, type Scenario } from "#run"
-import { inBatch, traced } from "#sim"
+import { inBatch, withStackTraces } from "#sim"
 import { type BatchOptions, inputOfBatch, runOfBatch } from "./batch.ts"
 import { type Counterexample, shrink } from "./shrink/shrink.ts"
 import {
-  type Break,
-  type Discovery,
   distinct,
+  type SweepFinding,
   signatureOf,
   sweep,
   type Tally,
   toShrink,
+  type ViolationFinding,
   whyInconclusive,
 } from "./sweep.ts"
-import type { EveryKind } from "./targeted/exhaustive.ts"
+import type { ExhaustiveKind } from "./targeted/exhaustive.ts"
 
 export interface ShakeOptions extends BatchOptions {
   readonly runs: number
@@ -52,7 +52,7 @@ export interface ViolationFound {
 export interface ShakeResult extends Tally {
   readonly verdict: Verdict
   /** The kind of fault, if the search was exhaustive. */
-  readonly every?: EveryKind
+  readonly every?: ExhaustiveKind
   /** The step filter of the exhaustive search. */
   readonly after?: string
   /** The violation with the lowest run number. */
@@ -80,7 +80,7 @@ export interface ShakeResult extends Tally {
 export const shrinkFound = (
   scenario: Scenario,
   options: BatchOptions,
-  { run: nth, invariant, reason }: Break,
+  { run: nth, invariant, reason }: ViolationFinding,
   onTry: () => void = () => {},
 ): ViolationFound => {
   return inBatch(() => {
@@ -92,11 +92,11 @@ export const shrinkFound = (
 }
 
 /** Builds the result of a batch from its tally, its findings in the order of the runs, and its shrunk violations. */
-export const concluded = (
+export const toShakeResult = (
   scenario: Scenario,
   options: BatchOptions,
   tally: Tally,
-  findings: readonly Discovery[],
+  findings: readonly SweepFinding[],
   violations: readonly ViolationFound[],
 ): ShakeResult => {
   const error = findings.find((each) => each._tag === "defect")
@@ -121,7 +121,9 @@ export const concluded = (
     untold: distinct(breaks).length - toShrink(breaks).length,
     ...(options.every && { every: options.every }),
     ...(options.after !== undefined && { after: options.after }),
-    ...(first !== undefined && { violation: { ...first, result: traced(() => run(scenario, first.input, only)) } }),
+    ...(first !== undefined && {
+      violation: { ...first, result: withStackTraces(() => run(scenario, first.input, only)) },
+    }),
     ...(defect !== undefined && { defect }),
   }
 }
@@ -140,5 +142,5 @@ export const shake = (scenario: Scenario, options: ShakeOptions): ShakeResult =>
   const violations = toShrink(findings).map((each) =>
     shrinkFound(scenario, options, each, () => onProgress?.({ runs: tally.runs, shrinks: ++shrinks })),
   )
-  return concluded(scenario, options, tally, findings, violations)
+  return toShakeResult(scenario, options, tally, findings, violations)
 }

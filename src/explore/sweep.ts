@@ -7,18 +7,18 @@ import type { Margin } from "#consistency"
 import { Mistake } from "#kit"
 import {
   builtInInvariants,
+  endedWithoutVerdict,
   firstViolated,
   type InvariantResult,
   inPart,
-  isMistaken,
   type RunOptions,
   type RunResult,
   run,
   type Scenario,
 } from "#run"
-import { inBatch, traced } from "#sim"
-import { type BatchOptions, playOfBatch, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
-import { formatOutside } from "./module-state.ts"
+import { inBatch, withStackTraces } from "#sim"
+import { type BatchOptions, executeBatchRun, runOfBatch, sizeOfBatch, unrecorded } from "./batch.ts"
+import { formatModuleState } from "./module-state.ts"
 import type { BatchRun, TargetedSteps } from "./targeted/targeted.ts"
 
 const Counts = Schema.Record(Schema.String, Schema.Int)
@@ -50,17 +50,17 @@ export const Tally = Schema.Struct({
 export type Tally = typeof Tally.Type
 
 /** A run that violated an invariant. */
-const Break = Schema.TaggedStruct("violation", {
+const ViolationFinding = Schema.TaggedStruct("violation", {
   run: Schema.Int,
   invariant: Schema.String,
   /** Distinguishes bugs that violate the same invariant. */
   reason: Schema.String,
 })
-export type Break = typeof Break.Type
+export type ViolationFinding = typeof ViolationFinding.Type
 
 /** A run that violated an invariant or ended in an error. */
-const Discovery = Schema.Union([
-  Break,
+const SweepFinding = Schema.Union([
+  ViolationFinding,
   Schema.TaggedStruct("defect", {
     run: Schema.Int,
     line: Schema.String,
@@ -68,14 +68,14 @@ const Discovery = Schema.Union([
     hung: Schema.Boolean,
   }),
 ])
-export type Discovery = typeof Discovery.Type
+export type SweepFinding = typeof SweepFinding.Type
 
-export const Swept = Schema.Struct({
+export const SweepResult = Schema.Struct({
   tally: Tally,
   /** In the order of the runs. */
-  findings: Schema.Array(Discovery),
+  findings: Schema.Array(SweepFinding),
 })
-export type Swept = typeof Swept.Type
+export type SweepResult = typeof SweepResult.Type
 
 export const emptyTally: Tally = {
   runs: 0,
@@ -177,7 +177,7 @@ export const whyInconclusive = (
   invariant?: string,
 ): string | undefined => {
   const { runs, planned, calls } = tally
-  const leaked = formatOutside(scenario)
+  const leaked = formatModuleState(scenario)
   if (leaked !== undefined) return leaked
   if (planned !== undefined && runs < planned) return `the search stopped after ${runs} of ${planned} runs`
   if (calls.started > 0 && calls.succeeded === 0) return `no client call succeeded (${calls.started} were made)`
@@ -233,26 +233,27 @@ export const checkOneRun = (
   one: Pick<BatchRun, "input" | "begun">,
   nth: number,
   invariant: string | undefined,
-): Swept => {
+): SweepResult => {
   const { input } = one
   const options: RunOptions = {
     ...unrecorded,
     stopAtViolation: true,
     ...(invariant !== undefined && { only: invariant }),
   }
-  const result = catchDefinitionError(() => playOfBatch(scenario, one, options))
+  const result = catchDefinitionError(() => executeBatchRun(scenario, one, options))
   if (result instanceof Mistake) {
     return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line: result.message, hung: false }] }
   }
-  const found = (first: InvariantResult): Discovery => {
+  const found = (first: InvariantResult): SweepFinding => {
     // Stack traces are off by default, so repeat the run to locate the defect.
-    const located = first.name === builtInInvariants.defect.name ? traced(() => run(scenario, input, options)) : result
+    const located =
+      first.name === builtInInvariants.defect.name ? withStackTraces(() => run(scenario, input, options)) : result
     const reason = reasonOf(located, firstViolated(located) ?? first)
     return { _tag: "violation", run: nth, invariant: inPart(first.part, first.name), reason }
   }
   // A run that ended in an error counts for no coverage.
-  if (isMistaken(result)) {
-    const { defect = "" } = traced(() => run(scenario, input, { ...options, keep: "everything" }))
+  if (endedWithoutVerdict(result)) {
+    const { defect = "" } = withStackTraces(() => run(scenario, input, { ...options, keep: "everything" }))
     const line = result.outcome === "escape" || result.outcome === "defect" ? defect : `${result.outcome}: ${defect}`
     return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line, hung: false }] }
   }
@@ -271,9 +272,9 @@ export interface SweepOptions extends BatchOptions {
  * Executes the runs from `from` (inclusive) to `to` (exclusive). It stops at the first finding, unless `keepGoing` is
  * set.
  */
-export const sweep = (scenario: Scenario, options: SweepOptions, from: number, to: number): Swept => {
+export const sweep = (scenario: Scenario, options: SweepOptions, from: number, to: number): SweepResult => {
   const { keepGoing = false, onRun } = options
-  const findings: Discovery[] = []
+  const findings: SweepFinding[] = []
   let tally = emptyTally
   inBatch(() => {
     for (let nth = from; nth < to && (keepGoing || findings.length === 0); nth++) {
@@ -292,12 +293,12 @@ export const sweep = (scenario: Scenario, options: SweepOptions, from: number, t
 }
 
 /** Identifies a bug by its invariant and reason. */
-export const signatureOf = ({ invariant, reason }: Pick<Break, "invariant" | "reason">): string =>
+export const signatureOf = ({ invariant, reason }: Pick<ViolationFinding, "invariant" | "reason">): string =>
   `${invariant}: ${reason}`
 
 /** The first finding with each signature, in the order of the runs. All errors count as one signature. */
-export const distinct = (findings: readonly Discovery[]): readonly Discovery[] => {
-  const first = new Map<string, Discovery>()
+export const distinct = (findings: readonly SweepFinding[]): readonly SweepFinding[] => {
+  const first = new Map<string, SweepFinding>()
   for (const finding of [...findings].sort((a, b) => a.run - b.run)) {
     const kind = finding._tag === "defect" ? "" : signatureOf(finding)
     if (!first.has(kind)) first.set(kind, finding)
@@ -309,9 +310,9 @@ export const distinct = (findings: readonly Discovery[]): readonly Discovery[] =
 const maxReasons = 5
 
 /** The findings to shrink: the first for each invariant and reason. */
-export const toShrink = (findings: readonly Discovery[]): readonly Break[] => {
+export const toShrink = (findings: readonly SweepFinding[]): readonly ViolationFinding[] => {
   const reasons = new Map<string, number>()
-  return distinct(findings).filter((each): each is Break => {
+  return distinct(findings).filter((each): each is ViolationFinding => {
     if (each._tag === "defect") return false
     const before = reasons.get(each.invariant) ?? 0
     reasons.set(each.invariant, before + 1)

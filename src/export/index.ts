@@ -4,13 +4,13 @@ import { lessons } from "#lessons"
 import { Film } from "#ui/stage"
 import { toMermaid } from "./mermaid.ts"
 import { scriptFor } from "./page/bundle.ts"
-import { renderLessonPage, renderRunPage, type Teaching } from "./page/html.ts"
+import { type LessonExport, renderLessonPage, renderRunPage } from "./page/html.ts"
 import type { FilmedRun, RunExport } from "./summary.ts"
 import { renderAnimation } from "./svg/film.ts"
 
-export type { Teaching } from "./page/html.ts"
-export { contentsOf, type Written } from "./page/site-index.ts"
-export { type Frame, pictureOf } from "./svg/svg.ts"
+export type { LessonExport } from "./page/html.ts"
+export { renderSiteIndex, type SitePage } from "./page/site-index.ts"
+export { type Frame, renderSvg } from "./svg/svg.ts"
 
 type Format = (run: FilmedRun) => Result.Result<string, string> | Promise<Result.Result<string, string>>
 
@@ -24,10 +24,10 @@ const formats: Readonly<Record<string, Format>> = {
   ".html": async (run) => Result.map(await scriptFor(run.result.scenario), (script) => renderRunPage(run, script)),
 }
 
-export const isForm = (extension: string): boolean => Object.hasOwn(formats, extension)
+export const isExportFormat = (extension: string): boolean => Object.hasOwn(formats, extension)
 
 /** Exports a run in the format of a file extension, such as `.svg`. Returns the file's contents, or fails with a one-line reason. */
-export const tellIn = async (extension: string, exported: RunExport): Promise<Result.Result<string, string>> => {
+export const exportRun = async (extension: string, exported: RunExport): Promise<Result.Result<string, string>> => {
   const { result, broken } = exported
   const { scenario, input, outcome } = result
   if (outcome === "stopped") return Result.fail("the run was stopped before it finished")
@@ -36,7 +36,7 @@ export const tellIn = async (extension: string, exported: RunExport): Promise<Re
 }
 
 /** Exports a lesson as an HTML page. Fails with a one-line reason if its script cannot be bundled. */
-export const teachIn = async (request: Teaching): Promise<Result.Result<string, string>> => {
+export const exportLesson = async (request: LessonExport): Promise<Result.Result<string, string>> => {
   const { lesson, load, played } = request
   const { scenario } = played.input(lesson, {})
   const script = await scriptFor(scenario, lessons.includes(lesson) ? [] : load)

@@ -6,10 +6,10 @@ import { escapeXml } from "./svg/cells.ts"
 export const formatSeconds = (micros: number): string => `${(micros / 1_000_000).toFixed(3)} s`
 
 /** The verdict as one sentence, or undefined while the run has no verdict yet. */
-export const formatVerdict = ({ broken, result }: Pick<Film, "broken" | "result">): string | undefined => {
-  if (broken !== undefined) {
-    const note = broken.untolerated === undefined ? "" : ` The invariant is ${broken.untolerated}.`
-    return `Violated: ${broken.because}.${note}`
+export const formatVerdict = ({ violation, result }: Pick<Film, "violation" | "result">): string | undefined => {
+  if (violation !== undefined) {
+    const note = violation.untolerated === undefined ? "" : ` The invariant is ${violation.untolerated}.`
+    return `Violated: ${violation.because}.${note}`
   }
   if (result === undefined) return undefined
   const { verdict, invariants } = result
@@ -20,8 +20,8 @@ export const formatVerdict = ({ broken, result }: Pick<Film, "broken" | "result"
 }
 
 /** The CSS class of a verdict. A run that is unfinished, or that an error ended, is never "ok". */
-export const lookOf = ({ broken, result }: Pick<Film, "broken" | "result">): keyof typeof verdictMarks =>
-  broken !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
+export const verdictClass = ({ violation, result }: Pick<Film, "violation" | "result">): keyof typeof verdictMarks =>
+  violation !== undefined || result?.verdict === "violated" ? "bad" : result?.verdict === "holds" ? "ok" : "dim"
 
 export const verdictMarks = { bad: "✗", ok: "✔", dim: "…" } as const
 

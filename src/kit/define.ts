@@ -6,7 +6,7 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
-import { callingFile, dicePerFiber, Kind } from "#world"
+import { callingFile, Kind, withCausePerFiber } from "#world"
 import { arbitraryOf, parametersIn } from "./arbitrary.ts"
 import { designsOf, parametersOf } from "./designs.ts"
 import { type Events, listen } from "./events.ts"
@@ -41,7 +41,7 @@ const ready = serve(RpcGroup.make(), {})
 /** A program as a node runs it: it goes on until somebody stops it, or it fails. */
 const lifeOf = (program: NodeProgram): Effect.Effect<void, unknown, Machine> =>
   Layer.isLayer(program)
-    ? dicePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, Machine>)))
+    ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, Machine>)))
     : Effect.scoped(Effect.andThen(program as Effect.Effect<unknown, unknown, Machine>, ready))
 
 /** Every set with a majority. */

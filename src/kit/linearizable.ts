@@ -44,11 +44,11 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
         const broken = monitor.returned(id, at.time, operation.outcome)
         if (operation.outcome._tag === "ok")
           check(broken === undefined, () => ({
-            because: `${broken?.anomaly}: no order of the calls explains "${model.say(operation.input, operation.outcome)}" of ${at.node}`,
+            because: `${broken?.anomaly}: no order of the calls explains "${model.format(operation.input, operation.outcome)}" of ${at.node}`,
             reason: `${broken?.anomaly}`,
             steps: (broken?.evidence ?? []).map(({ id, process, input, outcome }) => [
               ended.get(id),
-              `${process}: ${model.say(input, outcome)} (${id})`,
+              `${process}: ${model.format(input, outcome)} (${id})`,
             ]),
           }))
       })

@@ -7,7 +7,7 @@ import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
 import { type Outcome, ok, type Returned, refused, unknown } from "#consistency"
-import { CurrentCause, dicePerFiber } from "#world"
+import { CurrentCause, withCausePerFiber } from "#world"
 import { endedAs } from "./events.ts"
 import type { Broken, Unnamed } from "./invariant.ts"
 import { expectEffect, handlerOf } from "./mistakes.ts"
@@ -40,7 +40,7 @@ export const sessionOf = (
   layer: Layer.Layer<never, unknown, Machine> | undefined,
 ): Session => {
   const build = Effect.gen(function* () {
-    const services = layer === undefined ? undefined : yield* dicePerFiber(Layer.build(Layer.fresh(layer)))
+    const services = layer === undefined ? undefined : yield* withCausePerFiber(Layer.build(Layer.fresh(layer)))
     const made = program()
     if (!Effect.isEffect(made)) return { services, handlers: made }
     return { services, handlers: yield* services === undefined ? made : Effect.provideContext(made, services) }
@@ -63,7 +63,7 @@ export const sessionOf = (
 }
 
 const asking = ({ services }: Built, effect: Effect.Effect<unknown, unknown, Machine>) =>
-  services === undefined ? effect : dicePerFiber(Effect.provideContext(effect, services))
+  services === undefined ? effect : withCausePerFiber(Effect.provideContext(effect, services))
 
 /** Errors after which nobody can say whether it happened. */
 const uncertain = new Set([
@@ -81,7 +81,7 @@ const failedAs = (error: unknown): Effect.Effect<Outcome> =>
   Effect.withFiber((fiber) => {
     const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
     const told = typeof reason === "string" ? reason : tag === "" ? sayThing(error) : tag
-    const isUnknown = fiber.getRef(CurrentCause).unanswered > 0 || uncertain.has(tag)
+    const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || uncertain.has(tag)
     return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : told) : refused(told))
   })
 

@@ -7,18 +7,18 @@ import { beside, type RunResult, replayCommand, wrap } from "#run"
 import { padEnd } from "#text"
 import {
   type Attempt,
-  attempt,
+  formatScore,
   type GradedAnswer,
+  gradeAnswer,
+  gradeAttempt,
   isBetterScore,
   isPuzzle,
   parOf,
-  replyTo,
-  sayTrouble,
   scoreOf,
 } from "./grading.ts"
 import type { Lesson, Question, Reading, Repair } from "./lesson.ts"
-import { letterOf, type Notes, nameOf, noNotes, type Step } from "./progress.ts"
-import { type Fate, isPassed, type Played, withoutFaults } from "./runner.ts"
+import { formatStepName, type LessonProgress, letterOf, noProgress, type Step } from "./progress.ts"
+import { isPassed, type LessonRunner, type TrialResult, withoutFaults } from "./runner.ts"
 
 /** Says whether an answer is right, and gives the reason. */
 export const formatGrade = ({ isRight, right, reading }: GradedAnswer): string => {
@@ -31,7 +31,7 @@ export const formatAlternative = ({ refuted }: GradedAnswer): string | undefined
   refuted && `“${refuted.answer.says}” is right ${refuted.answer.because}: ${refuted.reading.says}.`
 
 /** Measures the cost of a repair in a run without faults. Returns undefined if the lesson defines no cost. */
-export const costOf = (runner: Played, lesson: Lesson, repair: Repair): Reading | undefined =>
+export const costOf = (runner: LessonRunner, lesson: Lesson, repair: Repair): Reading | undefined =>
   lesson.cost?.(runner.run(lesson, withoutFaults(lesson, repair)))
 
 /** The labels of the verify step. They depend on whether the repairs are designs or tests. */
@@ -51,68 +51,72 @@ export const trialLabels = ({ flaws }: Lesson) =>
       }
 
 /** One mark per trial: ✔ if the repair passed, ✗ if it failed, and · if the trial has not finished. */
-export const formatTrialMarks = (lesson: Lesson, results: readonly (Fate | undefined)[]): string =>
+export const formatTrialMarks = (lesson: Lesson, results: readonly (TrialResult | undefined)[]): string =>
   results.map((result) => (result === undefined ? "·" : isPassed(lesson, result) ? "✔" : "✗")).join(" ")
 
 /** The first finished trial that a repair failed, with the reason. */
 export const firstFailedTrial = (
   lesson: Lesson,
-  results: readonly (Fate | undefined)[],
+  results: readonly (TrialResult | undefined)[],
 ): { readonly nth: number; readonly says: string } | undefined => {
   const nth = results.findIndex((result) => result !== undefined && !isPassed(lesson, result))
   if (nth < 0) return undefined
   const flaw = lesson.flaws?.[nth]
   return {
     nth,
-    says: flaw === undefined ? `a run violates ${results[nth]?.broken?.invariant}` : `it passes where ${flaw.says}`,
+    says: flaw === undefined ? `a run violates ${results[nth]?.violation?.invariant}` : `it passes where ${flaw.says}`,
   }
 }
 
 /** The student's current step and best score in a lesson. */
-export const sayNotes = (runner: Played, lesson: Lesson, { next, isOver, solution }: Notes): string => {
+export const formatLessonProgress = (
+  runner: LessonRunner,
+  lesson: Lesson,
+  { next, isOver, solution }: LessonProgress,
+): string => {
   const score = solution === undefined ? undefined : scoreOf(runner, lesson, solution)
   return [
-    ...(isOver ? ["done"] : next === undefined ? [] : [`at ${nameOf(next)}`]),
+    ...(isOver ? ["done"] : next === undefined ? [] : [`at ${formatStepName(next)}`]),
     ...(score === undefined
       ? []
-      : [`${sayTrouble(score)}${isBetterScore(parOf(runner, lesson), score) ? "" : ": par"}`]),
+      : [`${formatScore(score)}${isBetterScore(parOf(runner, lesson), score) ? "" : ": par"}`]),
   ].join(", ")
 }
 
 /** The time spent on a lesson, or "" if it is under 1 s. */
-export const saySpent = ({ seconds }: Notes): string =>
+export const formatTimeSpent = ({ seconds }: LessonProgress): string =>
   seconds < 1 ? "" : seconds < 60 ? `${Math.round(seconds)} s` : `${Math.round(seconds / 60)} min`
 
 type Lines = readonly string[]
 
 const width = 80
 
-export const tellWords = (words: string): Lines => wrap(words, width)
+export const wrapLessonText = (words: string): Lines => wrap(words, width)
 
-export const tellTitle = (number: number, { title, scene }: Lesson): Lines => [
+export const formatLessonTitle = (number: number, { title, scene }: Lesson): Lines => [
   `LESSON ${number}  ${title}`,
-  ...tellWords(scene),
+  ...wrapLessonText(scene),
 ]
 
 /** The list of lessons, with the student's progress in each. */
-export const tellMenu = (
-  runner: Played,
+export const formatLessonMenu = (
+  runner: LessonRunner,
   lessons: readonly Lesson[],
-  notesOf: (lesson: Lesson) => Notes = () => noNotes,
+  notesOf: (lesson: Lesson) => LessonProgress = () => noProgress,
 ): Lines =>
   lessons.map((lesson, nth) => {
     const notes = notesOf(lesson)
-    const status = [sayNotes(runner, lesson, notes), saySpent(notes)].filter((words) => words !== "")
+    const status = [formatLessonProgress(runner, lesson, notes), formatTimeSpent(notes)].filter((words) => words !== "")
     return `${String(nth + 1).padStart(4)}  ${padEnd(lesson.title, 36)}${status.join(", ")}`.trimEnd()
   })
 
-export const tellStep = (step: Step): Lines => ["", nameOf(step)]
+export const formatStepHeading = (step: Step): Lines => ["", formatStepName(step)]
 
 const formatOptions = (options: Lines): Lines =>
   options.flatMap((says, nth) => beside(`  ${letterOf(nth)}  `, says, width, 5))
 
-export const tellQuestion = ({ asks, answers }: Question): Lines => [
-  ...tellWords(asks),
+export const formatQuestion = ({ asks, answers }: Question): Lines => [
+  ...wrapLessonText(asks),
   ...formatOptions(answers.map(({ says }) => says)),
 ]
 
@@ -122,7 +126,7 @@ const formatReplayCommand = (result: RunResult): Lines => {
   return command === undefined || command.includes(" replay ") ? [] : [`  ${command}`]
 }
 
-export const tellReply = (reply: GradedAnswer): Lines => {
+export const formatGradedAnswer = (reply: GradedAnswer): Lines => {
   const refuted = formatAlternative(reply)
   return [
     ...beside(`  ${reply.isRight === false ? "✗" : "✔"} `, formatGrade(reply), width, 4),
@@ -130,10 +134,10 @@ export const tellReply = (reply: GradedAnswer): Lines => {
   ]
 }
 
-export const tellChallenge = (runner: Played, lesson: Lesson): Lines => {
+export const formatChallenge = (runner: LessonRunner, lesson: Lesson): Lines => {
   const { challenge } = lesson
   const { goal, on } = challenge
-  const par = sayTrouble(parOf(runner, lesson))
+  const par = formatScore(parOf(runner, lesson))
   return [
     ...beside("Goal  ", goal, width, 6),
     `Par   ${par}`,
@@ -142,16 +146,16 @@ export const tellChallenge = (runner: Played, lesson: Lesson): Lines => {
   ]
 }
 
-export const tellAttempt = ({ solution, score, reading, isMet }: Attempt): Lines =>
-  beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.says} (${sayTrouble(score)})`, width, 4)
+export const formatAttempt = ({ solution, score, reading, isMet }: Attempt): Lines =>
+  beside(`  ${isMet ? "✔" : "✗"} `, `${solution}: ${reading.says} (${formatScore(score)})`, width, 4)
 
-export const tellRepairs = (lesson: Lesson): Lines => [
+export const formatRepairs = (lesson: Lesson): Lines => [
   trialLabels(lesson).asks,
   ...formatOptions(lesson.repairs.map(({ says }) => says)),
 ]
 
 /** The results of a repair's three trials, and its cost. */
-export const tellFate = (runner: Played, lesson: Lesson, nth: number): Lines => {
+export const formatRepairResult = (runner: LessonRunner, lesson: Lesson, nth: number): Lines => {
   const repair = lesson.repairs[nth]
   if (repair === undefined) return []
   const results = runner.trials(lesson, repair).map((trial) => runner.runTrial(trial))
@@ -161,43 +165,43 @@ export const tellFate = (runner: Played, lesson: Lesson, nth: number): Lines => 
   return beside(`  ${letterOf(nth)}  ${formatTrialMarks(lesson, results)}  `, words.join("; "), width, 12)
 }
 
-export const tellFates = (runner: Played, lesson: Lesson): Lines =>
-  lesson.repairs.flatMap((_, nth) => tellFate(runner, lesson, nth))
+export const formatRepairResults = (runner: LessonRunner, lesson: Lesson): Lines =>
+  lesson.repairs.flatMap((_, nth) => formatRepairResult(runner, lesson, nth))
 
-const stepFormatters = (runner: Played, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
-  predict: () => lesson.questions.flatMap(tellQuestion),
+const stepFormatters = (runner: LessonRunner, lesson: Lesson): Readonly<Record<Step, () => Lines>> => ({
+  predict: () => lesson.questions.flatMap(formatQuestion),
   watch: () => [
     ...formatReplayCommand(runner.run(lesson, {})),
     ...lesson.questions.flatMap((question) => {
-      const refuted = question.answers.map((_, nth) => formatAlternative(replyTo(runner, lesson, question, nth)))
+      const refuted = question.answers.map((_, nth) => formatAlternative(gradeAnswer(runner, lesson, question, nth)))
       return [
-        ...tellReply(replyTo(runner, lesson, question, undefined)),
+        ...formatGradedAnswer(gradeAnswer(runner, lesson, question, undefined)),
         ...refuted.flatMap((words) => (words === undefined ? [] : beside("", words, width, 4))),
       ]
     }),
   ],
   "break it": () => [
-    ...tellChallenge(runner, lesson),
+    ...formatChallenge(runner, lesson),
     ...lesson.challenge.hints.flatMap((hint) => beside("Hint  ", hint, width, 6)),
-    ...Result.match(attempt(runner, lesson, lesson.challenge.par), {
+    ...Result.match(gradeAttempt(runner, lesson, lesson.challenge.par), {
       onFailure: (line) => [line],
-      onSuccess: tellAttempt,
+      onSuccess: formatAttempt,
     }),
   ],
-  "repair it": () => tellRepairs(lesson),
-  verify: () => tellFates(runner, lesson),
-  "take away": () => tellWords(lesson.takeAway),
+  "repair it": () => formatRepairs(lesson),
+  verify: () => formatRepairResults(runner, lesson),
+  "take away": () => wrapLessonText(lesson.takeAway),
 })
 
 /** Yields a whole lesson with its solutions, step by step, for output that is not interactive. */
-export function* tellLesson(runner: Played, lessonNumber: number, lesson: Lesson): Generator<Lines> {
-  yield tellTitle(lessonNumber, lesson)
+export function* formatLesson(runner: LessonRunner, lessonNumber: number, lesson: Lesson): Generator<Lines> {
+  yield formatLessonTitle(lessonNumber, lesson)
   for (const [step, format] of Object.entries(stepFormatters(runner, lesson)))
-    yield [...tellStep(step as Step), ...format()]
+    yield [...formatStepHeading(step as Step), ...format()]
 }
 
 /** Adds ANSI styles: bold headings, a red ✗ and a green ✔. The styles carry no extra information. */
-export const painted = (line: string): string =>
+export const colourLessonLine = (line: string): string =>
   line
     .replace(/^(LESSON \d+|\d [A-Z]+( [A-Z]+)?)\b/, (heading) => `\u001b[1m${heading}\u001b[22m`)
     .replaceAll("✗", "\u001b[31m✗\u001b[39m")

@@ -4,8 +4,8 @@ import { Mistake } from "#kit"
 import { formatFaults, plural, withFaults } from "#run"
 import { type Fault, faultKinds, faultShape } from "#world"
 import type { Answer, Challenge, Lesson, Puzzle, Question, Reading } from "./lesson.ts"
-import { lettersOf, placeOf } from "./progress.ts"
-import type { Playable, Played } from "./runner.ts"
+import { indexOfLetter, lettersOf } from "./progress.ts"
+import type { LessonRunner, Runnable } from "./runner.ts"
 
 /** The index of the answer whose value is closest to the measured one. */
 export const correctAnswerIndex = ({ answers }: Question, { value }: Reading): number => {
@@ -23,8 +23,8 @@ export interface GradedAnswer {
   readonly refuted?: { readonly answer: Answer; readonly reading: Reading }
 }
 
-export const replyTo = (
-  runner: Played,
+export const gradeAnswer = (
+  runner: LessonRunner,
   lesson: Lesson,
   question: Question,
   given: number | undefined,
@@ -61,7 +61,7 @@ export const scoreOfFaults = (faults: readonly Fault[], calmAt: number): Score =
 export const isBetterScore = (one: Score, other: Score): boolean =>
   one.count < other.count || (one.count === other.count && (one.micros ?? 0) < (other.micros ?? 0))
 
-export const sayTrouble = ({ count, micros }: Score): string =>
+export const formatScore = ({ count, micros }: Score): string =>
   micros === undefined
     ? plural(count, "choice")
     : `${plural(count, "fault")}, ${micros < 10_000_000 ? `${Math.ceil(micros / 1000)} ms` : `${Math.round(micros / 1_000_000)} s`}`
@@ -85,10 +85,10 @@ const validateFaults = ({ family }: Challenge, faults: readonly Fault[]): string
 
 /** Adds the student's faults to the challenge's input. Fails with a message if they are invalid. */
 export const withStudentFaults = (
-  runner: Played,
+  runner: LessonRunner,
   lesson: Lesson,
   solution: string,
-): Result.Result<Playable & { readonly faults: readonly Fault[] }, string> => {
+): Result.Result<Runnable & { readonly faults: readonly Fault[] }, string> => {
   const { challenge } = lesson
   const { scenario, input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return Result.fail("this is for letters, and not for faults")
@@ -101,14 +101,18 @@ export const withStudentFaults = (
 
 /** Parses letters into indexes of a puzzle's pieces. Fails with a message on unknown or repeated letters. */
 const parseChoices = ({ pieces }: Puzzle, letters: string): Result.Result<readonly number[], string> => {
-  const chosen = [...letters].map(placeOf)
+  const chosen = [...letters].map(indexOfLetter)
   return letters !== "" && chosen.every((each) => pieces[each] !== undefined) && new Set(chosen).size === chosen.length
     ? Result.succeed(chosen)
     : Result.fail(`it takes some of the letters ${lettersOf(pieces).join(", ")}, each once`)
 }
 
 /** Runs a solution (faults or letters), and checks whether it reaches the goal. Fails with a message if the solution is invalid. */
-export const attempt = (runner: Played, lesson: Lesson, solution: string): Result.Result<Attempt, string> => {
+export const gradeAttempt = (
+  runner: LessonRunner,
+  lesson: Lesson,
+  solution: string,
+): Result.Result<Attempt, string> => {
   const { challenge } = lesson
   if (isPuzzle(challenge))
     return Result.map(parseChoices(challenge, solution), (chosen) => {
@@ -117,14 +121,14 @@ export const attempt = (runner: Played, lesson: Lesson, solution: string): Resul
     })
   return Result.map(withStudentFaults(runner, lesson, solution), ({ faults, ...withAdded }) => {
     const [measure, min] = challenge.reaches
-    const reading = measure(runner.play(withAdded))
+    const reading = measure(runner.execute(withAdded))
     const score = scoreOfFaults(faults, withAdded.input.calmAt)
     return { solution: formatFaults(faults), score, reading, isMet: reading.value >= min }
   })
 }
 
 /** Scores a solution without running it. Returns undefined if its faults are invalid. */
-export const scoreOf = (runner: Played, lesson: Lesson, solution: string): Score | undefined => {
+export const scoreOf = (runner: LessonRunner, lesson: Lesson, solution: string): Score | undefined => {
   if (isPuzzle(lesson.challenge)) return { count: solution.length }
   return Result.match(withStudentFaults(runner, lesson, solution), {
     onFailure: () => undefined,
@@ -133,7 +137,7 @@ export const scoreOf = (runner: Played, lesson: Lesson, solution: string): Score
 }
 
 /** The score of the best known solution. Throws if the lesson's par is invalid. */
-export const parOf = (runner: Played, lesson: Lesson): Score => {
+export const parOf = (runner: LessonRunner, lesson: Lesson): Score => {
   const { par } = lesson.challenge
   const score = scoreOf(runner, lesson, par)
   if (score === undefined) throw new Mistake(`${lesson.title}: par cannot be ${par}`)

@@ -132,7 +132,7 @@ export const lessonsIn = (module: object): readonly Lesson[] => Object.values(mo
  * Measures a system's metric, by the name that `snowglobe run` prints. A prefix may be left out: `keys moved` also matches `4 to 5:
  * keys moved`. `says` overrides the description, and `none` is the value if the run lacks the metric.
  */
-export const figure =
+export const readMetric =
   (name: string, says?: (value: number) => string, none = Number.NaN): Measure =>
   ({ figures }) => {
     const found = figures.find((each) => each.name === name || each.name.endsWith(`: ${name}`))
@@ -145,7 +145,7 @@ export const figure =
 export const ratio =
   (over: string, under: string, says: (value: number) => string): Measure =>
   (result) => {
-    const value = figure(over)(result).value / figure(under)(result).value
+    const value = readMetric(over)(result).value / readMetric(under)(result).value
     return { value, says: says(value) }
   }
 

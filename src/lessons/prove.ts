@@ -5,10 +5,10 @@
 import * as Result from "effect/Result"
 import { formatFaults, type Input, run } from "#run"
 import { type Fault, faultShape } from "#world"
-import { attempt, correctAnswerIndex, isBetterScore, isPuzzle, parOf, sayTrouble, scoreOf } from "./grading.ts"
+import { correctAnswerIndex, formatScore, gradeAttempt, isBetterScore, isPuzzle, parOf, scoreOf } from "./grading.ts"
 import type { Lesson } from "./lesson.ts"
 import { lettersOf } from "./progress.ts"
-import { isPassed, type Played } from "./runner.ts"
+import { isPassed, type LessonRunner } from "./runner.ts"
 
 /** The fault kinds that the search tries. Each has a duration and targets one node. */
 const candidateKinds = ["isolate", "pause", "crash"] as const
@@ -18,7 +18,7 @@ const startTimes = ({ calmAt }: Input, count: number): readonly number[] =>
   Array.from({ length: count }, (_, nth) => Math.floor((calmAt * ((nth * 7) % count)) / count / 1000) * 1000)
 
 /** Returns a function that tests whether faults reach the lesson's goal. */
-export const goalPredicate = (runner: Played, lesson: Lesson) => {
+export const goalPredicate = (runner: LessonRunner, lesson: Lesson) => {
   const { challenge } = lesson
   const { scenario, input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return () => false
@@ -28,7 +28,7 @@ export const goalPredicate = (runner: Played, lesson: Lesson) => {
 }
 
 /** The single faults that the search tries, without their durations. */
-export const candidateFaults = (runner: Played, lesson: Lesson, count = 48): readonly Fault[] => {
+export const candidateFaults = (runner: LessonRunner, lesson: Lesson, count = 48): readonly Fault[] => {
   const { challenge } = lesson
   const { input } = runner.input(lesson, challenge.on)
   if (isPuzzle(challenge)) return []
@@ -45,7 +45,7 @@ export const candidateFaults = (runner: Played, lesson: Lesson, count = 48): rea
 const maxDurations = [4000, 500, 60]
 
 /** The shortest single fault found within `timeoutMillis` that reaches the goal, in the syntax of `--faults`. */
-export const findPar = (runner: Played, lesson: Lesson, timeoutMillis: number): string | undefined => {
+export const findPar = (runner: LessonRunner, lesson: Lesson, timeoutMillis: number): string | undefined => {
   const end = performance.now() + timeoutMillis
   for (const longest of maxDurations) {
     const found = findShortestFault(runner, lesson, longest, end)
@@ -55,7 +55,7 @@ export const findPar = (runner: Played, lesson: Lesson, timeoutMillis: number): 
 }
 
 /** Binary-searches the duration of each candidate that beats the best so far by 10 %. The result is good, but not always optimal. */
-const findShortestFault = (runner: Played, lesson: Lesson, longest: number, end: number): Fault | undefined => {
+const findShortestFault = (runner: LessonRunner, lesson: Lesson, longest: number, end: number): Fault | undefined => {
   const reachesGoal = goalPredicate(runner, lesson)
   let best: Fault | undefined
   let millis = longest
@@ -85,14 +85,14 @@ export interface Storms {
  * Among the first `count` storms that every correct repair survives, picks the three that together fail the most flawed repairs. Ties
  * go to the fewest faults.
  */
-export const findStorms = (runner: Played, lesson: Lesson, count: number): Storms | undefined => {
-  const correct = lesson.repairs.filter((repair) => runner.isSound(lesson, repair))
-  const flawed = lesson.repairs.filter((repair) => !runner.isSound(lesson, repair))
+export const findStorms = (runner: LessonRunner, lesson: Lesson, count: number): Storms | undefined => {
+  const correct = lesson.repairs.filter((repair) => runner.isCorrect(lesson, repair))
+  const flawed = lesson.repairs.filter((repair) => !runner.isCorrect(lesson, repair))
   const found = Array.from({ length: count }, (_, index) => {
     const nth = index + 1
-    const isFair = correct.every((repair) => runner.runTrial(runner.storm(lesson, nth, repair)).broken === undefined)
+    const isFair = correct.every((repair) => runner.runTrial(runner.storm(lesson, nth, repair)).violation === undefined)
     const breaks = isFair
-      ? flawed.filter((repair) => runner.runTrial(runner.storm(lesson, nth, repair)).broken !== undefined)
+      ? flawed.filter((repair) => runner.runTrial(runner.storm(lesson, nth, repair)).violation !== undefined)
       : []
     return { nth, breaks, faults: runner.storm(lesson, nth, correct[0] ?? {}).input.faults.length }
   }).filter(({ breaks, faults }) => breaks.length > 0 && faults > 0)
@@ -117,7 +117,7 @@ export interface ProofResult {
 const proved = (holds: boolean, says: string): ProofResult => ({ holds, says })
 
 /** Checks that each answer is right in its `rightIf` run, and that the answer without one is right in the lesson's own run. */
-export function* proveAnswers(runner: Played, lesson: Lesson): Generator<ProofResult> {
+export function* proveAnswers(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   for (const question of lesson.questions) {
     const reading = question.measured(runner.run(lesson, {}))
     const right = correctAnswerIndex(question, reading)
@@ -137,7 +137,7 @@ export function* proveAnswers(runner: Played, lesson: Lesson): Generator<ProofRe
 }
 
 /** Checks that par reaches the goal, and that a run without faults does not. */
-export function* provePar(runner: Played, lesson: Lesson): Generator<ProofResult> {
+export function* provePar(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   const { challenge } = lesson
   const { par } = challenge
   if (!isPuzzle(challenge)) {
@@ -145,10 +145,10 @@ export function* provePar(runner: Played, lesson: Lesson): Generator<ProofResult
     const without = measure(runner.run(lesson, challenge.on))
     yield proved(!(without.value >= min), `without a fault the goal is not reached: ${without.says}`)
   }
-  const graded = attempt(runner, lesson, par)
+  const graded = gradeAttempt(runner, lesson, par)
   yield Result.match(graded, {
     onFailure: (line) => proved(false, par === "" ? "it has no par yet" : `par ${par}: ${line}`),
-    onSuccess: ({ isMet, reading, score }) => proved(isMet, `par, ${sayTrouble(score)}, reaches it: ${reading.says}`),
+    onSuccess: ({ isMet, reading, score }) => proved(isMet, `par, ${formatScore(score)}, reaches it: ${reading.says}`),
   })
 }
 
@@ -164,13 +164,13 @@ const permutations = (letters: readonly string[], length: number): readonly stri
  * Checks that no single fault 20 % shorter than par reaches the goal, on any node and at `starts` start times. For a puzzle, checks
  * that no solution has one letter fewer.
  */
-export function* proveParIsMinimal(runner: Played, lesson: Lesson, starts: number): Generator<ProofResult> {
+export function* proveParIsMinimal(runner: LessonRunner, lesson: Lesson, starts: number): Generator<ProofResult> {
   const { challenge } = lesson
-  const graded = attempt(runner, lesson, challenge.par)
+  const graded = gradeAttempt(runner, lesson, challenge.par)
   if (Result.isFailure(graded)) return
   if (isPuzzle(challenge)) {
     const found = permutations(lettersOf(challenge.pieces), challenge.par.length - 1).find((word) => {
-      const fewer = attempt(runner, lesson, word)
+      const fewer = gradeAttempt(runner, lesson, word)
       return Result.isSuccess(fewer) && fewer.success.isMet
     })
     yield proved(found === undefined, found === undefined ? "no fewer letters do" : `${found} is less than par`)
@@ -192,12 +192,14 @@ export function* proveParIsMinimal(runner: Played, lesson: Lesson, starts: numbe
 }
 
 /** Checks that correct repairs pass all trials, and that flawed ones do not. */
-export function* proveTrials(runner: Played, lesson: Lesson): Generator<ProofResult> {
+export function* proveTrials(runner: LessonRunner, lesson: Lesson): Generator<ProofResult> {
   for (const repair of lesson.repairs) {
     const results = runner.trials(lesson, repair).map((trial) => runner.runTrial(trial))
     const passes = results.every((result) => isPassed(lesson, result))
-    const marks = results.map(({ broken }) => (broken === undefined ? "✔" : `✗ ${broken.invariant}`)).join("  ")
-    yield proved(passes === runner.isSound(lesson, repair), `${repair.says}: ${marks}`)
+    const marks = results
+      .map(({ violation }) => (violation === undefined ? "✔" : `✗ ${violation.invariant}`))
+      .join("  ")
+    yield proved(passes === runner.isCorrect(lesson, repair), `${repair.says}: ${marks}`)
   }
 }
 
@@ -214,8 +216,8 @@ const maxStorms = 120
  * Yields the result of every check of a lesson, and a new par or new storms if the recorded ones fail. The search for a par takes up
  * to `timeoutMillis`. With `improvePar`, it also runs if the recorded par is valid.
  */
-export function* mend(
-  runner: Played,
+export function* proveLesson(
+  runner: LessonRunner,
   lesson: Lesson,
   {
     timeoutMillis = 60_000,

@@ -1,12 +1,12 @@
 /** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
-import { inputOfRun, underBatch } from "#explore"
+import { inputOfRun, withBatchDesign } from "#explore"
 import { type Design, declarationOf, isCorrect, Mistake } from "#kit"
 import {
+  findByName,
   firstViolated,
   type Input,
   inPart,
-  named,
   normalise,
   type RunResult,
   resolve,
@@ -20,7 +20,7 @@ import type { Lesson, Repair, RunSpec } from "./lesson.ts"
 const seeds = { story: 1, storms: 11 } as const
 
 /** An input with its scenario. */
-export interface Playable {
+export interface Runnable {
   readonly scenario: Scenario
   readonly input: Input
 }
@@ -29,13 +29,13 @@ export interface Playable {
 type Subject = RunSpec & Pick<Lesson, "title" | "scenario">
 
 /** The result of a trial: the first violated invariant, if any, and the time of the violation in microseconds. */
-export interface Fate {
-  readonly broken?: { readonly invariant: string; readonly at: number }
+export interface TrialResult {
+  readonly violation?: { readonly invariant: string; readonly at: number }
 }
 
 /** Whether a repair passed a trial. A design passes if nothing is violated, and a test passes if it detects the flaw. */
-export const isPassed = ({ flaws }: Lesson, { broken }: Fate): boolean =>
-  flaws === undefined ? broken === undefined : broken !== undefined
+export const isPassed = ({ flaws }: Lesson, { violation }: TrialResult): boolean =>
+  flaws === undefined ? violation === undefined : violation !== undefined
 
 /** The number of events to run before yielding to the caller. */
 const eventsPerSlice = 2000
@@ -63,24 +63,24 @@ export const withoutFaults = (lesson: Lesson, { design, parameters, operations }
   faults: "none",
 })
 
-export class Played {
+export class LessonRunner {
   readonly #scenarios: readonly Scenario[]
   /** Inputs are cached too, because the UI requests them in every frame. */
-  readonly #inputs = new Map<string, Playable>()
+  readonly #inputs = new Map<string, Runnable>()
   readonly #runs = new Map<string, RunResult>()
-  readonly #trialResults = new Map<string, Fate>()
+  readonly #trialResults = new Map<string, TrialResult>()
 
   constructor(scenarios: readonly Scenario[]) {
     this.#scenarios = scenarios
   }
 
   #named({ title }: Subject, name: string): Scenario {
-    const found = named(this.#scenarios, name)
+    const found = findByName(this.#scenarios, name)
     if (found === undefined) throw new Mistake(`${title}: there is no scenario ${name}`)
     return found
   }
 
-  #cached(key: readonly unknown[], make: () => Playable): Playable {
+  #cached(key: readonly unknown[], make: () => Runnable): Runnable {
     const name = JSON.stringify(key)
     const playable = this.#inputs.get(name) ?? make()
     this.#inputs.set(name, playable)
@@ -88,11 +88,11 @@ export class Played {
   }
 
   /** Builds the input for a `RunSpec`. Throws if its scenario or its faults are invalid. */
-  input(lesson: Subject, spec: RunSpec): Playable {
+  input(lesson: Subject, spec: RunSpec): Runnable {
     return this.#cached([lesson.title, spec], () => this.#input(lesson, spec))
   }
 
-  #input(lesson: Subject, spec: RunSpec): Playable {
+  #input(lesson: Subject, spec: RunSpec): Runnable {
     const scenario = this.#named(lesson, spec.scenario ?? lesson.scenario)
     const size = { ...lesson.parameters, ...spec.parameters }
     const input: Input = {
@@ -111,15 +111,15 @@ export class Played {
   }
 
   run(lesson: Lesson, spec: RunSpec): RunResult {
-    return this.play(this.input(lesson, spec))
+    return this.execute(this.input(lesson, spec))
   }
 
-  play(playable: Playable): RunResult {
+  execute(playable: Runnable): RunResult {
     return runToEnd(this.executeInSlices(playable))
   }
 
   /** Like `execute`, but yields between slices of events, so that a UI stays responsive. */
-  *executeInSlices({ scenario, input }: Playable): Generator<void, RunResult> {
+  *executeInSlices({ scenario, input }: Runnable): Generator<void, RunResult> {
     const key = JSON.stringify(input)
     const cached = this.#runs.get(key)
     if (cached !== undefined) return cached
@@ -148,7 +148,7 @@ export class Played {
   }
 
   /** Whether a repair is correct. A design is if it declares no violations. A test is if it detects each flaw and passes without them. */
-  isSound(lesson: Lesson, repair: Omit<Repair, "says">): boolean {
+  isCorrect(lesson: Lesson, repair: Omit<Repair, "says">): boolean {
     const { system, design } = this.#repaired(lesson, repair)
     if (lesson.flaws !== undefined) {
       const correct = lesson.flaws.flatMap((flaw) =>
@@ -156,7 +156,7 @@ export class Played {
       )
       const without = this.input(lesson, { ...repair, design: Object.fromEntries(correct) })
       return (
-        this.runTrial(without).broken === undefined &&
+        this.runTrial(without).violation === undefined &&
         this.trials(lesson, repair).every((trial) => isPassed(lesson, this.runTrial(trial)))
       )
     }
@@ -164,22 +164,22 @@ export class Played {
   }
 
   /** Random run `nth` of the system under a repair. The input is generated for a correct repair, so that all repairs face the same one. */
-  storm(lesson: Lesson, nth: number, repair: Omit<Repair, "says">): Playable {
+  storm(lesson: Lesson, nth: number, repair: Omit<Repair, "says">): Runnable {
     return this.#cached([lesson.title, nth, repair], () => this.#storm(lesson, nth, repair))
   }
 
-  #storm(lesson: Lesson, nth: number, repair: Omit<Repair, "says">): Playable {
+  #storm(lesson: Lesson, nth: number, repair: Omit<Repair, "says">): Runnable {
     const { system, design } = this.#repaired(lesson, repair)
     const scenario = this.#named(lesson, `${system.name}/storm`)
-    const correct = lesson.repairs.find((each) => this.isSound(lesson, each)) ?? {}
+    const correct = lesson.repairs.find((each) => this.isCorrect(lesson, each)) ?? {}
     const { design: correctDesign } = this.#repaired(lesson, correct)
-    const drawn = underBatch(scenario, inputOfRun(scenario, seeds.storms, nth - 1), correctDesign)
+    const drawn = withBatchDesign(scenario, inputOfRun(scenario, seeds.storms, nth - 1), correctDesign)
     const size = { ...drawn.size, ...repair.parameters }
     return { scenario, input: normalise(scenario, { ...drawn, design, size }) }
   }
 
   /** The trials of a repair: the lesson's storms or, if the repair is a test, the flawed designs. */
-  trials(lesson: Lesson, repair: Omit<Repair, "says">): readonly Playable[] {
+  trials(lesson: Lesson, repair: Omit<Repair, "says">): readonly Runnable[] {
     const { flaws, storms } = lesson
     return flaws === undefined
       ? storms.map((nth) => this.storm(lesson, nth, repair))
@@ -187,16 +187,16 @@ export class Played {
   }
 
   /** Runs a trial up to its first violation. */
-  runTrial(trial: Playable): Fate {
+  runTrial(trial: Runnable): TrialResult {
     return runToEnd(this.#runTrialInSlices(trial))
   }
 
   /** The result of a trial, if it has already run. */
-  cachedTrial({ input }: Playable): Fate | undefined {
+  cachedTrial({ input }: Runnable): TrialResult | undefined {
     return this.#trialResults.get(JSON.stringify(input))
   }
 
-  *#runTrialInSlices({ scenario, input }: Playable): Generator<void, Fate> {
+  *#runTrialInSlices({ scenario, input }: Runnable): Generator<void, TrialResult> {
     const key = JSON.stringify(input)
     const cached = this.#trialResults.get(key)
     if (cached !== undefined) return cached
@@ -211,7 +211,7 @@ export class Played {
     const result =
       broken?.violation === undefined
         ? {}
-        : { broken: { invariant: inPart(broken.part, broken.name), at: broken.violation.at } }
+        : { violation: { invariant: inPart(broken.part, broken.name), at: broken.violation.at } }
     this.#trialResults.set(key, result)
     return result
   }

@@ -4,13 +4,13 @@
  */
 
 import type { Margin, Verdict } from "#consistency"
-import { claimOf, coveredBy, type EveryKind, rarelyChecked, requiredIn } from "#explore"
+import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn } from "#explore"
 import { asciiOnly, beside, formatInstant, inPart, listed, nameOfFault, plural, type Scenario } from "#run"
 import { printable } from "#text"
-import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
+import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
 
 /** A batch without violations. */
-export interface Held {
+export interface PassedBatch {
   readonly scenario: Scenario
   readonly seed: number
   readonly verdict: Exclude<Verdict, "violated">
@@ -30,7 +30,7 @@ export interface Held {
   /** How often targeted runs hit each class of step. */
   readonly steps?: Readonly<Record<string, number>>
   /** The kind of fault, if the search was exhaustive. */
-  readonly every?: EveryKind
+  readonly every?: ExhaustiveKind
   /** The step filter of the exhaustive search. */
   readonly after?: string
   readonly planned?: number
@@ -53,7 +53,7 @@ interface PassOptions {
 const fewRuns = 0.1
 
 /** The text of the VERDICT section. */
-const verdictOf = (batch: Held, invariant?: string): string => {
+const verdictOf = (batch: PassedBatch, invariant?: string): string => {
   const { verdict, inconclusive, runs, survivable, exercised, every, after, planned = runs } = batch
   if (runs < planned) return `no violation in ${runs} of ${planned} runs; the search stopped before the rest`
   if (verdict === "unknown") {
@@ -73,7 +73,7 @@ const verdictOf = (batch: Held, invariant?: string): string => {
 }
 
 /** Names the invariants for which the pass is weak evidence. */
-const cautionOf = ({ runs, exercised }: Held, names: readonly string[]): string | undefined => {
+const cautionOf = ({ runs, exercised }: PassedBatch, names: readonly string[]): string | undefined => {
   const never = names.filter((name) => (exercised[name] ?? 0) === 0)
   const rare = names.filter((name) => !never.includes(name) && (exercised[name] ?? 0) < runs * fewRuns)
   const sentences = [
@@ -84,7 +84,7 @@ const cautionOf = ({ runs, exercised }: Held, names: readonly string[]): string 
 }
 
 /** The text of the AIMED section: which classes of steps targeted runs hit, and which they missed. */
-const targetedLines = ({ steps = {} }: Held): readonly string[] => {
+const targetedLines = ({ steps = {} }: PassedBatch): readonly string[] => {
   const all = Object.entries(steps).sort(([, a], [, b]) => b - a)
   const never = all.filter(([, times]) => times === 0).map(([step]) => step)
   if (never.length === all.length) return []
@@ -96,7 +96,7 @@ const targetedLines = ({ steps = {} }: Held): readonly string[] => {
 }
 
 /** Formats the report of a batch without violations, in lines of at most 80 columns. */
-export const formatPass = (batch: Held, options: PassOptions = {}): readonly string[] => {
+export const formatPass = (batch: PassedBatch, options: PassOptions = {}): readonly string[] => {
   const { scenario, seed, verdict, runs, exercised, faultsFired, design, closest = {} } = batch
   const { every, planned = runs } = batch
   const { ascii, invariant } = options
@@ -121,7 +121,7 @@ export const formatPass = (batch: Held, options: PassOptions = {}): readonly str
     .filter(([, times]) => times > 0)
     .sort(([, a], [, b]) => b - a)
   const never = (Object.keys(faultKinds) as FaultKind[]).filter(
-    (kind) => !strikesOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
+    (kind) => !targetsOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
   )
   const chosen = Object.entries(design).map(([choice, value]) => `${choice}=${value}`)
   const lines = [

@@ -5,22 +5,22 @@
 import { type InvariantKind, operationName, type Returned, type Verdict } from "#consistency"
 import {
   builtInInvariants,
-  entryDescriber,
+  describeFaultWithTime,
+  entryFormatter,
+  formatUntolerated,
   type Input,
   ifTimeAllows,
   inPart,
-  legible,
   type RunResult,
   replayCommand,
   resolve,
   run,
-  sayFaultAt,
-  sayUntolerated,
+  textSanitizer,
   tokenOfRun,
-  withLoaded,
+  withLoadFlags,
 } from "#run"
 import { Kind } from "#sim"
-import { type Fault, type FaultKind, faultKinds, faultShape, strikesOneMessage } from "#world"
+import { type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#world"
 import { type ReportRow, RowSelector } from "./analysis/diagram-rows.ts"
 import { type ExplanationStep, effectsOf, explanationOf } from "./analysis/explanation.ts"
 import {
@@ -33,7 +33,7 @@ import {
   withOmissionFaults,
 } from "./analysis/happened-before.ts"
 import { checkWithDefaultDesign, findNearestPassing, type Search } from "./analysis/nearest-passing.ts"
-import { type LivenessCutoff, livenessCutoffOf, partingOf } from "./analysis/reruns.ts"
+import { findDivergence, type LivenessCutoff, livenessCutoffOf } from "./analysis/reruns.ts"
 import { circled, defaultReportWidth, maxLanes } from "./analysis/space-time-diagram.ts"
 import { formatSharedEntry } from "./diff/format.ts"
 import type { Batch, Finding } from "./finding.ts"
@@ -175,8 +175,8 @@ const operationsOf = (
   rows: readonly ReportRow[],
   last: number,
 ): readonly ReportedOperation[] => {
-  const format = entryDescriber(result)
-  const sanitize = legible(input)
+  const format = entryFormatter(result)
+  const sanitize = textSanitizer(input)
   const parts = resolve(scenario, input)
   const drawn = new Set(rows.map(({ entry }) => entry))
   const answers = new Map<string, { readonly answer: string; readonly returnedAt: number }>()
@@ -216,7 +216,7 @@ const faultEffectsOf = (
   input.faults.map((fault: Fault, nth) => ({
     number: nth + 1,
     id: fault.id,
-    words: sayFaultAt(fault),
+    words: describeFaultWithTime(fault),
     description: faultShape(fault.kind).description,
     effect: effects.get(fault.id) ?? "",
     matters: cone.faults.has(fault.id),
@@ -239,7 +239,7 @@ const coverageOf = ({ runs, exercised, faultsFired }: Batch): Coverage => ({
   neverExercised: Object.keys(exercised).filter((name) => exercised[name] === 0),
   // Storms never generate faults on single messages, so those are not listed as missing.
   neverFired: (Object.keys(faultKinds) as FaultKind[]).filter(
-    (kind) => !strikesOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
+    (kind) => !targetsOneMessage(kind) && (faultsFired[kind] ?? 0) === 0,
   ),
 })
 
@@ -264,7 +264,7 @@ const otherwiseOf = ({ scenario, batch }: Finding): Pick<Report, "otherwise"> =>
   if (batch?.otherwise === undefined) return {}
   const { because, input } = batch.otherwise
   const replay = replayCommand(run(scenario, input, { keep: "nothing" }))
-  return { otherwise: { because: legible(input)(because), ...(replay !== undefined && { replay }) } }
+  return { otherwise: { because: textSanitizer(input)(because), ...(replay !== undefined && { replay }) } }
 }
 
 const nearestOf = (
@@ -326,7 +326,7 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
   if (violated === undefined) throw new Error(`This run does not violate ${invariant}: there is nothing to report.`)
   const { violation } = violated
   const { trace } = result
-  const sanitize = legible(input)
+  const sanitize = textSanitizer(input)
   const proof = proofOf(violated)
   const past =
     proof.length === 0 ? wholePast(result, violation.entry) : causalPastOf(result, [...proof, violation.entry])
@@ -348,7 +348,7 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
     kind: violated.kind,
     description: violated.description,
     because: sanitize(violation.because),
-    ...(violated.untolerated !== undefined && { untolerated: sayUntolerated(violated.untolerated) }),
+    ...(violated.untolerated !== undefined && { untolerated: formatUntolerated(violated.untolerated) }),
     design: designChoicesOf(finding),
     size: input.size,
     ...foundOf(finding),
@@ -378,16 +378,16 @@ export const reportOf = (finding: Finding, options: { readonly alone?: boolean }
 
 /** Repeats a run to check determinism. The result is empty if that exceeds the time limit. */
 const checkDeterminism = (result: RunResult): Pick<Report["build"], "same" | "parting"> => {
-  const again = ifTimeAllows(() => ({ parting: partingOf(result) }))
+  const again = ifTimeAllows(() => ({ parting: findDivergence(result) }))
   if (again === undefined) return {}
   const { parting } = again
   return parting === undefined ? { same: true } : { same: false, parting }
 }
 
 /** Appends `--load` flags for the user's files to every command in a report. */
-export const loading = (report: Report, load: readonly string[]): Report => {
+export const withLoadFlagsInReport = (report: Report, load: readonly string[]): Report => {
   const loaded = <A extends { readonly replay?: string }>(section: A): A =>
-    section.replay === undefined ? section : { ...section, replay: withLoaded(section.replay, load) }
+    section.replay === undefined ? section : { ...section, replay: withLoadFlags(section.replay, load) }
   const { nearest, otherwise } = report
   return {
     ...loaded(report),

@@ -6,7 +6,7 @@ import type { MetricsData } from "effect/observability/OtlpMetrics"
 import { entriesToAttributes, make as resourceOf } from "effect/observability/OtlpResource"
 import type { ResourceSpan, TraceData } from "effect/observability/OtlpTracer"
 import type { Called, Returned } from "#consistency"
-import { entryDescriber, type RunResult, sayFault } from "#run"
+import { describeFault, entryFormatter, type RunResult } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
 import { type Fault, MessageKind } from "#world"
 
@@ -60,7 +60,7 @@ export interface Telemetry {
  */
 export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
   const { trace, world, scenario, input, digest, virtualMicros } = result
-  const format = entryDescriber(result)
+  const format = entryFormatter(result)
   const nodeOf = (index: number): string => world.nodes[index]?.id ?? "faults"
   const nanos = (micros: number): string => `${Math.round(endsAt * 1000 + micros - virtualMicros)}000`
   const hex = (index: number): string => (index + 1).toString(16).padStart(16, "0")
@@ -152,7 +152,7 @@ export const telemetryOf = (result: RunResult, endsAt: number): Telemetry => {
     } else if (kind === Kind.drop) {
       close(requests.get(cause) ?? cause, at, reasons[detail])
     } else if (kind === Kind.fault) {
-      open(entry, "internal", sayFault(value as Fault), undefined)
+      open(entry, "internal", describeFault(value as Fault), undefined)
     } else if (kind === Kind.heal) {
       close(cause, at)
     }

@@ -2,18 +2,18 @@
 
 import {
   asciiOnly,
-  entryDescriber,
+  entryFormatter,
   few,
   formatInstant,
+  formatUntolerated,
   inPart,
   isNotable,
-  legible,
   nameOfFault,
   plural,
   type RunResult,
   replayLine,
   resolve,
-  sayUntolerated,
+  textSanitizer,
 } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
 import { padEnd, printable, widthOf } from "#text"
@@ -82,8 +82,8 @@ class Tally {
 /**
  * The timeline of a run up to `at` (microseconds): one line per key event, with a summary of the calls between them.
  */
-export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
-  const format = entryDescriber(result)
+export const formatTimeline = (result: RunResult, at = Number.POSITIVE_INFINITY): readonly string[] => {
+  const format = entryFormatter(result)
   const notable = isNotable(result)
   const violations = Map.groupBy(
     result.invariants.filter((each) => each.violation !== undefined),
@@ -111,12 +111,12 @@ export const formatStory = (result: RunResult, at = Number.POSITIVE_INFINITY): r
     }
   }
   summary()
-  return lines.map(legible(result.input))
+  return lines.map(textSanitizer(result.input))
 }
 
 /** One line per trace entry, with its time, node and label, and the peer of a message. */
 const formatTrace = (result: RunResult, until = Number.POSITIVE_INFINITY): readonly string[] => {
-  const format = entryDescriber(result)
+  const format = entryFormatter(result)
   const nameOf = (node: number) => result.world.nodes[node]?.id ?? ""
   const width = Math.max(6, ...result.world.nodes.map(({ id }) => widthOf(id) + 1))
   const lines: string[] = []
@@ -138,7 +138,7 @@ const invariantLines = ({ invariants, trace }: RunResult, reported: string | und
     ({ verdict, name, part, description, violation, exercised, waits, closest, untolerated }) => {
       const times = exercised === 0 ? "" : `${exercised}×`
       const head = `  ${signs[verdict]} ${padEnd(inPart(part, name), 28)} ${times.padStart(6)}  ${description}`
-      const excuse = untolerated === undefined ? [] : [`      ${sayUntolerated(untolerated)}`]
+      const excuse = untolerated === undefined ? [] : [`      ${formatUntolerated(untolerated)}`]
       if (inPart(part, name) === reported) return [head, ...excuse]
       if (violation !== undefined)
         return [head, `      violated at ${formatInstant(violation.at)} ms: ${violation.because}`, ...excuse]
@@ -163,9 +163,9 @@ export const formatRun = (result: RunResult, options: FormatOptions = {}): reado
     `${scenario.summary}`,
     ...(design.length > 0 ? [`design: ${design.join(" ")}`] : []),
     "",
-    ...(options.trace === true ? formatTrace : formatStory)(result, options.at),
+    ...(options.trace === true ? formatTrace : formatTimeline)(result, options.at),
     "",
-    ...invariantLines(result, options.reported).map(legible(input)),
+    ...invariantLines(result, options.reported).map(textSanitizer(input)),
     "",
     ...result.figures.map(({ name, value, unit }) => `  ${padEnd(name, 32)} ${value} ${unit}`.trimEnd()),
     "",

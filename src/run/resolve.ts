@@ -1,7 +1,7 @@
 /** Resolves a scenario and an input to concrete parts: their systems, designs, parameters and node names. */
 import type { Choice, Design, Neighbours, NodeSpec, Size, System } from "#kit"
 import type { Topology } from "#world"
-import { instead, type Targets } from "./input/fault-syntax.ts"
+import { formatUnknownName, type Targets } from "./input/fault-syntax.ts"
 import type { Input } from "./input/input.ts"
 import type { Scenario } from "./scenario/scenario.ts"
 
@@ -115,17 +115,17 @@ export const applyDesign = (
   const applied = { ...input.design }
   for (const [name, given] of Object.entries(design)) {
     const choice = known.get(name)
-    if (choice === undefined) return { _tag: "bad", line: instead(name, [...known.keys()], "choice") }
+    if (choice === undefined) return { _tag: "bad", line: formatUnknownName(name, [...known.keys()], "choice") }
     const value = currentName(choice, given)
     if (value === undefined)
-      return { _tag: "bad", line: instead(given, Object.keys(choice.values), `value of ${name}`) }
+      return { _tag: "bad", line: formatUnknownName(given, Object.keys(choice.values), `value of ${name}`) }
     applied[name] = value
   }
   return { _tag: "ok", input: { ...input, design: applied } }
 }
 
 /** Checks an input's design and parameters against a scenario. Returns a one-line error, or undefined. */
-export const wrongWith = (scenario: Scenario, input: Input): string | undefined => {
+export const validateDesignAndSize = (scenario: Scenario, input: Input): string | undefined => {
   const design = applyDesign(scenario, input, input.design)
   if (design._tag === "bad") return design.line
   const parameters = new Map(
@@ -135,7 +135,7 @@ export const wrongWith = (scenario: Scenario, input: Input): string | undefined 
   )
   for (const [name, value] of Object.entries(input.size)) {
     const parameter = parameters.get(name)
-    if (parameter === undefined) return instead(name, [...parameters.keys()], "parameter")
+    if (parameter === undefined) return formatUnknownName(name, [...parameters.keys()], "parameter")
     if (value < parameter.min || value > parameter.max)
       return `parameter ${name} is ${value}, but it must be from ${parameter.min} to ${parameter.max}`
   }

@@ -26,7 +26,7 @@ export interface InvariantResult {
 }
 
 /** Whether a run ended by a sandbox escape, the event limit, a deadlock or a defect, and not with a verdict. */
-export const isMistaken = ({ outcome, verdict }: Pick<RunResult, "outcome" | "verdict">): boolean =>
+export const endedWithoutVerdict = ({ outcome, verdict }: Pick<RunResult, "outcome" | "verdict">): boolean =>
   outcome === "escape" ||
   outcome === "budget" ||
   ((outcome === "quiescent" || outcome === "defect") && verdict !== "violated")
@@ -35,7 +35,7 @@ export const isMistaken = ({ outcome, verdict }: Pick<RunResult, "outcome" | "ve
  * Whether an error ended a run. Unlike `endedWithoutVerdict`, this includes a defect that is reported as a violation.
  */
 export const endedInError = (result: Pick<RunResult, "outcome" | "verdict">): boolean =>
-  result.outcome === "defect" || isMistaken(result)
+  result.outcome === "defect" || endedWithoutVerdict(result)
 
 /** Marks a result as untrustworthy: every `holds` becomes `unknown`, with the reason `why`. Violations stay. */
 export const withoutVerdict = (result: RunResult, why: string): RunResult => ({

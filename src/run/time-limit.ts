@@ -7,14 +7,14 @@ class TimeIsUp extends Error {}
 let end = Number.POSITIVE_INFINITY
 
 /** The CPU time of this process so far, in milliseconds. */
-export const processorMillis = (): number => {
+export const cpuTimeMillis = (): number => {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
 }
 
 export const isTimed = (): boolean => end !== Number.POSITIVE_INFINITY
 
-export const isTimeUp = (): boolean => isTimed() && processorMillis() > end
+export const isTimeUp = (): boolean => isTimed() && cpuTimeMillis() > end
 
 /** Throws if the time limit has passed. `ifTimeAllows` catches that error. */
 export const checkTime = (): void => {
@@ -24,7 +24,7 @@ export const checkTime = (): void => {
 /** Calls a function, and limits the runs inside it to `millis` milliseconds of CPU time. */
 export const withinTime = <A>(millis: number, work: () => A): A => {
   const before = end
-  end = processorMillis() + millis
+  end = cpuTimeMillis() + millis
   try {
     return work()
   } finally {

@@ -2,13 +2,13 @@
  * Mechanisms that are there because of one instant: without them all goes well, unless something strikes right after a certain step. Each is
  * a line of `shake … --every … --after …`, which finds the step in a recorded run.
  */
-import type { EveryKind } from "#explore"
+import type { ExhaustiveKind } from "#explore"
 
 export interface Instant {
   /** What a sound design does about it. */
   readonly mechanism: string
   readonly scenario: string
-  readonly every: EveryKind
+  readonly every: ExhaustiveKind
   /** What has just happened, as `--after` has it. */
   readonly after: string
   /** The design that lacks the mechanism, and what it breaks. */

@@ -10,7 +10,7 @@ const locations = /(?:\(|\bat )((?:file:\/\/)?[^\s()]+:\d+:\d+)\)?$/gm
 const sandboxFrame = "Sandbox.enter"
 
 /** The first location in user code in a stack trace, as `file:line:column`. It is empty if there is none. */
-export const placeIn = (trace: string): string => {
+export const callSiteIn = (trace: string): string => {
   const [inside = ""] = trace.split(sandboxFrame, 1)
   for (const [, encoded = ""] of inside.matchAll(locations)) {
     const site = decodeURI(encoded).replace("file://", "")
@@ -21,7 +21,7 @@ export const placeIn = (trace: string): string => {
 
 /** The file of the nearest caller in user code, or undefined if only libraries are on the stack. */
 export const callingFile = (): string | undefined =>
-  placeIn(traced(() => new Error().stack ?? "")).replace(/:\d+:\d+$/, "") || undefined
+  callSiteIn(withStackTraces(() => new Error().stack ?? "")).replace(/:\d+:\d+$/, "") || undefined
 
 /** The maximum number of stack samples. */
 const maxSamples = 100
@@ -37,7 +37,7 @@ export const sampleCallSite = <A>(work: () => A): readonly [result: A, site: str
   // `yield*` calls this method directly, so the generator is on the stack.
   SingleShotGen.prototype.next = function (given) {
     if (samples++ < maxSamples) {
-      const site = placeIn(new Error().stack ?? "")
+      const site = callSiteIn(new Error().stack ?? "")
       if (site !== "") locations.set(site, (locations.get(site) ?? 0) + 1)
     }
     return next.call(this, given)
@@ -59,14 +59,14 @@ export const withoutStack = (text: string): string => text.replace(frames, "")
 
 /** Replaces the stack frames in an error's text with the call site in user code. */
 export const withCallSite = (text: string): string => {
-  const site = placeIn(text)
+  const site = callSiteIn(text)
   return `${withoutStack(text)}${site === "" ? "" : ` at ${site}`}`
 }
 
 const defaultStackLimit = 50
 
 /** Calls `work` with stack traces enabled. Batches of runs disable them, because they are slow. */
-export const traced = <A>(work: () => A): A => {
+export const withStackTraces = <A>(work: () => A): A => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = defaultStackLimit
   try {

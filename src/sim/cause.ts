@@ -25,7 +25,7 @@ export class Cause {
   /** How often a fiber with this cause has woken from a sleep. Each round of a loop gets its own random stream. */
   wakes = 0
   /** The number of requests without a response. It is counted on the root cause. */
-  unanswered = 0
+  pendingRequests = 0
   /** The numbers of random draws and of scheduling decisions in this round. */
   draws = 0
   steps = 0

@@ -1,16 +1,16 @@
 /** The simulation kernel: virtual time, seeded randomness, scheduling and the trace. It knows nothing of nodes or networks. */
 
-export { callingFile, placeIn, sampleCallSite, traced, withCallSite, withoutStack } from "./call-site.ts"
+export { callingFile, callSiteIn, sampleCallSite, withCallSite, withoutStack, withStackTraces } from "./call-site.ts"
 export { Cause, CurrentCause, causeOf, named, noCause, withCause } from "./cause.ts"
 export { NodeClock, NodeRandom } from "./clock-and-random.ts"
 export { epochMillis, HardwareClock } from "./hardware-clock.ts"
-export { below, between, chance, draw, exponential, hashText, join, mix, pareto, Stream } from "./prng.ts"
-export { closed, closedGlobals } from "./sandbox/node-builtins.ts"
+export { below, between, draw, exponential, hashText, join, mix, pareto, Stream, withProbability } from "./prng.ts"
+export { forbiddenGlobals, forbiddenModules } from "./sandbox/node-builtins.ts"
 export { inBatch, numberRequests, outsideSandbox, wrapPlatform } from "./sandbox/patch-globals.ts"
-export { mayWaitAgain, outsidePromises } from "./sandbox/promises.ts"
+export { canRetryWithPromises, outsidePromises } from "./sandbox/promises.ts"
 export type { Escape } from "./sandbox/sandbox.ts"
 export { formatLogValue } from "./sandbox/virtual-globals.ts"
-export { dicePerFiber, Process, type Strategy, strategies } from "./scheduler.ts"
+export { Process, type Strategy, strategies, withCausePerFiber } from "./scheduler.ts"
 export { type Outcome, Simulation, type SimulationOptions } from "./simulation.ts"
 export { type Callback, Timeline, Timer } from "./timeline.ts"
 export {

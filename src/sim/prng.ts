@@ -33,7 +33,7 @@ export const below = (bits: number, bound: number): number => Math.floor(((bits 
 export const between = (bits: number, min: number, max: number): number => min + below(bits, max - min + 1)
 
 /** True with a probability of `permille` / 1000. */
-export const chance = (bits: number, permille: number): boolean => below(bits, 1000) < permille
+export const withProbability = (bits: number, permille: number): boolean => below(bits, 1000) < permille
 
 /** The natural logarithm of x in (0, 1]. It uses the series of artanh, so every engine gives the same bits. */
 const logarithm = (x: number): number => {

@@ -160,7 +160,7 @@ export class Process implements Scheduler.Scheduler, Scheduler.SchedulerDispatch
  * Gives each fiber that the effect forks its own random stream, keyed by its parent, the parent's round and its position in that
  * round. One fiber then cannot change the draws of another. Use it for programs that do not propagate causes.
  */
-export const dicePerFiber = <A, E, R>(self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+export const withCausePerFiber = <A, E, R>(self: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
     const process = fiber.getRef(Scheduler.Scheduler)
     const supervisor = fiber.getRef(Supervisor.Supervisor)

@@ -1,6 +1,6 @@
 /** Assertions about designs: `breaks` for one flawed design, and `matrix` for all designs of a system. */
 
-import { emptyTally, filesToLoad, inputOfBatch, judgeVariant, sweep, usualMatrixRuns, variantsOf } from "#explore"
+import { checkVariant, defaultMatrixRuns, emptyTally, filesToLoad, inputOfBatch, sweep, variantsOf } from "#explore"
 import { type Design, spellDesign } from "#kit"
 import {
   type AnySystem,
@@ -10,14 +10,14 @@ import {
   run,
   type Scenario,
   scenarioOf,
-  withLoaded,
+  withLoadFlags,
 } from "#run"
 import { assertedBy, expectDesign, simulate } from "./holds.ts"
 
 /** The replay command for an input, as an extra line of an error message. */
 const replaySuffix = (scenario: Scenario, input: Input | undefined): string => {
   const command = input && replayCommand(run(scenario, input, { keep: "nothing" }))
-  return command === undefined ? "" : `\n  replay  ${withLoaded(command, filesToLoad(scenario))}`
+  return command === undefined ? "" : `\n  replay  ${withLoadFlags(command, filesToLoad(scenario))}`
 }
 
 const defaultSeed = 1
@@ -80,14 +80,14 @@ export interface MatrixOptions {
  */
 export const matrix = (
   system: AnySystem,
-  { seed = defaultSeed, numRuns = usualMatrixRuns }: MatrixOptions = {},
+  { seed = defaultSeed, numRuns = defaultMatrixRuns }: MatrixOptions = {},
 ): Promise<void> =>
   assertedBy(matrix, () =>
     simulate(() => {
       const scenario = scenarioOf(system)
       const wrong = variantsOf(system).flatMap((variant) => {
         const name = spellDesign(variant.design) || "the default"
-        const { cells, defect } = judgeVariant(scenario, variant, { seed, runs: numRuns })
+        const { cells, defect } = checkVariant(scenario, variant, { seed, runs: numRuns })
         if (defect !== undefined) return [`${name}: ${defect.line}${replaySuffix(scenario, defect.input)}`]
         return cells.flatMap(({ agrees, declared, exercised, input, invariant, observed, runs }) =>
           agrees

@@ -7,25 +7,25 @@ import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import {
   addTallies,
-  type Break,
   checkOneRun,
-  type EveryKind,
+  determinismCheck,
+  type ExhaustiveKind,
   emptyTally,
   filesToLoad,
-  formatOutside,
-  keepInCorpus,
+  formatModuleState,
+  formatNondeterminism,
   readCorpus,
-  repeating,
+  saveToCorpus,
   shake,
   shrink,
   signatureOf,
   targetedRun,
-  underBatch,
-  unrepeatable,
+  type ViolationFinding,
   whyInconclusive,
+  withBatchDesign,
 } from "#explore"
 import type { Design } from "#kit"
-import { type Finding, formatReport, loading, reportOf } from "#report"
+import { type Finding, formatReport, reportOf, withLoadFlagsInReport } from "#report"
 import {
   type AnySystem,
   applyDesign,
@@ -37,9 +37,9 @@ import {
   run,
   type Scenario,
   scenarioOf,
-  wrongInput,
+  validateInput,
 } from "#run"
-import { inBatch, outsidePromises, traced } from "#sim"
+import { inBatch, outsidePromises, withStackTraces } from "#sim"
 import { assertRemote, writePage } from "./subprocess.ts"
 
 export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
@@ -60,7 +60,7 @@ export interface HoldsOptions<Chosen = Design> extends fc.Parameters<[Input]> {
   /**
    * Searches exhaustively: injects each possible single fault of this kind into the script, instead of random faults.
    */
-  readonly every?: EveryKind
+  readonly every?: ExhaustiveKind
   /** The URL of a work queue whose workers execute the runs, as with `snowglobe shake --queue`. */
   readonly queue?: string
 }
@@ -75,7 +75,7 @@ const orThrow = <A>(result: Result.Result<A, string>): A => Result.getOrThrowWit
 
 /** Returns an input from a token, or throws if it is invalid for the scenario. */
 const validated = (scenario: Scenario, input: Input): Input => {
-  const wrong = wrongInput(scenario, input)
+  const wrong = validateInput(scenario, input)
   if (wrong !== undefined) throw new Error(`${scenario.name}: ${wrong}`)
   return input
 }
@@ -95,7 +95,7 @@ class PropertyState {
   readonly startedAt = performance.now()
   tally = emptyTally
   /** The first violation. Shrinking candidates fail only if they have the same invariant and reason. */
-  violation: Break | undefined = undefined
+  violation: ViolationFinding | undefined = undefined
   /** The input of the first violation, before shrinking. */
   found: Input | undefined = undefined
   /** The error of a run that ended without a verdict. */
@@ -107,11 +107,11 @@ class PropertyState {
   constructor(scenario: Scenario, options: HoldsOptions) {
     this.#scenario = scenario
     this.#options = options
-    this.isRepeatable = repeating(scenario, this.withDesign(scenario.story(scriptSeed)))
+    this.isRepeatable = determinismCheck(scenario, this.withDesign(scenario.story(scriptSeed)))
   }
 
   withDesign(drawn: Input): Input {
-    return underBatch(this.#scenario, drawn, this.#options.design ?? {})
+    return withBatchDesign(this.#scenario, drawn, this.#options.design ?? {})
   }
 
   /** Runs an input, and throws if it violates an invariant or ends in an error. */
@@ -145,7 +145,7 @@ class PropertyState {
 /** The lines of a finding's report. With `save`, it also writes the replay page. */
 const reported = (finding: Finding, { save }: HoldsOptions): readonly string[] => {
   const load = filesToLoad(finding.scenario)
-  const report = formatReport(loading(reportOf(finding), load))
+  const report = formatReport(withLoadFlagsInReport(reportOf(finding), load))
   return save === undefined ? report : [...report, writePage(save, finding, load)]
 }
 
@@ -161,7 +161,7 @@ interface Checked {
 const report = (scenario: Scenario, options: HoldsOptions, state: PropertyState, { details, error }: Checked): void => {
   // One of the user's plugins has thrown.
   if (details === undefined || (!details.failed && error !== undefined)) throw error
-  if (!state.isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
+  if (!state.isRepeatable()) throw new Error(`${scenario.name}: ${formatNondeterminism(scenario)}`)
   const replaysOne = options.token !== undefined || options.path !== undefined
   if (!details.failed) {
     const { inconclusive } = state
@@ -180,8 +180,8 @@ const report = (scenario: Scenario, options: HoldsOptions, state: PropertyState,
     .map((from) => shrink(scenario, from, invariant))
     .reduce((left, right) => (linesOf(right.input) < linesOf(left.input) ? right : left))
   const only = options.invariant === undefined ? {} : { only: options.invariant }
-  const result = traced(() => run(scenario, input, only))
-  if (options.corpus !== undefined) orThrow(keepInCorpus(options.corpus, input, invariant, result.digest))
+  const result = withStackTraces(() => run(scenario, input, only))
+  if (options.corpus !== undefined) orThrow(saveToCorpus(options.corpus, input, invariant, result.digest))
   const { tally } = state
   const finding = {
     scenario,
@@ -248,16 +248,16 @@ export const holds = <Subject extends Scenario | AnySystem>(
 const inputOptions = ["token", "corpus", "path", "examples", "numRuns"] as const
 
 /** Runs an exhaustive search, and throws the report of its first violation. */
-const assertExhaustive = (scenario: Scenario, every: EveryKind, options: HoldsOptions): void => {
+const assertExhaustive = (scenario: Scenario, every: ExhaustiveKind, options: HoldsOptions): void => {
   const { design = {}, invariant, unknown, seed = scriptSeed } = options
   const other = inputOptions.find((name) => options[name] !== undefined)
   if (other !== undefined) throw new Error(`every: "${every}" and ${other} cannot be combined; pass only one of them`)
-  const isRepeatable = repeating(scenario, underBatch(scenario, scenario.story(seed), design))
+  const isRepeatable = determinismCheck(scenario, withBatchDesign(scenario, scenario.story(seed), design))
   const startedAt = performance.now()
   const batch = { seed, design, every, ...(invariant !== undefined && { invariant }) }
   const outcome = shake(scenario, { ...batch, runs: Number.POSITIVE_INFINITY })
   const { violation, defect, verdict, runs } = outcome
-  if (!isRepeatable()) throw new Error(`${scenario.name}: ${unrepeatable(scenario)}`)
+  if (!isRepeatable()) throw new Error(`${scenario.name}: ${formatNondeterminism(scenario)}`)
   if (defect !== undefined) throw new Error(`${scenario.name}: ${defect.line}`)
   if (violation !== undefined) {
     const { result, input, shrinks: steps } = violation
@@ -268,7 +268,7 @@ const assertExhaustive = (scenario: Scenario, every: EveryKind, options: HoldsOp
   }
   if (verdict === "unknown" && unknown !== "allow") {
     throw new Error(
-      `${scenario.name}: ${formatOutside(scenario) ?? `unknown after ${runs} runs, because no run checked an invariant`}`,
+      `${scenario.name}: ${formatModuleState(scenario) ?? `unknown after ${runs} runs, because no run checked an invariant`}`,
     )
   }
 }

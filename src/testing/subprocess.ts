@@ -6,7 +6,7 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
-import { type EveryKind, filesToLoad, keepInCorpus } from "#explore"
+import { type ExhaustiveKind, filesToLoad, saveToCorpus } from "#explore"
 import type { Design } from "#kit"
 import type { Finding } from "#report"
 import type { Scenario } from "#run"
@@ -19,7 +19,7 @@ interface Options {
   readonly design?: Design
   readonly invariant?: string
   readonly corpus?: string
-  readonly every?: EveryKind
+  readonly every?: ExhaustiveKind
   readonly seed?: number
   readonly numRuns?: number
   readonly unknown?: "allow"
@@ -55,7 +55,7 @@ export const assertRemote = (scenario: Scenario, queue: string, options: Options
  * the error. A child process builds the page, because bundling is asynchronous.
  */
 export const writePage = (folder: string, { result, invariant }: Finding, load: readonly string[]): string => {
-  const kept = keepInCorpus(folder, result.input, invariant, result.digest)
+  const kept = saveToCorpus(folder, result.input, invariant, result.digest)
   if (Result.isFailure(kept)) return `no page: ${kept.failure}`
   const input = kept.success
   const page = input.replace(/json$/, "html")

@@ -5,8 +5,8 @@
  */
 import { render, type SuspendTerminal, useApp, useInput, usePaste } from "ink"
 import type { Scenario } from "#run"
-import type { Recent } from "./controls/menus.ts"
-import type { Ending, SessionOptions } from "./session/session.ts"
+import type { RecentSession } from "./controls/menus.ts"
+import type { SessionOptions, SessionResult } from "./session/session.ts"
 import { type AnsiEncoder, ansiEncoder } from "./terminal/ansi.ts"
 import { Canvas } from "./terminal/canvas.ts"
 import { captureConsole, modesOnly } from "./terminal/capture-output.ts"
@@ -18,7 +18,7 @@ import { Surface } from "./terminal/surface.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
 /** Why the UI exited, and the last lines that were logged to the console while it was open. */
-export type Ended = ExitReason & { readonly printed: readonly string[] }
+export type ScreenResult = ExitReason & { readonly printed: readonly string[] }
 
 /** A handle to the running UI. */
 export interface Screen {
@@ -70,7 +70,7 @@ const Host = ({ keys, suspender }: HostProps) => {
 }
 
 /** Opens the terminal UI. Resolves after the terminal has been restored, and never rejects. */
-export const openScreen = async (options: ScreenOptions): Promise<Ended> => {
+export const openScreen = async (options: ScreenOptions): Promise<ScreenResult> => {
   const { stdin, stdout, process } = options
   const level = colourLevel(process.env, stdout.isTTY, () => stdout.getColorDepth())
   const encoder = (theme: ThemeName): AnsiEncoder => ansiEncoder({ theme, level, ascii: options.ascii })
@@ -211,7 +211,7 @@ export interface ShowOptions {
   /** The scenarios that the menu offers. */
   readonly scenarios: readonly Scenario[]
   /** Earlier sessions, newest first. */
-  readonly recent: readonly Recent[]
+  readonly recent: readonly RecentSession[]
   readonly session: SessionOptions
   /** The time to open at, in microseconds. */
   readonly at?: number
@@ -219,7 +219,7 @@ export interface ShowOptions {
 
 /** Why the UI exited, the session's result, and the last frame if the user chose to keep it. */
 export interface ShowResult {
-  readonly ended: Ended
-  readonly ending: Ending
+  readonly ended: ScreenResult
+  readonly ending: SessionResult
   readonly frame: string | undefined
 }

@@ -1,23 +1,23 @@
 /** The entry point of the terminal UI. The UI displays traces; it never decides a verdict. */
 import { outsidePromises } from "#sim"
 import type { ShowOptions, ShowResult } from "./app.tsx"
-import { type Ended, openScreen } from "./app.tsx"
+import { openScreen, type ScreenResult } from "./app.tsx"
 import { Controller } from "./controls/controller.ts"
-import type { Recent } from "./controls/menus.ts"
+import type { RecentSession } from "./controls/menus.ts"
 import { handleMouse } from "./controls/mouse.ts"
 import { isGrowing } from "./growing/game.ts"
 import { showGrowing } from "./growing/index.ts"
 import { type LessonsOptions, showLessons, showTalk } from "./lesson/index.ts"
 import { type Beat, rehearseTalk } from "./lesson/presenter.ts"
 import { paintScreen } from "./screen.ts"
-import { type Ending, Session } from "./session/session.ts"
+import { Session, type SessionResult } from "./session/session.ts"
 import { ansiEncoder } from "./terminal/ansi.ts"
 import { Canvas } from "./terminal/canvas.ts"
 import { colourLevel } from "./terminal/colour.ts"
 import { mouseMode } from "./terminal/input.ts"
 import type { ThemeName } from "./terminal/theme.ts"
 
-export type { Beat, Ended, Ending, LessonsOptions, Recent, ShowOptions, ShowResult }
+export type { Beat, LessonsOptions, RecentSession, ScreenResult, SessionResult, ShowOptions, ShowResult }
 export { rehearseTalk, showLessons, showTalk }
 
 /** The target frame rate during animation. */

@@ -131,7 +131,7 @@ export interface Scene {
   readonly marks: readonly Mark[]
   readonly violations: readonly ViolationInfo[]
   /** The violation that is being shown. */
-  readonly broken: ViolationInfo | undefined
+  readonly violation: ViolationInfo | undefined
   readonly playing: StageFrame["playing"]
   /** The cluster view of the previous run, during a side-by-side playback. */
   readonly previousStage: Stage | undefined

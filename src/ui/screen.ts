@@ -50,5 +50,5 @@ export const paintScreen = (canvas: Canvas, scene: Scene): void => {
   if (scene.overlay?._tag === "menu") paintMenu(canvas, scene.overlay, layout.body)
   if (scene.overlay?._tag === "page") paintPage(canvas, scene.overlay, layout.body)
   // A violation hides the toast.
-  if (scene.toast !== undefined && scene.broken === undefined) paintToast(canvas, scene.toast, aboveTimeline(layout))
+  if (scene.toast !== undefined && scene.violation === undefined) paintToast(canvas, scene.toast, aboveTimeline(layout))
 }

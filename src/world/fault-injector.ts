@@ -1,6 +1,6 @@
 /** The fault injector: it applies each fault to nodes, disks, clocks or links at its start time, and undoes it at its end. */
 import { below, between, hashText, join, Kind, type Simulation, Stream } from "#sim"
-import { endOf, type Fault, faultShape, nodesOf, plannedLength, strikesOneMessage } from "./fault.ts"
+import { endOf, type Fault, faultShape, nodesOf, plannedLength, targetsOneMessage } from "./fault.ts"
 import type { Transport } from "./network/transport.ts"
 import type { Directory, Node } from "./node/directory.ts"
 import type { NodeLifecycle } from "./node/lifecycle.ts"
@@ -81,7 +81,7 @@ export class FaultInjector {
     }
     const active = { id: fault.id, rank, end }
     this.#active.add(active)
-    if (strikesOneMessage(fault.kind)) {
+    if (targetsOneMessage(fault.kind)) {
       // If the target message is being held, the fault applies now. Otherwise it stays active until the message is sent.
       if (this.#transport.release(fault)) end()
       return
@@ -254,7 +254,7 @@ export class FaultInjector {
    * Schedules the recovery phase at `at` microseconds. All faults end, the `core` nodes restart, and the other servers are shut
    * down for good. If it is scheduled twice, only the earlier one takes effect.
    */
-  calm(at: number, core: readonly string[], then = () => {}): void {
+  startRecovery(at: number, core: readonly string[], then = () => {}): void {
     this.#simulation.ahead(at, recoveryRank, () => {
       if (this.#isRecovering) return
       then()

@@ -16,7 +16,7 @@ export type FaultClass = "absence" | "amnesia" | "damage" | "time"
  * The type of a fault's target: a directed link `a->b` (`*` for any end), a node, a set of nodes `a+b` (`*` for all), two groups
  * `a+b|c`, one message `a->b#key`, or a region.
  */
-export type Aim = "link" | "node" | "nodes" | "groups" | "message" | "region"
+export type TargetKind = "link" | "node" | "nodes" | "groups" | "message" | "region"
 
 /** The unit of a fault's integer value: microseconds, thousandths, a factor, or parts per million. */
 export type Unit = "none" | "micros" | "signed micros" | "permille" | "factor" | "ppm"
@@ -24,7 +24,7 @@ export type Unit = "none" | "micros" | "signed micros" | "permille" | "factor" |
 interface Shape {
   readonly family: Family
   readonly class: FaultClass
-  readonly aim: Aim
+  readonly targetKind: TargetKind
   readonly unit: Unit
   /** Named variants, the default first. */
   readonly modes: readonly string[]
@@ -38,7 +38,7 @@ interface Shape {
 const shape = (
   family: Family,
   faultClass: FaultClass,
-  aim: Aim,
+  targetKind: TargetKind,
   description: string,
   more: {
     readonly unit?: Unit
@@ -49,7 +49,7 @@ const shape = (
 ): Shape => ({
   family,
   class: faultClass,
-  aim,
+  targetKind,
   description,
   unit: more.unit ?? "none",
   modes: more.modes ?? [],
@@ -109,7 +109,7 @@ export type FaultKind = keyof typeof faultKinds
 export const faultShape = (kind: FaultKind): Shape => faultKinds[kind]
 
 /** Whether a kind targets one message, by a key from a trace. Users and the shrinker create such faults, but random runs do not. */
-export const strikesOneMessage = (kind: FaultKind): boolean => faultShape(kind).aim === "message"
+export const targetsOneMessage = (kind: FaultKind): boolean => faultShape(kind).targetKind === "message"
 
 /** A time since the start of the run, or a duration, in whole microseconds. */
 export const Micros = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -156,7 +156,7 @@ export const linkEnds = (target: string): readonly [from: string, to: string] | 
 }
 
 /** Parses a message target, `a->b#key`. */
-export const messageAim = (
+export const parseMessageTarget = (
   target: string,
 ): { readonly from: string; readonly to: string; readonly key: string } | undefined => {
   const [link, key, ...rest] = target.split("#")

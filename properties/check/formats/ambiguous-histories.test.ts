@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { judgeRecording, otherwise, parseRecording } from "#check"
+import { alternativeVerdicts, checkRecording, parseRecording } from "#check"
 
 const folder = process.env.SNOWGLOBE_HISTORIES
 const where =
@@ -14,8 +14,8 @@ const where =
 
 const checkFile = (file: string) => {
   const reading = Result.getOrThrow(parseRecording(readFileSync(join(folder ?? "", "made", file), "utf8")))
-  const result = judgeRecording(reading.recording, { unit: reading.unit })
-  return { ...result, notes: otherwise(reading, result) }
+  const result = checkRecording(reading.recording, { unit: reading.unit })
+  return { ...result, notes: alternativeVerdicts(reading, result) }
 }
 
 describe.skipIf(folder === undefined)(`the expected verdict (${where})`, () => {

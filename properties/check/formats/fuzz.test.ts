@@ -3,7 +3,7 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { judgeRecording, modelNames, parseRecording } from "#check"
+import { checkRecording, modelNames, parseRecording } from "#check"
 
 const jepsen = `; a register, and its nemesis
 [{:process 0, :type :invoke, :f :write, :value 1, :time 10, :index 0}
@@ -163,7 +163,7 @@ it.each(Object.entries(originals))("parsing %s never throws, intact or corrupted
       )
       if (Result.isSuccess(result)) {
         // Every history that parses can also be checked.
-        expect(["holds", "violated", "unknown"]).toContain(judgeRecording(result.success.recording).verdict)
+        expect(["holds", "violated", "unknown"]).toContain(checkRecording(result.success.recording).verdict)
         return
       }
       refused++

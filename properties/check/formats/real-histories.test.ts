@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { type IsolationLevel, judgeRecording, parseRecording, type Recording, writeRecording } from "#check"
+import { checkRecording, type IsolationLevel, parseRecording, type Recording, writeRecording } from "#check"
 
 const folder = process.env.SNOWGLOBE_HISTORIES
 const absent = folder === undefined
@@ -36,13 +36,13 @@ describe.skipIf(absent)(`real histories (${where})`, () => {
   it.each(rows.map((row) => row.split("\t")))("%s (%s) is linearizable: %s", (file = "", model = "", valid) => {
     const recording = read(textOf(file))
     expect(recording).toMatchObject(models[model] ?? {})
-    const { verdict, anomaly, evidence } = judgeRecording(recording)
+    const { verdict, anomaly, evidence } = checkRecording(recording)
     expect(verdict).toBe(valid === "true" ? "holds" : "violated")
     expect({ anomaly: anomaly !== undefined, proved: evidence.length > 0 }).toEqual({
       anomaly: verdict === "violated",
       proved: verdict === "violated",
     })
-    expect(judgeRecording(read(writeRecording(recording))).verdict).toBe(verdict)
+    expect(checkRecording(read(writeRecording(recording))).verdict).toBe(verdict)
   })
 })
 
@@ -75,6 +75,6 @@ describe.skipIf(absent)(`transactions with anomalies (${where})`, () => {
   it.each(cases.map((each) => [each.name, each.level, each] as const))("%s violates %s", (_, level, each) => {
     const recording = read(formatCase(each))
     expect(recording.model).toBe("transactions")
-    expect(judgeRecording(recording, { level })).toMatchObject({ verdict: "violated", engine: "transactions" })
+    expect(checkRecording(recording, { level })).toMatchObject({ verdict: "violated", engine: "transactions" })
   })
 })

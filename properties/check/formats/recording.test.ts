@@ -4,9 +4,9 @@
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import {
-  judgeRecording,
+  alternativeVerdicts,
+  checkRecording,
   type ModelChoice,
-  otherwise,
   parseModel,
   parseRecording,
   type Recording,
@@ -681,7 +681,7 @@ describe("the parser accepts", () => {
         .map((value) => `{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value ${value}}`)
         .join("")
     const write = "{:process 0 :type :invoke :f :write :value 1}{:process 0 :type :ok :f :write :value 1}"
-    const notes = (text: string) => otherwise(reading(text), judgeRecording(read(text)))
+    const notes = (text: string) => alternativeVerdicts(reading(text), checkRecording(read(text)))
     const excuse = ["If there were values before the recording began, it would hold."]
     expect(notes(`${reads(7)}${write}${reads(1)}`)).toEqual(excuse)
     expect(notes(`${reads(7, 8)}${write}`)).toEqual([])

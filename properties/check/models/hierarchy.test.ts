@@ -1,7 +1,14 @@
 /** Tests the hierarchy of consistency models: consistent verdicts, implications and formatting. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type AccessHistory, explainLadder, type HierarchyOptions, ladder, type RungName, rungNames } from "#check"
+import {
+  type AccessHistory,
+  type ConsistencyModel,
+  checkHierarchy,
+  consistencyModels,
+  explainHierarchy,
+  type HierarchyOptions,
+} from "#check"
 import { findings, implied } from "../../../src/check/models/hierarchy.ts"
 import { accesses, histories, replicatedHistories } from "./histories.ts"
 
@@ -13,8 +20,8 @@ const drawn = fc.oneof(
   replicatedHistories({ operations: 14, processes: 4, keys: 2 }),
 )
 
-const verdictOf = (name: RungName, history: AccessHistory, options: HierarchyOptions = {}) =>
-  ladder(history, options).rungs.find((entry) => entry.name === name)?.verdict
+const verdictOf = (name: ConsistencyModel, history: AccessHistory, options: HierarchyOptions = {}) =>
+  checkHierarchy(history, options).models.find((entry) => entry.name === name)?.verdict
 
 describe("the consistency models", () => {
   it("are strictly ordered: each implies the weaker ones and differs from them", { tags: "slow" }, async () => {
@@ -22,7 +29,7 @@ describe("the consistency models", () => {
     await fc.assert(
       fc.property(drawn, (history) => {
         const found = findings(history)
-        for (const name of rungNames) {
+        for (const name of consistencyModels) {
           for (const weaker of implied[name]) {
             const [above, below] = [found[name].verdict, found[weaker].verdict]
             if (above === "holds") expect([name, weaker, below]).not.toEqual([name, weaker, "violated"])
@@ -33,7 +40,7 @@ describe("the consistency models", () => {
       }),
       { numRuns: 1000, seed: 3 },
     )
-    const pairs = rungNames.flatMap((name) => implied[name].map((weaker) => `${weaker}, yet not ${name}`))
+    const pairs = consistencyModels.flatMap((name) => implied[name].map((weaker) => `${weaker}, yet not ${name}`))
     expect(pairs.filter((pair) => !parted.has(pair))).toEqual([])
   })
 
@@ -42,7 +49,7 @@ describe("the consistency models", () => {
     if (write === undefined || read === undefined) throw new Error("There are two.")
     const history = [write, { ...read, calledAt: write.returnedAt }]
     expect(findings(history).linearizable.verdict).toBe("holds")
-    const [entry] = ladder(history).rungs
+    const [entry] = checkHierarchy(history).models
     expect(entry).toEqual({
       name: "linearizable",
       verdict: "violated",
@@ -68,13 +75,13 @@ describe("the consistency models", () => {
   })
 
   it("are unknown if no read checked them", () => {
-    expect(ladder(accesses("p w x 1, q w x 2")).rungs.every(({ verdict }) => verdict === "unknown")).toBe(true)
+    expect(checkHierarchy(accesses("p w x 1, q w x 2")).models.every(({ verdict }) => verdict === "unknown")).toBe(true)
     expect(verdictOf("read your writes", accesses("p w x 1, q r x 1"))).toBe("unknown")
   })
 
   it("include the staleness, which is checked against a bound", () => {
     const history = accesses("p w x 1, p w x 2, q r x 1")
-    expect(ladder(history).staleness).toBe(5)
+    expect(checkHierarchy(history).staleness).toBe(5)
     expect(verdictOf("bounded staleness", history)).toBe("holds")
     expect(verdictOf("bounded staleness", history, { bound: 5 })).toBe("holds")
     expect(verdictOf("bounded staleness", history, { bound: 4 })).toBe("violated")
@@ -84,7 +91,7 @@ describe("the consistency models", () => {
 describe("the explanation of the hierarchy", () => {
   it("has each model's verdict, and the argument for the first violation", () => {
     const history = accesses("p w x 1, q r x 1, q w x 2, r r x 2, r r x 1, r w y 1, r r y 1")
-    expect(explainLadder(ladder(history))).toEqual([
+    expect(explainHierarchy(checkHierarchy(history))).toEqual([
       "linearizable ✗ · sequential ✗ · causally convergent ✗ · causal ✗",
       "weakly causal ✗ · PRAM ✔ · writes follow reads ✗ · monotonic writes ?",
       "monotonic reads ✔ · read your writes ✔ · bounded staleness ✔ (15)",
@@ -95,7 +102,7 @@ describe("the explanation of the hierarchy", () => {
       " 4  No order of these, each between its call and its return, explains what was",
       "    read.",
     ])
-    expect(explainLadder(ladder(accesses("p w x 1, q r x 1")))).toEqual([
+    expect(explainHierarchy(checkHierarchy(accesses("p w x 1, q r x 1")))).toEqual([
       "linearizable ✔ · sequential ✔ · causally convergent ✔ · causal ✔",
       "weakly causal ✔ · PRAM ? · writes follow reads ? · monotonic writes ?",
       "monotonic reads ? · read your writes ? · bounded staleness ✔",
@@ -105,11 +112,11 @@ describe("the explanation of the hierarchy", () => {
   it("uses the given formatters for times and durations", () => {
     const formatTime = (instant: number) => `line ${instant}`
     const formatDuration = (span: number) => `${span} lines`
-    const result = ladder(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, formatTime, formatDuration })
-    const lines = explainLadder(result, formatDuration)
+    const result = checkHierarchy(accesses("p w x 1, p w x 2, q r x 1"), { bound: 4, formatTime, formatDuration })
+    const lines = explainHierarchy(result, formatDuration)
     expect(lines).toContain("monotonic reads ? · read your writes ? · bounded staleness ✗ (5 lines)")
     expect(lines).toContain(" 1  p wrote x=1 (w1), from line 0 to line 5.")
-    expect(result.rungs.at(-1)?.because).toEqual([
+    expect(result.models.at(-1)?.because).toEqual([
       "p wrote x=2 (w2), and that was over at line 15.",
       "q read x=1 (r3), and that began at line 20.",
       "p wrote x=1 (w1), and that was over at line 5.",
@@ -119,9 +126,9 @@ describe("the explanation of the hierarchy", () => {
   })
 
   it("explains a weaker model if only weaker models are given", () => {
-    const { rungs, staleness } = ladder(accesses("p w x 1, p w y 1, q r y 1, q r x nil"))
+    const { models: rungs, staleness } = checkHierarchy(accesses("p w x 1, p w y 1, q r y 1, q r x nil"))
     const below = rungs.filter(({ name }) => name === "monotonic writes" || name === "read your writes")
-    expect(explainLadder({ rungs: below, staleness })).toEqual([
+    expect(explainHierarchy({ models: below, staleness })).toEqual([
       "monotonic writes ✗ · read your writes ?",
       "monotonic writes ✗ because",
       " 1  q read y=1 (r3); before p wrote y=1 (w2), it had written x=1 (w1). Then q",
@@ -135,7 +142,7 @@ describe("the explanation of the hierarchy", () => {
     const explain = (...words: readonly number[]) => {
       const because = [words.map((length) => "a".repeat(length)).join(" ")]
       const entry = { name: "sequential", verdict: "violated", exercised: 1, evidence: [], because } as const
-      return explainLadder({ rungs: [entry], staleness: 0 }).slice(2)
+      return explainHierarchy({ models: [entry], staleness: 0 }).slice(2)
     }
     expect(explain(38, 37)).toEqual([` 1  ${"a".repeat(38)} ${"a".repeat(37)}`])
     expect(explain(38, 38)).toEqual([` 1  ${"a".repeat(38)}`, `    ${"a".repeat(38)}`])
@@ -144,10 +151,10 @@ describe("the explanation of the hierarchy", () => {
   it("fits in 80 columns and is deterministic", { tags: "slow" }, async () => {
     await fc.assert(
       fc.property(drawn, fc.nat({ max: 9 }), (history, bound) => {
-        const lines = explainLadder(ladder(history, { bound }), (span) => `${span} ms`)
+        const lines = explainHierarchy(checkHierarchy(history, { bound }), (span) => `${span} ms`)
         expect(lines.filter((line) => line.length > 80)).toEqual([])
         expect(lines.join("\n")).not.toMatch(/[{}]|undefined|NaN/)
-        expect(explainLadder(ladder(history, { bound }), (span) => `${span} ms`)).toEqual(lines)
+        expect(explainHierarchy(checkHierarchy(history, { bound }), (span) => `${span} ms`)).toEqual(lines)
       }),
       { numRuns: 150, seed: 4 },
     )

@@ -34,7 +34,7 @@ const setModel: Model<readonly Value[], SetInput, unknown> = {
     return JSON.stringify(sorted(output as Value[])) === JSON.stringify(state) ? state : illegal
   },
   stepUnknown: (state, input) => (input._tag === "add" ? sorted([...new Set([...state, input.value])]) : state),
-  say: ({ _tag }) => _tag,
+  format: ({ _tag }) => _tag,
 }
 
 const toySets: Toy<SetInput> = {

@@ -9,7 +9,7 @@ import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { gzipSync } from "node:zlib"
 import { afterAll, describe, expect, it } from "vitest"
-import { ask } from "../run-cli.ts"
+import { runCli } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-check-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -23,7 +23,7 @@ const fileOf = (content: string | Uint8Array): string => {
 }
 
 const checkJson = async (...args: readonly string[]) => {
-  const answer = await ask(...args, "--json")
+  const answer = await runCli(...args, "--json")
   expect(answer.err).toEqual([])
   expect(answer.out.split("\n")).toHaveLength(1)
   return { ...answer, json: JSON.parse(answer.out) }
@@ -117,7 +117,7 @@ describe("invalid input gives a one-line error and exit code 3", () => {
     [["check", fileOf(skewed), "--level", "serialisable"], "unknown level 'serialisable'; did you mean serializable?"],
     [["chek", fileOf(stale)], "unknown command 'chek'; did you mean check?"],
   ])("%j", { tags: "slow" }, async (args, message) => {
-    const { code, out, err } = await ask(...args)
+    const { code, out, err } = await runCli(...args)
     expect(err).toHaveLength(1)
     expect(err[0]).toContain(message)
     expect(err[0]).toMatch(/^snowglobe: \P{Cc}*$/u)
@@ -127,9 +127,9 @@ describe("invalid input gives a one-line error and exit code 3", () => {
 
 describe("a verdict", () => {
   it("sets the exit code: 0 for holds, 1 for violated, 2 for unknown", async () => {
-    expect((await ask("check", fileOf(fresh))).code).toBe(0)
-    expect((await ask("check", fileOf(stale))).code).toBe(1)
-    expect((await ask("check", fileOf(undecidable))).code).toBe(2)
+    expect((await runCli("check", fileOf(fresh))).code).toBe(0)
+    expect((await runCli("check", fileOf(stale))).code).toBe(1)
+    expect((await runCli("check", fileOf(undecidable))).code).toBe(2)
   })
 
   it("on linearizability has a short proof, and lists the weaker models that still hold", async () => {
@@ -208,10 +208,10 @@ describe("a verdict", () => {
 
   it("depends on the register's initial value", async () => {
     const first = fileOf(lines(called("c1", "read"), returned("c1", { value: 7 })))
-    expect((await ask("check", first)).code).toBe(1)
-    expect((await ask("check", first, "--model", "register:7")).code).toBe(0)
-    expect((await ask("check", first, "--model", "cas-register:7")).code).toBe(0)
-    expect((await ask("check", first, "--model", "register:8")).code).toBe(1)
+    expect((await runCli("check", first)).code).toBe(1)
+    expect((await runCli("check", first, "--model", "register:7")).code).toBe(0)
+    expect((await runCli("check", first, "--model", "cas-register:7")).code).toBe(0)
+    expect((await runCli("check", first, "--model", "register:8")).code).toBe(1)
     const { json } = await checkJson("check", first, "--model", "register:7")
     expect(json.ladder).toContainEqual({ name: "sequential", verdict: "holds" })
   })
@@ -278,14 +278,14 @@ Whatever is weaker follows: sequential, causal, and what a session expects.`,
     ],
   ])("for %s matches the expected text", async (_, content, expected) => {
     const file = fileOf(content)
-    expect((await ask("check", file)).out).toBe(`'${file}', JSON Lines\n${expected}`)
+    expect((await runCli("check", file)).out).toBe(`'${file}', JSON Lines\n${expected}`)
   })
 
   it("has no control characters from the history's values", async () => {
     const hostile = "\\u001b[2J\\ud800\\u202e\\u0000"
     const evil = stale.replaceAll('"value":1', `"value":"${hostile}"`).replaceAll('"c1"', `"c1${hostile}"`)
     for (const keyed of [evil, evil.replaceAll('"f"', `"key":"${hostile}","f"`)]) {
-      const { code, out } = await ask("check", fileOf(keyed))
+      const { code, out } = await runCli("check", fileOf(keyed))
       expect(code).toBe(1)
       expect(out).toContain("[2J")
       expect(out.replaceAll("\n", "")).toMatch(/^\P{C}+$/u)
@@ -295,13 +295,13 @@ Whatever is weaker follows: sequential, causal, and what a session expects.`,
   it("is only ASCII with --ascii", async () => {
     for (const text of [stale, fresh, skewed, undecidable]) {
       // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is a range
-      expect((await ask("--ascii", "check", fileOf(text))).out).toMatch(/^[\x00-\x7f]+$/)
+      expect((await runCli("--ascii", "check", fileOf(text))).out).toMatch(/^[\x00-\x7f]+$/)
     }
   })
 
   it("fits in 80 columns and 40 lines", async () => {
     for (const text of [stale, fresh, skewed, undecidable]) {
-      const { out } = await ask("check", fileOf(text))
+      const { out } = await runCli("check", fileOf(text))
       for (const line of out.split("\n").slice(1)) expect(line.length).toBeLessThanOrEqual(80)
       expect(out.split("\n").length).toBeLessThanOrEqual(40)
     }
@@ -332,9 +332,9 @@ describe("check", () => {
       "register/20260102T000000/results.edn": "{}",
     })
     symlinkSync(join(store, "register/20260102T000000"), join(store, "latest"))
-    expect((await ask("check", join(store, "register/20260101T000000"))).code).toBe(1)
+    expect((await runCli("check", join(store, "register/20260101T000000"))).code).toBe(1)
     for (const path of [join(store, "latest"), store, join(store, "register")]) {
-      const { code, out } = await ask("check", path)
+      const { code, out } = await runCli("check", path)
       expect([code, out]).toEqual([0, expect.stringContaining("history.edn', Jepsen EDN")])
     }
   })
@@ -373,43 +373,43 @@ describe("check", () => {
 
   it("reads gzip, and rejects truncated gzip in one line", async () => {
     const packed = gzipSync(invalid)
-    expect((await ask("check", fileOf(packed))).code).toBe(1)
-    const { code, err } = await ask("check", fileOf(packed.subarray(0, packed.length - 12)))
+    expect((await runCli("check", fileOf(packed))).code).toBe(1)
+    const { code, err } = await runCli("check", fileOf(packed.subarray(0, packed.length - 12)))
     expect([code, err]).toEqual([3, [expect.stringMatching(/the gzip data is truncated$/)]])
   })
 
   it("checks several files, continues after an unreadable one, and exits with the worst code", async () => {
     const [good, bad, none] = [fileOf(valid), fileOf(invalid), fileOf("hello")]
-    expect((await ask("check", good, good)).code).toBe(0)
-    expect((await ask("check", good, none)).code).toBe(3)
-    const { code, out, err } = await ask("check", none, bad, good)
+    expect((await runCli("check", good, good)).code).toBe(0)
+    expect((await runCli("check", good, none)).code).toBe(3)
+    const { code, out, err } = await runCli("check", none, bad, good)
     expect([code, err]).toEqual([1, [expect.stringContaining("line 1: this is no history")]])
     expect(out.match(/^(?:NOT )?LINEARIZABLE/gm)).toEqual(["NOT LINEARIZABLE", "LINEARIZABLE"])
-    const json = (await ask("check", bad, good, "--json")).out.split("\n").map((line) => JSON.parse(line))
+    const json = (await runCli("check", bad, good, "--json")).out.split("\n").map((line) => JSON.parse(line))
     expect(json).toMatchObject([
       { file: bad, verdict: "violated" },
       { file: good, verdict: "holds" },
     ])
     const folder = folderOf({ "a.edn": valid, "b.jsonl": stale, "c.md": "hello" })
-    expect((await ask("check", folder)).out.match(/^(?:NOT )?LINEARIZABLE/gm)).toHaveLength(2)
+    expect((await runCli("check", folder)).out.match(/^(?:NOT )?LINEARIZABLE/gm)).toHaveLength(2)
   })
 
   it("saves an SVG diagram in which the history's text is escaped", async () => {
     const picture = join(folder, "picture.svg")
     const hostile = stale.replaceAll('"c2"', '"<script>&\\u0000"')
-    expect((await ask("check", fileOf(hostile), "--svg", picture)).code).toBe(1)
+    expect((await runCli("check", fileOf(hostile), "--svg", picture)).code).toBe(1)
     const svg = readFileSync(picture, "utf8")
     expect(svg).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg"/)
     expect(svg.match(/<g class="lit">/g)).toHaveLength(3)
     expect(svg).toContain("&lt;script&gt;&amp;")
     expect(svg).not.toMatch(/<script|\p{Cs}/u)
-    const { code, err } = await ask("check", fileOf(stale), "--svg", join(folder, "no/where.svg"))
+    const { code, err } = await runCli("check", fileOf(stale), "--svg", join(folder, "no/where.svg"))
     expect([code, err]).toEqual([3, [expect.stringContaining("cannot write")]])
   })
 
   it("checks the weaker guarantees with --ladder", async () => {
-    expect((await ask("check", fileOf(fresh))).out).not.toContain("monotonic writes")
-    expect((await ask("check", fileOf(fresh), "--ladder")).out).toContain("monotonic writes")
+    expect((await runCli("check", fileOf(fresh))).out).not.toContain("monotonic writes")
+    expect((await runCli("check", fileOf(fresh), "--ladder")).out).toContain("monotonic writes")
   })
 })
 

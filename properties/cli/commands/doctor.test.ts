@@ -4,14 +4,14 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
-import { ask, askJson } from "../run-cli.ts"
+import { runCli, runCliJson } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-doctor-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const fileOf = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
 const found = async (file: string) => {
-  const { code, json } = await askJson("doctor", file)
+  const { code, json } = await runCliJson("doctor", file)
   return { code, found: json.found.map(({ line, what }: { line: number; what: string }) => `${line} ${what}`) }
 }
 
@@ -53,7 +53,7 @@ describe("doctor", () => {
       code: 1,
       found: ["9 fetch", "9 readFileSync of node:fs", "3 fs of node:fs"],
     })
-    expect((await ask("doctor", file)).out).toMatch(/service\.ts:9:16 {2}fetch: call another node with httpClient/)
+    expect((await runCli("doctor", file)).out).toMatch(/service\.ts:9:16 {2}fetch: call another node with httpClient/)
   })
 
   const f = "const f = () =>"
@@ -92,7 +92,7 @@ describe("doctor", () => {
   })
 
   it("refuses a file that is not there", async () => {
-    expect(await ask("doctor", "nowhere.ts")).toEqual({
+    expect(await runCli("doctor", "nowhere.ts")).toEqual({
       code: 3,
       out: "",
       err: ["snowglobe: cannot read nowhere.ts: there is no such file"],

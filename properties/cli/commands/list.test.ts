@@ -6,7 +6,7 @@ import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { formatOverview, formatSystem, scenariosOf, topics } from "../../../src/cli/commands/list.ts"
 import { listJson } from "../../../src/cli/output/json.ts"
-import { ask, askJson } from "../run-cli.ts"
+import { runCli, runCliJson } from "../run-cli.ts"
 
 const all = listJson(scenarios, systems)
 const flat = (text: string): string => text.replace(/\s+/g, " ")
@@ -27,7 +27,7 @@ describe("list", () => {
   })
 
   it("shows a loaded system", async () => {
-    const { out } = await ask(
+    const { out } = await runCli(
       "list",
       "--load",
       fileURLToPath(new URL("../../fixtures/foreign-text.ts", import.meta.url)),
@@ -50,13 +50,13 @@ describe("list", () => {
 
 describe("list SYSTEM", () => {
   it("shows what a design violates, and the ranges of parameters", async () => {
-    const page = flat((await ask("list", "replication")).out)
+    const page = flat((await runCli("list", "replication")).out)
     expect(page).toMatch(/✗ local [^✔✗]* Violates acknowledged-writes-survive/)
     expect(page).toContain("nodes (3 to 5, default 3)")
   })
 
   it("restricts --json to that system", async () => {
-    const { json } = await askJson("list", "list")
+    const { json } = await runCliJson("list", "list")
     expect(json).toMatchObject({
       systems: [{ name: "list" }],
       scenarios: [{ name: "list/trim-race" }, { name: "list/storm" }],

@@ -11,7 +11,7 @@ import { oneNode } from "../../../demos/register.ts"
 import { formatProgress } from "../../../src/cli/output/progress.ts"
 import { emptyTally } from "../../../src/explore/sweep.ts"
 import { isThorough } from "../../thorough.ts"
-import { ask, askJson } from "../run-cli.ts"
+import { runCli, runCliJson } from "../run-cli.ts"
 
 const register = scenarioOf(oneNode)
 
@@ -27,18 +27,18 @@ const fixture = (path: string): string => fileURLToPath(new URL(path, import.met
 describe("shake", () => {
   it("finds a counterexample for a flawed design, which the correct design passes", async () => {
     const saved = join(folder, "found.json")
-    const { code, json } = await askJson("shake", storm, "--design", "read=any", "--save", saved, ...oneJob)
+    const { code, json } = await runCliJson("shake", storm, "--design", "read=any", "--save", saved, ...oneJob)
     expect(json).toMatchObject({ verdict: "violated", violation: { shrinks: expect.any(Number) } })
     expect(code).toBe(1)
     const { token, operations, faults, invariant } = json.violation
     expect(operations + faults).toBe(1)
     expect(token.length).toBeLessThan(200)
     for (const what of [token, saved]) {
-      const again = await askJson("replay", what)
+      const again = await runCliJson("replay", what)
       expect(again).toMatchObject({ code: 1, err: [], json: { verdict: "violated", changed: false } })
       expect(again.json.invariants).toContainEqual(expect.objectContaining({ name: invariant, verdict: "violated" }))
     }
-    expect((await askJson("replay", token, "--design", "read=session")).json.verdict).not.toBe("violated")
+    expect((await runCliJson("replay", token, "--design", "read=session")).json.verdict).not.toBe("violated")
   })
 
   it("gives the same result with any number of workers, and in this process", async () => {
@@ -46,7 +46,7 @@ describe("shake", () => {
     const load = ["--load", fixture("../../../demos/register.ts")]
     const args = ["shake", "register/storm", "--design", "write=in-memory", "--seed", "5", "--runs", "40", ...load]
     const results = await Promise.all(
-      (isThorough ? ["1", "2", "3"] : ["1", "2"]).map((jobs) => askJson(...args, "--jobs", jobs)),
+      (isThorough ? ["1", "2", "3"] : ["1", "2"]).map((jobs) => runCliJson(...args, "--jobs", jobs)),
     )
     expect(results[0]?.json.violation).toBeDefined()
     // Ignore the wall-clock durations.
@@ -59,7 +59,7 @@ describe("shake", () => {
   })
 
   it("counts the runs and the exercised invariants", async () => {
-    const { code, json, err } = await askJson("shake", storm, "--runs", "7", "--jobs", "2")
+    const { code, json, err } = await runCliJson("shake", storm, "--runs", "7", "--jobs", "2")
     expect(json).toMatchObject({ runs: 7, verdict: expect.stringMatching(/^(holds|unknown)$/) })
     expect(Object.keys(json.exercised).length).toBeGreaterThan(0)
     expect(code).toBe(codes[json.verdict as keyof typeof codes])
@@ -68,7 +68,7 @@ describe("shake", () => {
 
   it("prints the partial result after a signal", async () => {
     const before = process.listenerCount("SIGTERM")
-    const answer = askJson("shake", storm, "--time", "100s", ...oneJob)
+    const answer = runCliJson("shake", storm, "--time", "100s", ...oneJob)
     while (process.listenerCount("SIGTERM") === before) await new Promise((resolve) => setTimeout(resolve, 20))
     const stop = process.listeners("SIGTERM").at(-1) as () => void
     stop()
@@ -78,7 +78,7 @@ describe("shake", () => {
 
   it("kills a run that hangs, and reports it with its input", async () => {
     const args = ["shake", "hermit/storm", "--load", fixture("../../fixtures/stuck.ts"), "--watchdog", "2s"]
-    const { code, json, err } = await askJson(...args, "--runs", "200", "--jobs", "2")
+    const { code, json, err } = await runCliJson(...args, "--runs", "200", "--jobs", "2")
     expect(code).toBe(1)
     expect(json.verdict).toBe("violated")
     expect(json.defect).toMatch(/^run \d+ did not finish: it timed out after 2 s$/)
@@ -89,7 +89,7 @@ describe("shake", () => {
   })
 
   it("repeats a counterexample in a fresh process, and reports state that leaks between runs", async () => {
-    const { code, out, err } = await ask(
+    const { code, out, err } = await runCli(
       "shake",
       "guest/storm",
       "--load",
@@ -105,7 +105,7 @@ describe("shake", () => {
 
   it("reports each violated invariant with --keep-going", async () => {
     const args = ["shake", storm, "--design", "promote=latest", "--keep-going", "--runs", "60", ...oneJob]
-    const { json, code } = await askJson(...args)
+    const { json, code } = await runCliJson(...args)
     expect(code).toBe(1)
     expect(json.runs).toBe(60)
     const names = json.violations.map(({ invariant }: { invariant: string }) => invariant)
@@ -128,13 +128,13 @@ describe("shake", () => {
       corpus,
       ...oneJob,
     ]
-    const first = await askJson(...args, "--design", "write=in-memory")
+    const first = await runCliJson(...args, "--design", "write=in-memory")
     expect(first.json.violation.run).toBeGreaterThan(0)
     expect(readdirSync(corpus)).toEqual([expect.stringMatching(/^register-storm\.linearizable\..*\.json$/)])
-    const again = await askJson(...args, "--design", "write=in-memory", "--seed", "99")
+    const again = await runCliJson(...args, "--design", "write=in-memory", "--seed", "99")
     expect(again.json.violation).toMatchObject({ run: -1, invariant: first.json.violation.invariant })
     expect(again.json.violation.operations).toBeLessThanOrEqual(first.json.violation.operations)
-    const correct = await askJson(...args, "--runs", "5")
+    const correct = await runCliJson(...args, "--runs", "5")
     expect(correct.json).toMatchObject({ runs: 5 + readdirSync(corpus).length })
     expect(correct.code).not.toBe(1)
 
@@ -142,7 +142,7 @@ describe("shake", () => {
     const input = JSON.parse(readFileSync(kept, "utf8"))
     const operations = input.operations.map((each: object) => ({ ...each, call: { _tag: "rename" } }))
     writeFileSync(kept, JSON.stringify({ ...input, operations }))
-    const { err } = await ask(...args, "--runs", "5")
+    const { err } = await runCli(...args, "--runs", "5")
     expect(err).toEqual([
       expect.stringMatching(/skipping \S+register-storm\S+\.json: operation .* is not a valid call for/),
     ])
@@ -151,13 +151,13 @@ describe("shake", () => {
   it("rejects an invalid corpus in one line", async () => {
     const file = join(folder, "a-file")
     writeFileSync(file, "")
-    expect(await ask("shake", storm, "--corpus", file)).toMatchObject({
+    expect(await runCli("shake", storm, "--corpus", file)).toMatchObject({
       code: 3,
       err: [expect.stringContaining("part of its path is not a directory")],
     })
     const odd = mkdtempSync(join(folder, "odd-"))
     writeFileSync(join(odd, "x.json"), "{")
-    expect(await ask("shake", storm, "--corpus", odd)).toMatchObject({
+    expect(await runCli("shake", storm, "--corpus", odd)).toMatchObject({
       code: 3,
       err: [expect.stringContaining("it is not JSON")],
     })
@@ -165,24 +165,32 @@ describe("shake", () => {
 
   it("resolves TypeScript-style import paths in every process", async () => {
     const load = ["--load", fixture("../../fixtures/imports.ts")]
-    const { json } = await askJson("list", ...load)
+    const { json } = await runCliJson("list", ...load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(expect.arrayContaining(["guest", "hermit"]))
-    expect((await ask("shake", "guest/storm", ...load, ...oneJob)).out).toContain("and not in a fresh process")
+    expect((await runCli("shake", "guest/storm", ...load, ...oneJob)).out).toContain("and not in a fresh process")
   })
 
   it("runs loaded scenarios, and rejects a file that exports none", async () => {
     const load = fixture("../../../demos/register.ts")
-    const violated = await askJson("shake", "register/storm", "--load", load, "--design", "write=in-memory", ...oneJob)
+    const violated = await runCliJson(
+      "shake",
+      "register/storm",
+      "--load",
+      load,
+      "--design",
+      "write=in-memory",
+      ...oneJob,
+    )
     expect(violated).toMatchObject({ code: 1, json: { violation: { invariant: "linearizable", operations: 2 } } })
     for (const { replay } of [violated.json.report, violated.json.report.nearest])
       expect(replay).toContain(`--load ${load}`)
-    const again = await askJson("replay", violated.json.violation.token, "--load", load)
+    const again = await runCliJson("replay", violated.json.violation.token, "--load", load)
     expect(again).toMatchObject({ code: 1, err: [], json: { changed: false } })
     expect(decodeToken(violated.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
-    const kept = await askJson("replay", violated.json.violation.token, "--load", load, "--design", "write=durable")
+    const kept = await runCliJson("replay", violated.json.violation.token, "--load", load, "--design", "write=durable")
     expect(kept.code).not.toBe(1)
-    expect((await askJson("shake", "register/storm", "--load", load, "--runs", "60", ...oneJob)).code).toBe(0)
-    const { json } = await askJson("list", "--load", load)
+    expect((await runCliJson("shake", "register/storm", "--load", load, "--runs", "60", ...oneJob)).code).toBe(0)
+    const { json } = await runCliJson("list", "--load", load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toContain("register")
     const none = join(folder, "none.mjs")
     writeFileSync(none, "export const nothing = 1\n")
@@ -196,7 +204,7 @@ describe("shake", () => {
       [missing, `cannot load ${missing}: there is no such file`],
       [path, `missing.js' imported from ${lost}`],
     ] as const) {
-      const { code, err } = await ask("list", "--load", file)
+      const { code, err } = await runCli("list", "--load", file)
       expect(code).toBe(3)
       expect(err).toEqual([expect.stringContaining(line)])
     }

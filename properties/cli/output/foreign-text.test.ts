@@ -11,7 +11,7 @@ import { holds } from "#testing"
 import { cellsOf, cut, widthOf, writeCells } from "#text"
 import { formatMatrix } from "../../../src/cli/commands/matrix.ts"
 import { controls, noisy, wide, wideText } from "../../fixtures/foreign-text.ts"
-import { ask, askJson } from "../run-cli.ts"
+import { runCli, runCliJson } from "../run-cli.ts"
 
 const load = ["--load", fileURLToPath(new URL("../../fixtures/foreign-text.ts", import.meta.url))]
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-text-"))
@@ -40,14 +40,14 @@ describe("control characters", () => {
     ["--load", ["list", "--load", controls]],
     ["present", ["present", file(`talk${controls}`, controls), "--rehearse"]],
   ])("%s prints none", async (_, args) => {
-    const { out, err } = await ask(...args)
+    const { out, err } = await runCli(...args)
     const printed = [out, ...err].join("\n")
     expect(printed).toContain("]0;title")
     expect(printed).not.toMatch(control)
   })
 
   it("--json escapes them, so a parser gets the original text", async () => {
-    const { json } = await askJson("list", ...load)
+    const { json } = await runCliJson("list", ...load)
     expect(json.systems.find(({ name }: { name: string }) => name === "noisy").description).toBe(controls)
   })
 
@@ -59,7 +59,7 @@ describe("control characters", () => {
       { ...story, operations },
       { ...story, faults },
     ]) {
-      const { code, err } = await ask("replay", encodeToken(input, "00000000") ?? "", ...load)
+      const { code, err } = await runCli("replay", encodeToken(input, "00000000") ?? "", ...load)
       expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("letters, digits")] })
     }
   })
@@ -84,7 +84,7 @@ describe("control characters", () => {
     it("a report keeps our own colours, and only those", async () => {
       process.stdout.isTTY = true
       vi.stubEnv("NO_COLOR", "").stubEnv("TERM", "xterm")
-      const { out } = await ask("run", ...rude)
+      const { out } = await runCli("run", ...rude)
       const ours = ["\u001b[1m ", "\u001b[22m", "\u001b[31m✗", "\u001b[39m"]
       for (const colour of ours) expect(out).toContain(colour)
       expect(ours.reduce((rest, colour) => rest.replaceAll(colour, ""), out)).not.toMatch(control)
@@ -96,7 +96,7 @@ describe("a directory in place of a file", () => {
   it.each([["present"], ["replay"], ["merge"], ["diff", folder], ["list", "--load"], ["doctor"]])(
     "%s refuses it in one line",
     async (...args) => {
-      const { code, err } = await ask(...args, folder)
+      const { code, err } = await runCli(...args, folder)
       expect({ code, err }).toEqual({ code: 3, err: [expect.stringContaining("it is a directory")] })
     },
   )
@@ -113,7 +113,7 @@ describe("wide characters", () => {
     new Set(lines.map((line) => line.search(mark)).filter((column) => column >= 0))
 
   it.each([[[]], [["--ascii"]]])("a report fits 80 columns and its lanes are straight %j", async (flags) => {
-    const { out } = await ask("run", "wide/storm", "--design", `tone=${wideText}`, ...load, ...flags)
+    const { out } = await runCli("run", "wide/storm", "--design", `tone=${wideText}`, ...load, ...flags)
     const lines = narrowed(out)
     const top = lines.findIndex((line) => line.includes("t (ms)"))
     const report = lines.slice(lines.findIndex((line) => line.endsWith("wide/storm, seed 1")))
@@ -128,7 +128,7 @@ describe("wide characters", () => {
   })
 
   it("diff keeps its divider in one column", async () => {
-    const { out } = await ask("diff", tokenOf(wide, "polite"), tokenOf(wide, wideText), ...load)
+    const { out } = await runCli("diff", tokenOf(wide, "polite"), tokenOf(wide, wideText), ...load)
     expect(out).toContain("東京")
     expect([...columnsOf(narrowed(out), "│")]).toEqual([40])
   })
@@ -144,7 +144,7 @@ describe("wide characters", () => {
   })
 
   it("list aligns the kinds of invariants", async () => {
-    const lines = narrowed((await ask("list", "wide", ...load)).out)
+    const lines = narrowed((await runCli("list", "wide", ...load)).out)
     expect(columnsOf(lines, /\(always\)/).size).toBe(1)
   })
 
@@ -156,7 +156,7 @@ describe("wide characters", () => {
       { process: "p", type: "ok", f: "read", value: null },
     ]
     const history = (name: string) => events.map((each) => JSON.stringify(each).replace("東京", name)).join("\n")
-    const check = async (name: string) => (await ask("check", file("history.jsonl", history(name)))).out
+    const check = async (name: string) => (await runCli("check", file("history.jsonl", history(name)))).out
     const drawing = (out: string) => narrowed(out).filter((line) => line.includes("│"))
     const expected = drawing(await check("WWWW"))
     expect(expected.join()).toContain("WWWW")

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { ask } from "../run-cli.ts"
+import { runCli } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-report-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -12,11 +12,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const lost = ["run", "replication/lost-write", "--faults", "crash:n1@3s"] as const
 const kept = [...lost, "--design", "ack=quorum", "--design", "promote=fenced"] as const
 const tokenOf = async (...args: readonly string[]): Promise<string> =>
-  JSON.parse((await ask(...args, "--json")).out).token
+  JSON.parse((await runCli(...args, "--json")).out).token
 
 describe("a run that violates an invariant", () => {
   it("prints its events, and then a report that ends with the replay command", async () => {
-    const { code, out } = await ask(...lost)
+    const { code, out } = await runCli(...lost)
     expect(code).toBe(1)
     const lines = out.split("\n")
     const start = lines.findIndex((line) => line.startsWith("✗ acknowledged-writes-survive"))
@@ -30,9 +30,9 @@ describe("a run that violates an invariant", () => {
 
   it("has the same report in JSON, and in ASCII", async () => {
     const { json, text, ascii } = {
-      json: JSON.parse((await ask(...lost, "--json")).out),
-      text: (await ask(...lost)).out,
-      ascii: (await ask("--ascii", ...lost)).out,
+      json: JSON.parse((await runCli(...lost, "--json")).out),
+      text: (await runCli(...lost)).out,
+      ascii: (await runCli("--ascii", ...lost)).out,
     }
     expect(json.report).toMatchObject({ invariant: "acknowledged-writes-survive", scenario: "replication/lost-write" })
     expect(text.replace(/\s+/g, " ")).toContain(json.report.why.at(-1).what)
@@ -43,10 +43,10 @@ describe("a run that violates an invariant", () => {
 
   it("is reported by replay, but not with --at", async () => {
     const token = await tokenOf(...lost)
-    const again = await ask("replay", token)
+    const again = await runCli("replay", token)
     expect(again.code).toBe(1)
     expect(again.out).toContain(" NEAREST ")
-    const early = await ask("replay", token, "--at", "1s")
+    const early = await runCli("replay", token, "--at", "1s")
     expect(early.out).not.toContain(" NEAREST ")
     expect(early.out).toContain("replay  npx snowglobe")
   })
@@ -54,16 +54,16 @@ describe("a run that violates an invariant", () => {
 
 describe("a run without a violation", () => {
   it("has no report, in text or in JSON", async () => {
-    const { out } = await ask(...kept)
+    const { out } = await runCli(...kept)
     expect(out).not.toContain(" NEAREST ")
     expect(out).toContain("closest to a violation")
-    expect(JSON.parse((await ask(...kept, "--json")).out)).not.toHaveProperty("report")
+    expect(JSON.parse((await runCli(...kept, "--json")).out)).not.toHaveProperty("report")
   })
 })
 
 describe("shake", () => {
   it("prints the report of its counterexample once", async () => {
-    const { code, out } = await ask("shake", "replication/storm", "--design", "recover=trust-length", "--jobs", "1")
+    const { code, out } = await runCli("shake", "replication/storm", "--design", "recover=trust-length", "--jobs", "1")
     expect(code).toBe(1)
     const lines = out.split("\n")
     expect(lines.length).toBeLessThanOrEqual(60)
@@ -75,7 +75,7 @@ describe("shake", () => {
   })
 
   it("prints the coverage of a pass, and what is missing if the verdict is unknown", async () => {
-    const { code, out } = await ask("shake", "replication/storm", "--runs", "3", "--jobs", "1")
+    const { code, out } = await runCli("shake", "replication/storm", "--runs", "3", "--jobs", "1")
     expect(code).toBe(2)
     expect(out).toMatch(/^\? replication\/storm is unknown in 3 runs, seed 1/)
     expect(out).toMatch(/\d runs? {2}[a-z-]+ {3}unknown: needs 3/)
@@ -87,14 +87,14 @@ describe("shake", () => {
 describe("diff", () => {
   it("exits with 0 for identical runs, and with 1 for different runs", async () => {
     const [a, b] = [await tokenOf(...lost), await tokenOf(...kept)]
-    const same = await ask("diff", a, a)
+    const same = await runCli("diff", a, a)
     expect(same).toMatchObject({ code: 0, err: [] })
     expect(same.out).toContain("The runs are identical (")
-    const other = await ask("diff", a, b)
+    const other = await runCli("diff", a, b)
     expect(other).toMatchObject({ code: 1, err: [] })
     expect(other.out).toContain("inputs  design ack: ")
     expect(other.out).toMatch(/The runs are identical for \d+ events, and diverge at [\d.]+ ms\./)
-    const { code, out } = await ask("diff", a, b, "--json")
+    const { code, out } = await runCli("diff", a, b, "--json")
     expect(code).toBe(1)
     const json = JSON.parse(out)
     expect(Object.keys(json).sort()).toEqual(["a", "b", "common", "counts", "first", "inputs", "rows", "same"])
@@ -104,9 +104,9 @@ describe("diff", () => {
 
   it("takes files as well as tokens", async () => {
     const file = join(folder, "kept.json")
-    await ask(...kept, "--save", file)
+    await runCli(...kept, "--save", file)
     const token = await tokenOf(...kept)
-    expect((await ask("diff", file, token)).code).toBe(0)
+    expect((await runCli("diff", file, token)).code).toBe(0)
   })
 
   it("rejects unreadable input with a one-line error and exit code 3", async () => {
@@ -121,7 +121,7 @@ describe("diff", () => {
       [[token, join(folder, "missing")], "there is no such file"],
       [[text, token], "it is not JSON"],
     ] as const) {
-      const { code, out, err } = await ask("diff", ...args)
+      const { code, out, err } = await runCli("diff", ...args)
       expect({ code, out }).toEqual({ code: 3, out: "" })
       expect(err).toHaveLength(1)
       expect(err[0]).toContain(message)

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { holds } from "#testing"
 import { oneNode } from "../../../demos/register.ts"
 import { isThorough } from "../../thorough.ts"
-import { ask, withoutTimings } from "../run-cli.ts"
+import { runCli, withoutTimings } from "../run-cli.ts"
 import { type Server, skipReason, startPostgres } from "./postgres.ts"
 
 const bin = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
@@ -111,7 +111,7 @@ describe.skipIf(skipReason !== undefined)("a queue", () => {
       ],
       [url, 'snowglobe: the queue\'s database returned an error: role "nobody" does not exist'],
     ] as const) {
-      expect(await ask("work", "--queue", queue)).toEqual({ code: 3, out: "", err: [line] })
+      expect(await runCli("work", "--queue", queue)).toEqual({ code: 3, out: "", err: [line] })
     }
   })
 })

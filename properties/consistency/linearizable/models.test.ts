@@ -17,7 +17,7 @@ const lost = unknown("timed out")
 
 const check = <State, Input>(model: Model<State, Input, unknown>, table: readonly Line<State, Input>[]): void => {
   for (const [state, input, answer, after] of table) {
-    const line = `${JSON.stringify(state)} ${model.say(input, answer)}`
+    const line = `${JSON.stringify(state)} ${model.format(input, answer)}`
     const reached = answer._tag === "ok" ? model.step(state, input, answer.value) : model.stepUnknown(state, input)
     expect([line, reached]).toEqual([line, after === "illegal" ? illegal : after])
   }
@@ -135,7 +135,7 @@ describe("a custom model", () => {
     initial: { sum: 0 },
     step: ({ sum }, more, answer) => (answer === sum + more ? { sum: answer } : illegal),
     stepUnknown: ({ sum }, more) => ({ sum: sum + more }),
-    say: (more, outcome) => `add ${more} → ${outcome._tag === "ok" ? outcome.value : "?"}`,
+    format: (more, outcome) => `add ${more} → ${outcome._tag === "ok" ? outcome.value : "?"}`,
   }
 
   it("needs no hints", () => {
@@ -162,7 +162,7 @@ describe("a custom model", () => {
       step: (state, item, answer) =>
         (state.get(item) ?? 0) + 1 === answer ? new Map(state).set(item, answer) : illegal,
       stepUnknown: (state, item) => new Map(state).set(item, (state.get(item) ?? 0) + 1),
-      say: (item) => `add ${item}`,
+      format: (item) => `add ${item}`,
     }
     const history = buildHistory<string>([
       ["a", "x", 0, 10, 1],

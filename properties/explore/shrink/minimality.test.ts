@@ -4,7 +4,14 @@ import { expect, it } from "vitest"
 import { shake, type ViolationFound } from "#explore"
 import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { fewest, linesOf, seedsInTests, shrunk, smallStorm, unsound } from "../../../src/dev/bench/shrinking/cases.ts"
+import {
+  linesOf,
+  minLines,
+  seedsInTests,
+  shrinkCases,
+  shrinkSeed,
+  smallStorm,
+} from "../../../src/dev/bench/shrinking/cases.ts"
 import { withoutStacks } from "../../systems/play.ts"
 import { isThorough, sample } from "../../thorough.ts"
 
@@ -63,11 +70,14 @@ const seeds = Object.entries(seedsInTests).flatMap(([name, many]) =>
 
 it("almost every counterexample of the replicated log is as small as the smallest known", () => {
   const larger = seeds.filter(([name, seed]) => {
-    const { violation } = shrunk(unsound.find((each) => each.name === name) as (typeof unsound)[number], seed)
+    const { violation } = shrinkSeed(
+      shrinkCases.find((each) => each.name === name) as (typeof shrinkCases)[number],
+      seed,
+    )
     expectMinimal(smallStorm, violation)
     const lines = linesOf(violation)
     if (lines <= 3) expect(encodeToken(violation.input, "0".repeat(8), smallStorm)?.length).toBeLessThan(200)
-    return lines > (fewest[name] ?? 0)
+    return lines > (minLines[name] ?? 0)
   })
   expect(larger.length / seeds.length, larger.join(" ")).toBeLessThanOrEqual(isThorough ? 0.05 : 0.1)
 })

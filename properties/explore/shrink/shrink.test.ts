@@ -32,7 +32,7 @@ const faultsOf = (text: string): Input["faults"] => {
 }
 
 /** Shrinks an input for the first invariant that it violates. */
-const shrunk = (scenario: Scenario, input: Input, more: { readonly most?: number } = {}) => {
+const shrunk = (scenario: Scenario, input: Input, more: { readonly maxCandidates?: number } = {}) => {
   const broken = firstViolated(run(scenario, input))
   if (broken === undefined) throw new Error("Nothing is broken.")
   return shrink(scenario, input, inPart(broken.part, broken.name), more)
@@ -127,7 +127,10 @@ describe("shrinking", () => {
     )
     expect(found.length).toBeGreaterThan(2)
     for (const input of found.slice(0, 5)) {
-      const reduction = new Reduction(storm, input, "acknowledged-writes-survive", { most: 500, onTry: () => {} })
+      const reduction = new Reduction(storm, input, "acknowledged-writes-survive", {
+        maxCandidates: 500,
+        onTry: () => {},
+      })
       replaceRatesWithMessages(reduction)
       const { faults } = reduction.smallest
       expect(faults.filter(({ kind }) => kind === "loss")).toEqual([])
@@ -144,7 +147,7 @@ describe("shrinking", () => {
 
   it("stops when its budget is used up, and returns the smallest input so far", () => {
     const many = stormy("crash:server@700+200,isolate:server@2s+200", 100, 300, 500, 1500, 1700)
-    const some = shrunk(register, many, { most: 3 })
+    const some = shrunk(register, many, { maxCandidates: 3 })
     // Restoring the recovery phase ignores the budget.
     expect(some.tried).toBeLessThanOrEqual(24)
     expect(firstViolated(run(register, some.input))?.name).toBe("linearizable")

@@ -4,7 +4,7 @@
  * and its number, and is an ordinary input.
  */
 import { describe, expect, it } from "vitest"
-import { inputOfBatch, playOfBatch, runOfBatch, shake, sweep } from "#explore"
+import { executeBatchRun, inputOfBatch, runOfBatch, shake, sweep } from "#explore"
 import { firstViolated, type RunResult, run, type Scenario, scenarioOf } from "#run"
 import { scenarios } from "#scenarios"
 import { bank } from "../../../demos/bank/simulation.ts"
@@ -64,7 +64,7 @@ describe("targeted runs", () => {
     for (let seed = 1; seed <= runs(2); seed++) {
       const chased = runOfBatch(scenario, { seed }, 4)
       expect(chased.begun).toBeDefined()
-      expect(ending(playOfBatch(scenario, chased))).toEqual(ending(run(scenario, chased.input)))
+      expect(ending(executeBatchRun(scenario, chased))).toEqual(ending(run(scenario, chased.input)))
     }
   })
 
@@ -87,7 +87,7 @@ describe("targeted runs", () => {
       expect(how).toBe("the scenario's workload with one long outage")
       expect(input.faults[0]).toSatisfy(({ at, for: lasts }) => at + lasts === input.calmAt)
     }
-    const found = outages.find((each) => firstViolated(playOfBatch(scenario, each))?.name === invariant)
+    const found = outages.find((each) => firstViolated(executeBatchRun(scenario, each))?.name === invariant)
     expect(found?.input.faults.map(({ kind }) => kind).join()).toBe(kinds)
   })
 

@@ -17,7 +17,7 @@ import { getHeapStatistics } from "node:v8"
 import { Worker } from "node:worker_threads"
 import { gzip } from "node:zlib"
 import { describe, expect, it } from "vitest"
-import { Kind, Simulation, traced, wrapPlatform } from "#sim"
+import { Kind, Simulation, withStackTraces, wrapPlatform } from "#sim"
 import { eventBudget } from "../test-node.ts"
 
 const file = join(mkdtempSync(join(tmpdir(), "snowglobe-platform-")), "file")
@@ -117,7 +117,7 @@ describe("Node's built-in API", () => {
       process.stdout.write("a\n")
       writeSync(2, "b\n")
       log("c")
-      console.error(traced(() => deep(40)))
+      console.error(withStackTraces(() => deep(40)))
     })
     expect(printed).toEqual([
       { level: "Info", words: ["a"] },

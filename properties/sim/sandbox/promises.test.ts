@@ -11,7 +11,7 @@ import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { drawValues } from "#run"
-import { mayWaitAgain, outsidePromises, Simulation } from "#sim"
+import { canRetryWithPromises, outsidePromises, Simulation } from "#sim"
 import { eventBudget, testNode } from "../test-node.ts"
 
 type Emit = (what: unknown) => void
@@ -33,7 +33,7 @@ const start = (...programs: readonly Program[]) => {
 
 const outside = <A>(work: () => A): Promise<A> => {
   expect(start(async () => await null).simulation.sandbox.firstEscape).toMatchObject({ global: "a promise" })
-  expect(mayWaitAgain()).toBe(false)
+  expect(canRetryWithPromises()).toBe(false)
   return outsidePromises(work)
 }
 

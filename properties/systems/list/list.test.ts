@@ -1,7 +1,7 @@
 /** The list: what the article's way to flush it loses, which follows from how long it takes. */
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
-import { type Input, named } from "#run"
+import { findByName, type Input } from "#run"
 import { scenarios } from "#scenarios"
 import { list } from "#systems"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
@@ -88,6 +88,6 @@ describe("the stopgap", () => {
   })
 
   it("is found by the name that it had in the queue", () => {
-    expect(named(scenarios, "queue/stopgap")).toBe(scenario("trim-race"))
+    expect(findByName(scenarios, "queue/stopgap")).toBe(scenario("trim-race"))
   })
 })

@@ -5,9 +5,9 @@ import { run } from "#run"
 import { type Entry, Kind } from "#sim"
 import { withAnswerer } from "../../../src/systems/replication/invariants/sessions.ts"
 import { Logs } from "../../../src/systems/replication/logs.ts"
-import { scenarioOf, smallestOf, unsound } from "../../report/findings.ts"
+import { flawedDesigns, scenarioOf, smallestOf } from "../../report/findings.ts"
 
-const broken = unsound.map((design) => {
+const broken = flawedDesigns.map((design) => {
   const { result, invariant } = smallestOf(design)
   const found = result.invariants.find(({ name }) => name === invariant)
   return [design, { result, violation: found?.violation ?? expect.fail(`${design} breaks nothing`) }] as const
@@ -42,7 +42,7 @@ describe("the steps of a violation", () => {
   )
 
   it("say on which disks a write was when it was acknowledged", () => {
-    const told = (design: (typeof unsound)[number]) =>
+    const told = (design: (typeof flawedDesigns)[number]) =>
       broken.find(([each]) => each === design)?.[1].violation.steps?.[0]?.what
     expect(told("ack=local")).toMatch(/^c1 gets an ack for \w+ while only n1 has it on disk$/)
     expect(told("ack=memory")).toMatch(/^c1 gets an ack for \w+ while only n1 has it, in memory$/)

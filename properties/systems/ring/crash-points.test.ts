@@ -6,7 +6,7 @@
 import { describe, expect, it } from "vitest"
 import { type Input, run, type Scenario } from "#run"
 import { ring } from "#systems"
-import { Kind, ordinaryTopology } from "#world"
+import { defaultTopology, Kind } from "#world"
 import { crashedAt, type Point, pointsOf } from "../crash-points.ts"
 import { withoutStacks } from "../play.ts"
 import { named, violated } from "./play.ts"
@@ -20,7 +20,7 @@ const small: Scenario = {
       system: ring,
       design: {},
       parameters: { shards: 2, spare: 1, keys: 6, clients: 3, pace: 0 },
-      topology: ordinaryTopology,
+      topology: defaultTopology,
     },
   },
 }

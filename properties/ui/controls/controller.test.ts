@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import { decodeToken, encodeToken, nameOfFault, Run, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { Kind } from "#sim"
-import { type FaultKind, faultKinds, strikesOneMessage } from "#world"
+import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
 import { Controller } from "../../../src/ui/controls/controller.ts"
 import { bindings, helpLines } from "../../../src/ui/controls/keys.ts"
 import { faultKeys } from "../../../src/ui/controls/menus.ts"
@@ -48,7 +48,7 @@ const wait = (controller: Controller, millis: number) => {
 }
 
 const faultsOf = (controller: Controller): readonly string[] =>
-  controller.session.view.troubles.map(({ fault }) => `${fault.kind}:${fault.target}`)
+  controller.session.view.activeFaults.map(({ fault }) => `${fault.kind}:${fault.target}`)
 
 const menu = (scene: Scene): Extract<Overlay, { _tag: "menu" }> => {
   const { overlay } = scene
@@ -137,7 +137,7 @@ describe("time", () => {
     const late = open(3_000_000).scene()
     expect([late.mode, late.head]).toEqual(["paused", 3_000_000])
     expect(late.violations.map(({ name }) => name)).toContain("one-primary-per-epoch")
-    expect(late.broken).toBeUndefined()
+    expect(late.violation).toBeUndefined()
     expect(open(60_000_000).scene().mode).toBe("over")
   })
 
@@ -306,7 +306,7 @@ describe("fault keys", () => {
     const labels = [ofNode, ofLink].map(({ items }) => items.map(({ label }) => label))
     // Single-message faults need an intercepted message, and slow-cpu needs a node that does CPU work.
     const all = (Object.keys(faultKinds) as FaultKind[]).filter(
-      (kind) => !strikesOneMessage(kind) && kind !== "slow-cpu",
+      (kind) => !targetsOneMessage(kind) && kind !== "slow-cpu",
     )
     expect(new Set(labels.flat())).toEqual(new Set(all.map(nameOfFault)))
     expect(ofLink.title).toBe("faults for n1→n3")
@@ -497,8 +497,8 @@ describe("a violation", () => {
     const controller = broken()
     const scene = controller.scene()
     expect(scene.mode).toBe("broken")
-    expect(scene.broken).toMatchObject({ name: "acknowledged-writes-survive", at: controller.session.head })
-    expect(scene.broken?.because).toMatch(/^c1 got an acknowledgement for w\d+ as entry \d+; only n1 had it/)
+    expect(scene.violation).toMatchObject({ name: "acknowledged-writes-survive", at: controller.session.head })
+    expect(scene.violation?.because).toMatch(/^c1 got an acknowledgement for w\d+ as entry \d+; only n1 had it/)
     const rows = scene.rows(50)
     expect(rows.every(({ isHighlighted }) => isHighlighted)).toBe(true)
     expect(rows.map(({ text }) => text).join("\n")).toMatch(/crash n1 begins\n/)
@@ -510,7 +510,7 @@ describe("a violation", () => {
   it("is dismissed by any key", () => {
     const controller = broken()
     press(controller, "ß")
-    expect([controller.scene().broken, controller.scene().mode]).toEqual([undefined, "live"])
+    expect([controller.scene().violation, controller.scene().mode]).toEqual([undefined, "live"])
     wait(controller, 500)
     // The same invariant does not pause the run again.
     expect(controller.scene().mode).toBe("live")
@@ -518,7 +518,7 @@ describe("a violation", () => {
 
   it("is played back within 6 s, can be stepped through, and is replayed by r", () => {
     const controller = broken()
-    const { at } = controller.scene().broken ?? { at: 0 }
+    const { at } = controller.scene().violation ?? { at: 0 }
     const captionsShown = () => controller.scene().playing?.playback.after(controller.scene().playing?.millis ?? 0).told
     wait(controller, 6000)
     expect([controller.session.at, captionsShown()]).toEqual([at, 4])
@@ -534,13 +534,13 @@ describe("a violation", () => {
 
   it("does not occur with ack=quorum, and the header shows both verdicts", () => {
     const controller = broken()
-    const { at } = controller.scene().broken ?? { at: 0 }
+    const { at } = controller.scene().violation ?? { at: 0 }
     press(controller, "d")
     expect(menu(controller.scene()).items[0]?.label).toBe("ack=quorum")
     press(controller, "enter")
     expect(controller.scene().designRuns).toMatchObject([
-      { label: "ack=local", verdict: "violated", brokeAt: at, current: false },
-      { label: "ack=quorum", verdict: "holds", brokeAt: undefined, current: true },
+      { label: "ack=local", verdict: "violated", violatedAt: at, current: false },
+      { label: "ack=quorum", verdict: "holds", violatedAt: undefined, current: true },
     ])
     // The violation is played back next to the design that holds.
     const { previousStage, playing, view } = controller.scene()

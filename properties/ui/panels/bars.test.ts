@@ -17,7 +17,7 @@ const designRun = (label: string, verdict: DesignRunLabel["verdict"], current = 
   label,
   brief: "1 choice",
   verdict,
-  brokeAt: verdict === "violated" ? 2_865_760 : undefined,
+  violatedAt: verdict === "violated" ? 2_865_760 : undefined,
   current,
 })
 
@@ -98,7 +98,7 @@ describe("the header", () => {
 })
 
 describe("the headline", () => {
-  const troubles = scenes["five nodes in a storm"]().scene().view.troubles
+  const activeFaults = scenes["five nodes in a storm"]().scene().view.activeFaults
 
   it("shows the status and the question", () => {
     const canvas = paint(headline, opening, 120, 1)
@@ -109,17 +109,17 @@ describe("the headline", () => {
 
   it("shows the active faults by name or by count, depending on the width", () => {
     const line = (count: number, width: number) =>
-      lineOf(headline, withView({ ...opening, question: "" }, { troubles: troubles.slice(0, count) }), width)
+      lineOf(headline, withView({ ...opening, question: "" }, { activeFaults: activeFaults.slice(0, count) }), width)
     expect(line(2, 120)).toMatch(/ {2}▲ isolate n2 · slow disk n1 ×20$/)
     expect(line(4, 120)).toMatch(/writes\. +▲ isolate n2 · .* · latency n1→n3 \+80 ms$|▲ 4 active faults$/)
     expect(line(9, 200)).toMatch(/ {2}▲ 9 active faults$/)
     expect(line(1, 80)).toMatch(/ {2}▲ isolate n2$/)
     expect(line(0, 80)).toMatch(/writes\.$/)
-    expect(lineOf(headline, withView(opening, { troubles }), 80)).toMatch(/there\? +▲ 9$/)
+    expect(lineOf(headline, withView(opening, { activeFaults }), 80)).toMatch(/there\? +▲ 9$/)
   })
 
   it("shows that faults have stopped", () => {
-    expect(lineOf(headline, withView(opening, { troubles, faultsStopped: true }), 120)).toMatch(
+    expect(lineOf(headline, withView(opening, { activeFaults, faultsStopped: true }), 120)).toMatch(
       / {2}○ faults have stopped$/,
     )
   })

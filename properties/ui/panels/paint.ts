@@ -39,7 +39,7 @@ type Seen = Pick<
   | "flights"
   | "inFlight"
   | "lostMessages"
-  | "troubles"
+  | "activeFaults"
   | "clientMetrics"
   | "faultsStopped"
   | "lag"
@@ -47,7 +47,8 @@ type Seen = Pick<
 
 /** Returns a copy of a scene with some fields of its view replaced. */
 export const withView = (scene: Scene, instead: Partial<Seen>): Scene => {
-  const { at, cast, nodes, flights, inFlight, lostMessages, troubles, clientMetrics, faultsStopped, lag } = scene.view
+  const { at, cast, nodes, flights, inFlight, lostMessages, activeFaults, clientMetrics, faultsStopped, lag } =
+    scene.view
   const seen: Seen = {
     at,
     cast,
@@ -55,7 +56,7 @@ export const withView = (scene: Scene, instead: Partial<Seen>): Scene => {
     flights,
     inFlight,
     lostMessages,
-    troubles,
+    activeFaults,
     clientMetrics,
     faultsStopped,
     lag,

@@ -132,8 +132,8 @@ describe("the picture of a run", () => {
   const game = new Run(scenario, scenario.story(1))
   game.advance(2_200_000)
   const stage = {
-    name: (node: number) => game.cast[node]?.id ?? "",
-    isClient: (node: number) => game.cast[node]?.client === true,
+    name: (node: number) => game.nodeInfos[node]?.id ?? "",
+    isClient: (node: number) => game.nodeInfos[node]?.client === true,
     parameters: {},
   }
   const entries = [...game.trace]
@@ -149,7 +149,7 @@ describe("the picture of a run", () => {
     }
     expect(table?.rows).toHaveLength(12)
     expect([products.length, summaries.length]).toEqual([3, 6])
-    const roles = game.cast.map((_, node) => drawn.node(node)?.role)
+    const roles = game.nodeInfos.map((_, node) => drawn.node(node)?.role)
     expect(roles.slice(0, 5)).toEqual(["store", "view", "view", "sink", "products"])
     expect(drawn.headline()).toMatch(/^\d+ events/)
   })

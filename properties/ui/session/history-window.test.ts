@@ -47,7 +47,7 @@ const seek =
 const inject =
   (kind: "crash" | "isolate", target: string): Press =>
   (session) =>
-    session.strike({ kind, target })
+    session.inject({ kind, target })
 
 const live: Press = (session) => session.live()
 
@@ -60,7 +60,7 @@ const press: fc.Arbitrary<Press> = fc.oneof(
   fc.constant((session: Session) => session.reverse()),
   fc.constant(live),
   fc.tuple(fc.constantFrom("crash", "isolate"), fc.constantFrom("n1", "n2", "n3")).map((fault) => inject(...fault)),
-  fc.constant((session: Session) => session.heal(session.view.troubles.map(({ fault }) => fault.id))),
+  fc.constant((session: Session) => session.heal(session.view.activeFaults.map(({ fault }) => fault.id))),
   fc.constantFrom("quorum", "local").map((ack) => (session: Session) => session.redesign({ ack })),
 )
 
@@ -72,8 +72,8 @@ const rowsOf = ({ describable, index }: Session) =>
 const seen = (session: Session, entry: number, instant: number) => {
   const { at, index, mode, view, run, previous, violations, invariantStatuses } = session
   const { trace } = run
-  const shown = ({ nodes, flights, lostMessages, troubles, lag, clientMetrics, links }: typeof view) => {
-    return { nodes, flights: [...flights], lostMessages, troubles, lag, samples: clientMetrics.samples, links }
+  const shown = ({ nodes, flights, lostMessages, activeFaults, lag, clientMetrics, links }: typeof view) => {
+    return { nodes, flights: [...flights], lostMessages, activeFaults, lag, samples: clientMetrics.samples, links }
   }
   return {
     moment: { at, index, mode, length: trace.length },

@@ -43,7 +43,7 @@ const requireValue = ({ line, type, value }: Event): Edn => {
 }
 
 /** Throws `Malformed` if a completion has a different value than its invocation. */
-const requireSameValue = ({ argument: argument = null, line: begun }: Operation, { line, value }: Event): true => {
+const requireSameValue = ({ argument = null, line: begun }: Operation, { line, value }: Event): true => {
   if (value == null || isSameEdn(value, argument)) return true
   throw new Malformed(
     line,

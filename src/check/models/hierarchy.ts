@@ -21,7 +21,7 @@ import {
 import { checkStaleness, type StalenessFinding, type StalenessOptions } from "./staleness.ts"
 
 /** The models, from the strongest to the weakest. */
-export const rungNames = [
+export const consistencyModels = [
   "linearizable",
   "sequential",
   "causally convergent",
@@ -34,10 +34,10 @@ export const rungNames = [
   "read your writes",
   "bounded staleness",
 ] as const
-export type RungName = (typeof rungNames)[number]
+export type ConsistencyModel = (typeof consistencyModels)[number]
 
 /** The models that each model directly implies. */
-export const implied: Readonly<Record<RungName, readonly RungName[]>> = {
+export const implied: Readonly<Record<ConsistencyModel, readonly ConsistencyModel[]>> = {
   linearizable: ["sequential", "bounded staleness"],
   sequential: ["causally convergent", "causal"],
   "causally convergent": ["weakly causal", "PRAM", "writes follow reads"],
@@ -56,19 +56,19 @@ export interface HierarchyOptions extends StalenessOptions {
   readonly steps?: number
 }
 
-export interface Rung extends Finding {
-  readonly name: RungName
+export interface ModelFinding extends Finding {
+  readonly name: ConsistencyModel
 }
 
 export interface HierarchyResult {
-  readonly rungs: readonly Rung[]
+  readonly models: readonly ModelFinding[]
   /** The maximum staleness of a read, in the history's unit of time. */
   readonly staleness: number
 }
 
 const linearizableFinding = (
   history: AccessHistory,
-  { initial, steps, formatTime: formatTime = String }: HierarchyOptions,
+  { initial, steps, formatTime = String }: HierarchyOptions,
 ): Finding => {
   const exercised = history.filter(({ input, outcome }) => input._tag === "read" && outcome._tag === "ok").length
   const result = checkLinearizable(register(initial), history, steps === undefined ? {} : { steps })
@@ -94,7 +94,7 @@ const formatInterval = (
     ? `from ${formatTime(calledAt)} to ${formatTime(returnedAt)}`
     : `at ${formatTime(calledAt)} or at any time after`
 
-export type Findings = Readonly<Record<RungName, Finding>> & { readonly "bounded staleness": StalenessFinding }
+export type Findings = Readonly<Record<ConsistencyModel, Finding>> & { readonly "bounded staleness": StalenessFinding }
 
 /** The finding of each checker, before implications are applied. */
 export const findings = (history: AccessHistory, options: HierarchyOptions = {}): Findings => ({
@@ -115,9 +115,11 @@ export const findings = (history: AccessHistory, options: HierarchyOptions = {})
  * Propagates verdicts along implications: a model is violated if a weaker one is, and holds if a stronger one does.
  * This matters if a search gave up, or if the clock is too coarse to order the operations of a session.
  */
-const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly<Record<RungName, Finding>> => {
-  const known: Record<RungName, Finding> = { ...found }
-  for (const name of rungNames.toReversed()) {
+const applyImplications = (
+  found: Readonly<Record<ConsistencyModel, Finding>>,
+): Readonly<Record<ConsistencyModel, Finding>> => {
+  const known: Record<ConsistencyModel, Finding> = { ...found }
+  for (const name of consistencyModels.toReversed()) {
     const weaker = implied[name].find((each) => known[each].verdict === "violated")
     if (weaker === undefined || known[name].verdict === "violated") continue
     const { evidence, because } = known[weaker]
@@ -126,7 +128,7 @@ const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly
       `So it is not ${weaker}, which it has to be.`,
     ])
   }
-  for (const name of rungNames) {
+  for (const name of consistencyModels) {
     for (const weaker of known[name].verdict === "holds" ? implied[name] : []) {
       if (known[weaker].verdict === "unknown") known[weaker] = noViolation(known[weaker].exercised)
     }
@@ -135,11 +137,11 @@ const applyImplications = (found: Readonly<Record<RungName, Finding>>): Readonly
 }
 
 /** Checks every consistency model, and returns the verdicts from the strongest to the weakest. */
-export const ladder = (history: AccessHistory, options: HierarchyOptions = {}): HierarchyResult => {
+export const checkHierarchy = (history: AccessHistory, options: HierarchyOptions = {}): HierarchyResult => {
   const found = findings(history, options)
   const known = applyImplications(found)
   return {
-    rungs: rungNames.map((name) => ({ name, ...known[name] })),
+    models: consistencyModels.map((name) => ({ name, ...known[name] })),
     staleness: found["bounded staleness"].staleness,
   }
 }
@@ -167,25 +169,25 @@ const wrap = (words: readonly string[], joint: string, room: number): readonly s
  * Formats the verdict on each model, strongest first, and then the numbered argument for the first violation. The
  * output is deterministic and at most 80 columns wide. `formatDuration` formats a duration in the history's unit.
  */
-export const explainLadder = (
-  { rungs, staleness }: HierarchyResult,
+export const explainHierarchy = (
+  { models, staleness }: HierarchyResult,
   formatDuration: (span: number) => string = String,
 ): readonly string[] => {
-  const verdicts = rungs.map(({ name, verdict }) => {
+  const verdicts = models.map(({ name, verdict }) => {
     const spelled =
       name === "bounded staleness" && verdict !== "unknown" && staleness > 0
         ? ` (${formatStaleness(staleness, formatDuration)})`
         : ""
     return `${name} ${glyphs[verdict]}${spelled}`
   })
-  const first = rungs.find(({ verdict }) => verdict === "violated")
+  const first = models.find(({ verdict }) => verdict === "violated")
   return [...wrap(verdicts, " · ", width), ...(first === undefined ? [] : formatReasons(first))]
 }
 
 const formatStaleness = (staleness: number, formatDuration: (span: number) => string): string =>
   Number.isFinite(staleness) ? formatDuration(staleness) : "no bound"
 
-const formatReasons = ({ name, because }: Rung): readonly string[] => [
+const formatReasons = ({ name, because }: ModelFinding): readonly string[] => [
   `${name} ${glyphs.violated} because`,
   ...because.flatMap((description, nth) =>
     wrap(description.split(" "), " ", width - 4).map(

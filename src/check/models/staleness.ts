@@ -131,11 +131,7 @@ const operationsOf = ({ write, first, lastRead = write }: Cluster): readonly Ope
 
 const formatConflict = (
   { staleness, stale, fresh }: Conflict,
-  {
-    bound = Number.POSITIVE_INFINITY,
-    formatTime: formatTime = String,
-    formatDuration: formatDuration = String,
-  }: StalenessOptions,
+  { bound = Number.POSITIVE_INFINITY, formatTime = String, formatDuration = String }: StalenessOptions,
 ): readonly string[] => {
   const [older, newer] = [formatVersion(stale.write), formatVersion(fresh.write)]
   const over = (operation: Operation, at: number) =>

@@ -13,20 +13,20 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import {
+  alternativeVerdicts,
+  type CheckResult,
+  checkRecording,
+  checkWeakerModels,
   type IsolationLevel,
   isolationLevels,
-  type JudgedLadder,
-  type Judgement,
-  judgeLadder,
-  judgeRecording,
   type ModelChoice,
   modelNames,
-  otherwise,
   parseModel,
-  pictureOf,
   type Reading,
+  recordingToSvg,
+  type WeakerModelsResult,
 } from "#check"
-import { asciiOnly, instead, plural, quote, trouble } from "#run"
+import { asciiOnly, formatFileError, formatUnknownName, plural, quote } from "#run"
 import { printable } from "#text"
 import * as flags from "../flags.ts"
 import { displayName, readRecording, resolveHistoryFiles } from "../load/history-files.ts"
@@ -38,10 +38,10 @@ import { root } from "./root.ts"
 
 const parseLevel = (typed: string): Result.Result<IsolationLevel, string> => {
   const level = isolationLevels.find((each) => each === typed)
-  return level === undefined ? Result.fail(instead(typed, isolationLevels, "level")) : Result.succeed(level)
+  return level === undefined ? Result.fail(formatUnknownName(typed, isolationLevels, "level")) : Result.succeed(level)
 }
 
-const heading = (file: string, { notation, recording }: Reading, judgement: Judgement): readonly string[] => [
+const heading = (file: string, { notation, recording }: Reading, judgement: CheckResult): readonly string[] => [
   `${displayName(file)}, ${notation}`,
   `${plural(judgement.operations, "operation")} of ${judgement.model}${
     recording.model === "register" || recording.model === "cas-register"
@@ -62,8 +62,8 @@ interface CheckOptions {
 const checkJson = (
   file: string | undefined,
   reading: Reading,
-  judgement: Judgement,
-  ladder: JudgedLadder | undefined,
+  judgement: CheckResult,
+  ladder: WeakerModelsResult | undefined,
 ) => ({
   ...(file === undefined ? {} : { file }),
   notation: reading.notation,
@@ -77,7 +77,7 @@ const checkJson = (
   evidence: judgement.evidence,
   ladder: ladder?.ladder ?? judgement.ladder,
   explanation: judgement.explanation,
-  otherwise: otherwise(reading, judgement),
+  otherwise: alternativeVerdicts(reading, judgement),
 })
 
 /** A history with more operations than this shows a status line while it is checked. */
@@ -115,22 +115,22 @@ const checkFile = Effect.fnUntraced(function* (
     terminal?.wipe()
     return result
   }
-  const judgement = during(plural(recording.history.length, "operation"), () => judgeRecording(recording, options))
+  const judgement = during(plural(recording.history.length, "operation"), () => checkRecording(recording, options))
   // Print the main verdict first, because checking the weaker guarantees can be slow.
   if (!isJson) yield* print([...heading(file, reading, judgement), ...judgement.explanation])
   if (request.svg !== undefined) {
     const { svg } = request
     const written = Result.try({
-      try: () => writeFileSync(svg, pictureOf(reading, judgement, basename(file))),
-      catch: (error) => `cannot write ${quote(svg)}: ${trouble(error)}`,
+      try: () => writeFileSync(svg, recordingToSvg(reading, judgement, basename(file))),
+      catch: (error) => `cannot write ${quote(svg)}: ${formatFileError(error)}`,
     })
     yield* accept(written)
   }
-  const ladder = during("weaker guarantees", () => judgeLadder(recording, judgement, options))
+  const ladder = during("weaker guarantees", () => checkWeakerModels(recording, judgement, options))
   if (isJson) {
     yield* Console.log(JSON.stringify(checkJson(isOneOfMany ? file : undefined, reading, judgement, ladder)))
   } else {
-    const notes = otherwise(reading, judgement)
+    const notes = alternativeVerdicts(reading, judgement)
     const after = [
       ...(ladder === undefined ? [] : ["", ...ladder.explanation]),
       ...(notes.length > 0 ? ["", ...notes] : []),

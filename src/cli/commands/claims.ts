@@ -7,17 +7,17 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import {
   articles,
+  type CheckedClaim,
+  checkClaim,
   claimsAt,
+  colourLessonLine,
+  formatArticle,
+  formatClaim,
+  formatClaimEvidence,
+  formatClaimSummary,
+  formatUnmeasured,
   isMeasured,
-  type JudgedClaim,
-  judge,
-  Played,
-  painted,
-  tellArticle,
-  tellClaim,
-  tellEvidence,
-  tellSummary,
-  tellUnmeasured,
+  LessonRunner,
 } from "#lessons"
 import { asciiOnly, replayCommand } from "#run"
 import { scenarios } from "#scenarios"
@@ -28,14 +28,14 @@ import { requireTui } from "../terminal-ui.ts"
 import { refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
-const asJson = (played: Played, { claim, verdict, findings }: JudgedClaim) => ({
+const asJson = (played: LessonRunner, { claim, verdict, findings }: CheckedClaim) => ({
   at: claim.at,
   claims: claim.claims,
   expects: claim.expects.says,
   verdict,
   known: claim.verdict,
   findings: findings.map(({ run, ...finding }) => {
-    const replay = run && replayCommand(played.play(run))
+    const replay = run && replayCommand(played.execute(run))
     return { ...finding, ...(replay !== undefined && { replay }) }
   }),
 })
@@ -62,27 +62,27 @@ export const claims = Command.make(
       const known = article === undefined ? articles.map((each) => each.number) : article.claims.map(({ at }) => at)
       return yield* refuse(`no claim is recorded for ${reference}; choose from ${[...new Set(known)].join(", ")}`)
     }
-    const played = new Played(scenarios)
+    const played = new LessonRunner(scenarios)
     const print = (lines: readonly string[]) => {
       const drawn = ascii ? asciiOnly(lines) : lines
-      return json ? Effect.void : printColoured(drawn, painted)
+      return json ? Effect.void : printColoured(drawn, colourLessonLine)
     }
     const isOne = reference?.includes(":") === true
     if (tui && !isOne) return yield* refuse("--tui needs one line of an article, such as 003:60")
-    const checked: JudgedClaim[] = []
+    const checked: CheckedClaim[] = []
     for (const article of chosen) {
-      yield* print(tellArticle(article))
+      yield* print(formatArticle(article))
       for (const claim of article.claims) {
         // Yield to the event loop, so that output appears claim by claim and signals are handled.
         yield* Effect.promise(() => setImmediate())
         if (!isMeasured(claim)) {
-          yield* print(tellUnmeasured(claim))
+          yield* print(formatUnmeasured(claim))
           continue
         }
-        const one = judge(played, claim)
+        const one = checkClaim(played, claim)
         checked.push(one)
-        yield* print(tellClaim(one))
-        if (isOne) yield* print(tellEvidence(one, (run) => played.play(run)))
+        yield* print(formatClaim(one))
+        if (isOne) yield* print(formatClaimEvidence(one, (run) => played.execute(run)))
         for (const { run } of tui ? one.findings : [])
           if (run !== undefined)
             yield* requireTui(run.scenario, {
@@ -97,7 +97,7 @@ export const claims = Command.make(
     }
     yield* json
       ? Console.log(JSON.stringify({ claims: checked.map((each) => asJson(played, each)) }))
-      : print(tellSummary(chosen, checked))
+      : print(formatClaimSummary(chosen, checked))
     yield* exitWith(checked.every(({ claim, verdict }) => verdict === claim.verdict) ? 0 : 1)
   }),
 ).pipe(

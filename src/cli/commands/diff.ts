@@ -6,7 +6,7 @@ import * as Console from "effect/Console"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { diff as compare, type Difference, formatDiff, readable } from "#report"
+import { diff as compare, type Difference, diffRowsOf, formatDiff } from "#report"
 import * as flags from "../flags.ts"
 import { loadRecorded } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
@@ -17,7 +17,7 @@ import { root } from "./root.ts"
 /** The output of `--json`, which has only the rows in which the runs differ. */
 const diffJson = (difference: Difference) => {
   const { before: _, rows: __, ...rest } = difference
-  return { ...rest, rows: readable(difference).filter(({ mark }) => mark !== "=") }
+  return { ...rest, rows: diffRowsOf(difference).filter(({ mark }) => mark !== "=") }
 }
 
 export const diff = Command.make(

@@ -6,19 +6,19 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import type { Teaching } from "#export"
+import type { LessonExport } from "#export"
 import {
+  colourLessonLine,
   lessons as course,
-  type Given,
+  formatLesson,
+  formatLessonMenu,
   type Lesson,
-  mend,
-  Played,
-  painted,
-  shared,
-  tellLesson,
-  tellMenu,
+  LessonRunner,
+  proveLesson,
+  type Submission,
+  submissionCommand,
 } from "#lessons"
-import { asciiOnly, quote, run, withLoaded, writeText } from "#run"
+import { asciiOnly, quote, run, withLoadFlags, writeText } from "#run"
 import * as flags from "../flags.ts"
 import { findLesson, gradeAnswers, openProgressStore } from "../lesson/answers.ts"
 import { type Print, teachInLineMode } from "../lesson/line-mode.ts"
@@ -31,11 +31,11 @@ import { accept, note, refuse } from "../usage.ts"
 import { root } from "./root.ts"
 
 /** Saves a lesson as a web page if `path` ends in .html. For any other extension, it saves the lesson's run. */
-const saveLesson = Effect.fnUntraced(function* (path: string, teaching: Teaching) {
+const saveLesson = Effect.fnUntraced(function* (path: string, teaching: LessonExport) {
   const { lesson, number, played, load } = teaching
   if (extname(path).toLowerCase() === ".html") {
-    const { teachIn } = yield* Effect.promise(() => import("#export"))
-    const page = yield* Effect.promise(() => teachIn(teaching))
+    const { exportLesson } = yield* Effect.promise(() => import("#export"))
+    const page = yield* Effect.promise(() => exportLesson(teaching))
     if (page._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${page.failure}`)
     yield* accept(writeText(path, page.success))
     yield* note(`saved lesson ${number} to ${quote(path)}; open it in a browser`)
@@ -52,9 +52,9 @@ const saveLesson = Effect.fnUntraced(function* (path: string, teaching: Teaching
 const isInteractive = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true
 
 /** Handles `--prove`: verifies each claim of a lesson, and prints the values that would correct it. Sets exit code 1 if a claim is false. */
-const prove = Effect.fnUntraced(function* (played: Played, lesson: Lesson, print: Print) {
+const prove = Effect.fnUntraced(function* (played: LessonRunner, lesson: Lesson, print: Print) {
   let isProved = true
-  for (const each of mend(played, lesson)) {
+  for (const each of proveLesson(played, lesson)) {
     if ("field" in each) yield* print([`  Write ${each.field}: ${each.value}`])
     else {
       isProved &&= each.holds
@@ -88,16 +88,16 @@ export const lesson = Command.make(
   Effect.fnUntraced(function* (typed) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
-    const played = new Played(scenarios)
+    const played = new LessonRunner(scenarios)
     const print: Print = (lines) => {
       const drawn = ascii ? asciiOnly(lines) : lines
-      return printColoured(drawn, painted)
+      return printColoured(drawn, colourLessonLine)
     }
     const lessons = yield* knownLessons(load)
     // With `--load`, the first loaded lesson is the default.
     const loaded = load.length === 0 ? undefined : lessons[course.length]
     const named = Option.isNone(typed.number) ? loaded : yield* accept(findLesson(lessons, typed.number.value))
-    const given: Given = {
+    const given: Submission = {
       ...(Option.isSome(typed.answers) && { answers: typed.answers.value }),
       ...(Option.isSome(typed.picks) && { solution: typed.picks.value }),
       ...(Option.isSome(typed.faults) && { solution: typed.faults.value }),
@@ -119,8 +119,8 @@ export const lesson = Command.make(
       return yield* print(yield* accept(gradeAnswers(played, numberOf(named), named, given)))
     }
     if (!isInteractive()) {
-      if (named === undefined) return yield* print(tellMenu(played, lessons))
-      for (const lines of tellLesson(played, numberOf(named), named)) yield* print(lines)
+      if (named === undefined) return yield* print(formatLessonMenu(played, lessons))
+      for (const lines of formatLesson(played, numberOf(named), named)) yield* print(lines)
       return
     }
     const { notesOf, keep } = yield* openProgressStore
@@ -132,7 +132,7 @@ export const lesson = Command.make(
         ...{ stdin, stdout, process, ascii, scenarios, played, lessons, notesOf, keep },
         ...(named !== undefined && { first: named }),
         ...(given.solution !== undefined && { shown: given.solution }),
-        share: (lesson, notes) => withLoaded(shared(numberOf(lesson), notes), load),
+        share: (lesson, notes) => withLoadFlags(submissionCommand(numberOf(lesson), notes), load),
       }),
     )
     yield* reportTuiExit(ended)

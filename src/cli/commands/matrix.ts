@@ -10,7 +10,7 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { type Cell, formatOutside, usualMatrixRuns, variantsOf } from "#explore"
+import { type Cell, defaultMatrixRuns, formatModuleState, variantsOf } from "#explore"
 import { type Design, spellDesign } from "#kit"
 import { asciiOnly, plural, run as runInput, type Scenario, tokenOfRun } from "#run"
 import { padEnd, printable, widthOf } from "#text"
@@ -149,7 +149,7 @@ export const matrix = Command.make(
     runs: flags.text(
       "runs",
       "N",
-      `Test each design in N runs (default ${usualMatrixRuns}), or in more if a declared flaw has not appeared yet`,
+      `Test each design in N runs (default ${defaultMatrixRuns}), or in more if a declared flaw has not appeared yet`,
     ),
     seed: flags.seed,
     keepGoing: Flag.Boolean("keep-going").pipe(
@@ -169,7 +169,7 @@ export const matrix = Command.make(
     if (chosen.length === 0) return yield* refuse("no system has a scenario named SYSTEM/storm, which matrix needs")
     const seed = yield* seedOf(typed.seed)
     const runs = Option.isNone(typed.runs)
-      ? usualMatrixRuns
+      ? defaultMatrixRuns
       : yield* accept(parseInteger("runs", typed.runs.value, 1, maxRuns))
     const jobs = Option.isNone(typed.jobs)
       ? availableParallelism()
@@ -232,7 +232,7 @@ export const matrix = Command.make(
     )
     for (const error of errors) yield* note(error)
     for (const { storm } of chosen) {
-      const outside = formatOutside(storm)
+      const outside = formatModuleState(storm)
       if (outside !== undefined) yield* note(outside)
     }
     if (isInterrupted) yield* note(`interrupted after ${rows.size} of ${tasks.length} designs`)

@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { Sum } from "#explore"
+import { Aggregate } from "#explore"
 import { listed, quote, withParameters } from "#run"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
@@ -53,9 +53,9 @@ export const merge = Command.make(
         )
       }
     }
-    const sum = new Sum(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
+    const sum = new Aggregate(batch, runRangeOf({ ...first, nth: 1 }).from, runs)
     for (const shard of shards) sum.add(chunkOf(shard))
-    if (!sum.isWhole) {
+    if (!sum.isComplete) {
       const missing = Array.from({ length: of }, (_, nth) => nth + 1).filter(
         (nth) => shards.every((each) => each.nth !== nth) && runRangeOf({ ...first, nth }).from <= sum.last,
       )

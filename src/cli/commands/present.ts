@@ -8,7 +8,7 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import { Played } from "#lessons"
+import { LessonRunner } from "#lessons"
 import { escapeControls, padEnd } from "#text"
 import { parseTalk, tenMinutes } from "../lesson/talk.ts"
 import { knownLessons, knownScenarios } from "../load/catalogue.ts"
@@ -81,7 +81,7 @@ export const present = Command.make(
       ),
     )
     const { rehearseTalk, showTalk } = yield* Effect.promise(() => import("#ui"))
-    const options = { beats, scenarios, played: new Played(scenarios) }
+    const options = { beats, scenarios, played: new LessonRunner(scenarios) }
     if (rehearse) {
       let moves = 0
       const row = (line: string, millis: number) =>

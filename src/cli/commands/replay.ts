@@ -7,7 +7,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { formatRun, partingOf } from "#report"
+import { findDivergence, formatRun } from "#report"
 import {
   describeVersionChange,
   formatTime,
@@ -67,7 +67,7 @@ export const replay = Command.make(
     const report = instant === undefined ? buildReport(result, load, withTimeLimit, recorded.invariant) : undefined
     yield* save(file, { result, report, load })
     // Building a report has already run the input twice.
-    const again = () => (report === undefined ? partingOf(result) : report.build.parting)
+    const again = () => (report === undefined ? findDivergence(result) : report.build.parting)
     const parting = changed ? withTimeLimit(result, () => ifTimeAllows(again)) : undefined
     const otherVersions = describeVersionChange(recorded.versions)
     if (changed && parting === undefined) {

@@ -6,7 +6,7 @@ import * as Console from "effect/Console"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
-import { formatStory } from "#report"
+import { formatTimeline } from "#report"
 import { asciiOnly, type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { save } from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
@@ -48,17 +48,17 @@ const formatIntroduction = (
   "The primary n1 replicates a log to n2 and n3. Client c1 writes, and c2 reads.",
   `n1 acknowledges a write as soon as it is on its own disk (${formatDesign(scenario.parts[""]?.design ?? {})}).`,
   "",
-  ...formatStory(before, 3_000_000),
+  ...formatTimeline(before, 3_000_000),
   "",
   "Now n1 crashes. Does every acknowledged write survive?",
   "",
-  ...formatStory(violated).slice(formatStory(before, 3_000_000).length),
+  ...formatTimeline(violated).slice(formatTimeline(before, 3_000_000).length),
   "",
   ...formatVerdict(violated, scenario.about[0]),
   "",
   `The same crash, but n1 now waits for a quorum (${formatDesign(correctDesign)}):`,
   "",
-  ...formatStory(survived),
+  ...formatTimeline(survived),
   "",
   ...formatVerdict(survived, scenario.about[0]),
   "",

@@ -9,9 +9,9 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import { type EveryKind, everyKinds, readCorpus, Sum, sizeOfBatch } from "#explore"
+import { Aggregate, type ExhaustiveKind, exhaustiveKinds, readCorpus, sizeOfBatch } from "#explore"
 import { declarationOf } from "#kit"
-import { type Input, inPart, instead, resolve, type Scenario } from "#run"
+import { formatUnknownName, type Input, inPart, resolve, type Scenario } from "#run"
 import * as flags from "../flags.ts"
 import { refuseUntuned, seedOf, warnOfUntuned, withDesign } from "../input.ts"
 import { knownScenarios } from "../load/catalogue.ts"
@@ -33,9 +33,11 @@ const defaultWatchdog = 60_000_000
 const orElse = <A, E>(typed: Option.Option<string>, fallback: A, read: (text: string) => Effect.Effect<A, E>) =>
   Option.match(typed, { onNone: () => Effect.succeed(fallback), onSome: read })
 
-const parseEvery = (text: string): Result.Result<EveryKind, string> => {
-  const kind = everyKinds.find((each) => each === text)
-  return kind === undefined ? Result.fail(`--every: ${instead(text, everyKinds, "fault")}`) : Result.succeed(kind)
+const parseEvery = (text: string): Result.Result<ExhaustiveKind, string> => {
+  const kind = exhaustiveKinds.find((each) => each === text)
+  return kind === undefined
+    ? Result.fail(`--every: ${formatUnknownName(text, exhaustiveKinds, "fault")}`)
+    : Result.succeed(kind)
 }
 
 /** Reads the inputs of `--corpus`. An input that the scenario can no longer run is skipped with a note. */
@@ -176,7 +178,7 @@ export const shake = Command.make(
       const all = Math.min(runs, sizeOfBatch(scenario, batch) ?? runs)
       return yield* Effect.ensuring(runShard(scenario, options, { batch, runs: all, ...shard }, shard.out), wipe)
     }
-    const sum = new Sum(batch, first, runs)
+    const sum = new Aggregate(batch, first, runs)
     const outcome = yield* Effect.ensuring(
       queue === undefined
         ? shakeInPool(scenario, { ...options, sum })

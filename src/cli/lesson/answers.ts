@@ -5,23 +5,23 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import {
-  attempt,
-  type Given,
-  isGiven,
+  formatAttempt,
+  formatGradedAnswer,
+  formatLessonTitle,
+  formatRepairResult,
+  formatScore,
+  gradeAnswer,
+  gradeAttempt,
+  indexOfLetter,
+  isValidSubmission,
   type Lesson,
+  type LessonProgress,
+  type LessonRunner,
   lettersOf,
-  type Notes,
-  noNotes,
-  type Played,
+  noProgress,
   parOf,
-  placeOf,
-  replyTo,
-  sayTrouble,
+  type Submission,
   steps,
-  tellAttempt,
-  tellFate,
-  tellReply,
-  tellTitle,
 } from "#lessons"
 import { quote } from "#run"
 import { readText, refuse, type UsageError } from "../usage.ts"
@@ -35,36 +35,38 @@ export const findLesson = (lessons: readonly Lesson[], typed: string): Result.Re
 }
 
 /** Returns an error message if `--answers` or `--repair` has letters that the lesson does not offer. */
-const validateAnswers = (lesson: Lesson, given: Given): string | undefined => {
+const validateAnswers = (lesson: Lesson, given: Submission): string | undefined => {
   const { questions, repairs } = lesson
-  if (isGiven(lesson, given)) return undefined
-  if (!isGiven(lesson, { answers: given.answers ?? "" }))
+  if (isValidSubmission(lesson, given)) return undefined
+  if (!isValidSubmission(lesson, { answers: given.answers ?? "" }))
     return `--answers ${given.answers} must have one letter per question: ${questions.map(({ answers }) => lettersOf(answers).join(", ")).join("; then ")}`
   return `--repair ${given.repair} must be one of ${lettersOf(repairs).join(", ")}`
 }
 
 /** Grades the predictions, the solution and the fix. Returns the lines to print, or an error message. */
 export const gradeAnswers = (
-  played: Played,
+  played: LessonRunner,
   number: number,
   lesson: Lesson,
-  given: Given,
+  given: Submission,
 ): Result.Result<readonly string[], string> => {
   const wrong = validateAnswers(lesson, given)
   if (wrong !== undefined) return Result.fail(wrong)
   const { answers = "", solution, repair } = given
-  const [title = ""] = tellTitle(number, lesson)
+  const [title = ""] = formatLessonTitle(number, lesson)
   const replies = [...answers].flatMap((letter, nth) => {
     const question = lesson.questions[nth]
-    return question === undefined ? [] : tellReply(replyTo(played, lesson, question, placeOf(letter)))
+    return question === undefined
+      ? []
+      : formatGradedAnswer(gradeAnswer(played, lesson, question, indexOfLetter(letter)))
   })
-  const fates = repair === undefined ? [] : tellFate(played, lesson, placeOf(repair))
+  const fates = repair === undefined ? [] : formatRepairResult(played, lesson, indexOfLetter(repair))
   if (solution === undefined) return Result.succeed([title, ...replies, ...fates])
-  return Result.map(attempt(played, lesson, solution), (tried) => [
+  return Result.map(gradeAttempt(played, lesson, solution), (tried) => [
     title,
     ...replies,
-    ...tellAttempt(tried),
-    `  Par: ${sayTrouble(parOf(played, lesson))}`,
+    ...formatAttempt(tried),
+    `  Par: ${formatScore(parOf(played, lesson))}`,
     ...fates,
   ])
 }
@@ -85,15 +87,15 @@ const folder = ".snowglobe"
 const file = `${folder}/lessons.json`
 
 export interface ProgressStore {
-  readonly notesOf: (lesson: Lesson) => Notes
-  readonly keep: (lesson: Lesson, notes: Notes) => void
+  readonly notesOf: (lesson: Lesson) => LessonProgress
+  readonly keep: (lesson: Lesson, notes: LessonProgress) => void
 }
 
 /** Reads the saved progress, and fails with a `UsageError` if the file is unreadable. Failures to save are ignored. */
 export const openProgressStore: Effect.Effect<ProgressStore, UsageError> = Effect.gen(function* () {
   let all = existsSync(file) ? yield* Schema.decodeEffect(File)(yield* readText(file)) : {}
   return {
-    notesOf: ({ title }) => all[title] ?? noNotes,
+    notesOf: ({ title }) => all[title] ?? noProgress,
     keep: ({ title }, notes) => {
       all = { ...all, [title]: notes }
       try {

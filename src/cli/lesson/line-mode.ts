@@ -12,28 +12,28 @@ import * as RcRef from "effect/RcRef"
 import * as Result from "effect/Result"
 import * as Terminal from "effect/Terminal"
 import {
-  attempt,
   type Display,
+  formatAttempt,
+  formatChallenge,
+  formatGradedAnswer,
+  formatLessonMenu,
+  formatLessonTitle,
+  formatQuestion,
+  formatRepairResults,
+  formatRepairs,
+  formatStepHeading,
+  formatStepName,
+  gradeAnswer,
+  gradeAttempt,
+  indexOfLetter,
   isPuzzle,
   type Lesson,
+  type LessonProgress,
+  type LessonRunner,
   lettersOf,
-  type Notes,
-  nameOf,
-  type Played,
-  placeOf,
-  replyTo,
-  shared,
+  submissionCommand,
   Tutor,
-  tellAttempt,
-  tellChallenge,
-  tellFates,
-  tellMenu,
-  tellQuestion,
-  tellRepairs,
-  tellReply,
-  tellStep,
-  tellTitle,
-  tellWords,
+  wrapLessonText,
 } from "#lessons"
 import { quote } from "#run"
 import { findLesson } from "./answers.ts"
@@ -81,23 +81,23 @@ const choose = Effect.fnUntraced(function* ({ prompt, print }: LineIo, options: 
 })
 
 /** Prompts for attempts until one reaches the goal, and returns that solution. Returns undefined if the learner gives up. */
-const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, played: Played, lesson: Lesson) {
+const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, played: LessonRunner, lesson: Lesson) {
   const { challenge } = lesson
   const { hints } = challenge
   const [what, like] = isPuzzle(challenge) ? ["letters", "abc"] : ["faults", "crash:n1@2s"]
   yield* print([
-    ...tellChallenge(played, lesson),
+    ...formatChallenge(played, lesson),
     `Type ${what}, such as ${like}. Type ? for a hint, or press Enter to continue.`,
   ])
   for (let hinted = 0; ; ) {
     const typed = yield* prompt(what)
     if (typed === "") return undefined
     if (typed === "?") {
-      yield* print(tellWords(hints[Math.min(hinted++, 1)] ?? ""))
+      yield* print(wrapLessonText(hints[Math.min(hinted++, 1)] ?? ""))
       continue
     }
-    const checked = attempt(played, lesson, typed)
-    yield* print(Result.match(checked, { onFailure: tellWords, onSuccess: tellAttempt }))
+    const checked = gradeAttempt(played, lesson, typed)
+    yield* print(Result.match(checked, { onFailure: wrapLessonText, onSuccess: formatAttempt }))
     if (Result.isSuccess(checked) && checked.success.isMet) return checked.success.solution
   }
 })
@@ -105,10 +105,10 @@ const runChallenge = Effect.fnUntraced(function* ({ prompt, print }: LineIo, pla
 export interface LineModeOptions {
   readonly ascii: boolean
   readonly print: Print
-  readonly played: Played
+  readonly played: LessonRunner
   readonly lessons: readonly Lesson[]
-  readonly notesOf: (lesson: Lesson) => Notes
-  readonly keep: (lesson: Lesson, notes: Notes) => void
+  readonly notesOf: (lesson: Lesson) => LessonProgress
+  readonly keep: (lesson: Lesson, notes: LessonProgress) => void
 }
 
 /** Prompts for a lesson from the menu. The default is the first unfinished lesson. */
@@ -117,7 +117,7 @@ const pickLesson = Effect.fnUntraced(function* (
   { played, lessons, notesOf }: LineModeOptions,
 ) {
   const next = lessons.findIndex((lesson) => !notesOf(lesson).isOver)
-  yield* print(tellMenu(played, lessons, notesOf))
+  yield* print(formatLessonMenu(played, lessons, notesOf))
   for (;;) {
     const typed = yield* prompt(`Which lesson? (Enter starts ${Math.max(0, next) + 1})`)
     const found = findLesson(lessons, typed === "" ? String(Math.max(0, next) + 1) : typed)
@@ -152,7 +152,7 @@ const runLesson = Effect.fnUntraced(function* (
     display: noDisplay,
     notes: notesOf(lesson),
     keep: (notes) => keep(lesson, notes),
-    share: (notes) => shared(number, notes),
+    share: (notes) => submissionCommand(number, notes),
   })
   const clock = yield* Clock.Clock
   let frameAt = clock.currentTimeMillisUnsafe()
@@ -163,18 +163,22 @@ const runLesson = Effect.fnUntraced(function* (
   })
   const waitForEnter = Effect.andThen(io.prompt("Press Enter to continue"), countTime)
   const unanswered = [...lesson.questions]
-  yield* io.print(tellTitle(number, lesson))
+  yield* io.print(formatLessonTitle(number, lesson))
   while (tutor.step !== "take away") {
-    yield* io.print(tellStep(tutor.step))
+    yield* io.print(formatStepHeading(tutor.step))
     const question = tutor.step === "predict" ? unanswered.shift() : undefined
     if (question !== undefined) {
-      yield* io.print(tellQuestion(question))
+      yield* io.print(formatQuestion(question))
       const letter = yield* choose(io, question.answers)
       if (letter !== undefined) tutor.press(letter)
-      yield* io.print(tellStep("watch"))
+      yield* io.print(formatStepHeading("watch"))
       // Skipping a question skips the later ones too, and reveals all their answers.
       for (const each of letter === undefined ? [question, ...unanswered] : [question])
-        yield* io.print(tellReply(replyTo(played, lesson, each, letter === undefined ? undefined : placeOf(letter))))
+        yield* io.print(
+          formatGradedAnswer(
+            gradeAnswer(played, lesson, each, letter === undefined ? undefined : indexOfLetter(letter)),
+          ),
+        )
       yield* waitForEnter
       if (letter === undefined) tutor.finishStep()
       else tutor.press("enter")
@@ -183,15 +187,15 @@ const runLesson = Effect.fnUntraced(function* (
       yield* countTime
       tutor.finishStep(solution === undefined ? {} : { solution })
     } else {
-      yield* io.print(tellRepairs(lesson))
+      yield* io.print(formatRepairs(lesson))
       const repair = yield* choose(io, lesson.repairs)
-      yield* io.print([...tellStep("verify"), ...tellFates(played, lesson)])
+      yield* io.print([...formatStepHeading("verify"), ...formatRepairResults(played, lesson)])
       yield* waitForEnter
       tutor.finishStep(repair === undefined ? {} : { repair })
     }
   }
-  yield* io.print([...tellStep("take away"), ...tellWords(lesson.takeAway)])
-  yield* io.print(["", `To share: ${shared(number, notesOf(lesson))}`])
+  yield* io.print([...formatStepHeading("take away"), ...wrapLessonText(lesson.takeAway)])
+  yield* io.print(["", `To share: ${submissionCommand(number, notesOf(lesson))}`])
 })
 
 /** Teaches the given lesson, or one from the menu. If the learner quits, it prints how to resume. */
@@ -204,6 +208,9 @@ export const teachInLineMode = Effect.fnUntraced(function* (options: LineModeOpt
   yield* Effect.catchTag(runLesson(io, options, lesson), "QuitError", () => {
     const { next = "predict" } = notesOf(lesson)
     const number = lessons.indexOf(lesson) + 1
-    return print(["", `You left lesson ${number} at ${nameOf(next)}. Run snowglobe lesson ${number} to continue.`])
+    return print([
+      "",
+      `You left lesson ${number} at ${formatStepName(next)}. Run snowglobe lesson ${number} to continue.`,
+    ])
   })
 })

@@ -6,7 +6,7 @@ import { existsSync, statSync } from "node:fs"
 import { resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import { type Lesson, lessons, lessonsIn } from "#lessons"
-import { named, type Scenario, scenariosIn } from "#run"
+import { findByName, type Scenario, scenariosIn } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { wrapPlatform } from "#sim"
 import { nextMacrotask } from "../process/events.ts"
@@ -55,7 +55,7 @@ export const loadScenarios = async (files: readonly string[]): Promise<readonly 
   const all = [...scenarios]
   for (const file of files) {
     for (const scenario of (await load(file)).scenarios) {
-      if (named(all, scenario.name) !== undefined) {
+      if (findByName(all, scenario.name) !== undefined) {
         throw new UsageError({
           line: `--load ${file} defines the scenario ${scenario.name}, which already exists; give it another name`,
         })

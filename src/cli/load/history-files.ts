@@ -9,7 +9,7 @@ import { pipeline } from "node:stream/promises"
 import { createGunzip } from "node:zlib"
 import * as Result from "effect/Result"
 import { type ModelChoice, type Reading, RecordingReader } from "#check"
-import { quote, trouble } from "#run"
+import { formatFileError, quote } from "#run"
 import { heapLimit, heapUsed } from "../process/heap.ts"
 
 const standardInput = "-"
@@ -51,7 +51,7 @@ export const resolveHistoryFiles = (path: string): Result.Result<readonly string
   try {
     names = readdirSync(path).sort()
   } catch (error) {
-    return refuse(trouble(error))
+    return refuse(formatFileError(error))
   }
   const history = historyFileNames.find((name) => names.includes(name))
   if (history !== undefined) return Result.succeed([join(path, history)])
@@ -135,7 +135,7 @@ const gzipErrors: Readonly<Record<string, string>> = {
 
 const describeReadError = (error: unknown): string => {
   if (!(error instanceof Error && "code" in error)) throw error
-  return gzipErrors[String(error.code)] ?? trouble(error)
+  return gzipErrors[String(error.code)] ?? formatFileError(error)
 }
 
 /** Reads a history, or returns a one-line error. `onProgress` receives the number of bytes read so far after each chunk. */

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { createRequire, type ResolveHookSync, registerHooks } from "node:module"
 import { dirname, join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { placeIn } from "#sim"
+import { callSiteIn } from "#sim"
 import { stripCommentsAndStrings } from "./source-text.ts"
 
 const ownRoot = new URL("../..", import.meta.url).href
@@ -110,6 +110,6 @@ export const describeImportError = (error: unknown): string => {
     const named = ["", "m", "c"].map((kind) => file.replace(/[jt]s$/, `${kind}$&`)).find((each) => existsSync(each))
     return `${text} at ${named ?? file}:${line}:${Number(column) + 1}`
   }
-  const place = placeAbove.exec(stack)?.[1] ?? placeIn(stack)
+  const place = placeAbove.exec(stack)?.[1] ?? callSiteIn(stack)
   return `${message.split("\n")[0]}${place === "" ? "" : ` at ${place}`}`
 }

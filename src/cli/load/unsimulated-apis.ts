@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
-import { closed, closedGlobals } from "#sim"
+import { forbiddenGlobals, forbiddenModules } from "#sim"
 import { blank, stripCommentsAndStrings } from "./source-text.ts"
 
 export interface Escaping {
@@ -117,7 +117,7 @@ const escapesIn = (file: string, text: string, code: string, imported: readonly 
     matches(name, "(?:(?:\\??\\.[\\w$]+)*\\s*\\(|\\s*[,)}\\]])").filter(({ index }) => isCalled(rest, index))
   const brought = imported.flatMap(({ from, at: place, names }) => {
     const module = from.replace(/^node:/, "")
-    const instead = closed[module]
+    const instead = forbiddenModules[module]
     if (instead !== undefined)
       return names.flatMap(([exported, local]) =>
         uses(local).map(({ index }) => at(index, `${exported} of node:${module}`, instead)),
@@ -133,7 +133,7 @@ const escapesIn = (file: string, text: string, code: string, imported: readonly 
       ),
     )
   })
-  const asked = Object.entries(closedGlobals).flatMap(([name, instead]) =>
+  const asked = Object.entries(forbiddenGlobals).flatMap(([name, instead]) =>
     [...(isOwn(name) ? [] : uses(name)), ...uses(`globalThis.${name}`)].map(({ index }) => at(index, name, instead)),
   )
   return [...brought, ...asked].sort((a, b) => a.line - b.line || a.column - b.column)

@@ -2,7 +2,7 @@
 import type { InvariantKind, Verdict } from "#consistency"
 import type { ShakeResult, ViolationFound } from "#explore"
 import { type Design, isCorrect, type System } from "#kit"
-import { formatFault, inPart, isMistaken, type RunResult, resolve, type Scenario } from "#run"
+import { endedWithoutVerdict, formatFault, inPart, type RunResult, resolve, type Scenario } from "#run"
 
 /** The exit code of a verdict. */
 export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated: 1, unknown: 2 }
@@ -11,7 +11,7 @@ export const exitCodes: Readonly<Record<Verdict, number>> = { holds: 0, violated
 export const internalErrorCode = 4
 
 export const exitCodeOf = (result: Pick<RunResult, "verdict" | "outcome">): number =>
-  isMistaken(result) ? internalErrorCode : exitCodes[result.verdict]
+  endedWithoutVerdict(result) ? internalErrorCode : exitCodes[result.verdict]
 
 /** The effective value of every design choice. The input overrides the scenario, which overrides the system's default. */
 export const designOf = (scenario: Scenario, design: Design): Design =>

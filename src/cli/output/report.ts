@@ -3,18 +3,18 @@
 import { extname } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { formatReport, loading, type Report, reportOf } from "#report"
+import { formatReport, type Report, reportOf, withLoadFlagsInReport } from "#report"
 import {
   firstViolated,
   inPart,
   quote,
   type RunResult,
   saveInput,
-  shellWord,
+  shellQuote,
   versions,
   violatedIn,
   withinTime,
-  withLoaded,
+  withLoadFlags,
   writeText,
 } from "#run"
 import { heapUsed } from "../process/heap.ts"
@@ -47,7 +47,7 @@ export const buildReport = (
   if (violated === undefined) return undefined
   const { scenario, input } = result
   const finding = { scenario, input, result, invariant: inPart(violated.part, violated.name) }
-  return loading(
+  return withLoadFlagsInReport(
     limit(result, () => reportOf(finding)),
     load,
   )
@@ -68,11 +68,11 @@ interface RunToSave {
 export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { result, report, load }: RunToSave) {
   if (Option.isNone(file)) return
   const path = file.value
-  const { isForm, tellIn } = yield* Effect.promise(() => import("#export"))
+  const { isExportFormat, exportRun } = yield* Effect.promise(() => import("#export"))
   const extension = extname(path).toLowerCase()
-  if (!isForm(extension)) {
+  if (!isExportFormat(extension)) {
     yield* accept(saveInput(path, result.input, result.digest, report?.invariant ?? violatedIn(result)))
-    yield* note(`saved; replay it with ${withLoaded(`snowglobe replay ${shellWord(path)}`, load)}`)
+    yield* note(`saved; replay it with ${withLoadFlags(`snowglobe replay ${shellQuote(path)}`, load)}`)
     return
   }
   const violated = report && {
@@ -80,7 +80,7 @@ export const save = Effect.fnUntraced(function* (file: Option.Option<string>, { 
     report: formatReport(report, { version: versions.snowglobe }),
   }
   const rendered = yield* Effect.promise(() =>
-    tellIn(extension, { result, load, ...(violated && { broken: violated }) }),
+    exportRun(extension, { result, load, ...(violated && { broken: violated }) }),
   )
   if (rendered._tag === "Failure") return yield* refuse(`cannot write ${quote(path)}: ${rendered.failure}`)
   yield* accept(writeText(path, rendered.success))

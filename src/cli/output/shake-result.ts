@@ -1,9 +1,9 @@
 /** Prints the outcome of a search as reports or as JSON, and sets the exit code. `shake` and `merge` both use it. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { keepInCorpus, outliving, type ShakeResult, unrepeatable } from "#explore"
+import { formatLeakedState, formatNondeterminism, type ShakeResult, saveToCorpus } from "#explore"
 import type { Design } from "#kit"
-import { formatPass, loading, type Report, reportOf } from "#report"
+import { formatPass, type Report, reportOf, withLoadFlagsInReport } from "#report"
 import {
   encodeToken,
   plural,
@@ -12,7 +12,7 @@ import {
   run as runInput,
   type Scenario,
   tokenOfRun,
-  withLoaded,
+  withLoadFlags,
 } from "#run"
 import { type ShakeOutcome, violatesInFreshProcess } from "../pool/pool.ts"
 import type { Batch } from "../pool/worker-process.ts"
@@ -89,7 +89,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
       ...(violation.otherwise && { otherwise: violation.otherwise }),
     }
     const finding = { scenario, input: again.input, result: again, invariant: violation.invariant, batch: found }
-    return { violation, result: again, token, report: loading(reportOf(finding), load) }
+    return { violation, result: again, token, report: withLoadFlagsInReport(reportOf(finding), load) }
   })
   if (Option.isSome(options.save)) {
     const [first] = replays
@@ -98,7 +98,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
   }
   if (Option.isSome(corpus)) {
     for (const { violation, result: again } of replays) {
-      const path = yield* accept(keepInCorpus(corpus.value, again.input, violation.invariant, again.digest))
+      const path = yield* accept(saveToCorpus(corpus.value, again.input, violation.invariant, again.digest))
       if (!json) yield* note(`saved the counterexample to ${path}`)
     }
   }
@@ -133,7 +133,7 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
     // A run that hangs has no digest, and running it here would hang this process too.
     const digest = hung ? "0".repeat(8) : runInput(scenario, input, { keep: "nothing" }).digest
     const token = encodeToken(input, digest, scenario)
-    const message = `${what}${token === undefined ? "" : `; ${withLoaded(`snowglobe replay ${token}`, load)}`}`
+    const message = `${what}${token === undefined ? "" : `; ${withLoadFlags(`snowglobe replay ${token}`, load)}`}`
     if (!hung) return yield* exitWithRunError(message)
     yield* note(message)
   }
@@ -141,10 +141,10 @@ export const printShakeOutcome = Effect.fnUntraced(function* (
   for (const { violation } of leaked) {
     yield* note(
       `run ${violation.run} violates ${violation.invariant} only after other runs: the same input passes in a fresh process. ` +
-        outliving(scenario),
+        formatLeakedState(scenario),
     )
   }
-  if (!isRepeatable) return yield* exitWithRunError(unrepeatable(scenario))
+  if (!isRepeatable) return yield* exitWithRunError(formatNondeterminism(scenario))
   if (leaked.length === 0 && replays.some(({ result: again }) => again.verdict !== "violated")) {
     return yield* exitWithInternalError("replaying a counterexample did not reproduce its violation")
   }

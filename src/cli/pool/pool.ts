@@ -4,15 +4,15 @@
  */
 import * as Effect from "effect/Effect"
 import {
-  concluded,
-  type Judged,
+  type Aggregate,
   lostRun,
   nextRecording,
   runOfBatch,
   type ShakeResult,
-  type Sum,
   type Tally,
+  toShakeResult,
   toShrink,
+  type VariantResult,
   type ViolationFound,
 } from "#explore"
 import type { Input, Scenario } from "#run"
@@ -116,7 +116,7 @@ export interface PoolShakeOptions {
   /** The files of `--load`. */
   readonly load: readonly string[]
   /** The range of runs, with the results that are already known. The pool adds its results to it. */
-  readonly sum: Sum
+  readonly sum: Aggregate
   /** A shard does not shrink its findings, because `merge` does that. */
   readonly isShard?: boolean
   readonly jobs: number
@@ -240,7 +240,7 @@ class ShakeScheduler implements Scheduler {
   result(): ShakeResult {
     const { tally, findings } = this.#options.sum.swept
     const violations = this.#violations.sort((a, b) => a.run - b.run)
-    return concluded(this.#scenario, this.#options.batch, tally, findings, violations)
+    return toShakeResult(this.#scenario, this.#options.batch, tally, findings, violations)
   }
 }
 
@@ -260,7 +260,7 @@ export const shakeInPool = Effect.fnUntraced(function* (
 export type RowTask = Task & { readonly _tag: "judge" }
 
 /** A row of the matrix, or the reason why its worker was lost. */
-export type MatrixRow = Judged | { readonly lost: string }
+export type MatrixRow = VariantResult | { readonly lost: string }
 
 export interface MatrixOptions {
   readonly setup: WorkerSetup

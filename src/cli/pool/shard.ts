@@ -4,8 +4,8 @@ import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { type Piece, Sum, Swept } from "#explore"
-import { canonicalJson, plural, quote, type Scenario, trouble, writeText } from "#run"
+import { Aggregate, type Chunk, SweepResult } from "#explore"
+import { canonicalJson, formatFileError, plural, quote, type Scenario, writeText } from "#run"
 import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
 import { exitWith } from "../process/exit-code.ts"
@@ -27,7 +27,7 @@ const Shard = Schema.Struct({
   /** This is shard `nth` of `of`, counted from 1. */
   nth: Schema.Int,
   of: Schema.Int,
-  swept: Swept,
+  swept: SweepResult,
   /** Whether the scripted run gave the same trace before and after the other runs. */
   isRepeatable: Schema.Boolean,
 })
@@ -52,7 +52,7 @@ export const runRangeOf = ({ batch, runs, nth, of }: ShardPosition) => ({
   to: Math.floor((runs * nth) / of),
 })
 
-export const chunkOf = (shard: Shard): Piece => ({ ...runRangeOf(shard), swept: shard.swept })
+export const chunkOf = (shard: Shard): Chunk => ({ ...runRangeOf(shard), swept: shard.swept })
 
 const writeShard = (path: string, shard: Omit<Shard, "format">): Result.Result<void, string> => {
   const json = canonicalJson(Schema.encodeSync(ShardJson)({ format: shardFormat, ...shard }))
@@ -67,7 +67,7 @@ export const runShard = Effect.fnUntraced(function* (
   path: string,
 ) {
   const { from, to } = runRangeOf(position)
-  const sum = new Sum(options.batch, from, to)
+  const sum = new Aggregate(options.batch, from, to)
   const { isInterrupted, isRepeatable } = yield* shakeInPool(scenario, { ...options, sum, isShard: true })
   if (isInterrupted)
     return yield* Effect.andThen(note(`interrupted, so ${quote(path)} was not written`), exitWith(exitCodes.unknown))
@@ -88,6 +88,6 @@ export const readShard = (path: string): Result.Result<Shard, string> => {
       onSuccess: Result.succeed,
     })
   } catch (error) {
-    return refuse(error instanceof SyntaxError ? "it is not valid JSON, and may be truncated" : trouble(error))
+    return refuse(error instanceof SyntaxError ? "it is not valid JSON, and may be truncated" : formatFileError(error))
   }
 }

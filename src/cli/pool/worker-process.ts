@@ -2,7 +2,14 @@
 import { type ChildProcess, fork } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as Schema from "effect/Schema"
-import { BatchOptions, type Break, type Judged, type Swept, type Variant, type ViolationFound } from "#explore"
+import {
+  BatchOptions,
+  type SweepResult,
+  type Variant,
+  type VariantResult,
+  type ViolationFinding,
+  type ViolationFound,
+} from "#explore"
 import type { Input } from "#run"
 
 /** The options of a search, which workers run in chunks. */
@@ -29,7 +36,7 @@ export interface WorkerSetup {
  */
 export type Task =
   | { readonly _tag: "sweep"; readonly from: number; readonly to: number }
-  | { readonly _tag: "shrink"; readonly found: Break }
+  | { readonly _tag: "shrink"; readonly found: ViolationFinding }
   | { readonly _tag: "repeat" }
   | {
       readonly _tag: "judge"
@@ -47,10 +54,10 @@ export type ToWorker = Task | ({ readonly _tag: "start"; readonly parent: number
 export type FromWorker =
   /** A heartbeat: the worker is starting this run, or another shrink candidate of it. */
   | { readonly _tag: "alive"; readonly run: number }
-  | { readonly _tag: "swept"; readonly swept: Swept }
+  | { readonly _tag: "swept"; readonly swept: SweepResult }
   | { readonly _tag: "shrunk"; readonly violation: ViolationFound }
   | { readonly _tag: "repeated"; readonly isSame: boolean }
-  | { readonly _tag: "judged"; readonly judged: Judged }
+  | { readonly _tag: "judged"; readonly judged: VariantResult }
   | { readonly _tag: "played"; readonly isBroken: boolean }
   /** The worker cannot continue, because the system's definition is invalid. */
   | { readonly _tag: "mistaken"; readonly line: string }

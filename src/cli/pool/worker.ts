@@ -3,11 +3,11 @@
  * signals and can kill a run that hangs.
  */
 import * as Result from "effect/Result"
-import { inputOfBatch, judgeVariant, repeating, shrinkFound, storiesOf, sweep } from "#explore"
+import { checkVariant, determinismCheck, inputOfBatch, scriptsOfVariant, shrinkFound, sweep } from "#explore"
 import { Mistake } from "#kit"
 import { run, type Scenario, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
-import { watchLoops } from "../process/loop-detector.ts"
+import { startLoopDetector } from "../process/loop-detector.ts"
 import type { Batch, FromWorker, Task, ToWorker } from "./worker-process.ts"
 
 const send = (message: FromWorker) => process.send?.(message)
@@ -41,10 +41,17 @@ const execute = (
     const { keepGoing, variant, seed, runs } = task
     alive(0)
     const storm = named(task.scenario)
-    const known = storiesOf(scenarios, storm, variant)
+    const known = scriptsOfVariant(scenarios, storm, variant)
     return {
       _tag: "judged",
-      judged: judgeVariant(storm, variant, { seed, runs, known, keepGoing, isTold: true, onRun: throttledAlive }),
+      judged: checkVariant(storm, variant, {
+        seed,
+        runs,
+        known,
+        keepGoing,
+        shrinksLongInputs: true,
+        onRun: throttledAlive,
+      }),
     }
   }
   if (task._tag === "play") {
@@ -56,7 +63,7 @@ const execute = (
   if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats?.() ?? true }
   if (task._tag === "sweep") {
     alive(task.from)
-    if (isLoaded) repeats ??= repeating(scenario, inputOfBatch(scenario, batch as Batch, 0))
+    if (isLoaded) repeats ??= determinismCheck(scenario, inputOfBatch(scenario, batch as Batch, 0))
     return { _tag: "swept", swept: sweep(scenario, { ...(batch as Batch), onRun: alive }, task.from, task.to) }
   }
   const { found } = task
@@ -73,7 +80,7 @@ process.once("message", async (first: ToWorker) => {
   process.on("message", (message: ToWorker) => {
     if (message._tag !== "start") take(message)
   })
-  if (load.length > 0) watchLoops()
+  if (load.length > 0) startLoopDetector()
   const scenarios = await loadScenarios(load)
   const original = (name: string | undefined): Scenario => {
     const scenario = scenarios.find((each) => each.name === name)

@@ -1,7 +1,7 @@
 /** A command's exit code. It is stored in a service instead of `process.exitCode`, so that commands can run inside a test. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import { formatOutside } from "#explore"
+import { formatModuleState } from "#explore"
 import type { RunResult } from "#run"
 import { exitCodeOf, internalErrorCode } from "../output/json.ts"
 import { note } from "../usage.ts"
@@ -25,7 +25,7 @@ export const exitWithRunError = (line: string) =>
 /** Sets the exit code for a run's result, and warns about state outside the nodes, which simulated crashes do not erase. */
 export const exitWithVerdict = Effect.fnUntraced(function* (result: RunResult) {
   const code = exitCodeOf(result)
-  const outside = formatOutside(result.scenario)
+  const outside = formatModuleState(result.scenario)
   if (outside !== undefined) yield* note(outside)
   yield* code === internalErrorCode ? exitWithRunError(result.defect ?? result.outcome) : exitWith(code)
 })

@@ -8,7 +8,7 @@ const source = import.meta.url.endsWith(".ts")
 
 const heartbeatMillis = 500
 
-export const watchLoops = (): void => {
+export const startLoopDetector = (): void => {
   const heartbeats = new Int32Array(new SharedArrayBuffer(4))
   setInterval(() => Atomics.add(heartbeats, 0, 1), heartbeatMillis).unref()
   const thread = new Worker(

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { concluded, type Discovery, type Sum } from "#explore"
+import { type Aggregate, type SweepFinding, toShakeResult } from "#explore"
 import { canonicalJson, type Scenario } from "#run"
 import { printable } from "#text"
 import { codeHash } from "../code-hash.ts"
@@ -135,7 +135,7 @@ interface SweepOptions extends QueueOptions {
   readonly batch: Batch
   readonly runs: number
   /** Accumulates the results. */
-  readonly sum: Sum
+  readonly sum: Aggregate
   /** The time limit, in real milliseconds. */
   readonly timeMillis?: number
   readonly onProgress: (workers: WorkerCount) => void
@@ -155,7 +155,7 @@ const sweepRemotely = (options: SweepOptions) => {
     return Math.ceil(Math.min(pace, maxTaskRuns, share))
   }
   return submitBatch(options, batch.scenario, { batch }, runs, {
-    isOver: () => sum.isWhole || performance.now() - startedAt >= timeMillis,
+    isOver: () => sum.isComplete || performance.now() - startedAt >= timeMillis,
     onQueued: (tasks) => {
       for (const { task } of tasks) if (task._tag === "sweep") asked = Math.max(asked, task.to)
     },
@@ -251,7 +251,7 @@ export const shakeOnQueue = Effect.fnUntraced(function* (
   if (isInterrupted) {
     const { tally, findings } = sum.swept
     return {
-      result: concluded(scenario, batch, tally, findings, []),
+      result: toShakeResult(scenario, batch, tally, findings, []),
       isInterrupted,
       isRepeatable,
     } satisfies ShakeOutcome
@@ -283,7 +283,7 @@ const formatWorkerCount = ({ workers, cores, others }: WorkerCount): string => {
 }
 
 /** Formats the first findings, one per line. */
-const formatFindings = (findings: readonly Discovery[]): readonly string[] => [
+const formatFindings = (findings: readonly SweepFinding[]): readonly string[] => [
   ...findings
     .slice(0, maxShownFindings)
     .map((each) => `run ${each.run}: ${each._tag === "defect" ? each.line : `violates ${each.invariant}`}`),

@@ -6,8 +6,8 @@
 import { hostname } from "node:os"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { lostRun, Sum } from "#explore"
-import { plural, withLoaded } from "#run"
+import { Aggregate, lostRun } from "#explore"
+import { plural, withLoadFlags } from "#run"
 import { type FromWorker, type Task, WorkerProcess } from "../pool/worker-process.ts"
 import { awaitSignal } from "../process/events.ts"
 import { note, UsageError } from "../usage.ts"
@@ -108,10 +108,10 @@ class TaskRunner {
     setting: RunSettings,
     { from, to }: Task & { readonly _tag: "sweep" },
   ) {
-    const sum = new Sum(setting.batch ?? {}, from, to)
+    const sum = new Aggregate(setting.batch ?? {}, from, to)
     let end = to
     let suspect: number | undefined
-    while (!sum.isWhole) {
+    while (!sum.isComplete) {
       const task = { from: sum.next, to: end }
       const response = yield* this.#request(setting, { _tag: "sweep", ...task })
       if (response._tag === "swept") {
@@ -179,7 +179,7 @@ const reportIncompatibleBatches = Effect.fnUntraced(function* ({ code, load }: W
       if (reported.has(id)) continue
       reported.add(id)
       const isLoaded = files.every((file) => load.includes(file)) && load.length === files.length
-      const needs = isLoaded ? "the same code as the machine that submitted it" : withLoaded("snowglobe work", files)
+      const needs = isLoaded ? "the same code as the machine that submitted it" : withLoadFlags("snowglobe work", files)
       yield* note(`skipping ${name}: it needs ${needs}`)
     }
   })

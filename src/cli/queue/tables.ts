@@ -7,7 +7,7 @@ import * as PersistedQueue from "effect/persistence/PersistedQueue"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import { SqlClient } from "effect/sql/SqlClient"
-import { Swept } from "#explore"
+import { SweepResult } from "#explore"
 import { canonicalJson } from "#run"
 import type { MatrixRow } from "../pool/pool.ts"
 import type { Batch, Task } from "../pool/worker-process.ts"
@@ -42,7 +42,7 @@ export interface QueuedTask {
 
 export type TaskResult =
   /** The result of a sweep, with whether the scripted run still gave the same trace afterwards, or a row of the matrix. */
-  { readonly swept: Swept; readonly isRepeatable: boolean } | { readonly row: MatrixRow }
+  { readonly swept: SweepResult; readonly isRepeatable: boolean } | { readonly row: MatrixRow }
 
 export interface CompletedTask extends QueuedTask {
   readonly answer: TaskResult
@@ -50,7 +50,7 @@ export interface CompletedTask extends QueuedTask {
   readonly millis: number
 }
 
-const SweptJson = Schema.toCodecJson(Swept)
+const SweptJson = Schema.toCodecJson(SweepResult)
 
 const encodeResult = (answer: TaskResult): string =>
   canonicalJson("swept" in answer ? { ...answer, swept: Schema.encodeSync(SweptJson)(answer.swept) } : answer)

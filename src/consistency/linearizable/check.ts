@@ -9,7 +9,7 @@ import { type Decision, decide } from "./decide.ts"
 import { anomalyOf, evidenceOf, impossibleNear } from "./evidence.ts"
 import type { Model } from "./model.ts"
 import { type Partition, partitionByKey } from "./partition.ts"
-import { isImpossible, type KeyOrder, replays } from "./verify.ts"
+import { isImpossible, isValidWitness, type KeyOrder } from "./verify.ts"
 
 export interface CheckOptions {
   /**
@@ -80,7 +80,8 @@ export const checkLinearizable = <State, Input, Output>(
         for (let nth = 0; nth < found.length; nth++) order[nth] = places[found[nth] as number] as number
         return { key, order }
       })
-      if (!replays(model, history, witness)) throw new Error(`the ${model.name} cannot be replayed in the order found`)
+      if (!isValidWitness(model, history, witness))
+        throw new Error(`the ${model.name} cannot be replayed in the order found`)
       return { verdict: "holds", ...stats, witness }
     }
     case "violated": {

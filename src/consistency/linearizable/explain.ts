@@ -211,7 +211,7 @@ class ViolationReport {
   }
 
   #words({ input, outcome }: Recorded): string {
-    return this.#model.say(input, outcome)
+    return this.#model.format(input, outcome)
   }
 
   #whose(operation: Recorded): string {

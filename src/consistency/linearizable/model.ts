@@ -29,7 +29,7 @@ export interface Model<State = unknown, Input = unknown, Output = unknown> {
   /** The state after an operation with an unknown response, or `illegal` if it cannot take effect. Must be pure. */
   stepUnknown(state: State, input: Input): State | Illegal
   /** Formats an operation and its outcome: `write 3`, `read → 4`, `cas 1 2 → false`. */
-  say(input: Input, outcome: Outcome<Output>): string
+  format(input: Input, outcome: Outcome<Output>): string
 
   /** Formats a state. Default: JSON. */
   formatState?(state: State): string

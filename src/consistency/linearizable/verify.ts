@@ -25,7 +25,7 @@ export const stateAfter = <State, Input, Output>(
   outcome._tag === "ok" ? model.step(state, input, outcome.value) : model.stepUnknown(state, input)
 
 /** Whether a witness contains each completed operation once, respects real-time order, and is legal in the model. */
-export const replays = <State, Input, Output>(
+export const isValidWitness = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   witness: readonly KeyOrder[],

@@ -7,7 +7,7 @@
  * The map is for terminals: points lie on a grid of half degrees, and islands smaller than a dot are left out.
  */
 import { readFileSync, writeFileSync } from "node:fs"
-import { farthest, letters, westernmost } from "#ui/headless"
+import { alphabet, maxStep, westernmost } from "#ui/headless"
 
 type Point = readonly [east: number, north: number]
 
@@ -83,9 +83,9 @@ const areaOf = (ring: readonly Point[]): number =>
 
 /** Encodes a step as two letters. A step that is too long is split, and all parts but the last have the maximum length. */
 const encodeStep = (x: number, y: number): string => {
-  const letter = (step: number) => letters[step + letters.length / 2] ?? "?"
-  const [here, there] = [x, y].map((step) => Math.max(-farthest, Math.min(farthest, step))) as [number, number]
-  const isLast = Math.abs(here) < farthest && Math.abs(there) < farthest
+  const letter = (step: number) => alphabet[step + alphabet.length / 2] ?? "?"
+  const [here, there] = [x, y].map((step) => Math.max(-maxStep, Math.min(maxStep, step))) as [number, number]
+  const isLast = Math.abs(here) < maxStep && Math.abs(there) < maxStep
   return `${letter(here)}${letter(there)}${isLast ? "" : encodeStep(x - here, y - there)}`
 }
 

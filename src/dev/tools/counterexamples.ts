@@ -14,14 +14,14 @@ import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
 import * as Result from "effect/Result"
 import {
-  playOfBatch,
+  executeBatchRun,
   replayCounterexample,
   runOfBatch,
+  scriptsOfVariant,
   shrink,
-  storiesOf,
-  underBatch,
   variantOf,
   variantsOf,
+  withBatchDesign,
 } from "#explore"
 import { type Counterexamples, type Design, parseDesign, type System, spellDesign } from "#kit"
 import { decodeToken, type Input, type RunResult, resolve, run, type Scenario, tokenOfRun } from "#run"
@@ -90,7 +90,7 @@ class Collection {
     for (const { name, verdict } of invariants) {
       const isKnown = declared[name] !== "holds" || this.#tokens[spelled]?.[name] !== undefined
       if (verdict !== "violated" || (isKnown && !this.#stale.has(`${spelled} ${name}`))) continue
-      const small = shrink(this.#storm, input, name, { most: maxCandidates, anyReason: true }).input
+      const small = shrink(this.#storm, input, name, { maxCandidates, anyReason: true }).input
       const token = this.#tokenOf(small, name)
       if (token === undefined) continue
       if (spelled === "") {
@@ -105,14 +105,14 @@ class Collection {
 
   search(design: Design, seed: number, runs: number): void {
     const storm = this.#storm
-    for (const scripted of storiesOf(scenarios, storm, variantOf(this.#system, design)))
-      this.add(playOfBatch(storm, { input: underBatch(storm, scripted, design) }))
+    for (const scripted of scriptsOfVariant(scenarios, storm, variantOf(this.#system, design)))
+      this.add(executeBatchRun(storm, { input: withBatchDesign(storm, scripted, design) }))
     const hasStale = () =>
       Object.keys(this.#tokens[spellDesign(design)] ?? {}).some((name) =>
         this.#stale.has(`${spellDesign(design)} ${name}`),
       )
     for (let nth = 0; nth < runs || (nth < runs * staleFactor && hasStale()); nth++)
-      this.add(playOfBatch(storm, runOfBatch(storm, { seed, design }, nth)))
+      this.add(executeBatchRun(storm, runOfBatch(storm, { seed, design }, nth)))
   }
 
   save(file: URL): void {
@@ -145,7 +145,7 @@ const update = async (name: string): Promise<void> => {
       const decoded = decodeToken(token, scenarios)
       if (Result.isFailure(decoded)) fail(decoded.failure)
       else if (decoded.success.input.scenario !== storm.name) fail(`--add needs a token of ${storm.name}`)
-      else collection.add(playOfBatch(storm, decoded.success))
+      else collection.add(executeBatchRun(storm, decoded.success))
     }
     const others = flags.add === undefined ? variantsOf(system).slice(1) : []
     for (const design of flags.design?.map(parseDesign) ?? others.map((each) => each.design))

@@ -8,7 +8,7 @@
  */
 import { createHash } from "node:crypto"
 import { writeFileSync } from "node:fs"
-import { inputOfRun, underBatch } from "#explore"
+import { inputOfRun, withBatchDesign } from "#explore"
 import { type Input, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 
@@ -48,7 +48,7 @@ const designFingerprints = (storm: Scenario): readonly string[] => {
   )
   return [{ name: "default", design: {} }, ...others].flatMap(({ name, design }) =>
     inputs.map((input, nth) =>
-      fingerprint(`${storm.name} ${name} #${nth + 1}`, storm, underBatch(storm, input, design)),
+      fingerprint(`${storm.name} ${name} #${nth + 1}`, storm, withBatchDesign(storm, input, design)),
     ),
   )
 }

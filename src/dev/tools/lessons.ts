@@ -3,7 +3,7 @@
  * generator has made stale. `--par 60` also searches for a better par, for 60 s per lesson.
  */
 import { globSync, readFileSync, writeFileSync } from "node:fs"
-import { type FieldUpdate, type Lesson, lessons, mend, Played } from "#lessons"
+import { type FieldUpdate, type Lesson, LessonRunner, lessons, proveLesson } from "#lessons"
 import { scenarios } from "#scenarios"
 
 const course = new URL("../../lessons/course/", import.meta.url)
@@ -27,7 +27,7 @@ const write = ({ title }: Lesson, { field, value }: FieldUpdate): void => {
 for (const [nth, lesson] of lessons.entries()) {
   if (numbers.length > 0 && !numbers.includes(nth + 1)) continue
   print(`${nth + 1} ${lesson.title}`)
-  for (const each of mend(new Played(scenarios), lesson, search)) {
+  for (const each of proveLesson(new LessonRunner(scenarios), lesson, search)) {
     if ("field" in each) {
       print(`    ${each.field}: ${each.value}`)
       write(lesson, each)

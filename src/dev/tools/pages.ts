@@ -6,8 +6,8 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type * as Result from "effect/Result"
-import { contentsOf, teachIn, tellIn, type Written } from "#export"
-import { lessons, Played } from "#lessons"
+import { exportLesson, exportRun, renderSiteIndex, type SitePage } from "#export"
+import { LessonRunner, lessons } from "#lessons"
 import { formatReport, reportOf } from "#report"
 import { firstViolated, inPart, run } from "#run"
 import { folderOf, scenarios } from "#scenarios"
@@ -24,9 +24,9 @@ if (folder === undefined || selectedScenarios.length === 0) {
 }
 mkdirSync(folder, { recursive: true })
 const home = "index.html"
-const written: Written[] = []
+const written: SitePage[] = []
 
-const write = (card: Omit<Written, "page">, page: Result.Result<string, string>): void => {
+const write = (card: Omit<SitePage, "page">, page: Result.Result<string, string>): void => {
   if (page._tag === "Failure") throw new Error(`${card.title}: ${page.failure}`)
   writeFileSync(join(folder, card.file), page.success)
   written.push({ ...card, page: page.success })
@@ -45,8 +45,8 @@ for (const [nth, lesson] of selectedLessons.entries()) {
   const following = selectedLessons[nth + 1]
   const next = following && fileOf(following.title)
   write(
-    { group: "lessons", title: `${number}. ${title}`, says: questions[0]?.asks ?? "", file: fileOf(title) },
-    await teachIn({ lesson, number, played: new Played(scenarios), load: [], home, next }),
+    { group: "lessons", title: `${number}. ${title}`, description: questions[0]?.asks ?? "", file: fileOf(title) },
+    await exportLesson({ lesson, number, played: new LessonRunner(scenarios), load: [], home, next }),
   )
 }
 
@@ -58,8 +58,8 @@ for (const scenario of selectedScenarios) {
   const report = invariant && formatReport(reportOf({ scenario, input: result.input, result, invariant }))
   const [group = "", story = ""] = [folderOf(name), name.split("/").at(-1)]
   write(
-    { group, title: story.replaceAll("-", " "), says: summary, file: `${name.replaceAll("/", "-")}.html` },
-    await tellIn(".html", { result, load: [], home, ...(report && { broken: { invariant, report } }) }),
+    { group, title: story.replaceAll("-", " "), description: summary, file: `${name.replaceAll("/", "-")}.html` },
+    await exportRun(".html", { result, load: [], home, ...(report && { broken: { invariant, report } }) }),
   )
 }
 
@@ -69,7 +69,7 @@ const groupDescriptions = Object.fromEntries(
 )
 writeFileSync(
   join(folder, home),
-  contentsOf(written, {
+  renderSiteIndex(written, {
     ...groupDescriptions,
     lessons: "Say what happens next; the run shows whether it does. Then break it yourself, and choose a repair.",
   }),

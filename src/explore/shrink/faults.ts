@@ -24,7 +24,7 @@ interface Cluster {
 
 /** The nodes that a fault affects. */
 export const affectedNodes = (fault: Fault, { nodes, regionOf }: Cluster): readonly string[] => {
-  switch (faultShape(fault.kind).aim) {
+  switch (faultShape(fault.kind).targetKind) {
     case "node":
       return [fault.target]
     case "nodes":
@@ -57,7 +57,7 @@ export const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] =>
   const nodes = affectedNodes(fault, cluster)
   const candidates: Fault[] = []
   for (const kind of simpleKinds.slice(0, rank)) {
-    if (faultShape(kind).aim === "node") for (const node of nodes) candidates.push(withKind(fault, kind, node))
+    if (faultShape(kind).targetKind === "node") for (const node of nodes) candidates.push(withKind(fault, kind, node))
   }
   if (rank > complexity("cut") && linkEnds(fault.target) !== undefined)
     candidates.push(withKind(fault, "cut", fault.target))
@@ -71,7 +71,7 @@ export const simplerThan = (fault: Fault, cluster: Cluster): readonly Fault[] =>
       }
     }
   }
-  if (faultShape(fault.kind).aim === "nodes" && nodes.length > 1) {
+  if (faultShape(fault.kind).targetKind === "nodes" && nodes.length > 1) {
     for (const node of nodes) candidates.push({ ...fault, target: node })
     for (const node of nodes) candidates.push({ ...fault, target: nodes.filter((each) => each !== node).join("+") })
   }

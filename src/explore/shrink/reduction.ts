@@ -13,7 +13,7 @@ import {
   run,
   type Scenario,
 } from "#run"
-import { traced } from "#sim"
+import { withStackTraces } from "#sim"
 import { inputOfRun, variedIn } from "../random-input.ts"
 import { reasonOf } from "../sweep.ts"
 
@@ -28,7 +28,7 @@ interface Violated {
 
 export interface ShrinkBudget {
   /** The maximum number of candidates to run. */
-  readonly most: number
+  readonly maxCandidates: number
   readonly onTry: () => void
 }
 
@@ -53,14 +53,20 @@ export class Reduction {
   readonly #onTry: () => void
 
   /** Throws unless `input` violates the invariant. If `isStrict`, candidates must violate it for the same reason. */
-  constructor(scenario: Scenario, input: Input, invariant: string, { most, onTry }: ShrinkBudget, isStrict = false) {
+  constructor(
+    scenario: Scenario,
+    input: Input,
+    invariant: string,
+    { maxCandidates, onTry }: ShrinkBudget,
+    isStrict = false,
+  ) {
     this.scenario = scenario
     this.invariant = invariant
     this.parameters = new Set(variedIn(scenario, inputOfRun(scenario, 0, 1)))
     this.#smallest = input
     this.#smallestWithSameReason = input
     this.#isStrict = isStrict
-    this.#maxCandidates = most
+    this.#maxCandidates = maxCandidates
     this.#onTry = onTry
     const result = this.#run(input, {})
     const violated = this.#violationIn(result)
@@ -156,7 +162,7 @@ export class Reduction {
         ...options,
       })
     // A defect's reason is its source location, which needs stack traces.
-    return this.invariant.endsWith(builtInInvariants.defect.name) ? traced(execute) : execute()
+    return this.invariant.endsWith(builtInInvariants.defect.name) ? withStackTraces(execute) : execute()
   }
 
   #violationIn(result: RunResult): Violated | undefined {

@@ -93,15 +93,15 @@ const reduce = (reduction: Reduction, max: number, input: Input): void => {
  * const { input } = shrink(scenario, counterexample, "linearizable")
  */
 export const shrink = (scenario: Scenario, input: Input, invariant: string, options: ShrinkOptions = {}): Shrunk => {
-  const { most = defaultMaxCandidates, onTry = () => {}, anyReason = false } = options
-  const budget = { most, onTry }
+  const { maxCandidates = defaultMaxCandidates, onTry = () => {}, anyReason = false } = options
+  const budget = { maxCandidates, onTry }
   const first = new Reduction(scenario, input, invariant, budget)
-  reduce(first, most, input)
+  reduce(first, maxCandidates, input)
   const { smallest, because, steps, tried } = first
   if (anyReason || first.smallestWithSameReason === smallest) return { input: smallest, because, steps, tried }
   // Shrinking slipped to a simpler bug. Resume from the last input with the original reason, and preserve that reason.
   const second = new Reduction(scenario, first.smallestWithSameReason, invariant, budget, true)
-  reduce(second, most, input)
+  reduce(second, maxCandidates, input)
   return {
     input: second.smallest,
     because: second.because,

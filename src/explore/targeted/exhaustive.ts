@@ -4,14 +4,14 @@
  * single fault.
  */
 
-import { type Input, plural, resolve, run, type Scenario, sayTime, withinBudget } from "#run"
+import { formatDuration, type Input, plural, resolve, run, type Scenario, withinBudget } from "#run"
 import type { Fault } from "#world"
 import { type Step, stepsOf } from "./trace-analysis.ts"
 
-export const everyKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
+export const exhaustiveKinds = ["crash", "pause", "isolate", "drop", "blackout", "burst"] as const
 
 /** A kind of fault that can be searched exhaustively. */
-export type EveryKind = (typeof everyKinds)[number]
+export type ExhaustiveKind = (typeof exhaustiveKinds)[number]
 
 /** How long each fault lasts, in microseconds. */
 const faultDuration = 500_000
@@ -78,7 +78,7 @@ const burst = (scenario: Scenario, faultFree: Input, nodes: readonly string[], a
 const faultsAfterStep = (
   scenario: Scenario,
   faultFree: Input,
-  kind: Exclude<EveryKind, "crash" | "drop">,
+  kind: Exclude<ExhaustiveKind, "crash" | "drop">,
   [node = "", ...others]: readonly string[],
   at: number,
   nth: number,
@@ -96,7 +96,7 @@ const faultsAfterStep = (
 const injectionPointsOf = (
   scenario: Scenario,
   faultFree: Input,
-  kind: EveryKind,
+  kind: ExhaustiveKind,
   steps: readonly Step[],
 ): readonly InjectionPoint[] => {
   if (kind === "drop") {
@@ -140,7 +140,7 @@ const roundRobinByClass = (points: readonly InjectionPoint[]): readonly Injectio
 export const exhaustiveFaults = (
   scenario: Scenario,
   faultFree: Input,
-  kind: EveryKind,
+  kind: ExhaustiveKind,
   after = "",
 ): readonly InjectionPoint["faults"][] => {
   const recorded = run(scenario, faultFree, { digest: false, figures: false })
@@ -149,12 +149,12 @@ export const exhaustiveFaults = (
   return roundRobinByClass(points.filter((point) => point.after.includes(after)))
 }
 
-const length = sayTime(faultDuration)
+const length = formatDuration(faultDuration)
 
 const afterAnyStep = "right after any step of a node"
 
 /** For each kind, the words for the fault and for where it was injected. */
-const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>> = {
+const tried: Readonly<Record<ExhaustiveKind, readonly [what: string, where: string]>> = {
   crash: [`single crash of ${length}`, "at any time in this scenario"],
   pause: [`single pause of ${length}`, afterAnyStep],
   isolate: [`single isolation of ${length}`, afterAnyStep],
@@ -164,12 +164,12 @@ const tried: Readonly<Record<EveryKind, readonly [what: string, where: string]>>
 }
 
 /** The start of the sentence that a passing exhaustive search proves. The caller appends the invariant. */
-export const claimOf = (kind: EveryKind, after?: string): string => {
+export const claimOf = (kind: ExhaustiveKind, after?: string): string => {
   const [what, where] = tried[kind]
   return `no ${what}, ${after === undefined ? where : `at a step that matches “${after}”`}, violates`
 }
 
-const coverageText: Readonly<Record<EveryKind, string>> = {
+const coverageText: Readonly<Record<ExhaustiveKind, string>> = {
   crash:
     `a node crashes between two of its steps, loses unsynced data, and restarts ${length} after the first step. ` +
     "Any other crash time between the two steps, with the same restart time, gives the same run",
@@ -185,6 +185,6 @@ const coverageText: Readonly<Record<EveryKind, string>> = {
 }
 
 /** Describes exactly which runs an exhaustive search covered. */
-export const coveredBy = (kind: EveryKind, runs: number, planned: number): string =>
+export const coveredBy = (kind: ExhaustiveKind, runs: number, planned: number): string =>
   `the scenario without its scripted faults, and ${runs < planned ? `${runs - 1} of ` : ""}${plural(planned - 1, "run")} ` +
   `in which ${coverageText[kind]}`

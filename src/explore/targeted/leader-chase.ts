@@ -23,20 +23,20 @@ const delays = [2000, 30_000, 300_000]
  * Returns a predicate for entries at which a node becomes the leader. If a system shows no leader, every key event
  * counts.
  */
-const leaderDetector = ({ scenario, input, cast, parts }: Run): ((entry: Entry) => boolean) => {
-  const isTurningPoint = turningPointsOf({ scenario, input, world: { nodes: cast } })
+const leaderDetector = ({ scenario, input, nodeInfos, parts }: Run): ((entry: Entry) => boolean) => {
+  const isTurningPoint = turningPointsOf({ scenario, input, world: { nodes: nodeInfos } })
   const pictures = new Map(
     parts.map(({ as, system, parameters }) => [
       as,
       (system.picture ?? system.state)?.({
-        name: (node) => cast[node]?.id ?? "",
-        isClient: (node) => cast[node]?.client === true,
+        name: (node) => nodeInfos[node]?.id ?? "",
+        isClient: (node) => nodeInfos[node]?.client === true,
         parameters,
       }),
     ]),
   )
   return (entry) => {
-    const picture = pictures.get(cast[entry.node]?.part ?? "")
+    const picture = pictures.get(nodeInfos[entry.node]?.part ?? "")
     picture?.see(entry)
     return isTurningPoint(entry) && picture?.node(entry.node)?.isLeader !== false
   }
@@ -66,7 +66,7 @@ const whenLeading = (
     isTrigger: (entry) => {
       // Ignore elections until the previous fault has begun.
       if (!isElected(entry) || entry.at < injectedAt) return false
-      leader = run.cast[entry.node]?.id ?? ""
+      leader = run.nodeInfos[entry.node]?.id ?? ""
       return true
     },
     nextFaults: (id) => {
@@ -77,7 +77,7 @@ const whenLeading = (
 }
 
 const replaceLeaders = (run: Run, prng: Prng): Chase => {
-  const cast = participantsOf(run.cast, run.input)
+  const cast = participantsOf(run.nodeInfos, run.input)
   // Swarm testing: in half of the runs, every leader gets the same fault.
   const always = prng.below(2) === 0 ? drawAbsence(prng) : undefined
   return whenLeading(
@@ -92,7 +92,7 @@ const replaceLeaders = (run: Run, prng: Prng): Chase => {
  * each other, so they may follow different leaders.
  */
 const restartOthers = (run: Run, prng: Prng): Chase => {
-  const cast = participantsOf(run.cast, run.input)
+  const cast = participantsOf(run.nodeInfos, run.input)
   const one = prng.pick(cast.nodes)
   const others = cast.nodes.filter((each) => each !== one)
   let deaf = others.length < 2 ? [] : [`${one}|${prng.pick(others)}`]
@@ -112,7 +112,7 @@ const restartOthers = (run: Run, prng: Prng): Chase => {
  * Partitions the leader when a client sends it a request, and heals the previous partition, so that the logs diverge.
  */
 const forkHistories = (run: Run, prng: Prng): Chase => {
-  const { nodes, clients } = participantsOf(run.cast, run.input)
+  const { nodes, clients } = participantsOf(run.nodeInfos, run.input)
   const isElected = leaderDetector(run)
   let leader = -1
   let requester = ""
@@ -120,7 +120,7 @@ const forkHistories = (run: Run, prng: Prng): Chase => {
   return {
     isTrigger: (entry) => {
       if (isElected(entry)) leader = entry.node
-      const from = run.cast[entry.node]
+      const from = run.nodeInfos[entry.node]
       if (leader < 0 || entry.kind !== Kind.send || entry.peer !== leader || from?.client !== true) return false
       requester = from.id
       return true
@@ -128,7 +128,7 @@ const forkHistories = (run: Run, prng: Prng): Chase => {
     nextFaults: (id) => {
       if (last !== undefined) run.heal(last)
       last = id
-      const target = run.cast[leader]?.id ?? ""
+      const target = run.nodeInfos[leader]?.id ?? ""
       leader = -1
       // Either the requesting client joins the leader's side, or all clients reach both sides.
       const goesAlong = prng.below(2) === 0
@@ -149,25 +149,32 @@ const maxInitialSkips = 12
 
 /** Makes a node unavailable while it serves a request, until just after a timer on another node fires. */
 const outlastTimeout = (run: Run, prng: Prng): Chase => {
-  const cast = participantsOf(run.cast, run.input)
+  const cast = participantsOf(run.nodeInfos, run.input)
   let server = -1
   let until = 0
   let maxSkips = maxInitialSkips
   let skips = prng.below(maxSkips)
   return {
     isTrigger: ({ at, kind, node }) => {
-      if (at < until || !requestWork.has(kind) || run.cast[node]?.client !== false || skips-- > 0) return false
+      if (at < until || !requestWork.has(kind) || run.nodeInfos[node]?.client !== false || skips-- > 0) return false
       server = node
       return true
     },
     nextFaults: (id) => {
       const at = run.now + 1
-      const waits = run.world.simulation.waitsBeside(server).filter((each) => each > at && each < run.input.calmAt)
+      const waits = run.world.simulation
+        .timersOfOtherNodes(server)
+        .filter((each) => each > at && each < run.input.calmAt)
       const end = waits.length === 0 ? at : prng.pick(waits)
       until = end + 1 + prng.below(Math.ceil((end - at) / 4) + 1000)
       maxSkips *= 2
       skips = prng.below(maxSkips)
-      const absence = makeUnavailable({ id, target: run.cast[server]?.id ?? "", at }, drawAbsence(prng), cast, prng)
+      const absence = makeUnavailable(
+        { id, target: run.nodeInfos[server]?.id ?? "", at },
+        drawAbsence(prng),
+        cast,
+        prng,
+      )
       return absence.map((fault) => ({ ...fault, for: until - at }))
     },
   }
@@ -195,7 +202,7 @@ export const runChase = (
   const run = new Run(scenario, input, { keep, digest: false, figures: false, toleratedOnly: true })
   const { isTrigger, nextFaults } = chase(run, prng)
   let isDue = false
-  run.awaits = (entry) => {
+  run.breakpoint = (entry) => {
     if (entry.at >= input.calmAt || !isTrigger(entry)) return false
     isDue = true
     return true
@@ -229,8 +236,8 @@ export const longOutage = (run: Run, prng: Prng): Chase => {
   let server: (typeof peers)[number] | undefined
   return {
     isTrigger: ({ at, kind, node, peer }) => {
-      if (kind === Kind.send && run.cast[peer]?.client)
-        server = peers.find(({ id }) => id === run.cast[node]?.id) ?? server
+      if (kind === Kind.send && run.nodeInfos[peer]?.client)
+        server = peers.find(({ id }) => id === run.nodeInfos[node]?.id) ?? server
       return at >= from
     },
     nextFaults: (id): readonly Fault[] => {
@@ -241,7 +248,7 @@ export const longOutage = (run: Run, prng: Prng): Chase => {
         return [{ ...base, kind: "crash", target: prng.pick(peers).id }]
       }
       const { id: target, part } = server
-      const others = participantsOf(run.cast, run.input).nodes.filter((each) => each !== target)
+      const others = participantsOf(run.nodeInfos, run.input).nodes.filter((each) => each !== target)
       const cut: Fault = { ...base, kind: "partition", target: `${target}|${others.join("+")}` }
       const { jump } = part.system.tolerates(part.parameters, part.design)
       return jump === 0 ? [cut] : [cut, { id: `${id}j`, kind: "jump", target, at, value: -jump }]

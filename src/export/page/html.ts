@@ -1,10 +1,18 @@
 /** Generates the HTML page of a run or a lesson: one file that includes the simulator, and is readable without JavaScript. */
 
 import { gzipSync } from "node:zlib"
-import { type Lesson, lettersOf, nameOf, type Played, type Question, shared, tellLesson } from "#lessons"
-import { parseTime, replayCommand, withLoaded } from "#run"
+import {
+  formatLesson,
+  formatStepName,
+  type Lesson,
+  type LessonRunner,
+  lettersOf,
+  type Question,
+  submissionCommand,
+} from "#lessons"
+import { parseTime, replayCommand, withLoadFlags } from "#run"
 import { Film, type Shot } from "#ui/stage"
-import { type FilmedRun, formatDesign, formatVerdict, lookOf, renderSteps, verdictMarks } from "../summary.ts"
+import { type FilmedRun, formatDesign, formatVerdict, renderSteps, verdictClass, verdictMarks } from "../summary.ts"
 import { escapeXml } from "../svg/cells.ts"
 import { renderLayers, sizeOf, viewBox } from "../svg/film.ts"
 import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
@@ -77,15 +85,15 @@ const details = (summary: string, lines: readonly string[]): string =>
 
 /** A question as static HTML, for printing and for browsers without JavaScript. */
 const renderQuestion = ({ asks, answers }: Question): string =>
-  `<h2>${nameOf("predict")}</h2><p class="strong">${escapeXml(asks)}</p><ol type="a">${lettersOf(answers)
+  `<h2>${formatStepName("predict")}</h2><p class="strong">${escapeXml(asks)}</p><ol type="a">${lettersOf(answers)
     .map((_, nth) => `<li>${escapeXml(answers[nth]?.says ?? "")}</li>`)
     .join("")}</ol>`
 
 /** A lesson to export as a page. */
-export interface Teaching {
+export interface LessonExport {
   readonly lesson: Lesson
   readonly number: number
-  readonly played: Played
+  readonly played: LessonRunner
   /** The files that the command line needs as `--load` for this lesson. */
   readonly load: readonly string[]
   /** Links to the index page and to the next lesson, if the page is part of a site. */
@@ -94,7 +102,10 @@ export interface Teaching {
 }
 
 /** The page of a lesson. It reveals nothing beyond the question until the student answers. */
-export const renderLessonPage = ({ lesson, number, played, load, home, next }: Teaching, script: string): string => {
+export const renderLessonPage = (
+  { lesson, number, played, load, home, next }: LessonExport,
+  script: string,
+): string => {
   const { title, scene, invariant, questions } = lesson
   const { scenario, input } = played.input(lesson, {})
   const at = Math.max(0, (parseTime(questions[0]?.at ?? "") ?? 0) - 1)
@@ -110,8 +121,8 @@ export const renderLessonPage = ({ lesson, number, played, load, home, next }: T
     picture: renderFigure(film, { at, rate: 1 }, "The run is paused just before the event that the question is about."),
     lesson: questions.map(renderQuestion).join(""),
     steps: "",
-    command: withLoaded(shared(number, {}), load),
-    more: details("Full lesson text, with answers", [...tellLesson(played, number, lesson)].flat()),
+    command: withLoadFlags(submissionCommand(number, {}), load),
+    more: details("Full lesson text, with answers", [...formatLesson(played, number, lesson)].flat()),
     sent: { input: compactInput(scenario, input), from: at, about: [invariant], load, lesson: { title, number, next } },
     script,
     home,
@@ -144,27 +155,27 @@ const sentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}$
 
 /** The page of a run: its verdict, the steps that led to it, and the simulator to replay and change it. */
 export const renderRunPage = ({ film, result, load, home, broken: shared }: FilmedRun, script: string): string => {
-  const { broken } = film
+  const { violation } = film
   const { scenario, input } = result
-  const look = lookOf(film)
+  const look = verdictClass(film)
   const mark = verdictMarks[look]
   const verdict = escapeXml(formatVerdict(film) ?? "")
   const command = replayCommand(result)
   return renderPage({
-    title: `${mark} ${broken?.name ?? ""} · ${scenario.name}`,
-    about: escapeXml(broken === undefined ? scenario.name : `${scenario.name}: ${scenario.summary}`),
-    heading: escapeXml(broken?.description ?? sentence(scenario.summary)),
+    title: `${mark} ${violation?.name ?? ""} · ${scenario.name}`,
+    about: escapeXml(violation === undefined ? scenario.name : `${scenario.name}: ${scenario.summary}`),
+    heading: escapeXml(violation?.description ?? sentence(scenario.summary)),
     look,
     verdict,
     caption: escapeXml(`${mark} ${formatDesign(scenario, input)}`),
     picture: renderFigure(film, film.shot(film.frames.count - 1), verdict),
     steps: renderSteps(film),
-    command: command === undefined ? "This run is too long for a replay command." : withLoaded(command, load),
+    command: command === undefined ? "This run is too long for a replay command." : withLoadFlags(command, load),
     more: shared === undefined ? "" : details("Full report", shared.report),
     sent: {
       input: compactInput(scenario, input),
       from: film.opening,
-      about: broken === undefined ? scenario.about : [broken.name],
+      about: violation === undefined ? scenario.about : [violation.name],
       load,
     },
     script,

@@ -1,5 +1,5 @@
 /** The browser entry point of an exported page. The page's script calls it with the bundled scenarios and lessons. */
-import { type Lesson, Played } from "#lessons"
+import { type Lesson, LessonRunner } from "#lessons"
 import type { Scenario } from "#run"
 import { type EmbeddedRun, expandInput } from "./embedded-run.ts"
 import { LessonPanel } from "./lesson.ts"
@@ -25,5 +25,5 @@ export const teach = (scenarios: readonly Scenario[], lessons: readonly Lesson[]
   const { lesson: taught, load } = sent
   const lesson = lessons.find(({ title }) => title === taught?.title)
   if (taught !== undefined && lesson !== undefined)
-    new LessonPanel(viewer, { lesson, taught, load, played: new Played(scenarios) })
+    new LessonPanel(viewer, { lesson, taught, load, played: new LessonRunner(scenarios) })
 }

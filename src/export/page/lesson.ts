@@ -2,20 +2,20 @@
 /** Runs a lesson in the browser. The tutor's text is shown in a panel, with a button for each key. */
 import {
   type Display,
-  type Fate,
+  formatStepName,
   type Hint,
   type Lesson,
+  type LessonProgress,
+  type LessonRunner,
   type Line,
-  type Notes,
-  nameOf,
-  noNotes,
-  type Playable,
-  type Played,
+  noProgress,
+  type Runnable,
   type Step,
-  shared,
+  submissionCommand,
+  type TrialResult,
   Tutor,
 } from "#lessons"
-import { withLoaded } from "#run"
+import { withLoadFlags } from "#run"
 import type { Family } from "#world"
 import { escapeXml } from "../svg/cells.ts"
 import type { EmbeddedLesson } from "./embedded-run.ts"
@@ -25,7 +25,7 @@ interface LessonOptions {
   readonly lesson: Lesson
   readonly taught: EmbeddedLesson
   readonly load: readonly string[]
-  readonly played: Played
+  readonly played: LessonRunner
 }
 
 /** The tutor is updated every `tickMillis`, and may then simulate ahead for `workMillis`. */
@@ -42,9 +42,9 @@ export class LessonPanel {
 
   constructor(viewer: Viewer, { lesson, taught, load, played }: LessonOptions) {
     this.#next = taught.next
-    const share = (notes: Notes) => withLoaded(shared(taught.number, notes), load)
-    const display = new PageDisplay(viewer, lesson.invariant, share(noNotes))
-    this.#tutor = new Tutor({ lesson, played, display, share, notes: noNotes, keep: () => {} })
+    const share = (notes: LessonProgress) => withLoadFlags(submissionCommand(taught.number, notes), load)
+    const display = new PageDisplay(viewer, lesson.invariant, share(noProgress))
+    this.#tutor = new Tutor({ lesson, played, display, share, notes: noProgress, keep: () => {} })
     element("lesson").innerHTML = panel
     this.#listen()
     this.#draw()
@@ -132,13 +132,13 @@ class PageDisplay implements Display {
     this.#line = line
   }
 
-  show(playable: Playable, at: number, plays = false): void {
+  show(playable: Runnable, at: number, plays = false): void {
     const from = Math.max(0, at - leadInMicros)
     const held = plays ? {} : { until: at, line: this.#line }
     this.#viewer.show({ ...playable, from, about: [this.#invariant], isSecret: true, ...held })
   }
 
-  showBreak(playable: Playable, { invariant, at }: NonNullable<Fate["broken"]>): void {
+  showBreak(playable: Runnable, { invariant, at }: NonNullable<TrialResult["violation"]>): void {
     this.#viewer.show({ ...playable, from: Math.max(0, at - leadInMicros), about: [invariant], isSecret: true })
   }
 
@@ -194,7 +194,7 @@ const panelOf = (step: Step, lines: readonly Line[], hints: readonly Hint[]) => 
   const options = lines.filter(({ lead = "" }) => isKey(lead))
   const keys = hints.filter(({ keys }) => /^(\w|\?|space|enter)$/.test(keys))
   return {
-    step: nameOf(step),
+    step: formatStepName(step),
     says: lines
       .filter((line) => line.words !== "" && !options.includes(line))
       .map(paragraph)

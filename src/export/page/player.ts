@@ -172,12 +172,12 @@ export class Player {
 }
 
 const leadOf = (films: readonly Film[]): Film | undefined =>
-  films.find(({ broken }) => broken !== undefined) ?? films[0]
+  films.find(({ violation }) => violation !== undefined) ?? films[0]
 
 /** Whether the films are simulated far enough to start playback at `at`. */
 const isReady = (films: readonly Film[], lead: Film, at: Position): boolean => {
   const { count, isWhole } = lead.frames
   return typeof at === "number"
     ? count > 0 && (isWhole || lead.shot(count - 1).at >= at)
-    : films.every(({ broken, result }) => broken !== undefined || result !== undefined) && isWhole
+    : films.every(({ violation, result }) => violation !== undefined || result !== undefined) && isWhole
 }

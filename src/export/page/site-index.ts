@@ -2,11 +2,11 @@
 import { escapeXml } from "../svg/cells.ts"
 import { pageStyle } from "./style.ts"
 
-export interface Written {
+export interface SitePage {
   /** The heading under which the page is listed. */
   readonly group: string
   readonly title: string
-  readonly says: string
+  readonly description: string
   /** The file name of the page. `page` is its HTML. */
   readonly file: string
   readonly page: string
@@ -28,11 +28,11 @@ section svg{height:170px}
 /** Extracts the static figure that a page shows before its script runs. */
 const pictureIn = (page: string): string => /<figure>.*?<\/figure>/s.exec(page)?.[0] ?? ""
 
-const card = ({ title, says, file, page }: Written): string =>
-  `<a href="${escapeXml(encodeURI(file))}"><b>${escapeXml(title)}</b><span class="small">${escapeXml(says)}</span>${pictureIn(page)}</a>`
+const card = ({ title, description, file, page }: SitePage): string =>
+  `<a href="${escapeXml(encodeURI(file))}"><b>${escapeXml(title)}</b><span class="small">${escapeXml(description)}</span>${pictureIn(page)}</a>`
 
 /** The HTML of the index page. `abouts` has a description for each group. */
-export const contentsOf = (all: readonly Written[], abouts: Readonly<Record<string, string>>): string => {
+export const renderSiteIndex = (all: readonly SitePage[], abouts: Readonly<Record<string, string>>): string => {
   const groups = [...Map.groupBy(all, ({ group }) => group)]
   const links = groups.map(([name]) => `<a href="#${escapeXml(name)}">${escapeXml(name)}</a>`)
   const sections = groups.map(

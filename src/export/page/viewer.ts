@@ -1,9 +1,18 @@
 /// <reference lib="dom" />
 /** The interactive part of an exported page. It plays the embedded run, and lets the user inject faults and change the design. */
 import * as Result from "effect/Result"
-import { applyDesign, formatTime, type Input, inPart, replayCommand, type Scenario, withFaults, withLoaded } from "#run"
+import {
+  applyDesign,
+  formatTime,
+  type Input,
+  inPart,
+  replayCommand,
+  type Scenario,
+  withFaults,
+  withLoadFlags,
+} from "#run"
 import { Film } from "#ui/stage"
-import { formatDesign, formatSeconds, formatVerdict, lookOf, renderSteps, verdictMarks } from "../summary.ts"
+import { formatDesign, formatSeconds, formatVerdict, renderSteps, verdictClass, verdictMarks } from "../summary.ts"
 import { escapeXml } from "../svg/cells.ts"
 import { renderLayers, sizeOf, viewBox } from "../svg/film.ts"
 import { compactInput, type EmbeddedRun, toScriptJson } from "./embedded-run.ts"
@@ -86,7 +95,7 @@ export class Viewer {
   get displayed() {
     const { lead, frame, shot, isAtEnd, isChanging } = this.#player
     const isReached = lead !== undefined && !isChanging && frame >= lead.frames.told
-    const broken = isReached ? lead.broken : undefined
+    const broken = isReached ? lead.violation : undefined
     return {
       faults: this.#input.faults,
       broken,
@@ -183,7 +192,7 @@ export class Viewer {
     const share = (at: number) => `${((100 * at) / Math.max(1, last)).toFixed(1)}%`
     const until = this.#isSecret ? frame : last
     const marks = [
-      ...lead.blows.flatMap((at) => (at < until ? `<i style="left:${share(at)}"></i>` : [])),
+      ...lead.faultFrames.flatMap((at) => (at < until ? `<i style="left:${share(at)}"></i>` : [])),
       ...(count > told && told < until ? [`<b style="left:${share(told)}"></b>`] : []),
     ].join("")
     if (element("marks").innerHTML !== marks) element("marks").innerHTML = marks
@@ -200,7 +209,7 @@ export class Viewer {
     const now = [isSecret, ...verdicts, own.result?.digest, films.length, this.#isChanged].join("\n")
     if (now === this.#renderedVerdicts) return
     this.#renderedVerdicts = now
-    const looks = films.map((film) => (isSecret ? "dim" : lookOf(film)))
+    const looks = films.map((film) => (isSecret ? "dim" : verdictClass(film)))
     for (const [nth, film] of films.entries()) {
       const figure = element("stages").children[nth]
       const caption = figure?.querySelector("figcaption")
@@ -230,7 +239,7 @@ export class Viewer {
     const command = replayCommand(result)
     return command === undefined
       ? "This run is too long for a replay command. Save the page instead."
-      : withLoaded(command, this.#load)
+      : withLoadFlags(command, this.#load)
   }
 
   /** Fills the menu of fault targets. */
@@ -354,7 +363,7 @@ export class Viewer {
     this.#player.setPlaying(false)
     const { count, told } = lead.frames
     const steps = lead.playback?.sequence.captions.map((_, nth) => lead.frameOfStep(nth)) ?? []
-    const stops = [0, ...lead.blows, ...(count > told ? steps : []), count - 1].sort((a, b) => a - b)
+    const stops = [0, ...lead.faultFrames, ...(count > told ? steps : []), count - 1].sort((a, b) => a - b)
     const stop = direction === 1 ? stops.find((each) => each > frame) : stops.findLast((each) => each < frame)
     if (stop !== undefined) this.#player.seek(stop)
   }

@@ -4,7 +4,7 @@
  * Text is drawn in runs of one style, each stretched to its columns. Borders, bars, blocks, braille and symbols are drawn as paths,
  * because fonts render them inconsistently. Floating labels can sit between cells.
  */
-import { type Canvas, columnsOf, type Float, inkOf, type StyleId, showsOnBlank, tokenOf } from "#ui/terminal"
+import { attributesOf, type Canvas, columnsOf, type Float, type StyleId, showsOnBlank, tokenOf } from "#ui/terminal"
 import { cellHeight, cellWidth, shapeOf } from "./glyphs.ts"
 
 /** The layers from back to front: the backgrounds of inverse text, shapes, and text. */
@@ -29,7 +29,7 @@ export const escapeXml = (words: string): string =>
 
 /** The CSS classes for text or a shape in a terminal style. */
 const lookOf = (style: StyleId): { readonly ink: string; readonly weight: string; readonly isInverse: boolean } => {
-  const { bold, underline, inverse } = inkOf(style, { theme: "dark", level: "truecolor", ascii: false })
+  const { bold, underline, inverse } = attributesOf(style, { theme: "dark", level: "truecolor", ascii: false })
   return {
     ink: inverse ? "on" : tokenOf(style),
     weight: `${bold ? " b" : ""}${underline ? " u" : ""}`,

@@ -4,7 +4,7 @@ import { Canvas } from "#ui/terminal"
 import { type FilmedRun, formatDesign } from "../summary.ts"
 import { marksOf, positionOf, renderFloat, renderMarks } from "./cells.ts"
 import { cellHeight, cellWidth } from "./glyphs.ts"
-import { type Frame, pictureOf } from "./svg.ts"
+import { type Frame, renderSvg } from "./svg.ts"
 
 const columns = 112
 const maxRows = 30
@@ -17,20 +17,20 @@ const lastFrameMillis = 4000
 
 /** An animated SVG of the violation, or of the start of the run if there is none. */
 export const renderAnimation = ({ film, result: { scenario, input } }: FilmedRun): string => {
-  const { broken } = film
+  const { violation } = film
   const { count, told } = film.frames
-  const [from, to] = broken === undefined ? [0, Math.min(count, maxFrames) - 1] : [told, count - 1]
+  const [from, to] = violation === undefined ? [0, Math.min(count, maxFrames) - 1] : [told, count - 1]
   const rows = film.rowsIn(columns, maxRows)
   const frames: Frame[] = []
   for (let nth = from; nth < to + frameStep; nth += frameStep) {
     const isLast = nth >= to
     const canvas = Canvas.floating(columns, rows + 2)
-    if (broken === undefined) canvas.text(0, 0, `✔ ${scenario.summary}`, "ok")
-    else canvas.text(0, 0, `✗ ${broken.description}`, "bad")
+    if (violation === undefined) canvas.text(0, 0, `✔ ${scenario.summary}`, "ok")
+    else canvas.text(0, 0, `✗ ${violation.description}`, "bad")
     film.paint(canvas.within({ x: 0, y: 2, width: columns, height: rows }), film.shot(Math.min(nth, to)))
     frames.push({ canvas, millis: isLast ? lastFrameMillis : frameStep * frameMillis })
   }
-  return pictureOf(frames, `${scenario.name} · ${formatDesign(scenario, input)}`)
+  return renderSvg(frames, `${scenario.name} · ${formatDesign(scenario, input)}`)
 }
 
 /** A size in terminal cells. */

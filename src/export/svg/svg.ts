@@ -99,7 +99,7 @@ const renderCells = (canvases: readonly Canvas[], sheet: AnimationSheet): string
 }
 
 /** Renders frames as an SVG of a terminal window with a title. A single frame gives a still image. */
-export const pictureOf = (frames: readonly Frame[], title: string): string => {
+export const renderSvg = (frames: readonly Frame[], title: string): string => {
   const canvases = frames.map(({ canvas }) => canvas)
   const sheet = new AnimationSheet(frames)
   const cells = renderCells(canvases, sheet)

@@ -1,5 +1,5 @@
 /** The claims of article 000, "When the first architecture stops being enough". */
-import { figure, ratio, violations } from "../lesson.ts"
+import { ratio, readMetric, violations } from "../lesson.ts"
 import { type Article, about, atLeast, atMost, calculated, exactly } from "./claim.ts"
 
 export const article: Article = {
@@ -26,7 +26,7 @@ export const article: Article = {
     {
       at: "000:22",
       claims: "where locks take over a tenth of the time, contention is the problem and not the query",
-      measure: figure("act p50", (millis) => `the same action on 64 rows instead of one takes ${millis} ms`),
+      measure: readMetric("act p50", (millis) => `the same action on 64 rows instead of one takes ${millis} ms`),
       expects: atMost(100),
       asStated: { scenario: "projection/hot-counter", design: { count: "slots" }, parameters: { slots: 64 } },
       verdict: "right",
@@ -34,7 +34,7 @@ export const article: Article = {
     {
       at: "000:23",
       claims: "to time out waiting for a connection is another fault than not to connect",
-      measure: figure("refused", (many) => `${many} orders get no connection to a database that is in reach`),
+      measure: readMetric("refused", (many) => `${many} orders get no connection to a database that is in reach`),
       expects: atLeast(1),
       asStated: { scenario: "web/leaked-connections", design: { pool: "bounded" }, faults: "slow-cpu:db=20x@1s+10s" },
       verdict: "right",
@@ -72,7 +72,7 @@ export const article: Article = {
     {
       at: "000:49",
       claims: "a restart of 28 s fails what comes meanwhile: 1,400 requests at 50 a second",
-      measure: figure("errors"),
+      measure: readMetric("errors"),
       expects: about(1400),
       asStated: { scenario: "fleet/restart" },
       verdict: "right",
@@ -80,7 +80,7 @@ export const article: Article = {
     {
       at: "000:59",
       claims: "one server after the other, a deploy harms only what is in flight",
-      measure: figure("errors"),
+      measure: readMetric("errors"),
       expects: atMost(10),
       asStated: { scenario: "fleet/no-headroom", parameters: { machines: 4 } },
       variation: { when: "two servers are 60 % busy", scenario: "fleet/no-headroom" },
@@ -89,7 +89,7 @@ export const article: Article = {
     {
       at: "000:63",
       claims: "a nightly backup that takes fourteen hours overlaps with the next",
-      measure: figure("base backups at once"),
+      measure: readMetric("base backups at once"),
       expects: atLeast(2),
       asStated: { scenario: "backup/slow-backup" },
       verdict: "wrong",
@@ -97,7 +97,7 @@ export const article: Article = {
     {
       at: "000:65",
       claims: "base backups and the archived log lead back to any point in time",
-      measure: figure("log ends too early by", (hours) => `${hours} hours are missing`, 0),
+      measure: readMetric("log ends too early by", (hours) => `${hours} hours are missing`, 0),
       expects: atMost(0.25),
       asStated: { scenario: "backup/missing-segment", design: { retention: "until-archived" } },
       variation: { when: "the primary deletes a segment before it is archived", scenario: "backup/missing-segment" },
@@ -106,7 +106,7 @@ export const article: Article = {
     {
       at: "000:69",
       claims: "a backup that takes over half of the day is an emergency",
-      measure: figure("last base backup, of a day"),
+      measure: readMetric("last base backup, of a day"),
       expects: atLeast(50),
       asStated: { scenario: "backup/slow-backup" },
       verdict: "right",
@@ -114,7 +114,7 @@ export const article: Article = {
     {
       at: "000:73",
       claims: "a backup that takes longer than the time between two is no backup",
-      measure: figure("last base backup", (hours) => `what comes back is ${hours} hours old at least`),
+      measure: readMetric("last base backup", (hours) => `what comes back is ${hours} hours old at least`),
       expects: atLeast(48),
       asStated: { scenario: "backup/overlapping-dumps" },
       variation: {
@@ -143,7 +143,7 @@ export const article: Article = {
     {
       at: "000:93",
       claims: "batches with pauses between them keep nobody waiting",
-      measure: figure("longest write of a row"),
+      measure: readMetric("longest write of a row"),
       expects: atMost(200),
       asStated: { scenario: "projection/backfill-behind-the-cursor" },
       verdict: "right",
@@ -151,7 +151,7 @@ export const article: Article = {
     {
       at: "000:93",
       claims: "requiring the column at the end is a fast operation",
-      measure: figure("longest write of a row"),
+      measure: readMetric("longest write of a row"),
       expects: atMost(200),
       asStated: { scenario: "projection/not-null", design: { constraint: "validated" } },
       variation: { when: "nothing has looked at the rows before", scenario: "projection/not-null" },

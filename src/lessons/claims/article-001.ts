@@ -1,5 +1,5 @@
 /** The claims of article 001, "Why architecture matters: lessons from a production outage". */
-import { figure, violations } from "../lesson.ts"
+import { readMetric, violations } from "../lesson.ts"
 import { type Article, about, atLeast, calculated, exactly } from "./claim.ts"
 
 export const article: Article = {
@@ -9,7 +9,10 @@ export const article: Article = {
     {
       at: "001:47",
       claims: "indexes take more of a write than the row does",
-      measure: figure("pages written for an action", (pages) => `a row takes one page, and its indexes ${pages - 1}`),
+      measure: readMetric(
+        "pages written for an action",
+        (pages) => `a row takes one page, and its indexes ${pages - 1}`,
+      ),
       expects: atLeast(3),
       asStated: { scenario: "table/missing-index", design: { index: "every-column" } },
       variation: {
@@ -22,7 +25,7 @@ export const article: Article = {
     {
       at: "001:51",
       claims: "whoever updates one row waits for the others: at 6 ms each, 167 a second",
-      measure: figure("actions"),
+      measure: readMetric("actions"),
       expects: about(167),
       asStated: { scenario: "projection/hot-counter" },
       verdict: "right",
@@ -30,7 +33,7 @@ export const article: Article = {
     {
       at: "001:67",
       claims: "a restart fixes an overload",
-      measure: figure("late until"),
+      measure: readMetric("late until"),
       expects: { says: "answered again within 10 s", isMet: (seconds) => seconds <= 40 },
       asStated: { scenario: "web/retry-storm", faults: "slow-cpu:db=3x@10s+10s,bounce:server@30s" },
       verdict: "wrong",
@@ -38,7 +41,7 @@ export const article: Article = {
     {
       at: "001:77",
       claims: "replicas that are behind lose writes when the primary fails",
-      measure: figure("RPO"),
+      measure: readMetric("RPO"),
       expects: atLeast(1),
       asStated: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
       verdict: "right",
@@ -46,7 +49,7 @@ export const article: Article = {
     {
       at: "001:96",
       claims: "read a range of the list, store it, trim it: nothing is lost",
-      measure: figure("lost"),
+      measure: readMetric("lost"),
       expects: exactly(0),
       asStated: { scenario: "list/trim-race" },
       verdict: "wrong",
@@ -54,7 +57,7 @@ export const article: Article = {
     {
       at: "001:96",
       claims: "and nothing is stored twice",
-      measure: figure("stored again"),
+      measure: readMetric("stored again"),
       expects: exactly(0),
       asStated: { scenario: "list/trim-race" },
       verdict: "wrong",
@@ -62,7 +65,7 @@ export const article: Article = {
     {
       at: "001:99",
       claims: "a batch every five seconds keeps up with what comes",
-      measure: figure("stored"),
+      measure: readMetric("stored"),
       expects: about(1100),
       asStated: { scenario: "list/trim-race" },
       verdict: "wrong",
@@ -70,7 +73,7 @@ export const article: Article = {
     {
       at: "001:113",
       claims: "who only appends waits for no lock",
-      measure: figure("longest queue for a row", (waiting) => `${waiting} wait for the longest`, 0),
+      measure: readMetric("longest queue for a row", (waiting) => `${waiting} wait for the longest`, 0),
       expects: exactly(0),
       asStated: { scenario: "projection/hot-counter", design: { count: "append" } },
       verdict: "right",

@@ -1,5 +1,5 @@
 /** The claims of article 002, "Scaling data: from single database to distributed architecture". */
-import { figure, violations } from "../lesson.ts"
+import { readMetric, violations } from "../lesson.ts"
 import { type Article, about, atMost, calculated, exactly } from "./claim.ts"
 
 export const article: Article = {
@@ -9,7 +9,7 @@ export const article: Article = {
     {
       at: "002:26",
       claims: "read from replicas, and mark the queries that need the primary",
-      measure: figure("stale reads of one's own write"),
+      measure: readMetric("stale reads of one's own write"),
       expects: exactly(0),
       asStated: { scenario: "replication/staleness", design: { read: "primary" } },
       variation: { when: "one query is not marked", scenario: "replication/staleness" },
@@ -18,7 +18,7 @@ export const article: Article = {
     {
       at: "002:35",
       claims: "without the right index, a query takes 400 ms instead of 2",
-      measure: figure("find p50"),
+      measure: readMetric("find p50"),
       expects: about(400),
       asStated: { scenario: "table/missing-index" },
       verdict: "right",
@@ -33,7 +33,7 @@ export const article: Article = {
     {
       at: "002:45",
       claims: "a permission that is cached for 300 s is out of date for 300 s at most",
-      measure: figure("longest out of date"),
+      measure: readMetric("longest out of date"),
       expects: atMost(300),
       asStated: { scenario: "cache/revoked-permission" },
       variation: {
@@ -46,7 +46,7 @@ export const article: Article = {
     {
       at: "002:48",
       claims: "write to the database and the cache, and every next read is fresh",
-      measure: figure("stale entries"),
+      measure: readMetric("stale entries"),
       expects: exactly(0),
       asStated: { scenario: "cache/dual-write" },
       verdict: "wrong",
@@ -54,7 +54,7 @@ export const article: Article = {
     {
       at: "002:52",
       claims: "with two of ten servers out of date, one page in five is old",
-      measure: figure("stale reads"),
+      measure: readMetric("stale reads"),
       expects: about(20),
       asStated: { scenario: "cache/missed-invalidation" },
       verdict: "right",
@@ -62,7 +62,7 @@ export const article: Article = {
     {
       at: "002:52",
       claims: "nobody can reproduce it",
-      measure: figure("clients with a stale read"),
+      measure: readMetric("clients with a stale read"),
       expects: atMost(50),
       asStated: { scenario: "cache/missed-invalidation" },
       verdict: "wrong",
@@ -70,7 +70,7 @@ export const article: Article = {
     {
       at: "002:63",
       claims: "with ranges of ids, all new users land on the same shard",
-      measure: figure("requests to the busiest shard"),
+      measure: readMetric("requests to the busiest shard"),
       expects: exactly(100),
       asStated: { scenario: "ring/hot-shard" },
       verdict: "right",
@@ -108,7 +108,7 @@ export const article: Article = {
     {
       at: "002:91",
       claims: "writing to the old and the new store keeps them consistent",
-      measure: figure("products that differ"),
+      measure: readMetric("products that differ"),
       expects: exactly(0),
       asStated: { scenario: "projection/dual-write" },
       verdict: "wrong",

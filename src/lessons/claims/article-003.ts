@@ -1,5 +1,5 @@
 /** The claims of article 003, "Scaling the database". */
-import { figure, violations } from "../lesson.ts"
+import { readMetric, violations } from "../lesson.ts"
 import {
   type Article,
   about,
@@ -13,7 +13,7 @@ import {
   largestShard,
 } from "./claim.ts"
 
-const own = figure("stale reads of one's own write")
+const own = readMetric("stale reads of one's own write")
 
 /** Writes per second, reads per second, the capacity of a shard per second, and the hot key's share of the traffic. */
 const [writes, reads, shard, hot] = [200_000, 800_000, 25_000, 0.15]
@@ -74,7 +74,7 @@ export const article: Article = {
     {
       at: "003:38",
       claims: "a read model is behind by what its consumer needs",
-      measure: figure("longest lag"),
+      measure: readMetric("longest lag"),
       expects: atMost(100),
       asStated: { scenario: "projection/counts-twice", faults: "none" },
       variation: {
@@ -87,7 +87,7 @@ export const article: Article = {
     {
       at: "003:40",
       claims: "a database thrashes from a few hundred connections on",
-      measure: figure("answered in time", (share) => `with 500 of them ${share} % are answered in time`),
+      measure: readMetric("answered in time", (share) => `with 500 of them ${share} % are answered in time`),
       expects: atMost(50),
       asStated: { scenario: "web/too-many-connections" },
       verdict: "right",
@@ -95,7 +95,7 @@ export const article: Article = {
     {
       at: "003:41",
       claims: "20 connections are enough for 500 threads",
-      measure: figure("answered in time"),
+      measure: readMetric("answered in time"),
       expects: atLeast(99),
       asStated: { scenario: "web/slow-query", design: { pool: "bounded" }, faults: "none" },
       variation: { when: "queries get slower", scenario: "web/slow-query", design: { pool: "bounded" } },
@@ -120,7 +120,7 @@ export const article: Article = {
     {
       at: "003:54",
       claims: "more virtual nodes relieve the shard of a hot key",
-      measure: figure("requests to the busiest shard"),
+      measure: readMetric("requests to the busiest shard"),
       expects: atMost(15),
       asStated: { scenario: "ring/hot-key", design: { hot: "more-vnodes" } },
       verdict: "wrong",
@@ -128,7 +128,7 @@ export const article: Article = {
     {
       at: "003:55",
       claims: "synchronous commit keeps a replica from falling behind",
-      measure: figure("replica lag p99"),
+      measure: readMetric("replica lag p99"),
       expects: atMost(1000),
       asStated: { scenario: "replication/backlog", design: { ack: "quorum" } },
       verdict: "wrong",
@@ -173,7 +173,7 @@ export const article: Article = {
     {
       at: "003:78",
       claims: "8 % of the reads of a row are stale, if a replica is 40 ms behind",
-      measure: figure("stale reads of others' writes"),
+      measure: readMetric("stale reads of others' writes"),
       expects: about(8),
       asStated: { scenario: "replication/staleness" },
       verdict: "right",
@@ -189,7 +189,7 @@ export const article: Article = {
     {
       at: "003:80",
       claims: "no number of shards helps against a key with 15 % of all requests",
-      measure: figure("requests to the busiest shard"),
+      measure: readMetric("requests to the busiest shard"),
       expects: atLeast(15),
       asStated: { scenario: "ring/hot-key", parameters: { shards: 40 } },
       verdict: "right",
@@ -236,7 +236,7 @@ export const article: Article = {
     {
       at: "003:92",
       claims: "once the pool is empty, even pages wait that need no database",
-      measure: figure("a page waited for"),
+      measure: readMetric("a page waited for"),
       expects: atLeast(1000),
       asStated: { scenario: "web/slow-query" },
       verdict: "right",
@@ -244,7 +244,7 @@ export const article: Article = {
     {
       at: "003:92",
       claims: "a short timeout for connections ends that",
-      measure: figure("a page waited for"),
+      measure: readMetric("a page waited for"),
       expects: atMost(200),
       asStated: { scenario: "web/slow-query", design: { pool: "bounded" } },
       verdict: "right",
@@ -269,7 +269,7 @@ export const article: Article = {
     {
       at: "003:101",
       claims: "resharding by modulo needs a write freeze",
-      measure: figure("modulo: refused", (many) => `${many} operations refused meanwhile`),
+      measure: readMetric("modulo: refused", (many) => `${many} operations refused meanwhile`),
       expects: atLeast(1),
       asStated: { scenario: "ring/four-to-eight" },
       verdict: "wrong",

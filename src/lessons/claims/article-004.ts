@@ -1,8 +1,8 @@
 /** The claims of article 004, "From a single server to many data centres". */
-import { figure, violations } from "../lesson.ts"
+import { readMetric, violations } from "../lesson.ts"
 import { type Article, about, atLeast, atMost, calculated, exactly, hitRate, keysMoved } from "./claim.ts"
 
-const unread = figure("carts that lack an item")
+const unread = readMetric("carts that lack an item")
 const restarted = { scenario: "balancer/dead-server", faults: "crash:server1@1s+2s" }
 
 export const article: Article = {
@@ -20,7 +20,7 @@ export const article: Article = {
     {
       at: "004:82",
       claims: "health checks find a crashed server, and nobody notices",
-      measure: figure("unknown", (many) => `${many} pages are not answered`),
+      measure: readMetric("unknown", (many) => `${many} pages are not answered`),
       expects: exactly(0),
       asStated: { scenario: "balancer/dead-server", design: { failover: "never" } },
       verdict: "wrong",
@@ -28,7 +28,7 @@ export const article: Article = {
     {
       at: "004:84",
       claims: "a server that is back can be sent requests again, and nobody notices",
-      measure: figure("page p99"),
+      measure: readMetric("page p99"),
       expects: atMost(50),
       asStated: { ...restarted, design: { health: "passive" } },
       variation: {
@@ -41,7 +41,7 @@ export const article: Article = {
     {
       at: "004:96",
       claims: "slaves are exact copies of the master",
-      measure: figure("stale reads of others' writes"),
+      measure: readMetric("stale reads of others' writes"),
       expects: atMost(2),
       asStated: { scenario: "replication/staleness", faults: "none" },
       variation: { when: "they are 40 ms behind", scenario: "replication/staleness" },
@@ -50,7 +50,7 @@ export const article: Article = {
     {
       at: "004:101",
       claims: "if a slave fails, reads go to the others without an interruption",
-      measure: figure("unknown"),
+      measure: readMetric("unknown"),
       expects: exactly(0),
       asStated: { scenario: "replication/failover", faults: "crash:n3@1500+1500" },
       verdict: "right",
@@ -58,7 +58,7 @@ export const article: Article = {
     {
       at: "004:104",
       claims: "if the master fails, the most up-to-date slave takes over",
-      measure: figure("RPO"),
+      measure: readMetric("RPO"),
       expects: exactly(0),
       asStated: { scenario: "replication/lost-write", faults: "crash:n1@3s" },
       verdict: "wrong",
@@ -90,7 +90,7 @@ export const article: Article = {
     {
       at: "004:200",
       claims: "delete what is cached when the database changes",
-      measure: figure("stale entries"),
+      measure: readMetric("stale entries"),
       expects: exactly(0),
       asStated: { scenario: "cache/stale-fill" },
       verdict: "wrong",
@@ -98,7 +98,7 @@ export const article: Article = {
     {
       at: "004:205",
       claims: "when the only cache dies, all requests hit the database at once",
-      measure: figure("hits until 12 s"),
+      measure: readMetric("hits until 12 s"),
       expects: atMost(5),
       asStated: { scenario: "cache/lost-node", parameters: { caches: 1 } },
       verdict: "right",
@@ -106,7 +106,7 @@ export const article: Article = {
     {
       at: "004:209",
       claims: "with several caches, one that is lost takes little with it",
-      measure: figure("hits until 12 s"),
+      measure: readMetric("hits until 12 s"),
       expects: atLeast(75),
       asStated: { scenario: "cache/lost-node", design: { placement: "rendezvous" } },
       variation: { when: "keys are placed by modulo", scenario: "cache/lost-node" },
@@ -123,7 +123,7 @@ export const article: Article = {
     {
       at: "004:218",
       claims: "LRU keeps what will be needed",
-      measure: figure("hit rate of scans"),
+      measure: readMetric("hit rate of scans"),
       expects: atLeast(50),
       asStated: { scenario: "cache/lru-thrashing", parameters: { keys: 90 } },
       variation: { when: "a loop is longer than the cache has room", scenario: "cache/lru-thrashing" },
@@ -132,7 +132,7 @@ export const article: Article = {
     {
       at: "004:227",
       claims: "evicting at random is less effective than LRU",
-      measure: figure("hit rate of scans"),
+      measure: readMetric("hit rate of scans"),
       expects: exactly(0),
       asStated: { scenario: "cache/lru-thrashing", design: { evict: "random" } },
       verdict: "wrong",
@@ -140,20 +140,20 @@ export const article: Article = {
     {
       at: "004:242",
       claims: "fifty images from far away take fifty times as long as one",
-      measure: figure("images one by one"),
+      measure: readMetric("images one by one"),
       expects: atLeast(8000),
       asStated: { scenario: "cdn/fifty-images" },
       variation: {
         when: "a browser opens six connections",
         scenario: "cdn/fifty-images",
-        measure: figure("images over several connections"),
+        measure: readMetric("images over several connections"),
       },
       verdict: "imprecise",
     },
     {
       at: "004:263",
       claims: "the first user in Tokyo gets the image in 20 ms",
-      measure: figure("image from a cold edge"),
+      measure: readMetric("image from a cold edge"),
       expects: about(20),
       asStated: { scenario: "cdn/cold-edge" },
       verdict: "wrong",
@@ -161,7 +161,7 @@ export const article: Article = {
     {
       at: "004:263",
       claims: "the second one does",
-      measure: figure("image from a warm edge"),
+      measure: readMetric("image from a warm edge"),
       expects: about(20),
       asStated: { scenario: "cdn/cold-edge" },
       verdict: "right",
@@ -178,7 +178,7 @@ export const article: Article = {
     {
       at: "004:303",
       claims: "if the CDN cannot be reached, ask the origin",
-      measure: figure("crowds answered in time"),
+      measure: readMetric("crowds answered in time"),
       expects: atLeast(99),
       asStated: { scenario: "cdn/outage", parameters: { load: 20 } },
       variation: { when: "everybody does so at once", scenario: "cdn/outage" },
@@ -187,7 +187,7 @@ export const article: Article = {
     {
       at: "004:312",
       claims: "after a purge nobody sees the old file",
-      measure: figure("purged pages are shown for", (millis) => `old pages are shown for ${millis} ms`, 0),
+      measure: readMetric("purged pages are shown for", (millis) => `old pages are shown for ${millis} ms`, 0),
       expects: exactly(0),
       asStated: { scenario: "cdn/purge-race", design: { purge: "epoch" } },
       variation: { when: "an old one is on its way to an edge", scenario: "cdn/purge-race" },
@@ -212,7 +212,7 @@ export const article: Article = {
     {
       at: "004:405",
       claims: "launch a server whenever the processors are over 70 % busy",
-      measure: figure("started for the load"),
+      measure: readMetric("started for the load"),
       expects: exactly(1),
       asStated: { scenario: "fleet/autoscaler-overshoot" },
       verdict: "wrong",
@@ -229,7 +229,7 @@ export const article: Article = {
     {
       at: "004:445",
       claims: "GeoDNS sees where the user is",
-      measure: figure("traffic to us-east", (share) => `${share} % go to us-east, and 40 % live near it`),
+      measure: readMetric("traffic to us-east", (share) => `${share} % go to us-east, and 40 % live near it`),
       expects: about(40, 1),
       asStated: { scenario: "geodns/flapping", faults: "none" },
       variation: {
@@ -243,7 +243,7 @@ export const article: Article = {
     {
       at: "004:466",
       claims: "to survive the loss of the primary region, send its users elsewhere",
-      measure: figure("no orders taken for"),
+      measure: readMetric("no orders taken for"),
       expects: atMost(1),
       asStated: { scenario: "geodns/region-lost" },
       verdict: "wrong",
@@ -251,7 +251,7 @@ export const article: Article = {
     {
       at: "004:468",
       claims: "if a region is lost, the others go on as usual",
-      measure: figure("load of the busiest survivor"),
+      measure: readMetric("load of the busiest survivor"),
       expects: atMost(1.2),
       asStated: { scenario: "geodns/region-lost" },
       verdict: "wrong",
@@ -259,7 +259,7 @@ export const article: Article = {
     {
       at: "004:478",
       claims: "GeoDNS sends users elsewhere at once",
-      measure: figure("outage, mean"),
+      measure: readMetric("outage, mean"),
       expects: atMost(1),
       asStated: { scenario: "geodns/region-lost" },
       verdict: "wrong",
@@ -267,7 +267,7 @@ export const article: Article = {
     {
       at: "004:518",
       claims: "each data centre can take over the traffic of one that fails",
-      measure: figure("turned away"),
+      measure: readMetric("turned away"),
       expects: exactly(0),
       asStated: { scenario: "geodns/drill" },
       variation: {
@@ -288,20 +288,20 @@ export const article: Article = {
     {
       at: "004:603",
       claims: "with a queue, an upload is answered within 200 ms",
-      measure: figure("fast: publish p50"),
+      measure: readMetric("fast: publish p50"),
       expects: atMost(250),
       asStated: { scenario: "queue/slow-upload" },
       variation: {
         when: "the line has 20 megabits a second",
         scenario: "queue/slow-upload",
-        measure: figure("usual: publish p50"),
+        measure: readMetric("usual: publish p50"),
       },
       verdict: "imprecise",
     },
     {
       at: "004:606",
       claims: "a queue holds 1,000 uploads of one minute, and none is lost",
-      measure: figure("tries"),
+      measure: readMetric("tries"),
       expects: exactly(1000),
       asStated: { scenario: "queue/uploads" },
       verdict: "right",
@@ -326,7 +326,7 @@ export const article: Article = {
     {
       at: "004:622",
       claims: "if consumers stop, the queue grows, and nothing is refused",
-      measure: figure("refused", (many) => `${many} uploads are refused`),
+      measure: readMetric("refused", (many) => `${many} uploads are refused`),
       expects: exactly(0),
       asStated: { scenario: "queue/uploads" },
       variation: { when: "it has room for 500", scenario: "queue/uploads", parameters: { depth: 500 } },
@@ -335,7 +335,7 @@ export const article: Article = {
     {
       at: "004:629",
       claims: "fifty more consumers drain a backlog six times as fast",
-      measure: figure("drained after"),
+      measure: readMetric("drained after"),
       expects: atMost(402_000 / 5),
       asStated: { scenario: "queue/uploads", parameters: { workers: 60 } },
       verdict: "right",
@@ -343,7 +343,7 @@ export const article: Article = {
     {
       at: "004:642",
       claims: "four services take each order from one queue",
-      measure: figure("tries"),
+      measure: readMetric("tries"),
       expects: exactly(320),
       asStated: { scenario: "queue/competing-consumers" },
       verdict: "wrong",
@@ -351,7 +351,7 @@ export const article: Article = {
     {
       at: "004:715",
       claims: "a payment that is not answered in time has failed",
-      measure: figure("charges"),
+      measure: readMetric("charges"),
       expects: exactly(4),
       asStated: { scenario: "checkout/charged-twice", faults: "none" },
       variation: { when: "the answer comes after 1,001 ms", scenario: "checkout/charged-twice" },
@@ -360,7 +360,7 @@ export const article: Article = {
     {
       at: "004:847",
       claims: "restart the caches, and all is well immediately",
-      measure: figure("hits until 12 s"),
+      measure: readMetric("hits until 12 s"),
       expects: atLeast(80),
       asStated: { scenario: "cache/cold-restart" },
       verdict: "wrong",
@@ -383,7 +383,7 @@ export const article: Article = {
     {
       at: "004:962",
       claims: "replace every server that fails its health check",
-      measure: figure("replaced for their health"),
+      measure: readMetric("replaced for their health"),
       expects: atMost(5),
       asStated: { scenario: "fleet/self-healing-outage" },
       verdict: "wrong",
@@ -475,7 +475,7 @@ export const article: Article = {
     {
       at: "004:1286",
       claims: "there is no single point of failure anywhere",
-      measure: figure("unknown", (many) => `${many} pages are not answered`),
+      measure: readMetric("unknown", (many) => `${many} pages are not answered`),
       expects: exactly(0),
       asStated: { scenario: "balancer/dead-server", faults: "crash:balancer1@1s+5s" },
       variation: {

@@ -3,7 +3,7 @@
 import { Mistake } from "#kit"
 import { beside, plural, type RunResult, replayCommand } from "#run"
 import type { Reading } from "../lesson.ts"
-import type { Playable, Played } from "../runner.ts"
+import type { LessonRunner, Runnable } from "../runner.ts"
 import { article as first } from "./article-000.ts"
 import { article as outage } from "./article-001.ts"
 import { article as data } from "./article-002.ts"
@@ -18,10 +18,10 @@ export interface Finding extends Reading {
   readonly isSo: boolean
   /** The condition of the variation, if this finding is about it. */
   readonly when?: string
-  readonly run?: Playable
+  readonly run?: Runnable
 }
 
-export interface JudgedClaim {
+export interface CheckedClaim {
   readonly claim: Claim
   readonly verdict: Verdict
   readonly findings: readonly Finding[]
@@ -29,7 +29,7 @@ export interface JudgedClaim {
 
 export const isMeasured = (claim: Claim | Unmeasured): claim is Claim => "expects" in claim
 
-export const judge = (runner: Played, claim: Claim): JudgedClaim => {
+export const checkClaim = (runner: LessonRunner, claim: Claim): CheckedClaim => {
   const find = (setting: Experiment | Calculation, when?: string): Finding => {
     const found = (reading: Reading): Finding => ({
       ...reading,
@@ -40,7 +40,7 @@ export const judge = (runner: Played, claim: Claim): JudgedClaim => {
     const measure = setting.measure ?? claim.measure
     if (measure === undefined) throw new Mistake(`${claim.at}: nothing is measured`)
     const run = runner.input({ title: claim.at, scenario: setting.scenario }, setting)
-    return { ...found(measure(runner.play(run))), run }
+    return { ...found(measure(runner.execute(run))), run }
   }
   const asStated = find(claim.asStated)
   const variation = claim.variation && find(claim.variation, claim.variation.when)
@@ -66,21 +66,24 @@ const heading = (at: string, verdict: string): string => `  ${at.padEnd(9)}${ver
 
 const formatFinding = ({ when, says }: Finding): string => (when === undefined ? says : `${says}, if ${when}`)
 
-export const tellArticle = ({ number, title }: Article): Lines => ["", `${number}  ${title}`]
+export const formatArticle = ({ number, title }: Article): Lines => ["", `${number}  ${title}`]
 
-export const tellClaim = ({ claim, verdict, findings }: JudgedClaim): Lines => [
+export const formatClaim = ({ claim, verdict, findings }: CheckedClaim): Lines => [
   ...beside(heading(claim.at, `${signs[verdict]} ${verdict}`), claim.claims, width, indent),
   ...findings.flatMap((finding) => beside("", formatFinding(finding), width, indent)),
   ...(verdict === claim.verdict ? [] : beside("", `This has changed: it was ${claim.verdict}.`, width, indent)),
 ]
 
-export const tellUnmeasured = ({ at, claims, because }: Unmeasured): Lines => [
+export const formatUnmeasured = ({ at, claims, because }: Unmeasured): Lines => [
   ...beside(heading(at, "? unmeasured"), claims, width, indent),
   ...beside("", because, width, indent),
 ]
 
 /** The expected value, and the commands that replay the claim's runs. */
-export const tellEvidence = ({ claim, findings }: JudgedClaim, execute: (run: Playable) => RunResult): Lines => [
+export const formatClaimEvidence = (
+  { claim, findings }: CheckedClaim,
+  execute: (run: Runnable) => RunResult,
+): Lines => [
   ...beside("", `Expected: ${claim.expects.says}`, width, indent),
   ...findings.flatMap(({ run }) => {
     const command = run && replayCommand(execute(run))
@@ -88,7 +91,7 @@ export const tellEvidence = ({ claim, findings }: JudgedClaim, execute: (run: Pl
   }),
 ]
 
-export const tellSummary = (articles: readonly Article[], checked: readonly JudgedClaim[]): Lines => {
+export const formatClaimSummary = (articles: readonly Article[], checked: readonly CheckedClaim[]): Lines => {
   const count = (verdict: Verdict) => checked.filter((each) => each.verdict === verdict).length
   const others = articles.flatMap(({ claims }) => claims).filter((claim) => !isMeasured(claim)).length
   return [

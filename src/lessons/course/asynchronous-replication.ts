@@ -1,5 +1,5 @@
 /** Lesson on asynchronous replication: promoting "the most up-to-date slave" (004:104) can still lose acknowledged writes. */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const asynchronousReplication: Lesson = {
   title: "The promotion that forgets",
@@ -11,7 +11,7 @@ export const asynchronousReplication: Lesson = {
     {
       asks: "n1 loses power now, and the most up-to-date node takes over. How many saved writes are gone?",
       at: "3s",
-      measured: figure("RPO", (writes) => `${writes} lost`),
+      measured: readMetric("RPO", (writes) => `${writes} lost`),
       answers: [
         { says: "none", figure: 0, rightIf: { parameters: { lag: 0 } }, because: "if n1 sends each write on at once" },
         { says: "one", figure: 1, rightIf: { parameters: { lag: 60 } }, because: "if n1 sends them on after 60 ms" },
@@ -39,7 +39,7 @@ export const asynchronousReplication: Lesson = {
     { says: "both", design: { ack: "quorum", promote: "fenced" } },
   ],
   storms: [27, 37, 14],
-  cost: figure("write p50"),
+  cost: readMetric("write p50"),
   takeAway: "“Saved” is worth as many disks as have it.",
   notes: [
     "Let them vote, talk to a neighbour, and vote again.",

@@ -1,5 +1,5 @@
 /** Lesson on the cache-aside race: a reader fills the cache while a writer invalidates it. The 4 steps have 6 interleavings. */
-import { figure, invariantOf, type Lesson } from "../lesson.ts"
+import { invariantOf, type Lesson, readMetric } from "../lesson.ts"
 
 /** The 6 interleavings, as the scenario's clients produce them. */
 const orders = ["abcd", "acbd", "acdb", "cabd", "cadb", "cdab"]
@@ -13,7 +13,7 @@ export const cacheAsideRace: Lesson = {
     {
       asks: "These four steps can come in six orders, and four have been played. How many of the six leave an old entry?",
       at: "2.4s",
-      measured: figure("stale entries", (entries) => `${entries} of 6`),
+      measured: readMetric("stale entries", (entries) => `${entries} of 6`),
       answers: [
         {
           says: "none",

@@ -1,7 +1,7 @@
 /** Lesson on CDN invalidation: an old page that is in flight to an edge is cached after the purge (004:312). */
-import { figure, type Lesson, type Measure } from "../lesson.ts"
+import { type Lesson, type Measure, readMetric } from "../lesson.ts"
 
-const shown = figure("purged pages are shown for", (millis) => `for ${Math.round(millis / 100) / 10} s`, 0)
+const shown = readMetric("purged pages are shown for", (millis) => `for ${Math.round(millis / 100) / 10} s`, 0)
 
 /** Measures 1 if no user is served a purged page. */
 const isGone: Measure = (result) => {

@@ -1,5 +1,5 @@
 /** Lesson on cold caches: after a restart, every request that the cache used to serve goes to the database (002:51). */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const coldCache: Lesson = {
   title: "Restarting the cache made it worse",
@@ -10,7 +10,7 @@ export const coldCache: Lesson = {
     {
       asks: "cache1 restarts now, and is empty. When is everybody answered in time again?",
       at: "10s",
-      measured: figure("late until", (seconds) => `answers are late until ${seconds} s`, 10),
+      measured: readMetric("late until", (seconds) => `answers are late until ${seconds} s`, 10),
       answers: [
         {
           says: "at once",

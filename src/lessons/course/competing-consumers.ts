@@ -1,5 +1,5 @@
 /** Lesson on competing consumers: services that share one queue do not each get every message, as 004:641 to 646 assumes. */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const competingConsumers: Lesson = {
   title: "Four services, one queue",
@@ -10,7 +10,7 @@ export const competingConsumers: Lesson = {
     {
       asks: "80 orders make 320 tasks for the four. How many are done?",
       at: "1s",
-      measured: figure("tries", (times) => `${times} tasks`),
+      measured: readMetric("tries", (times) => `${times} tasks`),
       answers: [
         { says: "80", figure: 80, because: "a queue gives each message to one of those who ask" },
         {
@@ -40,7 +40,7 @@ export const competingConsumers: Lesson = {
     { says: "a queue for each service", design: { fanout: "queue-per-group" } },
   ],
   storms: [8, 10, 14],
-  cost: figure("tries"),
+  cost: readMetric("tries"),
   takeAway: "A queue gives each message to one consumer; a topic gives it to every group.",
   notes: ["Four teams, one queue: who has that?", "Follow one order: where does it go?", "Handed out is not done."],
 }

@@ -1,5 +1,5 @@
 /** Lesson on consistent hashing: it counts the keys that move when a shard joins. 004:1137 claims ~25 %, and ~75 % for modulo hashing. */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 export const consistentHashing: Lesson = {
   title: "Four shards become five",
@@ -11,7 +11,7 @@ export const consistentHashing: Lesson = {
     {
       asks: "s5 has joined the four, and keys are copied to where they belong now. How many have to move?",
       at: "1.9s",
-      measured: figure("keys moved", (percent) => `${percent} %`),
+      measured: readMetric("keys moved", (percent) => `${percent} %`),
       answers: [
         {
           says: "a fifth",
@@ -42,7 +42,7 @@ export const consistentHashing: Lesson = {
   challenge: {
     goal: "On a ring, s5 has its keys after 0.7 seconds. Let it wait two seconds.",
     on: { design: { placement: "ring" } },
-    reaches: [figure("4 to 5: took", (millis) => `it takes ${Math.round(millis)} ms`), 2000],
+    reaches: [readMetric("4 to 5: took", (millis) => `it takes ${Math.round(millis)} ms`), 2000],
     par: "isolate:s3@1400+1200",
     hints: ["It is over when all of them have done their part.", "Cut off one of those that have keys to give."],
   },
@@ -51,7 +51,7 @@ export const consistentHashing: Lesson = {
     { says: "a ring with a hundred points for each shard", design: { placement: "ring" } },
   ],
   storms: [25, 9, 31],
-  cost: figure("4 to 5: keys moved"),
+  cost: readMetric("4 to 5: keys moved"),
   takeAway: "Place keys so that a shard more moves only what the new one must hold.",
   notes: [
     "Let them divide 12 by four, and by five.",

@@ -2,7 +2,7 @@
  * Lesson on DNS failover: cached DNS records delay it, although 004:478 promises "instant traffic rerouting" and 004:468 says "All
  * other traffic continues normally".
  */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 export const dnsFailover: Lesson = {
   title: "Failover at the speed of DNS",
@@ -15,7 +15,7 @@ export const dnsFailover: Lesson = {
     {
       asks: "us-east lost power half a minute ago. How long do its users have no page, on average?",
       at: "149.5s",
-      measured: figure("outage, mean", (seconds) => `${seconds} s`),
+      measured: readMetric("outage, mean", (seconds) => `${seconds} s`),
       answers: [
         {
           says: "ten seconds",
@@ -44,7 +44,7 @@ export const dnsFailover: Lesson = {
     on: { scenario: "geodns/cascading-failure", design: { overload: "shed" }, faults: "none" },
     family: "network",
     reaches: [
-      figure("regions taken for healthy or down", (times) => `regions were marked up or down ${times} times`),
+      readMetric("regions taken for healthy or down", (times) => `regions were marked up or down ${times} times`),
       1,
     ],
     par: "isolate:us-west@10000+4063",

@@ -1,5 +1,5 @@
 /** Lesson on at-least-once delivery: a queue redelivers a failed message (004:607), but also one that has not failed. */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const duplicateDelivery: Lesson = {
   title: "Exactly-once processing",
@@ -36,7 +36,7 @@ export const duplicateDelivery: Lesson = {
     { says: "note its id with its effect", design: { dedupe: "with-effect" } },
   ],
   storms: [48, 1, 43],
-  cost: figure("drained after"),
+  cost: readMetric("drained after"),
   takeAway: "No queue delivers exactly once. Keep the id of each message with its effect, and skip it the next time.",
   notes: [
     "Who has paid for “exactly once”?",

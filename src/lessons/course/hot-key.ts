@@ -1,7 +1,7 @@
 /** Lesson on hot keys: neither virtual nodes, more shards nor a dedicated shard (003:54, 59) help if one key overloads a shard. */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
-const busiest = figure("requests to the busiest shard", (percent) => `${percent} % of all requests`)
+const busiest = readMetric("requests to the busiest shard", (percent) => `${percent} % of all requests`)
 
 export const hotKey: Lesson = {
   title: "The 15 % key",

@@ -1,5 +1,5 @@
 /** Lesson on idempotency keys: a payment that timed out (004:714 to 717) may still have succeeded. */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const idempotencyKeys: Lesson = {
   title: "A timeout is not a failure",
@@ -10,7 +10,7 @@ export const idempotencyKeys: Lesson = {
     {
       asks: "Four purchases, and one answer takes 1,001 ms. How often is the card charged?",
       at: "3.9s",
-      measured: figure("charges", (times) => `${times} charges for 4 purchases`),
+      measured: readMetric("charges", (times) => `${times} charges for 4 purchases`),
       answers: [
         {
           says: "four times",
@@ -40,7 +40,7 @@ export const idempotencyKeys: Lesson = {
     { says: "ask again with the same key", design: { payment: "idempotency-key" } },
   ],
   storms: [1, 48, 101],
-  cost: figure("pay p99"),
+  cost: readMetric("pay p99"),
   takeAway: "After a timeout nobody knows what has happened. Ask again with the same idempotency key.",
   notes: [
     "Ask who has pressed “pay” twice.",

@@ -1,5 +1,5 @@
 /** Lesson on last-write-wins: resolving multi-primary conflicts (004:498) by timestamp depends on clocks that can disagree. */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const lastWriteWins: Lesson = {
   title: "Last write wins, first write lost",
@@ -10,7 +10,7 @@ export const lastWriteWins: Lesson = {
     {
       asks: "The clock of us-east is 200 ms fast. Of 20 changes that were acknowledged, how many are lost?",
       at: "1.6s",
-      measured: figure("of them lost unseen", (changes) => `${changes} lost`),
+      measured: readMetric("of them lost unseen", (changes) => `${changes} lost`),
       answers: [
         { says: "none", figure: 0, rightIf: { faults: "skew:us-east=+100ms@0" }, because: "if it is 100 ms fast" },
         { says: "two", figure: 2, rightIf: { faults: "skew:us-east=+155ms@0" }, because: "if it is 155 ms fast" },

@@ -1,5 +1,5 @@
 /** Lesson on pool exhaustion: "One slow query can take down the entire site" (003:92), including pages that need no database. */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 export const poolExhaustion: Lesson = {
   title: "A slow query takes the site down",
@@ -10,7 +10,7 @@ export const poolExhaustion: Lesson = {
     {
       asks: "Queries have taken eight times as long for two seconds. How long does a page wait that needs none?",
       at: "4s",
-      measured: figure("a page waited for", (millis) => `up to ${millis} ms`),
+      measured: readMetric("a page waited for", (millis) => `up to ${millis} ms`),
       answers: [
         {
           says: "not at all",
@@ -35,7 +35,7 @@ export const poolExhaustion: Lesson = {
   challenge: {
     goal: "Nobody waits long for a connection now. Let a page wait for a second all the same.",
     on: { design: { pool: "bounded" }, faults: "none" },
-    reaches: [figure("a page waited for", (millis) => `a page waits for up to ${millis} ms`, 0), 1000],
+    reaches: [readMetric("a page waited for", (millis) => `a page waits for up to ${millis} ms`, 0), 1000],
     par: "pause:server@0+2640ms",
     hints: ["Who else serves every page?", "Freeze web1 for a second."],
   },

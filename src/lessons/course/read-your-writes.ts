@@ -1,5 +1,5 @@
 /** Lesson on read-your-writes: a cookie that lasts 2 s (003:60) fails when the replication lag is longer. */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const readYourWrites: Lesson = {
   title: "The cookie that expires too soon",
@@ -39,7 +39,7 @@ export const readYourWrites: Lesson = {
     { says: "the primary, once a majority confirms that it still is", design: { read: "confirmed" } },
   ],
   storms: [1, 7, 15],
-  cost: figure("read p50"),
+  cost: readMetric("read p50"),
   takeAway: "A timeout guesses how far a replica is behind. A position in the log says it.",
   notes: [
     "Two seconds are plenty. Are they?",

@@ -1,5 +1,5 @@
 /** Lesson on replication lag: 8 % of other users see a stale page (003:78), but the user who just changed it is far more likely to. */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 export const replicationLag: Lesson = {
   title: "Your own write vanishes",
@@ -10,7 +10,7 @@ export const replicationLag: Lesson = {
     {
       asks: "c1 saves, is told “saved”, and loads the page again 20 ms later. How often is it the old one?",
       at: "1.52s",
-      measured: figure("stale reads of one's own write", (percent) => `${percent} % of the times`),
+      measured: readMetric("stale reads of one's own write", (percent) => `${percent} % of the times`),
       answers: [
         {
           says: "never",
@@ -31,7 +31,10 @@ export const replicationLag: Lesson = {
   challenge: {
     goal: "Show the old page to half of all strangers.",
     on: {},
-    reaches: [figure("stale reads of others' writes", (percent) => `${percent} % of strangers see the old page`), 50],
+    reaches: [
+      readMetric("stale reads of others' writes", (percent) => `${percent} % of strangers see the old page`),
+      50,
+    ],
     par: "latency:n1->n2=220ms@0",
     hints: ["Which messages keep n2 up to date?", "Let them take a fifth of a second longer."],
   },
@@ -41,7 +44,7 @@ export const replicationLag: Lesson = {
     { says: "only a node that has the write may answer", design: { ack: "quorum", read: "session" } },
   ],
   storms: [58, 7, 15],
-  cost: figure("read p99"),
+  cost: readMetric("read p99"),
   takeAway: "How far a replica is behind says little. It matters who reads from it, and when.",
   notes: [
     "Ask who has seen this on a site of their own.",

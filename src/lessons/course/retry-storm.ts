@@ -1,5 +1,5 @@
 /** Lesson on retry storms: retries alone keep a server overloaded after the original fault has ended (001:67). */
-import { figure, type Lesson, violations } from "../lesson.ts"
+import { type Lesson, readMetric, violations } from "../lesson.ts"
 
 export const retryStorm: Lesson = {
   title: "Recovered, and still down",
@@ -10,7 +10,7 @@ export const retryStorm: Lesson = {
     {
       asks: "db was three times slower for ten seconds, and is well again now. When is everybody answered in time?",
       at: "20.1s",
-      measured: figure("late until", (seconds) => `answers are late until ${seconds} s`),
+      measured: readMetric("late until", (seconds) => `answers are late until ${seconds} s`),
       answers: [
         {
           says: "once it is fast again, at 20 s",

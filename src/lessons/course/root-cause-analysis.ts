@@ -1,6 +1,6 @@
 /** Lesson on root-cause analysis: every dashboard is red, and the student must find where the outage began. */
 import type { RunResult } from "#run"
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 /** The possible root causes. The true one is the target of the first fault. */
 const nodes = ["cache1", "db", "web"]
@@ -10,14 +10,14 @@ const rootCause = ({ input }: RunResult) => nodes.indexOf(input.faults[0]?.targe
 const queries = [
   [
     "What share did the caches answer, before ten?",
-    figure("hits before 10 s", (percent) => `before ten: ${percent} %`),
+    readMetric("hits before 10 s", (percent) => `before ten: ${percent} %`),
   ],
-  ["And in the two seconds after?", figure("hits until 12 s", (percent) => `after: ${percent} %`)],
+  ["And in the two seconds after?", readMetric("hits until 12 s", (percent) => `after: ${percent} %`)],
   [
     "How many queries does db have at once?",
-    figure("most queries at once", (many) => `db has ${many} queries at once`),
+    readMetric("most queries at once", (many) => `db has ${many} queries at once`),
   ],
-  ["How long do people wait?", figure("response p99", (millis) => `one in a hundred waits for ${millis} ms`)],
+  ["How long do people wait?", readMetric("response p99", (millis) => `one in a hundred waits for ${millis} ms`)],
 ] as const
 
 export const rootCauseAnalysis: Lesson = {

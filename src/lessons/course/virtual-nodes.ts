@@ -1,5 +1,5 @@
 /** Lesson on virtual nodes: with one position per shard on the hash ring, as in 003:88, shards own very unequal shares. */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 export const virtualNodes: Lesson = {
   title: "One point or a hundred",
@@ -11,7 +11,7 @@ export const virtualNodes: Lesson = {
     {
       asks: "Five shards in the end. How much more than the mean does the largest own?",
       at: "1.2s",
-      measured: figure("largest share over the mean", (times) => `${times} times the mean`),
+      measured: readMetric("largest share over the mean", (times) => `${times} times the mean`),
       answers: [
         {
           says: "a tenth more",
@@ -36,7 +36,7 @@ export const virtualNodes: Lesson = {
   challenge: {
     goal: "With a hundred points each, let one shard have two fifths of all requests.",
     on: { design: { placement: "ring" } },
-    reaches: [figure("requests to the busiest shard", (percent) => `${percent} % of the requests`), 40],
+    reaches: [readMetric("requests to the busiest shard", (percent) => `${percent} % of the requests`), 40],
     par: "duplicate:*->s4=100%@0+2532",
     hints: ["What arrives twice is asked for twice.", "Find out which shard has the most, and double what reaches it."],
   },
@@ -45,7 +45,7 @@ export const virtualNodes: Lesson = {
     { says: "a hundred points for each shard", design: { placement: "ring" } },
   ],
   storms: [25, 9, 31],
-  cost: figure("requests to the busiest shard"),
+  cost: readMetric("requests to the busiest shard"),
   takeAway: "With few points on the ring, shares differ widely; with many, they are nearly equal.",
   notes: ["Draw a circle, and five points at random.", "Count the keys of each shard.", "Retries are requests too."],
 }

@@ -1,5 +1,5 @@
 /** Lesson on write buffering: events are buffered in a list that is flushed every 5 s (001:92 to 98), at 1 % of the article's load. */
-import { figure, type Lesson } from "../lesson.ts"
+import { type Lesson, readMetric } from "../lesson.ts"
 
 export const writeBuffering: Lesson = {
   title: "The stopgap",
@@ -11,7 +11,7 @@ export const writeBuffering: Lesson = {
     {
       asks: "1,100 events come in eleven seconds. How many have a row half a minute later?",
       at: "9.9s",
-      measured: figure("stored", (rows) => `${rows} rows`),
+      measured: readMetric("stored", (rows) => `${rows} rows`),
       answers: [
         {
           says: "all 1,100",
@@ -36,7 +36,7 @@ export const writeBuffering: Lesson = {
   challenge: {
     goal: "Ten events are in neither the list nor the table. Lose twenty.",
     on: {},
-    reaches: [figure("lost", (events) => `${events} events are lost`), 20],
+    reaches: [readMetric("lost", (events) => `${events} events are lost`), 20],
     par: "latency:f1->list=200ms@4667+5663",
     hints: [
       "What is pushed between the reading and the trimming is lost.",
@@ -50,7 +50,7 @@ export const writeBuffering: Lesson = {
     { says: "a list of the job's own, until the rows are stored", design: { flush: "processing-list" } },
   ],
   storms: [10, 14, 38],
-  cost: figure("lost"),
+  cost: readMetric("lost"),
   takeAway: "A position in a list does not identify an item: when you come back, another one may be there.",
   notes: [
     "The code is six lines, and passed review.",

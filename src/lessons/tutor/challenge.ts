@@ -5,18 +5,18 @@ import { formatFaults, parseTime } from "#run"
 import { type Fault, faultShape } from "#world"
 import {
   type Attempt,
-  attempt,
+  formatScore,
+  gradeAttempt,
   isBetterScore,
   isPuzzle,
   parOf,
   type Score,
-  sayTrouble,
   scoreOf,
   scoreOfFaults,
   withStudentFaults,
 } from "../grading.ts"
 import type { Puzzle } from "../lesson.ts"
-import { type Given, letterOf, lettersOf, placeOf } from "../progress.ts"
+import { indexOfLetter, letterOf, lettersOf, type Submission } from "../progress.ts"
 import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
 /** A millisecond, in microseconds. */
@@ -65,7 +65,7 @@ export class ChallengeStep implements StepHandler {
     display.show(played.input(lesson, lesson.challenge.on), 0, true)
   }
 
-  get submission(): Given {
+  get submission(): Submission {
     return this.#best === undefined ? {} : { solution: this.#best }
   }
 
@@ -111,7 +111,7 @@ export class ChallengeStep implements StepHandler {
     for (const tried of new Set([spelled, ifKeptActive])) {
       const runnable = withStudentFaults(played, lesson, tried)
       if (Result.isSuccess(runnable)) yield* played.executeInSlices(runnable.success)
-      const graded = attempt(played, lesson, tried)
+      const graded = gradeAttempt(played, lesson, tried)
       // If leaving the faults active does not reach the goal either, keep the first result.
       if (tried !== spelled && !(Result.isSuccess(graded) && graded.success.isMet)) break
       this.#graded = Result.match(graded, {
@@ -172,10 +172,10 @@ export class ChallengeStep implements StepHandler {
     const faults = this.#faults
     const lead = this.#isShown ? "So" : "You"
     if (faults.length === 0) return { lead, words: "nothing yet", look: "dim" }
-    const now = sayTrouble(scoreOfFaults(faultsAsOf(faults, this.#now), this.#calmAt))
+    const now = formatScore(scoreOfFaults(faultsAsOf(faults, this.#now), this.#calmAt))
     const graded = this.#graded?.attempt
     if (graded !== undefined) {
-      const words = `${sayTrouble(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
+      const words = `${formatScore(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
       return { lead, words, look: graded.isMet ? "ok" : "warn" }
     }
     return { lead, words: now, look: "warn" }
@@ -191,14 +191,14 @@ export class ChallengeStep implements StepHandler {
       graded?.wrong ?? graded?.attempt?.reading.says ?? (this.#hintsShown > 0 ? undefined : this.#faultHelp.says)
     return [
       { lead: "Goal", words: goal, look: "strong" },
-      { lead: "Par", words: sayTrouble(par) },
+      { lead: "Par", words: formatScore(par) },
       this.#statusLine,
       ...(score === undefined
         ? []
         : [
             {
               lead: "Best",
-              words: `${sayTrouble(score)}${isBetterScore(score, par) ? ": less than par" : ""}`,
+              words: `${formatScore(score)}${isBetterScore(score, par) ? ": less than par" : ""}`,
               look: "ok",
             } as const,
           ]),
@@ -243,17 +243,17 @@ export class PuzzleStep implements StepHandler {
   #show(): void {
     const { lesson, played, display } = this.#context
     const { on, at = "0", plays } = this.#puzzle
-    const own = this.#chosen === "" ? undefined : plays?.([...this.#chosen].map(placeOf))
+    const own = this.#chosen === "" ? undefined : plays?.([...this.#chosen].map(indexOfLetter))
     display.show(played.input(lesson, own ?? on), own ? 0 : (parseTime(at) ?? 0), own !== undefined)
   }
 
-  get submission(): Given {
+  get submission(): Submission {
     return this.#best === undefined ? {} : { solution: this.#best }
   }
 
   get #attempt() {
     const { lesson, played } = this.#context
-    return this.#chosen === "" ? undefined : Result.getOrUndefined(attempt(played, lesson, this.#chosen))
+    return this.#chosen === "" ? undefined : Result.getOrUndefined(gradeAttempt(played, lesson, this.#chosen))
   }
 
   /** The key for a hint: h, or ? if h labels a piece. */
@@ -294,10 +294,10 @@ export class PuzzleStep implements StepHandler {
     const you =
       graded === undefined
         ? "nothing yet"
-        : `${this.#chosen}, ${sayTrouble(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
+        : `${this.#chosen}, ${formatScore(graded.score)}  ${graded.isMet ? "✔ reached" : "✗ not reached"}`
     return [
       { lead: "Goal", words: goal, look: "strong" },
-      { lead: "Par", words: sayTrouble(parOf(played, lesson)) },
+      { lead: "Par", words: formatScore(parOf(played, lesson)) },
       { lead: this.#isShown ? "So" : "You", words: you, look: graded?.isMet === true ? "ok" : "warn" },
       gap,
       ...pieces.map((words, nth): Line => {

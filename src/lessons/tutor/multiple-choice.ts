@@ -4,10 +4,10 @@
  */
 import { parseTime } from "#run"
 import { costOf, firstFailedTrial, formatAlternative, formatGrade, formatTrialMarks, trialLabels } from "../format.ts"
-import { type GradedAnswer, replyTo } from "../grading.ts"
+import { type GradedAnswer, gradeAnswer } from "../grading.ts"
 import type { Question, Repair, RunSpec } from "../lesson.ts"
-import { type Given, letterOf, lettersOf, placeOf, type Step } from "../progress.ts"
-import type { Fate } from "../runner.ts"
+import { indexOfLetter, letterOf, lettersOf, type Step, type Submission } from "../progress.ts"
+import type { TrialResult } from "../runner.ts"
 import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
 /** In wall-clock milliseconds: the longest wait before the answer is revealed, and how long a press of space advances the run. */
@@ -54,7 +54,7 @@ export class QuestionStep implements StepHandler {
     return this.#given === undefined ? "predict" : "watch"
   }
 
-  get submission(): Given {
+  get submission(): Submission {
     return { answers: `${this.#before}${this.#given ?? ""}` }
   }
 
@@ -72,7 +72,7 @@ export class QuestionStep implements StepHandler {
   #answer(): void {
     const { lesson, played } = this.#context
     this.#millisLeft = 0
-    this.#grade ??= replyTo(played, lesson, this.#question, this.#given ? placeOf(this.#given) : undefined)
+    this.#grade ??= gradeAnswer(played, lesson, this.#question, this.#given ? indexOfLetter(this.#given) : undefined)
   }
 
   press(key: string): boolean {
@@ -106,7 +106,7 @@ export class QuestionStep implements StepHandler {
         gap,
         ...answers.map(({ says }, nth) => ({ lead: letterOf(nth), words: says })),
       ]
-    const predicted = answers[placeOf(this.#given)]?.says
+    const predicted = answers[indexOfLetter(this.#given)]?.says
     if (this.#grade === undefined)
       return [
         { words: predicted === undefined ? asks : `You predicted “${predicted}”. Watch the run.`, look: "strong" },
@@ -158,15 +158,15 @@ export class RepairStep implements StepHandler {
     return this.#chosen === undefined ? "repair it" : "verify"
   }
 
-  get submission(): Given {
+  get submission(): Submission {
     return this.#chosen === undefined ? {} : { repair: this.#chosen }
   }
 
   get #repair(): Repair | undefined {
-    return this.#context.lesson.repairs[placeOf(this.#chosen ?? "")]
+    return this.#context.lesson.repairs[indexOfLetter(this.#chosen ?? "")]
   }
 
-  #resultsOf(repair: Repair): readonly (Fate | undefined)[] {
+  #resultsOf(repair: Repair): readonly (TrialResult | undefined)[] {
     const { lesson, played } = this.#context
     return played.trials(lesson, repair).map((trial) => played.cachedTrial(trial))
   }
@@ -182,7 +182,7 @@ export class RepairStep implements StepHandler {
     const trial = played.trials(lesson, repair)[nth]
     if (trial === undefined || (failure === undefined && results.includes(undefined))) return
     this.#isShown = true
-    const broken = failure && results[nth]?.broken
+    const broken = failure && results[nth]?.violation
     if (broken === undefined) display.show(trial, 0, true)
     else display.showBreak(trial, broken)
   }

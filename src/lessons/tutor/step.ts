@@ -1,8 +1,8 @@
 /** The interfaces between the tutor, the steps of a lesson, and the front end that displays them. */
 import type { Family, Fault } from "#world"
 import type { Lesson } from "../lesson.ts"
-import type { Given, Step } from "../progress.ts"
-import type { Fate, Playable, Played } from "../runner.ts"
+import type { Step, Submission } from "../progress.ts"
+import type { LessonRunner, Runnable, TrialResult } from "../runner.ts"
 
 /** A line of text beside the run. `lead` is a highlighted label to its left. */
 export interface Line {
@@ -25,9 +25,9 @@ export const hint = (keys: string, label: string): Hint => ({ keys, label })
 /** A front end that shows runs: the terminal UI or a web page. Times are in virtual microseconds. */
 export interface Display {
   /** Shows a run at the time `at`. It is paused unless `plays` is true. */
-  show(playable: Playable, at: number, plays?: boolean): void
+  show(playable: Runnable, at: number, plays?: boolean): void
   /** Plays back the steps that lead to a violation. */
-  showBreak(playable: Playable, broken: NonNullable<Fate["broken"]>): void
+  showBreak(playable: Runnable, broken: NonNullable<TrialResult["violation"]>): void
   /** Resumes or pauses the run. */
   turn(isPlaying: boolean): void
   /** Whether a violation is on display. `isOver` is whether the run has nothing more to show. */
@@ -45,7 +45,7 @@ export interface Display {
 /** The context that every step receives. */
 export interface StepContext {
   readonly lesson: Lesson
-  readonly played: Played
+  readonly played: LessonRunner
   readonly display: Display
 }
 
@@ -55,7 +55,7 @@ export interface StepHandler {
   readonly lines: readonly Line[]
   readonly hints: readonly Hint[]
   /** What the student has submitted so far. */
-  readonly submission: Given
+  readonly submission: Submission
   readonly isOver: boolean
   /** Whether the student may inject faults. */
   readonly isOpen: boolean

@@ -1,23 +1,23 @@
 /** Guides a student through the steps of a lesson, and records the submission. It never reads the wall clock. */
 import { parseTime } from "#run"
 import { isPuzzle } from "../grading.ts"
-import { after, beginning, type Given, type Notes, type Step } from "../progress.ts"
+import { completeStep, type LessonProgress, type Step, type Submission, startingProgress } from "../progress.ts"
 import { ChallengeStep, PuzzleStep } from "./challenge.ts"
 import { QuestionStep, RepairStep } from "./multiple-choice.ts"
 import { gap, type Hint, hint, type Line, type StepContext, type StepHandler } from "./step.ts"
 
 export interface TutorOptions extends StepContext {
-  readonly notes: Notes
-  readonly keep: (notes: Notes) => void
+  readonly notes: LessonProgress
+  readonly keep: (notes: LessonProgress) => void
   /** Builds the command that grades the submission again. It is absent if the lesson is presented to an audience. */
-  readonly share?: (notes: Notes) => string
+  readonly share?: (notes: LessonProgress) => string
   /** A solution to replay. The lesson then starts at its challenge. */
   readonly shown?: string
 }
 
 export class Tutor {
   readonly #options: TutorOptions
-  #notes: Notes
+  #notes: LessonProgress
   /** The current step. It is undefined in the last step, which only shows the summary. */
   #act: StepHandler | undefined
   /** The runs that are prefetched while the student thinks. */
@@ -25,7 +25,7 @@ export class Tutor {
 
   constructor(options: TutorOptions) {
     this.#options = options
-    this.#notes = beginning(options.notes)
+    this.#notes = startingProgress(options.notes)
     this.#prefetch = options.played.prefetch(options.lesson)
     const step = this.#notes.next ?? "predict"
     if (options.shown !== undefined) this.#act = this.#challenge(options.shown)
@@ -90,7 +90,7 @@ export class Tutor {
     return done !== true
   }
 
-  #remember(notes: Notes): void {
+  #remember(notes: LessonProgress): void {
     this.#notes = { ...notes, ...this.#act?.submission }
   }
 
@@ -103,20 +103,20 @@ export class Tutor {
   }
 
   /** Ends the current step without a key, and records what the learner typed, if anything. Skipping a choice also skips its result. */
-  finishStep(given: Given = {}): void {
+  finishStep(given: Submission = {}): void {
     const { step } = this
     this.#goOn(step === "predict" ? "watch" : step === "repair it" ? "verify" : step, given)
   }
 
-  #goOn(step: Step, typed?: Given): void {
+  #goOn(step: Step, typed?: Submission): void {
     this.#remember(this.#notes)
     const { lesson, keep } = this.#options
     const { answers = "" } = this.#notes
     const isAsked = typed === undefined && step === "watch" && answers.length < lesson.questions.length
-    this.#notes = after(step, { ...this.#notes, ...typed })
+    this.#notes = completeStep(step, { ...this.#notes, ...typed })
     this.#act = isAsked ? this.#question(answers.length, answers) : this.#actOf(this.#notes.next ?? "take away")
     // The last step needs no input, so it is complete at once.
-    if (this.#act === undefined) this.#notes = after("take away", this.#notes)
+    if (this.#act === undefined) this.#notes = completeStep("take away", this.#notes)
     keep(this.#notes)
   }
 

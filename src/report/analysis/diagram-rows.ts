@@ -3,7 +3,7 @@
  * causes, faults and crashes, and the outcomes of calls.
  */
 import type { Called } from "#consistency"
-import { callOf, entryDescriber, isNotable, mentionsOperation, nameOfFault, type RunResult, sayFault } from "#run"
+import { callOf, describeFault, entryFormatter, isNotable, mentionsOperation, nameOfFault, type RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
 import type { Fault } from "#world"
 import { FaultAttribution } from "./fault-attribution.ts"
@@ -201,7 +201,7 @@ export class RowSelector {
   /** The first successful deliveries of messages that were dropped earlier because the receiver was down. */
   #awaited(last: number): ReadonlySet<number> {
     const { trace } = this.#result
-    const format = entryDescriber(this.#result)
+    const format = entryFormatter(this.#result)
     const missed = new Set<string>()
     const arrivals = new Set<number>()
     for (let index = 0; index <= last; index++) {
@@ -240,7 +240,7 @@ export class RowSelector {
   /** Replaces repeated entries by a count. The proof and its causal chain are never condensed. */
   #condensed(all: readonly RankedEntry[]): RankedEntry[] {
     const { trace } = this.#result
-    const format = entryDescriber(this.#result)
+    const format = entryFormatter(this.#result)
     const alike = Map.groupBy(all, ({ entry, rank }) => {
       const { kind, node, peer, detail, cause } = entry
       if (rank < 2) return `${entry.index}`
@@ -287,11 +287,11 @@ export class RowSelector {
   }
 
   #words(entry: Entry): string {
-    const format = entryDescriber(this.#result)
+    const format = entryFormatter(this.#result)
     const { kind, cause } = entry
     if (kind === Kind.fault || kind === Kind.heal) {
       const fault = entry.value as Fault
-      const what = this.#id(entry.node) === "" ? sayFault(fault) : nameOfFault(fault.kind)
+      const what = this.#id(entry.node) === "" ? describeFault(fault) : nameOfFault(fault.kind)
       return `${what} ${kind === Kind.fault ? "begins" : "ends"}`
     }
     return format(kind === Kind.drop || kind === Kind.hold ? this.#result.trace.entry(cause) : entry)

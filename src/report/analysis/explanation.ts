@@ -3,7 +3,7 @@
  * them.
  */
 
-import { entryDescriber, isNotable, legible, type RunResult, sayFault } from "#run"
+import { describeFault, entryFormatter, isNotable, type RunResult, textSanitizer } from "#run"
 import { type Entry, Kind } from "#sim"
 import { FaultAttribution } from "./fault-attribution.ts"
 import { type CausalPast, causalChainOf, proofOf, type ViolatedInvariant } from "./happened-before.ts"
@@ -29,14 +29,14 @@ export const explanationOf = (
   effects: ReadonlyMap<string, string>,
 ): readonly ExplanationStep[] => {
   const { trace, world } = result
-  const format = entryDescriber(result)
+  const format = entryFormatter(result)
   const attribution = new FaultAttribution(result)
   const { steps = [], entry: last, because } = violated.violation
   const named = new Map(steps.map(({ entry, what }) => [entry, what]))
   const reasons: { readonly reason: ExplanationStep; readonly rank: number }[] = []
   const add = (entry: number, what: string, rank: number) =>
     reasons.push({ reason: { entry, at: trace.entry(entry).at, what }, rank })
-  const sanitize = legible(result.input)
+  const sanitize = textSanitizer(result.input)
   for (const { entry, what } of steps) add(entry, sanitize(what), 0)
   const notable = isNotable(result)
   const proof = proofOf(violated)
@@ -49,7 +49,11 @@ export const explanationOf = (
       const number = fault && numbers.get(fault.id)
       if (fault === undefined || number === undefined) continue
       const effect = effects.get(fault.id) || undefined
-      add(index, `fault ${circled(number)} (${sayFault(fault)})${effect === undefined ? " begins" : `: ${effect}`}`, 1)
+      add(
+        index,
+        `fault ${circled(number)} (${describeFault(fault)})${effect === undefined ? " begins" : `: ${effect}`}`,
+        1,
+      )
     } else if (entry.kind === Kind.fact && (proof.includes(index) || notable(entry))) {
       const rank = proof.includes(index) ? 1 : trail.has(index) ? 2 : 3
       add(index, `${world.nodes[entry.node]?.id} ${format(entry)}`, rank)
@@ -101,7 +105,7 @@ const actionOf = (entry: Entry, who: string, format: (entry: Entry) => string): 
 export const effectsOf = (result: RunResult, past: CausalPast, last: number): ReadonlyMap<string, string> => {
   const { trace, world } = result
   const attribution = new FaultAttribution(result)
-  const format = entryDescriber(result)
+  const format = entryFormatter(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
   const effects = new Map<string, Effect>()
   for (let index = 0; index <= last; index++) {

@@ -5,7 +5,7 @@
 
 import type { RunResult } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
-import { endOf, type Fault, type FaultKind, linkEnds, linksOf, strikesOneMessage } from "#world"
+import { endOf, type Fault, type FaultKind, linkEnds, linksOf, targetsOneMessage } from "#world"
 
 /** The kinds of fault that can cause each drop or hold reason. `receiver down` is attributed separately. */
 const kindsBehind: Partial<Record<Reason, readonly FaultKind[]>> = {
@@ -50,7 +50,7 @@ export class FaultAttribution {
     const [left, right] = [this.#places[from], this.#places[to]]
     if (left === undefined || right === undefined) return false
     if (fault.kind === "swizzle") return [left, right].some(({ id }) => linksOf(fault, id)(left, right))
-    const knows = strikesOneMessage(fault.kind) || linkEnds(fault.target) !== undefined || networkKinds.has(fault.kind)
+    const knows = targetsOneMessage(fault.kind) || linkEnds(fault.target) !== undefined || networkKinds.has(fault.kind)
     return knows && linksOf(fault, undefined)(left, right)
   }
 

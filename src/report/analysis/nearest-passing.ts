@@ -23,7 +23,7 @@ import { type Entry, Kind } from "#sim"
 import { type Fault, faultShape } from "#world"
 import { diff } from "../diff/diff.ts"
 import type { SharedEntry } from "../diff/entry-identity.ts"
-import { type DiffRow, firstSignificantRow, readable } from "../diff/rows.ts"
+import { type DiffRow, diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
 import type { Finding } from "../finding.ts"
 import type { CausalPast } from "./happened-before.ts"
 
@@ -233,7 +233,7 @@ export const findNearestPassing = (finding: Finding, past: CausalPast, trail: Re
   }
   const passing = found && ifTimeAllows(() => run(scenario, found.input))
   if (found === undefined || passing === undefined) return isTimeUp() ? { ...counted, isGivenUp: true } : counted
-  const rows = readable(diff(result, passing))
+  const rows = diffRowsOf(diff(result, passing))
   const first = firstSignificantRow(rows, isDirectEffect(found.change))
   return {
     ...counted,

@@ -2,11 +2,11 @@
  * Extra runs for a report. One checks whether a liveness invariant only needed more time, and one checks determinism.
  */
 
-import { formatOutside } from "#explore"
+import { formatModuleState } from "#explore"
 import { formatInstant, ifTimeAllows, inPart, type RunResult, run } from "#run"
 import { diff } from "../diff/diff.ts"
 import { formatSharedEntry } from "../diff/format.ts"
-import { firstSignificantRow, readable } from "../diff/rows.ts"
+import { diffRowsOf, firstSignificantRow } from "../diff/rows.ts"
 import type { ViolatedInvariant } from "./happened-before.ts"
 
 /** Why a liveness wait ended: its deadline passed, no events were left (`silence`), or the run ended (`time`). */
@@ -39,14 +39,14 @@ export const livenessCutoffOf = (
 }
 
 /** Repeats a run. Returns where the two traces diverge and a likely cause, or undefined if they are equal. */
-export const partingOf = (result: RunResult): string | undefined => {
+export const findDivergence = (result: RunResult): string | undefined => {
   const { scenario, input, digest } = result
   if (run(scenario, input, { keep: "nothing" }).digest === digest) return undefined
-  const { a, b } = firstSignificantRow(readable(diff(result, run(scenario, input))), () => false) ?? {}
+  const { a, b } = firstSignificantRow(diffRowsOf(diff(result, run(scenario, input))), () => false) ?? {}
   const first = a ?? b
   const where = first === undefined ? "" : ` at ${formatInstant(first.at)} ms, with ${formatSharedEntry(first)}`
   const why =
-    formatOutside(scenario) ??
+    formatModuleState(scenario) ??
     "some state outlives a run (such as a module-level variable), or something is not simulated"
   return `two runs of this input diverge${where}: ${why}`
 }

@@ -5,7 +5,7 @@
  * lane. The lane of a node that is down is dotted.
  */
 
-import { cut, formatInstant, sayReason } from "#run"
+import { cut, formatDropReason, formatInstant } from "#run"
 import { padEnd, widthOf, writeCells } from "#text"
 import type { ReportRow } from "./diagram-rows.ts"
 
@@ -115,7 +115,7 @@ class Diagram {
   #label({ words, reason }: ReportRow, room: number): string {
     const fits = (text: string) => (widthOf(text) + 4 <= room ? ` ${text} ` : widthOf(text) <= room ? text : undefined)
     if (reason === undefined) return fits(words) ?? ""
-    const why = sayReason(reason)
+    const why = formatDropReason(reason)
     return fits(`${why}: ${words}`) ?? fits(why) ?? cut(why, room)
   }
 }

@@ -5,7 +5,7 @@
  * then its label is used. Other entries are identified by their node and label. Repeats are numbered.
  */
 import type { Returned } from "#consistency"
-import { entryDescriber, formatFault, isNotable, type RunResult } from "#run"
+import { entryFormatter, formatFault, isNotable, type RunResult } from "#run"
 import { type Entry, Kind, kindName, reasons } from "#sim"
 import type { Fault } from "#world"
 
@@ -41,7 +41,7 @@ const ends = (entry: Entry, result: RunResult): readonly [from: number, to: numb
 /** The entries of a run, in order. Set `keyed` if the other run has the same seed, and so the same message keys. */
 export const sharedEntriesOf = (result: RunResult, keyed: boolean): readonly SharedEntry[] => {
   const { trace, world } = result
-  const format = entryDescriber(result)
+  const format = entryFormatter(result)
   const notable = isNotable(result)
   const id = (node: number) => world.nodes[node]?.id ?? ""
   /** A drop, hold or duplicate uses the label of its message. */

@@ -1,10 +1,10 @@
 /** Formats a diff of two runs as side-by-side text. */
 
-import { asciiOnly, beside, cut, formatInstant, plural, sayReason } from "#run"
+import { asciiOnly, beside, cut, formatDropReason, formatInstant, plural } from "#run"
 import { cellsOf, padEnd, printable } from "#text"
 import type { Difference, Side } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
-import { type DiffRow, readable } from "./rows.ts"
+import { type DiffRow, diffRowsOf } from "./rows.ts"
 
 const width = 80
 const cell = 37
@@ -18,8 +18,8 @@ const rowsLater = 12
 /** A short description of an entry: a node and its event, or a message and its outcome. */
 export const formatSharedEntry = ({ kind, node, peer, words, reason }: SharedEntry): string => {
   if (kind === "deliver") return `${peer}→${node} ${words}`
-  if (kind === "drop") return `${node}╳${peer} ${sayReason(reason)}: ${words}`
-  if (kind === "hold") return `${node}→${peer} held, ${sayReason(reason)}: ${words}`
+  if (kind === "drop") return `${node}╳${peer} ${formatDropReason(reason)}: ${words}`
+  if (kind === "hold") return `${node}→${peer} held, ${formatDropReason(reason)}: ${words}`
   if (kind === "duplicate") return `${node}→${peer} duplicated: ${words}`
   return `${node} ${words}`.trimStart()
 }
@@ -90,7 +90,7 @@ const condensed = (rows: readonly DiffRow[]): readonly string[] => {
 
 export const formatDiff = (difference: Difference, options: { readonly ascii?: boolean } = {}): readonly string[] => {
   const { a, b, inputs, same, common, before, counts } = difference
-  const rows = readable(difference)
+  const rows = diffRowsOf(difference)
   const shown = before
     .filter(({ kind }) => kind !== "send" && kind !== "write" && kind !== "sync")
     .slice(-rowsBefore)

@@ -49,7 +49,7 @@ const joined = (rows: readonly Pair[]): readonly Pair[] => {
 }
 
 /** The readable rows after the two runs diverge. */
-export const readable = ({ rows }: Difference): readonly DiffRow[] => {
+export const diffRowsOf = ({ rows }: Difference): readonly DiffRow[] => {
   const isLoud = (each: SharedEntry | undefined) => each !== undefined && !redundant.has(each.kind)
   const inA = new Set(rows.map(({ a }) => a?.meaning))
   const both = new Set(rows.flatMap(({ b }) => (b !== undefined && inA.has(b.meaning) ? [b.meaning] : [])))

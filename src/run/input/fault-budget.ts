@@ -116,7 +116,7 @@ const damagesIn = ({ nodes }: ResolvedPart, faults: readonly Fault[]): readonly 
   faults.filter((fault) => isDamage(fault) && nodes.some(({ id }) => id === fault.target))
 
 /** For each class of faults in which a part's budget is exceeded, the faults that exceed it. */
-export const exceeded = (
+export const faultsOverBudget = (
   part: ResolvedPart,
   faults: readonly Fault[],
   calmAt: number,
@@ -160,7 +160,7 @@ export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode:
   const kept: Fault[] = []
   for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
     const fits = parts.every((part) => {
-      const excess = exceeded(part, [...kept, fault], input.calmAt)
+      const excess = faultsOverBudget(part, [...kept, fault], input.calmAt)
       return !excess.has("damage") && !excess.has("time") && (mode === "any-outage" || !excess.has("absence"))
     })
     if (fits) kept.push(fault)

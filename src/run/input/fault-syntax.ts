@@ -6,15 +6,15 @@
  */
 import * as Result from "effect/Result"
 import {
-  type Aim,
   type Fault,
   type FaultKind,
   faultKinds,
   faultShape,
   groupsOf,
   linkEnds,
-  messageAim,
   nodesOf,
+  parseMessageTarget,
+  type TargetKind,
   type Unit,
 } from "#world"
 
@@ -50,7 +50,7 @@ const ranges: Readonly<Record<Exclude<Unit, "none">, readonly [min: number, max:
 }
 
 /** Example targets and values for error messages. */
-const exampleTarget: Readonly<Record<Aim, string>> = {
+const exampleTarget: Readonly<Record<TargetKind, string>> = {
   link: "n1->n2",
   node: "n1",
   nodes: "n1+n2",
@@ -67,8 +67,8 @@ const exampleValue: Readonly<Record<Unit, string>> = {
   ppm: "=+5%",
 }
 const example = (kind: FaultKind): string => {
-  const { aim, unit, instant, optional } = faultShape(kind)
-  return `${kind}:${exampleTarget[aim]}${optional ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
+  const { targetKind, unit, instant, optional } = faultShape(kind)
+  return `${kind}:${exampleTarget[targetKind]}${optional ? "" : exampleValue[unit]}@2s${instant ? "" : "+1s"}`
 }
 
 /** Quotes untrusted text for a one-line message: replaces control characters, and truncates it to 80 characters. */
@@ -105,7 +105,7 @@ const editDistance = (from: string, to: string): number => {
 }
 
 /** The name that a misspelled word probably means; undefined if no name is similar. */
-export const nearest = (word: string, names: readonly string[]): string | undefined => {
+export const closestName = (word: string, names: readonly string[]): string | undefined => {
   if (word.length === 0 || word.length > 100) return undefined
   const lower = word.toLowerCase()
   const far = (name: string) => editDistance(lower, name.toLowerCase())
@@ -131,8 +131,8 @@ const matchBySegment = (word: string, names: readonly string[]): string | undefi
  * The error for an unknown name, such as `unknown fault kind 'crsh'; did you mean crash? valid values: latency, loss,
  * …`.
  */
-export const instead = (word: string, names: readonly string[], noun: string, where = ""): string => {
-  const suggestion = nearest(word, names)
+export const formatUnknownName = (word: string, names: readonly string[], noun: string, where = ""): string => {
+  const suggestion = closestName(word, names)
   const hint = suggestion === undefined ? "" : `did you mean ${suggestion}? `
   return `unknown ${noun} ${quote(word)}${where}; ${hint}${names.length === 0 ? "none is defined" : `valid values: ${names.join(", ")}`}`
 }
@@ -232,7 +232,7 @@ export const formatFaults = (faults: readonly Fault[]): string =>
 const isName = (text: string): boolean => /^[\w.-]+$/.test(text)
 
 /** The nodes, clients, regions and wildcards in a target; undefined if the target has the wrong form for its kind. */
-const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
+const namesIn = (target: string, aim: TargetKind): readonly string[] | undefined => {
   const named = (names: readonly string[] | undefined) => (names?.every(isName) ? names : undefined)
   switch (aim) {
     case "link": {
@@ -240,7 +240,7 @@ const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
       return ends?.every((end) => end === "*" || isName(end)) ? ends : undefined
     }
     case "message": {
-      const message = messageAim(target)
+      const message = parseMessageTarget(target)
       return message && !/[\s,=@]/.test(message.key) ? named([message.from, message.to]) : undefined
     }
     case "groups":
@@ -255,9 +255,9 @@ const namesIn = (target: string, aim: Aim): readonly string[] | undefined => {
 
 /** Checks a fault's target, mode, value and duration independently of any scenario. Returns the error, or undefined. */
 const shapeError = (fault: Fault): string | undefined => {
-  const { aim, unit, modes, instant, optional } = faultShape(fault.kind)
+  const { targetKind, unit, modes, instant, optional } = faultShape(fault.kind)
   const error = (what: string) => `${what} in ${quote(formatFault(fault))}; write it like ${example(fault.kind)}`
-  if (namesIn(fault.target, aim) === undefined)
+  if (namesIn(fault.target, targetKind) === undefined)
     return error(`${quote(fault.target)} is not a valid target for ${fault.kind}`)
   if (fault.mode !== undefined && !modes.includes(fault.mode)) {
     const may = modes.length === 0 ? `${fault.kind} has no modes` : `${fault.kind} has the modes ${modes.join(", ")}`
@@ -281,23 +281,23 @@ const shapeError = (fault: Fault): string | undefined => {
 export const checkFault = (fault: Fault, world: Targets): string | undefined => {
   const error = shapeError(fault)
   if (error !== undefined) return error
-  const { aim, family } = faultShape(fault.kind)
+  const { targetKind, family } = faultShape(fault.kind)
   const where = `in ${quote(formatFault(fault))}`
   // A client has no disk or clock of its own, and is never restarted.
-  const onNodes = family !== "network" && aim !== "region"
-  const known = aim === "region" ? world.regions : onNodes ? world.nodes : [...world.nodes, ...world.clients]
-  for (const name of namesIn(fault.target, aim) ?? []) {
+  const onNodes = family !== "network" && targetKind !== "region"
+  const known = targetKind === "region" ? world.regions : onNodes ? world.nodes : [...world.nodes, ...world.clients]
+  for (const name of namesIn(fault.target, targetKind) ?? []) {
     if (name === "*" || known.includes(name)) continue
     if (onNodes && world.clients.includes(name)) {
       return `${name} is a client, but ${fault.kind} applies only to nodes, ${where}; valid nodes: ${world.nodes.join(", ")}`
     }
-    const noun = aim === "region" ? "region" : "node"
-    return instead(name, known, noun, ` ${where}`)
+    const noun = targetKind === "region" ? "region" : "node"
+    return formatUnknownName(name, known, noun, ` ${where}`)
   }
   if (fault.kind === "slow-cpu" && !world.workers.includes(fault.target)) {
     return `${fault.target} has no simulated CPU work to slow down, ${where}; use slow for its disk or latency for its links`
   }
-  if (aim === "groups") {
+  if (targetKind === "groups") {
     const [left, right] = groupsOf(fault.target) ?? [[], []]
     const both = left.find((name) => right.includes(name))
     if (both !== undefined) return `${both} is on both sides ${where}; the two groups of a partition must not overlap`
@@ -309,7 +309,7 @@ const parseFault = (text: string, id: string): Result.Result<Fault, string> => {
   const where = `in ${quote(text)}`
   const word = /^[^:=@]*/.exec(text)?.[0] ?? ""
   if (!isKind(word)) {
-    return Result.fail(instead(word, kinds, "fault kind", ` ${where}`))
+    return Result.fail(formatUnknownName(word, kinds, "fault kind", ` ${where}`))
   }
   const like = `write it like ${example(word)}`
   if (text[word.length] !== ":") return Result.fail(`missing target ${where}; ${like}`)

@@ -8,7 +8,7 @@ import { Fault, Id, Micros } from "#world"
 export const inputFormat = 1
 
 /** The maximum length of a run (24 hours), in microseconds. */
-export const latest = 24 * 60 * 60 * 1_000_000
+export const maxRunMicros = 24 * 60 * 60 * 1_000_000
 
 /** The major version of Node in this process. */
 export const nodeRelease = Number.parseInt(process.versions.node, 10)

@@ -19,7 +19,7 @@ import { hashText } from "#sim"
 import type { Fault } from "#world"
 import { inPart } from "../resolve.ts"
 import { firstViolated, type RunResult } from "../result.ts"
-import { named, type Scenario } from "../scenario/scenario.ts"
+import { findByName, type Scenario } from "../scenario/scenario.ts"
 import { formatFault, formatFaults, formatTime, parseFaults, parseTime, quote } from "./fault-syntax.ts"
 import { Input, inputFormat, type Versions, versions } from "./input.ts"
 
@@ -239,7 +239,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     ...(node ? { node } : {}),
   })
   return Result.flatMap(input, (whole) => {
-    const known = named(scenarios, whole.scenario)
+    const known = findByName(scenarios, whole.scenario)
     const operations = isScript ? scriptOperations(known, whole) : whole.operations
     return operations === undefined
       ? Result.fail(
@@ -325,7 +325,7 @@ const fileErrors: Readonly<Record<string, string>> = {
   EROFS: "the file system is read-only",
 }
 /** A short description of a file system error. */
-export const trouble = (error: unknown): string => {
+export const formatFileError = (error: unknown): string => {
   const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "unknown error"
   return fileErrors[code] ?? code
 }
@@ -336,7 +336,7 @@ export const writeText = (path: string, text: string): Result.Result<void, strin
     writeFileSync(path, text)
     return Result.succeed(undefined)
   } catch (error) {
-    return Result.fail(`cannot write ${quote(path)}: ${trouble(error)}`)
+    return Result.fail(`cannot write ${quote(path)}: ${formatFileError(error)}`)
   }
 }
 
@@ -367,7 +367,7 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
       closeSync(file)
     }
   } catch (error) {
-    return refuse(trouble(error))
+    return refuse(formatFileError(error))
   }
   try {
     const value: unknown = JSON.parse(text)
@@ -392,7 +392,7 @@ export const readSaved = (path: string): Result.Result<Recorded, string> => {
 }
 
 /** Quotes a command-line argument for a POSIX shell, if necessary. */
-export const shellWord = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\w:@=+.,%/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
 
 /** The `--param` flags of a scenario with fixed parameters, each after a space. */
@@ -418,7 +418,7 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
     const again =
       added.length > 0 ? Result.getOrElse(parseFaults(formatFaults(added), story.faults.length + 1), () => []) : []
     if (isDeepStrictEqual(input.faults, [...story.faults, ...again])) {
-      const faults = added.length > 0 ? ` --faults ${shellWord(formatFaults(added))}` : ""
+      const faults = added.length > 0 ? ` --faults ${shellQuote(formatFaults(added))}` : ""
       return `${run}${faults}`
     }
   }
@@ -427,10 +427,10 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
 }
 
 /** Appends a `--load` flag for each of the user's files to a command. */
-export const withLoaded = (command: string, load: readonly string[]): string =>
-  [command, ...load.map((file) => `--load ${shellWord(file)}`)].join(" ")
+export const withLoadFlags = (command: string, load: readonly string[]): string =>
+  [command, ...load.map((file) => `--load ${shellQuote(file)}`)].join(" ")
 
 export const replayLine = (result: RunResult, load: readonly string[]): string => {
   const command = replayCommand(result) ?? "too long for a token: --save FILE, then snowglobe replay FILE"
-  return `replay  ${withLoaded(command, load)}`
+  return `replay  ${withLoadFlags(command, load)}`
 }

@@ -2,17 +2,17 @@
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { resolve, targetsOf, wrongWith } from "../resolve.ts"
+import { resolve, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
-import { checkFault, formatTime, instead, nextOrdinal, parseFaults, quote } from "./fault-syntax.ts"
-import { type Input, latest } from "./input.ts"
+import { checkFault, formatTime, formatUnknownName, nextOrdinal, parseFaults, quote } from "./fault-syntax.ts"
+import { type Input, maxRunMicros } from "./input.ts"
 
 /** The limit on faults. With more, attributing events to faults takes longer than the run. */
 const maxFaults = 400
 
 /** Checks that an input is valid for a scenario. Returns a one-line error, or undefined. */
-export const wrongInput = (scenario: Scenario, input: Input): string | undefined => {
-  const error = wrongWith(scenario, input)
+export const validateInput = (scenario: Scenario, input: Input): string | undefined => {
+  const error = validateDesignAndSize(scenario, input)
   if (error !== undefined) return error
   if (input.faults.length > maxFaults)
     return `the input has ${input.faults.length} faults, but the limit is ${maxFaults}`
@@ -23,7 +23,7 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
   }
   const unknownNode = input.core.find((node) => !targets.nodes.includes(node))
   if (unknownNode !== undefined)
-    return instead(unknownNode, targets.nodes, "node", " in the input's core (the nodes that recover)")
+    return formatUnknownName(unknownNode, targets.nodes, "node", " in the input's core (the nodes that recover)")
   const calls = new Map(
     resolve(scenario, input).flatMap(({ system, clients }) =>
       clients.map(({ id }) => [id, Schema.decodeUnknownOption(system.call)] as const),
@@ -31,10 +31,10 @@ export const wrongInput = (scenario: Scenario, input: Input): string | undefined
   )
   for (const { id, client, call } of input.operations) {
     const read = calls.get(client)
-    if (read === undefined) return instead(client, [...calls.keys()], "client", ` in operation ${quote(id)}`)
+    if (read === undefined) return formatUnknownName(client, [...calls.keys()], "client", ` in operation ${quote(id)}`)
     if (Option.isNone(read(call))) return `operation ${quote(id)} is not a valid call for ${scenario.name}`
   }
-  return input.until > latest
+  return input.until > maxRunMicros
     ? `the run ends at ${formatTime(input.until)}, but a run lasts at most 24 hours`
     : undefined
 }
@@ -61,7 +61,7 @@ export const withFaults = (
     const error = checkFault(fault, targets)
     if (error !== undefined) return Result.fail(error)
     const { kind, at } = fault
-    if (at > latest) return Result.fail(`${kind} at ${formatTime(at)} is too late; a run lasts at most 24 hours`)
+    if (at > maxRunMicros) return Result.fail(`${kind} at ${formatTime(at)} is too late; a run lasts at most 24 hours`)
     if (endIsGiven && at >= input.until) {
       return Result.fail(
         `${kind} at ${formatTime(at)} would come after the end of the run at ${formatTime(input.until)}`,
@@ -71,7 +71,7 @@ export const withFaults = (
   const late = faults.filter(({ at }) => at >= input.calmAt)
   const calmAt = Math.max(
     input.calmAt,
-    ...late.map((fault) => Math.min(fault.at + (fault.for ?? defaultLateFaultDuration), latest)),
+    ...late.map((fault) => Math.min(fault.at + (fault.for ?? defaultLateFaultDuration), maxRunMicros)),
   )
   const until = endIsGiven ? input.until : input.until + calmAt - input.calmAt
   return Result.succeed({ ...input, faults: [...input.faults, ...faults], calmAt: Math.min(calmAt, until), until })

@@ -1,10 +1,10 @@
 /** `defineScenario`: defines a scenario for one system, with defaults for everything else. */
 import type { Design, System } from "#kit"
 import { callingFile, draw, hashText } from "#sim"
-import { ordinaryTopology, type Topology } from "#world"
+import { defaultTopology, type Topology } from "#world"
 import { drawValues } from "./draw-values.ts"
 import type { Scenario } from "./scenario.ts"
-import { ordinaryStorm, type StormOptions } from "./storm.ts"
+import { defaultStormOptions, type StormOptions } from "./storm.ts"
 import { defineStory, type Story } from "./story.ts"
 
 // biome-ignore lint/suspicious/noExplicitAny: existential over a system's Call and Session
@@ -51,8 +51,8 @@ export interface ScenarioOutline<S extends AnySystem = AnySystem> {
 }
 
 /** Slow disks and many operations make it likely that a fault interrupts work in progress. */
-const usualTopology: Topology = { ...ordinaryTopology, sync: [1000, 20_000] }
-const usualStorm: StormOptions = { ...ordinaryStorm, operations: 200 }
+const usualTopology: Topology = { ...defaultTopology, sync: [1000, 20_000] }
+const usualStorm: StormOptions = { ...defaultStormOptions, operations: 200 }
 
 const storyCalls = 12
 const usualStoryMillis = 2000
@@ -92,7 +92,7 @@ const scenarioIn = (outline: ScenarioOutline): Scenario => {
   const longest = Math.max(0, ...system.invariants.map(({ within = 0 }) => within / 1000))
   const storm = {
     ...usualStorm,
-    settleMillis: Math.max(ordinaryStorm.settleMillis, longest + afterDeadline),
+    settleMillis: Math.max(defaultStormOptions.settleMillis, longest + afterDeadline),
     ...outline.storm,
   }
   const part = {

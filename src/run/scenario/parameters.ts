@@ -1,7 +1,7 @@
 /** `--param`: a scenario in which some parameters are fixed, in its scripted run and in every random run. */
 import * as Result from "effect/Result"
 import type { Size } from "#kit"
-import { checkFault, formatFault, nearest, quote } from "../input/fault-syntax.ts"
+import { checkFault, closestName, formatFault, quote } from "../input/fault-syntax.ts"
 import type { Input } from "../input/input.ts"
 import { inPart, resolve, targetsOf } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
@@ -64,7 +64,7 @@ export const withParameters = (scenario: Scenario, fixed: Size = {}): Result.Res
   for (const [name, value] of Object.entries(fixed)) {
     const parameter = known.find((each) => each.name === name)
     if (parameter === undefined) {
-      const suggestion = nearest(
+      const suggestion = closestName(
         name,
         known.map((each) => each.name),
       )

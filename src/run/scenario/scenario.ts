@@ -59,7 +59,7 @@ export interface Scenario {
 }
 
 /** Finds an element by its name or by one of its aliases. */
-export const named = <A extends { readonly name: string; readonly aliases?: readonly string[] }>(
+export const findByName = <A extends { readonly name: string; readonly aliases?: readonly string[] }>(
   all: readonly A[],
   name: string,
 ): A | undefined => all.find((each) => each.name === name || each.aliases?.includes(name))

@@ -8,7 +8,7 @@
 import * as fc from "fast-check"
 import type { Size } from "#kit"
 import { below, hashText, join, type Strategy } from "#sim"
-import { type Family, type Fault, type FaultKind, faultKinds, faultShape, strikesOneMessage } from "#world"
+import { type Family, type Fault, type FaultKind, faultKinds, faultShape, targetsOneMessage } from "#world"
 import { type StormMode, withinBudget } from "../input/fault-budget.ts"
 import { checkFault, type Targets } from "../input/fault-syntax.ts"
 import { type Input, inputFormat } from "../input/input.ts"
@@ -28,7 +28,7 @@ export interface StormOptions {
   readonly parameters: "all" | readonly string[]
 }
 
-export const ordinaryStorm: StormOptions = {
+export const defaultStormOptions: StormOptions = {
   millis: 4000,
   operations: 100,
   faults: 24,
@@ -62,7 +62,7 @@ const targetNode = (nodes: readonly string[], a: number, victim: number): string
 /** A target for a kind of fault, selected by the random numbers `a` and `b`. */
 const target = (kind: FaultKind, targets: Targets, a: number, b: number, victim: number): string => {
   const { nodes, clients, regions } = targets
-  switch (faultShape(kind).aim) {
+  switch (faultShape(kind).targetKind) {
     case "node":
       return targetNode(nodes, a, victim)
     case "region":
@@ -111,7 +111,7 @@ const amountOf = (kind: FaultKind, draw: number): number | undefined => {
 }
 
 /** Storms omit faults on single messages, because a message's key is known only from a trace. */
-const stormKinds = (Object.keys(faultKinds) as FaultKind[]).filter((kind) => !strikesOneMessage(kind))
+const stormKinds = (Object.keys(faultKinds) as FaultKind[]).filter((kind) => !targetsOneMessage(kind))
 
 /** Faults that can cause a failover without the old leader's knowledge have a higher weight. */
 const kindWeights: Partial<Record<FaultKind, number>> = { partition: 6, crash: 4, pause: 2, isolate: 2 }
@@ -207,7 +207,7 @@ export const normalise = (scenario: Scenario, input: Input): Input => {
 /** The arbitrary for a scenario's random inputs. It is built lazily, because most commands generate none. */
 export const storm = (
   scenario: Pick<Scenario, "name" | "parts">,
-  options: StormOptions = ordinaryStorm,
+  options: StormOptions = defaultStormOptions,
 ): fc.Arbitrary<Input> => new StormArbitrary((fixed) => stormsOf(scenario, options, fixed))
 
 export class StormArbitrary<A = Input> extends fc.Arbitrary<A> {

@@ -1,7 +1,7 @@
 /** Scripted scenarios: a compact notation for a workload and its faults, and its conversion to a `Scenario`. */
 
 import * as Result from "effect/Result"
-import { ordinaryTopology, type Topology, toId } from "#world"
+import { defaultTopology, type Topology, toId } from "#world"
 import { parseFaults } from "../input/fault-syntax.ts"
 import { type Input, inputFormat, type Operation } from "../input/input.ts"
 import { inPart, resolve } from "../resolve.ts"
@@ -23,7 +23,7 @@ export const partOf =
     system,
     design: more.design ?? {},
     parameters: more.parameters ?? {},
-    topology: { ...ordinaryTopology, ...more.topology },
+    topology: { ...defaultTopology, ...more.topology },
   })
 
 /** One call of a script. `at` is in milliseconds, and clients are numbered from 1. */

@@ -8,7 +8,7 @@ import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
 import type { Input } from "../input/input.ts"
 import { resolve } from "../resolve.ts"
 import type { RunResult } from "../result.ts"
-import { nameOfFault, sayFault } from "./format-fault.ts"
+import { describeFault, nameOfFault } from "./format-fault.ts"
 import { few, plural } from "./wrap.ts"
 
 const reasonLabels: Readonly<Record<string, string>> = {
@@ -18,16 +18,16 @@ const reasonLabels: Readonly<Record<string, string>> = {
 } satisfies Partial<Record<Reason, string>>
 
 /** Formats the reason why a message was dropped or held: `"clogged"` becomes `"link stalled"`. */
-export const sayReason = (reason = "none"): string => reasonLabels[reason] ?? reason
+export const formatDropReason = (reason = "none"): string => reasonLabels[reason] ?? reason
 
 /** Why a message is delayed: it is held, or its connection retransmits it. */
 const formatHoldReason = (reason: Reason | undefined): string =>
   reason === "clogged" || reason === "receiver paused"
-    ? `held, ${sayReason(reason)}`
-    : `${sayReason(reason)}, will be retransmitted`
+    ? `held, ${formatDropReason(reason)}`
+    : `${formatDropReason(reason)}, will be retransmitted`
 
 /** The fields of a run that formatting needs. They are read on each use, because a run in progress changes. */
-export type Describable = Pick<RunResult, "scenario" | "input" | "world" | "trace">
+export type FormattableRun = Pick<RunResult, "scenario" | "input" | "world" | "trace">
 
 /** The value of a disk entry in the trace. */
 interface DiskAction {
@@ -43,7 +43,7 @@ const timeOfDay = /(?<![\w.])\d{13}(?!\w|\.\d)/g
  * Makes a system's text fit for display: one line, without control characters. Unix timestamps within `until` of the
  * run's start become milliseconds since the start, like all other times.
  */
-export const legible =
+export const textSanitizer =
   ({ until }: Pick<Input, "until">) =>
   (text: string): string =>
     printable(text).replace(timeOfDay, (digits) => {
@@ -52,9 +52,9 @@ export const legible =
     })
 
 /** Returns a function that formats the trace entries of one run. */
-export const entryDescriber = (result: Describable): ((entry: Entry) => string) => {
+export const entryFormatter = (result: FormattableRun): ((entry: Entry) => string) => {
   const parts = new Map(resolve(result.scenario, result.input).map((part) => [part.as, part]))
-  const sanitize = legible(result.input)
+  const sanitize = textSanitizer(result.input)
   const label = (node: number, thing: unknown, call?: unknown): string => {
     const part = parts.get(result.world.nodes[node]?.part ?? "")
     return part === undefined ? "" : sanitize(part.system.say(thing, call, part.parameters))
@@ -89,10 +89,10 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
       }
       case Kind.fault:
         return faultShape((value as Fault).kind).instant
-          ? sayFault(value as Fault)
-          : `${sayFault(value as Fault)} begins`
+          ? describeFault(value as Fault)
+          : `${describeFault(value as Fault)} begins`
       case Kind.heal:
-        return `${sayFault(value as Fault)} ends`
+        return `${describeFault(value as Fault)} ends`
       case Kind.crash: {
         const { lost, torn } = value as { readonly lost: number; readonly torn: number }
         const tail = [
@@ -118,7 +118,7 @@ export const entryDescriber = (result: Describable): ((entry: Entry) => string) 
       case Kind.damage:
         return `disk damaged: ${nameOfFault((value as { readonly how?: string }).how ?? "rot")}`
       case Kind.drop:
-        return `${format(result.trace.entry(entry.cause))}: ${sayReason(reasons[entry.detail])}`
+        return `${format(result.trace.entry(entry.cause))}: ${formatDropReason(reasons[entry.detail])}`
       case Kind.hold:
         return `${format(result.trace.entry(entry.cause))}: ${formatHoldReason(reasons[entry.detail])}`
       case Kind.duplicate:

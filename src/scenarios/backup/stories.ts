@@ -1,7 +1,7 @@
 /** What an archive does not have when it is needed, and what becomes of a nightly backup that takes too long (000:61 to 73). */
 import { defineScenario, every } from "#run"
 import { backup } from "#systems"
-import { ordinaryTopology } from "#world"
+import { defaultTopology } from "#world"
 
 /** An hour takes a second. The stories begin on a Monday at midnight. */
 const hour = 1000
@@ -18,7 +18,7 @@ export const missingSegment = defineScenario({
   summary: "WAL gap: the archive is unreachable for 2 hours, and the primary deletes its log after 1 hour.",
   design: { retention: "fixed-time", verify: "none" },
   parameters: { days: 1 },
-  topology: ordinaryTopology,
+  topology: defaultTopology,
   expects: "violated",
   about: ["losses-stay-within-the-rpo"],
   opening: {
@@ -47,7 +47,7 @@ export const slowBackup = defineScenario({
   summary: "Slow backup: a nightly backup takes 14 hours, but still ends before the next one starts.",
   design: { overlap: "start", verify: "none" },
   parameters: { days: 1, hours: 14 },
-  topology: ordinaryTopology,
+  topology: defaultTopology,
   about: ["one-backup-at-a-time"],
   opening: {
     at: 12_000_000,
@@ -66,7 +66,7 @@ export const overlappingDumps = defineScenario({
   summary: "Overlapping backups: a nightly backup takes 25 hours, and the next one starts before it ends.",
   design: { overlap: "start", verify: "none" },
   parameters: { days: 1, hours: 25 },
-  topology: ordinaryTopology,
+  topology: defaultTopology,
   expects: "violated",
   about: ["one-backup-at-a-time"],
   opening: {
@@ -83,7 +83,7 @@ export const untested = defineScenario({
   name: "backup/untested",
   summary: "Untested backup: a bit flips in the archive on Tuesday, and the primary loses its disk on Thursday.",
   design: { verify: "none" },
-  topology: ordinaryTopology,
+  topology: defaultTopology,
   expects: "violated",
   about: ["losses-stay-within-the-rpo"],
   opening: { at: 71_500_000, question: "primary burns down. Is everything in the archive?", selects: "primary" },

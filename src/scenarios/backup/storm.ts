@@ -1,5 +1,5 @@
 /** Two days of faults, and four to get over them: what the matrix is judged on. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { backup } from "#systems"
 
 interface Call {
@@ -27,5 +27,5 @@ export const backupStorm = defineStory(
     calmAt: 48_000,
     until: 144_000,
   },
-  { ...ordinaryStorm, millis: 48_000, settleMillis: 96_000, operations: 100 },
+  { ...defaultStormOptions, millis: 48_000, settleMillis: 96_000, operations: 100 },
 )

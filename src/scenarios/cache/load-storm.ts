@@ -1,5 +1,5 @@
 /** Every family of faults against caches that carry a site. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { cacheLoad } from "#systems"
 
 export const cacheLoadStorm = defineStory<{ readonly _tag: string; readonly key?: number }>(
@@ -21,5 +21,5 @@ export const cacheLoadStorm = defineStory<{ readonly _tag: string; readonly key?
     calmAt: 5000,
     until: 30_000,
   },
-  { ...ordinaryStorm, operations: 15, settleMillis: 22_000 },
+  { ...defaultStormOptions, operations: 15, settleMillis: 22_000 },
 )

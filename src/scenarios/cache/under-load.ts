@@ -1,10 +1,10 @@
 /** What a cache carries shows when it is lost. Each begins after ten seconds, and all is told of the seconds after. */
-import { defineStory, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, partOf } from "#run"
 import { cacheLoad } from "#systems"
 
 const part = partOf(cacheLoad)
 const ends = { calmAt: 80_000, until: 83_000 }
-const options = { ...ordinaryStorm, settleMillis: 40_000, operations: 3 }
+const options = { ...defaultStormOptions, settleMillis: 40_000, operations: 3 }
 const about = ["recovers-after-faults"]
 
 /** A cache that comes back empty answers nothing, and the database gets all that it has answered (002:51). */

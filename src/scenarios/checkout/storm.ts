@@ -1,5 +1,5 @@
 /** Every family of faults against a shop that sees its orders through: what the matrix is judged on. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { checkout } from "#systems"
 
 const declined = ["", "charge", "", "ship"]
@@ -24,5 +24,5 @@ export const checkoutStorm = defineStory(
     calmAt: 3300,
     until: 30_000,
   },
-  { ...ordinaryStorm, millis: 2000, faults: 16, parameters: ["clients"] },
+  { ...defaultStormOptions, millis: 2000, faults: 16, parameters: ["clients"] },
 )

@@ -1,5 +1,5 @@
 /** Every family of faults against the sound design: what the matrix is judged on. */
-import { ordinaryStorm } from "#run"
+import { defaultStormOptions } from "#run"
 import { earth, geodns } from "#systems"
 import { buy, change, defineStory, every, look, part, visit, type What } from "./stories.ts"
 
@@ -61,5 +61,5 @@ export const geodnsStorm = defineStory(
     calmAt: 4800,
     until: 13_600,
   },
-  { ...ordinaryStorm, millis: 2000, operations: 50, settleMillis: 9000, parameters: [] },
+  { ...defaultStormOptions, millis: 2000, operations: 50, settleMillis: 9000, parameters: [] },
 )

@@ -1,5 +1,5 @@
 /** Every family of faults against the sound way to flush a list: what the matrix is judged on. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { list } from "#systems"
 
 interface Call {
@@ -25,5 +25,5 @@ export const listStorm = defineStory(
     calmAt: 3300,
     until: 30_000,
   },
-  { ...ordinaryStorm, parameters: ["clients"] },
+  { ...defaultStormOptions, parameters: ["clients"] },
 )

@@ -3,7 +3,7 @@
  * from the head, stored, and as many are trimmed from the head. A hundredth of the article's ten thousand a second: a
  * hundred events a second, and ten read at a time instead of a thousand.
  */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { list } from "#systems"
 
 export const trimRace = defineStory(
@@ -25,5 +25,5 @@ export const trimRace = defineStory(
     calmAt: 11_500,
     until: 40_000,
   },
-  { ...ordinaryStorm, parameters: ["clients"] },
+  { ...defaultStormOptions, parameters: ["clients"] },
 )

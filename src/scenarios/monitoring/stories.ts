@@ -1,5 +1,5 @@
 /** What a dashboard gets wrong. Each story is told under the design that is to blame. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { monitoring } from "#systems"
 
 const part = partOf(monitoring)
@@ -11,7 +11,7 @@ interface Call {
 const orders = (times: number) =>
   every<Call>(50, times, (at, nth) => ({ at, client: 1 + (nth % 10), call: { _tag: "order" } }), 1000)
 const asks = (at: number, tag: string) => ({ at, client: 1, call: { _tag: tag } })
-const options = { ...ordinaryStorm, parameters: [] }
+const options = { ...defaultStormOptions, parameters: [] }
 
 /** The mean of ten percentiles is none (004:786). */
 export const slowServer = defineStory(

@@ -1,5 +1,5 @@
 /** Half an hour of faults: whoever wakes people needs minutes. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { monitoring } from "#systems"
 
 const minute = 60_000
@@ -28,7 +28,7 @@ export const monitoringStorm = defineStory(
     until: 31 * minute,
   },
   {
-    ...ordinaryStorm,
+    ...defaultStormOptions,
     millis: 30 * minute,
     settleMillis: minute,
     operations: 80,

@@ -2,7 +2,7 @@
  * A reader freezes in the middle of a batch, is given up, and its partition goes to another. When it wakes, it goes on where
  * it was: nothing tells it that somebody else has read on.
  */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { partitionedLog } from "#systems"
 
 export const rebalance = defineStory(
@@ -21,5 +21,5 @@ export const rebalance = defineStory(
     calmAt: 4000,
     until: 20_000,
   },
-  { ...ordinaryStorm, parameters: ["clients"] },
+  { ...defaultStormOptions, parameters: ["clients"] },
 )

@@ -1,5 +1,5 @@
 /** Every family of faults against a log whose partitions are shared by its readers: what the matrix is judged on. */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { partitionedLog } from "#systems"
 
 export const partitionedLogStorm = defineStory(
@@ -20,5 +20,5 @@ export const partitionedLogStorm = defineStory(
     calmAt: 3300,
     until: 30_000,
   },
-  { ...ordinaryStorm, millis: 2000, faults: 16, parameters: ["clients"] },
+  { ...defaultStormOptions, millis: 2000, faults: 16, parameters: ["clients"] },
 )

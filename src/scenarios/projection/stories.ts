@@ -1,5 +1,5 @@
 /** What the stories of the event store are made of. */
-import { ordinaryStorm, partOf, type StoryCall } from "#run"
+import { defaultStormOptions, partOf, type StoryCall } from "#run"
 import { projection } from "#systems"
 
 export { defineStory, every } from "#run"
@@ -25,4 +25,4 @@ export const add = (
 export const ask = (at: number, client: number, call: Call): Asked => ({ at, client, call })
 
 /** Of what such stories are shaken with: who takes part and how slow they are is what they are about. */
-export const storms = { ...ordinaryStorm, millis: 3000, operations: 60, parameters: ["clients"] } as const
+export const storms = { ...defaultStormOptions, millis: 3000, operations: 60, parameters: ["clients"] } as const

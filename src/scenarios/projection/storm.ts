@@ -1,5 +1,5 @@
 /** Every family of faults against the sound store and all who follow it: what the matrix is judged on. */
-import { ordinaryStorm } from "#run"
+import { defaultStormOptions } from "#run"
 import { projection } from "#systems"
 import { add, ask, defineStory, every, part } from "./stories.ts"
 
@@ -65,5 +65,5 @@ export const projectionStorm = defineStory(
     until: 25_000,
   },
   // Everybody takes part: what a storm is about is who was interrupted.
-  { ...ordinaryStorm, millis: 3000, operations: 60, parameters: [] },
+  { ...defaultStormOptions, millis: 3000, operations: 60, parameters: [] },
 )

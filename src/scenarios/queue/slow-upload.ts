@@ -4,7 +4,7 @@
  * megabits a second, and two seconds at the 20 that people have at home.
  */
 import { queue } from "#systems"
-import { ordinaryTopology } from "#world"
+import { defaultTopology } from "#world"
 import { every, publish, tell } from "./stories.ts"
 
 /** A picture of 5 MB, and five seconds of work on it. */
@@ -12,7 +12,7 @@ const partAt = (uplink: number) => ({
   system: queue,
   design: {},
   parameters: { clients: 1, picture: 5000, uplink, work: 5000, lease: 2000 },
-  topology: ordinaryTopology,
+  topology: defaultTopology,
 })
 
 export const slowUpload = tell(

@@ -1,12 +1,12 @@
 /** What the stories of the queue are made of. */
 import * as shared from "#run"
-import { ordinaryStorm, type StormOptions } from "#run"
+import { defaultStormOptions, type StormOptions } from "#run"
 import { queue } from "#systems"
 
 export { every } from "#run"
 
 /** Storms leave alone how long work takes: what needs ten seconds a message is not done when faults have stopped, whatever the design. */
-const stormOptions: StormOptions = { ...ordinaryStorm, parameters: ["clients", "lease", "tries"] }
+const stormOptions: StormOptions = { ...defaultStormOptions, parameters: ["clients", "lease", "tries"] }
 
 /** A scenario that tells a story, and is shaken by storms. */
 export const tell = (

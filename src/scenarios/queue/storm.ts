@@ -1,5 +1,5 @@
 /** Every family of faults against the sound queue: what the matrix is judged on. */
-import { ordinaryStorm } from "#run"
+import { defaultStormOptions } from "#run"
 import { queue } from "#systems"
 import { every, part, publish, tell } from "./stories.ts"
 
@@ -25,5 +25,5 @@ export const queueStorm = tell(
     calmAt: 3300,
     until: 30_000,
   },
-  { ...ordinaryStorm, millis: 2000, faults: 16, parameters: ["clients", "tries"] },
+  { ...defaultStormOptions, millis: 2000, faults: 16, parameters: ["clients", "tries"] },
 )

@@ -1,5 +1,5 @@
 /** Every family of faults against the sound log: what the matrix is judged on. */
-import { type Input, ordinaryStorm, type Scenario } from "#run"
+import { defaultStormOptions, type Input, type Scenario } from "#run"
 import { replication } from "#systems"
 import { defineStory, every, part, read, write } from "./stories.ts"
 
@@ -25,7 +25,7 @@ const oneKey = defineStory(
     calmAt: 3800,
     until: 20_000,
   }),
-  { ...ordinaryStorm, parameters: ["nodes", "clients", "apply", "lag"] },
+  { ...defaultStormOptions, parameters: ["nodes", "clients", "apply", "lag"] },
 )
 
 /** With one key, a read or write of the wrong key would go unnoticed. So a quarter of the random runs have two. */

@@ -6,7 +6,7 @@
  */
 import type { Input, Scenario } from "#run"
 import { ring } from "#systems"
-import { ordinaryTopology } from "#world"
+import { defaultTopology } from "#world"
 import { every, get, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 
@@ -14,7 +14,7 @@ const store = (placement: string) => ({
   system: ring,
   design: { placement },
   parameters: { shards: 4, spare: 4, keys: 400, pace: 0, clients: 8 },
-  topology: ordinaryTopology,
+  topology: defaultTopology,
 })
 
 const writers = 7

@@ -1,11 +1,11 @@
 /** Every family of faults against the sound store, while it is resharded: what the matrix is judged on. */
-import { ordinaryStorm } from "#run"
+import { defaultStormOptions } from "#run"
 import { ring } from "#systems"
 import { every, get, part, put, resize, tell } from "./stories.ts"
 
 /** Sizes stay: what a storm is about is keys that move, and nodes that only stand by cost time. */
 export const stormOptions = {
-  ...ordinaryStorm,
+  ...defaultStormOptions,
   millis: 2000,
   operations: 50,
   faults: 16,

@@ -2,7 +2,7 @@
  * An index saves what it takes to read a table, and costs a page for every row that is written: the cheapest remedy for a slow page
  * (002:35), and the cause of a slow database (001:47).
  */
-import { defineStory, every, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { table } from "#systems"
 
 interface Call {
@@ -11,7 +11,7 @@ interface Call {
 }
 
 const part = partOf(table)
-const storms = { ...ordinaryStorm, parameters: ["clients"] } as const
+const storms = { ...defaultStormOptions, parameters: ["clients"] } as const
 
 const some = (tag: Call["_tag"], millis: number, times: number, client: number) =>
   every<Call>(millis, times, (at, nth) => ({ at, client, call: { _tag: tag, person: nth % 5 } }), 100)

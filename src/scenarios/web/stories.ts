@@ -1,5 +1,5 @@
 /** What the stories of a busy site have in common. */
-import { every, ordinaryStorm } from "#run"
+import { defaultStormOptions, every } from "#run"
 
 interface Call {
   readonly _tag: string
@@ -11,4 +11,4 @@ export const pages = (times: number) =>
   every<Call>(500, times, (at, nth) => ({ at, client: 1 + (nth % 4), call: { _tag: "page" } }))
 
 /** Its load stays as the story has it. */
-export const busy = { ...ordinaryStorm, parameters: [] }
+export const busy = { ...defaultStormOptions, parameters: [] }

@@ -1,5 +1,5 @@
 /** Every family of faults against the sound site: what the matrix is judged on. */
-import { defineStory, ordinaryStorm, partOf } from "#run"
+import { defaultStormOptions, defineStory, partOf } from "#run"
 import { web } from "#systems"
 import { pages } from "./stories.ts"
 
@@ -22,5 +22,5 @@ export const webStorm = defineStory(
     calmAt: 8000,
     until: 30_000,
   },
-  { ...ordinaryStorm, operations: 200, settleMillis: 21_000 },
+  { ...defaultStormOptions, operations: 200, settleMillis: 21_000 },
 )

@@ -32,7 +32,7 @@ const eventLoopHint = "use an Effect Queue: events from outside the simulation n
 const compressionHint = "use gzipSync and gunzipSync of node:zlib: Node's I/O callbacks do not fire during a run"
 
 /** The modules whose functions are all forbidden, each with a hint on what to use instead. */
-export const closed: Readonly<Record<string, string>> = {
+export const forbiddenModules: Readonly<Record<string, string>> = {
   fs: diskHint,
   "fs/promises": diskHint,
   net: networkHint,
@@ -97,7 +97,7 @@ export const refusingCallback = (module: string, name: string): Replacement =>
   refusing(`${name} of node:${module}`, `use ${name}Sync: Node's I/O callbacks do not fire during a run`)
 
 /** The forbidden globals, each with a hint on what to use instead. */
-export const closedGlobals: Readonly<Record<string, string>> = {
+export const forbiddenGlobals: Readonly<Record<string, string>> = {
   fetch: "call another node with httpClient from snowglobe or client(group, node)",
   WebSocket: networkHint,
   EventSource: networkHint,
@@ -183,7 +183,7 @@ const pinned = new WeakMap<object, unknown>()
 
 export const globals: Virtuals = {
   ...Object.fromEntries(
-    Object.entries(closedGlobals).map(([name, instead]) => [
+    Object.entries(forbiddenGlobals).map(([name, instead]) => [
       name,
       (name === "fetch" ? refusingAsync : refusing)(name, instead),
     ]),

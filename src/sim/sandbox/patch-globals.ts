@@ -9,8 +9,8 @@ import { wrapLocale } from "./locale.ts"
 import {
   type AnyFunction,
   abortAfter,
-  closed,
   defaultToNow,
+  forbiddenModules,
   globals,
   ioClasses,
   ioMethods,
@@ -105,7 +105,7 @@ const withoutWarning = <A>(load: () => A): A => {
 
 const wrapModules = (): void => {
   const load = createRequire(import.meta.url) as (name: string) => Owner
-  for (const [name, instead] of Object.entries(closed)) {
+  for (const [name, instead] of Object.entries(forbiddenModules)) {
     const module = withoutWarning(() => load(`node:${name}`))
     const refusal = name.endsWith("/promises") ? refusingAsync : refusing
     const close = (owner: Owner, key: string) => wrap(owner, key, refusal(`${key} of node:${name}`, instead), true)

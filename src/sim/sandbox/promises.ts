@@ -13,7 +13,7 @@
 import { EventEmitter } from "node:events"
 import { inspect } from "node:util"
 import { promiseHooks } from "node:v8"
-import { placeIn, traced } from "../call-site.ts"
+import { callSiteIn, withStackTraces } from "../call-site.ts"
 import type { Cause } from "../cause.ts"
 import type { Kernel } from "../interfaces.ts"
 
@@ -37,7 +37,7 @@ const emptyQueue = (): boolean => {
 export const mayWait = (): boolean => areWanted && watched === undefined && emptyQueue()
 
 /** Whether the last run was refused because it awaited a promise, and a second attempt from here would be allowed to. */
-export const mayWaitAgain = (): boolean => {
+export const canRetryWithPromises = (): boolean => {
   const wasRefused = wereRefused
   wereRefused = false
   return wasRefused && mayWait()
@@ -133,8 +133,8 @@ export class Promises {
 
   /** Records which line created a promise, and refuses the run if the promise continues another one. */
   #examine(promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void {
-    const stack = traced(stackHere)
-    const site = placeIn(stack)
+    const stack = withStackTraces(stackHere)
+    const site = callSiteIn(stack)
     this.#callSites.set(promise, site)
     if (awaited === undefined) return
     const at = site || (this.#callSites.get(awaited) ?? "")

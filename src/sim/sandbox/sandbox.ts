@@ -6,7 +6,7 @@
  * because a step is one synchronous call.
  */
 
-import { placeIn, traced } from "../call-site.ts"
+import { callSiteIn, withStackTraces } from "../call-site.ts"
 import type { Kernel } from "../interfaces.ts"
 import type { SandboxState } from "./node-builtins.ts"
 import { setActiveSandbox } from "./patch-globals.ts"
@@ -38,10 +38,10 @@ export interface Escape {
 
 /** The line in user code that called a function, directly or through a library. It is empty if that line has left the stack. */
 const callSite = (called: SandboxState["refuse"]): string =>
-  traced(() => {
+  withStackTraces(() => {
     const here = { stack: "" }
     Error.captureStackTrace(here, called)
-    return placeIn(here.stack)
+    return callSiteIn(here.stack)
   })
 
 type Globals = Record<string, unknown>

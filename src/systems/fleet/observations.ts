@@ -37,7 +37,7 @@ const releaseCounter: Model<number, null, number> = {
   initial: first.number,
   step: (last, _, number) => (number === last + 1 ? number : illegal),
   stepUnknown: (last) => last + 1,
-  say: (_, outcome) => (outcome._tag === "ok" ? `release → ${outcome.value}` : "release"),
+  format: (_, outcome) => (outcome._tag === "ok" ? `release → ${outcome.value}` : "release"),
 }
 
 const metrics = always(

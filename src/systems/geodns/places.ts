@@ -2,7 +2,7 @@
  * The articles' four data centres and how the traffic is shared among them (004:433 to 458), and four cities whose people use
  * them: each has one of the four nearest to it.
  */
-import { type Coordinates, type Earth, kilometresBetween, lightInGlass } from "#world"
+import { type Coordinates, type Earth, fibreMicrosPerKilometre, kilometresBetween } from "#world"
 
 interface Place extends Coordinates {
   readonly name: string
@@ -32,7 +32,7 @@ const places: Readonly<Record<string, Coordinates>> = Object.fromEntries(
 )
 
 /** Where regions and cities lie. */
-export const earth: Earth = { places, microsPerKilometre: lightInGlass }
+export const earth: Earth = { places, microsPerKilometre: fibreMicrosPerKilometre }
 
 /** From each city to each region, in kilometres. */
 const distances = new Map(

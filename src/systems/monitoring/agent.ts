@@ -43,7 +43,7 @@ class Recorder implements Tracer {
     this.process = `${options.id} since ${Math.round(options.now())} ms`
   }
 
-  begins(key: object, message: unknown, request: string, header: unknown): void {
+  onReceive(key: object, message: unknown, request: string, header: unknown): void {
     const { now, isSampled } = this.#options
     const { _tag: tag = "message", payload } = message as { readonly _tag?: string; readonly payload?: unknown }
     const before = header as LogLine | undefined
@@ -53,20 +53,20 @@ class Recorder implements Tracer {
     this.#write(work, tag, null)
   }
 
-  sends(key: object, isRequest: boolean): LogLine | undefined {
+  onSend(key: object, isRequest: boolean): LogLine | undefined {
     const work = this.#works.get(key)
     if (isRequest && work !== undefined && work.asked++ === 0) work.since = this.#options.now()
     return work?.line
   }
 
-  isAnswered(key: object, header: unknown): void {
+  onResponse(key: object, header: unknown): void {
     const work = this.#works.get(key)
     if (work === undefined) return
     if (--work.asked === 0) work.waited += this.#options.now() - work.since
     work.line = (header as LogLine | undefined) ?? work.line
   }
 
-  ends(key: object, answer: unknown): void {
+  onHandled(key: object, answer: unknown): void {
     const work = this.#works.get(key)
     if (work === undefined) return
     const { tag, payload, begun, waited } = work

@@ -23,7 +23,7 @@ import type { Commands } from "./commands.ts"
 import { FaultActions } from "./fault-actions.ts"
 import { bindingOf, bindings } from "./keys.ts"
 import type { Choice, Menu } from "./menus.ts"
-import { playable, type Recent, type SessionStart } from "./menus.ts"
+import { playable, type RecentSession, type SessionStart } from "./menus.ts"
 import { type OverlayContext, Overlays, type Picked } from "./overlays.ts"
 import { Selection } from "./selection.ts"
 import type { TraceList } from "./trace-list.ts"
@@ -58,7 +58,7 @@ interface ControllerOptions {
   readonly session: Session
   readonly scenarios: readonly Scenario[]
   /** Earlier sessions, newest first. */
-  readonly recent?: readonly Recent[]
+  readonly recent?: readonly RecentSession[]
   /** The time to open at, in microseconds. */
   readonly at?: number
   /** Copies text to the clipboard. */
@@ -704,7 +704,7 @@ export class Controller implements Commands {
       activity: snapshots.activity,
       marks: snapshots.marks,
       violations: session.violations,
-      broken: this.#violation,
+      violation: this.#violation,
       playing: this.#playing,
       previousStage: this.#playing?.previousStage,
       rows: (maxRows): readonly TraceRow[] => list.rows(index, maxRows, this.tracePanel.scroll, highlighted),

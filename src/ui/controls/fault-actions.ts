@@ -1,5 +1,5 @@
 /** Injects and heals faults on the selected node or link, and reports each action in a toast. */
-import { sayFault } from "#run"
+import { describeFault } from "#run"
 import { type Fault, type FaultKind, faultShape } from "#world"
 import type { FaultRequest } from "../session/session.ts"
 import type { NodeView } from "../session/view.ts"
@@ -34,7 +34,7 @@ export class FaultActions {
   }
 
   #activeFaults(): readonly Fault[] {
-    return this.#controller.session.view.troubles.map(({ fault }) => fault)
+    return this.#controller.session.view.activeFaults.map(({ fault }) => fault)
   }
 
   /** Toggles a fault of default strength on the selected node. */
@@ -78,12 +78,12 @@ export class FaultActions {
     this.hasInjected = true
     if (healed !== undefined) {
       this.#controller.session.heal([healed])
-      this.#controller.showToast(`${sayFault(request)} ends`)
+      this.#controller.showToast(`${describeFault(request)} ends`)
     } else {
-      this.#controller.session.strike(request)
+      this.#controller.session.inject(request)
       const { description, instant } = faultShape(request.kind)
       this.#controller.showToast(
-        `${sayFault(request)}: ${description}${instant ? "" : request.kind === "crash" ? " (x restarts it)" : " (H heals all faults)"}`,
+        `${describeFault(request)}: ${description}${instant ? "" : request.kind === "crash" ? " (x restarts it)" : " (H heals all faults)"}`,
         "bad",
       )
     }
@@ -121,7 +121,7 @@ export class FaultActions {
       return
     }
     const words = this.pendingDescription
-    session.strike(delivery)
+    session.inject(delivery)
     const then = delivery.kind === "late" && delivery.value === 0 ? "arrives" : faultShape(delivery.kind).description
     this.#controller.showToast(`“${words}”: ${then}`, delivery.kind === "late" && delivery.value === 0 ? "ok" : "bad")
     this.#controller.showNewViolation()

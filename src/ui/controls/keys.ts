@@ -74,7 +74,8 @@ export const bindings: readonly Binding[] = [
     hint: "heal",
     description: "heal all faults",
     disabledReason: (controller) =>
-      afterFaultsStop(controller) ?? (controller.session.view.troubles.length === 0 ? "no fault is active" : undefined),
+      afterFaultsStop(controller) ??
+      (controller.session.view.activeFaults.length === 0 ? "no fault is active" : undefined),
     act: (controller) => controller.faultActions.healAll(),
   },
   {

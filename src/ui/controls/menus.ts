@@ -3,8 +3,17 @@
  * so new faults, designs and scenarios appear automatically.
  */
 import { type Design, isCorrect } from "#kit"
-import { decodeToken, type Input, inPart, nameOfFault, type Scenario, sayAim, sayTime, targetsOf } from "#run"
-import { type Aim, type FaultKind, faultKinds, faultShape, type Unit } from "#world"
+import {
+  decodeToken,
+  formatDuration,
+  formatFaultTarget,
+  type Input,
+  inPart,
+  nameOfFault,
+  type Scenario,
+  targetsOf,
+} from "#run"
+import { type FaultKind, faultKinds, faultShape, type TargetKind, type Unit } from "#world"
 import type { MenuItem } from "../scene.ts"
 import { type DesignRun, differingChoices } from "../session/design-runs.ts"
 import type { FaultRequest, Session } from "../session/session.ts"
@@ -68,8 +77,8 @@ const faultTargetOf = (
   nodes: readonly string[],
   isWhole: boolean,
 ): string | undefined => {
-  const { aim, family } = faultShape(kind)
-  const place: Readonly<Record<Aim, () => string | undefined>> = {
+  const { targetKind, family } = faultShape(kind)
+  const place: Readonly<Record<TargetKind, () => string | undefined>> = {
     node: () => (target._tag === "node" && (!target.client || family === "network") ? target.id : undefined),
     nodes: () => (target._tag !== "node" || target.client ? undefined : isWhole ? "*" : nodes.join("+")),
     region: () => (target._tag === "node" && !target.client ? target.region : undefined),
@@ -82,7 +91,7 @@ const faultTargetOf = (
     // Single-message faults are injected by intercepting a link with `m`.
     message: () => undefined,
   }
-  return place[aim]()
+  return place[targetKind]()
 }
 
 /** A choice in the fault menu: it injects a fault, or heals the fault with the id `healed`. */
@@ -106,14 +115,14 @@ export const faultMenu = (
     const all = variants(kind)
     const turns = (nth.get(kind) ?? 0) % all.length
     const request = { kind, target: faultTarget, ...all[(turns + all.length) % all.length] }
-    const same = view.troubles.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault
+    const same = view.activeFaults.find(({ fault }) => fault.kind === kind && fault.target === faultTarget)?.fault
     const { description } = faultShape(kind)
     return [
       {
         label: nameOfFault(kind),
         key: faultKeys[kind],
         description: same === undefined ? description : `heal: ${description}`,
-        note: `${sayAim(request)}${same === undefined ? "" : " on"}`,
+        note: `${formatFaultTarget(request)}${same === undefined ? "" : " on"}`,
         value: { ...request, healed: same?.id },
       },
     ]
@@ -135,7 +144,7 @@ export const deliveryMenu = (target: string, nth: number): readonly Choice<Fault
       label: "delay",
       key: faultKeys.late,
       description: "the message arrives late",
-      note: sayTime(delay),
+      note: formatDuration(delay),
       value: { kind: "late", target, value: delay },
     },
     {
@@ -221,7 +230,7 @@ export const faultKeys: Readonly<Record<FaultKind, string>> = {
 import * as Result from "effect/Result"
 
 /** An earlier session: its replay token and a summary of its result. */
-export interface Recent {
+export interface RecentSession {
   readonly token: string
   readonly words: string
 }
@@ -252,7 +261,10 @@ const startOf = (token: string, scenarios: readonly Scenario[]): SessionStart | 
 }
 
 /** Returns the earlier sessions that can still be replayed. */
-export const playable = (recent: readonly Recent[], scenarios: readonly Scenario[]): readonly Choice<SessionStart>[] =>
+export const playable = (
+  recent: readonly RecentSession[],
+  scenarios: readonly Scenario[],
+): readonly Choice<SessionStart>[] =>
   recent.flatMap(({ token, words }) => {
     const value = startOf(token, scenarios)
     return value === undefined ? [] : [{ label: value.scenario.name, description: words, note: "again", value }]

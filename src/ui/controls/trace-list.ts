@@ -2,7 +2,7 @@
  * The filtered rows of the trace panel. Matches are cached and only new entries are scanned, so the cost per frame does not grow with
  * the run. The list covers only entries that are still in memory, because recovering older ones needs a rerun.
  */
-import { type Describable, entryDescriber, isNotable } from "#run"
+import { entryFormatter, type FormattableRun, isNotable } from "#run"
 import { type Entry, Kind } from "#sim"
 import { formatLink } from "../node-names.ts"
 import type { TraceRow } from "../scene.ts"
@@ -39,7 +39,7 @@ const toneOf = (entry: Entry, notable: boolean): TraceRow["tone"] => {
 }
 
 /** Formats the node of an entry, or the sender and receiver of a message. */
-export const formatActor = (run: Describable, { kind, node, peer, cause }: Entry): string => {
+export const formatActor = (run: FormattableRun, { kind, node, peer, cause }: Entry): string => {
   const who = (index: number) => run.world.nodes[index] ?? { id: "world", part: "" }
   if (kind === Kind.send) return formatLink(who(node), who(peer))
   if (kind === Kind.deliver) return formatLink(who(peer), who(node))
@@ -51,7 +51,7 @@ export const formatActor = (run: Describable, { kind, node, peer, cause }: Entry
 }
 
 export class TraceList {
-  readonly #run: Describable
+  readonly #run: FormattableRun
   readonly #criteria: RowCriteria
   readonly #notable: (entry: Entry) => boolean
   readonly #describe: (entry: Entry) => string
@@ -62,22 +62,22 @@ export class TraceList {
   #first = 0
   #matches: number[] = []
   /** The last rows returned. They are valid for one input only, because a fault's description includes its duration. */
-  #shown: { readonly input: Describable["input"] | undefined; readonly rows: readonly TraceRow[] } = {
+  #shown: { readonly input: FormattableRun["input"] | undefined; readonly rows: readonly TraceRow[] } = {
     input: undefined,
     rows: [],
   }
 
-  constructor(run: Describable, criteria: RowCriteria, index: number) {
+  constructor(run: FormattableRun, criteria: RowCriteria, index: number) {
     this.#run = run
     this.#criteria = criteria
     this.#notable = isNotable(run)
-    this.#describe = entryDescriber(run)
+    this.#describe = entryFormatter(run)
     this.#low = index
     this.#high = index
   }
 
   /** Whether this list was created for the same run and criteria. */
-  isFor(run: Describable, { filter, showsAll, only }: RowCriteria): boolean {
+  isFor(run: FormattableRun, { filter, showsAll, only }: RowCriteria): boolean {
     const { filter: had, showsAll: all, only: chosen } = this.#criteria
     return this.#run === run && filter === had && showsAll === all && only === chosen
   }
@@ -190,7 +190,7 @@ export class TracePanelState extends Filter {
   #listing: TraceList | undefined
 
   /** Returns the row list for the current filter. `only` restricts it to the given entries. */
-  list(run: Describable, index: number, only: ReadonlySet<number> | undefined): TraceList {
+  list(run: FormattableRun, index: number, only: ReadonlySet<number> | undefined): TraceList {
     const criteria = { filter: this.filter, showsAll: this.showsAll, only }
     if (this.#listing?.isFor(run, criteria) !== true) this.#listing = new TraceList(run, criteria, index)
     return this.#listing

@@ -140,12 +140,12 @@ export class Game {
     }
     if (today === undefined || this.hours >= 24) {
       this.hours = Math.min(24, this.hours)
-      if (this.isAhead || today?.isFailed === true) this.goOn()
+      if (this.isAhead || today?.isFailed === true) this.proceed()
     }
   }
 
   /** Starts the game, or skips to the end of the current day. */
-  goOn(): void {
+  proceed(): void {
     if (this.step === "begin") this.step = "play"
     if (this.step !== "play") return
     const { today } = this
@@ -208,7 +208,7 @@ class Days {
 
   constructor(scenario: Scenario, input: Input, built: readonly Remedy[]) {
     this.#run = new Run(scenario, { ...input, design: { ...designOf(built) } })
-    this.#diary = new Diary((node) => this.#run.cast[node]?.id ?? "")
+    this.#diary = new Diary((node) => this.#run.nodeInfos[node]?.id ?? "")
   }
 
   isSimulated(day: number): boolean {
@@ -231,8 +231,8 @@ class Days {
   /** Ends the run at the current time and returns its result. */
   end(): RunResult {
     const run = this.#run
-    if (!run.ended) run.settle(run.now + 1)
-    return run.play()
+    if (!run.ended) run.startRecoveryAt(run.now + 1)
+    return run.runToEnd()
   }
 }
 

@@ -65,7 +65,7 @@ export class Player {
       this.#moment = { day: game.today.day, hour: Math.max(0, game.today.worst.hour) }
     const requested: GamePage = key === "f" ? "faults" : key === "v" ? "attempts" : key === "?" ? "explained" : "site"
     this.#view = this.#view === requested ? "site" : requested
-    if (key === "space" || key === "enter") game.goOn()
+    if (key === "space" || key === "enter") game.proceed()
     else if (key === "u") game.undo()
     else if (key === "h") game.hints = Math.min(2, game.hints + 1)
     else if (key === "t") this.theme = this.theme === "dark" ? "light" : "dark"

@@ -14,7 +14,7 @@ export { Player } from "../growing/player.ts"
 export { Guide } from "../lesson/guide.ts"
 export { Presenter } from "../lesson/presenter.ts"
 /** The coastline encoding, for the tool that generates the coastline. */
-export { farthest, letters, westernmost } from "../panels/earth/map.ts"
+export { alphabet, maxStep, westernmost } from "../panels/earth/map.ts"
 export { Session } from "../session/session.ts"
 
 export const frameOf = (

@@ -8,7 +8,7 @@ import {
   hint,
   type Lesson,
   type Line,
-  type Playable,
+  type Runnable,
   type Step,
   Tutor,
   type TutorOptions,
@@ -112,14 +112,14 @@ class LessonStage implements Display {
   }
 
   /** Shows a run at time `at`, but no earlier than the boot of its nodes. */
-  show({ scenario, input }: Playable, at: number, plays = false): void {
+  show({ scenario, input }: Runnable, at: number, plays = false): void {
     const session = new Session(scenario, { input })
     this.#controller = new Controller({ session, scenarios: this.#scenarios, at: Math.max(1, at) })
     session.playing = plays
   }
 
   /** Pauses at the violation. The controller then starts the playback by itself. */
-  showBreak(playable: Playable, { at }: { readonly at: number }): void {
+  showBreak(playable: Runnable, { at }: { readonly at: number }): void {
     this.show(playable, at)
   }
 

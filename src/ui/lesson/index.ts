@@ -1,6 +1,6 @@
 /** Lessons and talks in the terminal UI: the entry points and the lesson menu. */
-import { type Lesson, type Notes, type Played, sayNotes, saySpent } from "#lessons"
-import { type Ended, openScreen, type ShowOptions } from "../app.tsx"
+import { formatLessonProgress, formatTimeSpent, type Lesson, type LessonProgress, type LessonRunner } from "#lessons"
+import { openScreen, type ScreenResult, type ShowOptions } from "../app.tsx"
 import { minSize } from "../layout.ts"
 import { paintMenu } from "../panels/overlays.ts"
 import type { MenuItem, Overlay } from "../scene.ts"
@@ -16,9 +16,9 @@ export interface LessonsOptions
   readonly first?: Lesson
   /** Faults that solve the lesson's challenge. They are run first. */
   readonly shown?: string
-  readonly keep: (lesson: Lesson, notes: Notes) => void
+  readonly keep: (lesson: Lesson, notes: LessonProgress) => void
   /** Returns the command with which others can check the learner's answers. */
-  readonly share: (lesson: Lesson, notes: Notes) => string
+  readonly share: (lesson: Lesson, notes: LessonProgress) => string
 }
 
 export type TalkOptions = PresenterOptions & Pick<ShowOptions, "stdin" | "stdout" | "process" | "ascii">
@@ -36,7 +36,7 @@ const advanceFrame = (shown: Guide | Presenter, millis: number): boolean => {
 }
 
 /** Presents a talk until the speaker quits. */
-export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOptions): Promise<Ended> => {
+export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOptions): Promise<ScreenResult> => {
   const presenter = new Presenter(options)
   return openScreen({
     ...{ stdin, stdout, process, ascii, fps },
@@ -54,7 +54,7 @@ export const showTalk = ({ stdin, stdout, process, ascii, ...options }: TalkOpti
 }
 
 /** Shows lessons until the learner quits. */
-export const showLessons = (options: LessonsOptions): Promise<Ended> => {
+export const showLessons = (options: LessonsOptions): Promise<ScreenResult> => {
   const { lessons, first, shown, notesOf, keep, share, ...screen } = options
   const guideTo = (lesson: Lesson, shown?: string): Guide =>
     new Guide({
@@ -104,8 +104,8 @@ export const showLessons = (options: LessonsOptions): Promise<Ended> => {
 
 export interface ListOptions {
   readonly lessons: readonly Lesson[]
-  readonly played: Played
-  readonly notesOf: (lesson: Lesson) => Notes
+  readonly played: LessonRunner
+  readonly notesOf: (lesson: Lesson) => LessonProgress
 }
 
 /** The lesson menu, with the progress, score and time spent for each lesson. */
@@ -141,8 +141,8 @@ export class LessonList {
       return {
         key: String(nth + 1),
         label: lesson.title,
-        description: sayNotes(played, lesson, notes),
-        note: saySpent(notes),
+        description: formatLessonProgress(played, lesson, notes),
+        note: formatTimeSpent(notes),
       }
     })
     return {

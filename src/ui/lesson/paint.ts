@@ -1,7 +1,7 @@
 /** Paints a lesson: the cluster view, with the text next to it or, on a small terminal, below it. */
 
-import { gap, type Line, nameOf } from "#lessons"
-import { sayFault } from "#run"
+import { formatStepName, gap, type Line } from "#lessons"
+import { describeFault } from "#run"
 import { paintHints } from "../panels/bars.ts"
 import { formatSeconds } from "../panels/format.ts"
 import { paintMenu, paintPage, paintProgress, paintToast } from "../panels/overlays.ts"
@@ -82,9 +82,9 @@ const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): vo
 
 export const paintLesson = (canvas: Canvas, { step, title, lines, hints, scene }: LessonScene): void => {
   const places = layoutOf(canvas)
-  const chip = canvas.text(0, 0, ` ${nameOf(step)} `, style("accent", "inverse", "bold"))
+  const chip = canvas.text(0, 0, ` ${formatStepName(step)} `, style("accent", "inverse", "bold"))
   const taken = chip + 1 + canvas.text(chip + 1, 0, title, "strong")
-  const faults = scene.view.troubles.map(({ fault }) => `${glyphs.fault} ${sayFault(fault)}`).join("  ")
+  const faults = scene.view.activeFaults.map(({ fault }) => `${glyphs.fault} ${describeFault(fault)}`).join("  ")
   const time = `${formatSeconds(scene.view.at, 2)} s`
   canvas.right(canvas.width - 1, 0, time, "dim")
   canvas.right(canvas.width - time.length - 3, 0, faults, "bad", canvas.width - taken - time.length - 6)
@@ -98,5 +98,5 @@ export const paintLesson = (canvas: Canvas, { step, title, lines, hints, scene }
   if (scene.progress !== undefined) paintProgress(canvas, scene.progress, places.stage)
   if (scene.overlay?._tag === "menu") paintMenu(canvas, scene.overlay, body)
   if (scene.overlay?._tag === "page") paintPage(canvas, scene.overlay, body)
-  if (scene.toast !== undefined && scene.broken === undefined) paintToast(canvas, scene.toast, places.stage)
+  if (scene.toast !== undefined && scene.violation === undefined) paintToast(canvas, scene.toast, places.stage)
 }

@@ -2,7 +2,7 @@
  * The controller of a talk, which is a list of beats (slides). Each beat is a lesson step or a run. Space and page down advance, as
  * presentation remotes expect; other keys keep their meaning. Each beat has its own run, so it always starts as rehearsed.
  */
-import { type Lesson, noNotes, type Playable, type Played, type Step } from "#lessons"
+import { type Lesson, type LessonRunner, noProgress, type Runnable, type Step } from "#lessons"
 import type { Scenario } from "#run"
 import { Controller } from "../controls/controller.ts"
 import { paintScreen } from "../screen.ts"
@@ -18,12 +18,12 @@ export type Beat = {
   readonly note: string
 } & (
   | { readonly _tag: "step"; readonly lesson: Lesson; readonly number: number; readonly step: Step }
-  | ({ readonly _tag: "run" } & Playable)
+  | ({ readonly _tag: "run" } & Runnable)
 )
 
 export interface PresenterOptions {
   readonly beats: readonly Beat[]
-  readonly played: Played
+  readonly played: LessonRunner
   readonly scenarios: readonly Scenario[]
   /** Called when a beat starts. */
   readonly begins: (nth: number) => void
@@ -50,7 +50,7 @@ export class Presenter {
     this.#nth = nth
     begins(nth)
     if (beat._tag === "step") {
-      const notes = { ...noNotes, next: beat.step }
+      const notes = { ...noProgress, next: beat.step }
       return new Guide({ lesson: beat.lesson, number: beat.number, played, scenarios, notes, keep: () => {} })
     }
     const { scenario, input } = beat

@@ -1,6 +1,6 @@
 /** The detail page of an event: its description, its causes, and the trace of its operation. */
 import { operationName } from "#consistency"
-import { type Describable, type OperationTrace, type TracedStep, traceOperation } from "#run"
+import { type FormattableRun, type OperationTrace, type TracedStep, traceOperation } from "#run"
 import type { Entry } from "#sim"
 import { formatActor } from "../controls/trace-list.ts"
 import { formatMillis, formatSeconds } from "../panels/format.ts"
@@ -11,14 +11,14 @@ import { heading } from "./lines.ts"
 type Describe = (entry: Entry) => string
 
 /** Returns the width of the node column. */
-const actorWidth = (run: Describable, entries: readonly Entry[]): number =>
+const actorWidth = (run: FormattableRun, entries: readonly Entry[]): number =>
   entries.reduce((max, entry) => Math.max(max, formatActor(run, entry).length), 0)
 
-const formatEvent = (run: Describable, entry: Entry, describe: Describe, width: number): string =>
+const formatEvent = (run: FormattableRun, entry: Entry, describe: Describe, width: number): string =>
   `${formatSeconds(entry.at).padStart(8)}  ${formatActor(run, entry).padEnd(width)}  ${describe(entry)}`.trimEnd()
 
 /** Returns an event and its chain of causes, newest first. */
-const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
+const causesOf = ({ trace }: FormattableRun, index: number): readonly Entry[] => {
   const chain: Entry[] = []
   for (let at = index; at >= 0; at = trace.entry(at).cause) chain.push(trace.entry(at))
   return chain
@@ -29,7 +29,7 @@ const causesOf = ({ trace }: Describable, index: number): readonly Entry[] => {
  * comes first, followed by the other events that the call caused.
  */
 export const operationLines = (
-  run: Describable,
+  run: FormattableRun,
   operation: OperationTrace,
   describe: Describe,
   selected?: number,
@@ -65,7 +65,7 @@ export const operationLines = (
 }
 
 export const eventPage = (
-  run: Describable,
+  run: FormattableRun,
   describe: Describe,
   index: number,
   end: number,

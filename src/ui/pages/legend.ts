@@ -1,5 +1,5 @@
 /** The legend of each panel: what it shows and what to try. A system-specific panel uses its system's description. */
-import { type Describable, inPart } from "#run"
+import { type FormattableRun, inPart } from "#run"
 import type { PanelName, panelNames, StyledLine, SystemPanel } from "../scene.ts"
 import { heading, prose } from "./lines.ts"
 
@@ -66,7 +66,7 @@ const explanations: Readonly<Record<string, string>> = {
 }
 
 /** Builds the legend of a system-specific panel from the system's description and design choices. */
-const systemLegend = ({ scenario }: Describable, { part, system: name }: SystemPanel): Legend => {
+const systemLegend = ({ scenario }: FormattableRun, { part, system: name }: SystemPanel): Legend => {
   const system = scenario.parts[part]?.system
   const choices = Object.entries(system?.designs ?? {})
   return {
@@ -76,7 +76,7 @@ const systemLegend = ({ scenario }: Describable, { part, system: name }: SystemP
 }
 
 export const legendOf = (
-  run: Describable,
+  run: FormattableRun,
   panel: PanelName,
   systemPanel: SystemPanel | undefined,
 ): readonly (string | StyledLine)[] => {

@@ -1,5 +1,5 @@
 /** The detail pages of nodes and links. A node's page shows its health, log positions and faults, and a client's latest operation. */
-import { type Describable, sayFault, sayReason, traceOperation } from "#run"
+import { describeFault, type FormattableRun, formatDropReason, traceOperation } from "#run"
 import { type Entry, Kind } from "#sim"
 import { faultShape } from "#world"
 import { faultsOnAllLinks, faultsOnLink, faultsOnNode } from "../panels/faults.ts"
@@ -9,7 +9,7 @@ import type { Link, NodeView, View } from "../session/view.ts"
 import { operationLines } from "./event.ts"
 
 /** Returns the entry of a client's latest call, or -1. */
-const latestCall = ({ trace }: Describable, { index, pendingCall }: NodeView, end: number): number => {
+const latestCall = ({ trace }: FormattableRun, { index, pendingCall }: NodeView, end: number): number => {
   if (pendingCall !== undefined) return pendingCall
   for (let at = end - 1; at >= 0; at--) {
     const { kind, node } = trace.entry(at)
@@ -19,7 +19,7 @@ const latestCall = ({ trace }: Describable, { index, pendingCall }: NodeView, en
 }
 
 export const nodePage = (
-  run: Describable,
+  run: FormattableRun,
   describe: (entry: Entry) => string,
   node: NodeView,
   view: View,
@@ -46,7 +46,8 @@ export const nodePage = (
     ...(nodeFaults.length === 0
       ? ["  no active faults"]
       : nodeFaults.map(
-          (fault) => `  ${sayFault(fault)} since ${formatSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
+          (fault) =>
+            `  ${describeFault(fault)} since ${formatSeconds(fault.at)} s: ${faultShape(fault.kind).description}`,
         )),
     ...(operation === undefined ? [] : ["", ...operationLines(run, operation, describe)]),
   ]
@@ -71,16 +72,16 @@ export const linkPage = (
     latency === undefined
       ? "  no message has been delivered yet"
       : `  the latest message took ${formatMillis(latency)} ms`,
-    ...faults.map((fault) => `  ${sayFault(fault)}: ${faultShape(fault.kind).description}`),
+    ...faults.map((fault) => `  ${describeFault(fault)}: ${faultShape(fault.kind).description}`),
     "",
     ...(flights.length === 0 ? ["  no messages are in flight"] : []),
     ...flights.map(
       ({ sentAt, entry, held }) =>
-        `  ${formatSeconds(sentAt)}  ${describe(entry)}${held === undefined ? "" : `: held, ${sayReason(held)}`}`,
+        `  ${formatSeconds(sentAt)}  ${describe(entry)}${held === undefined ? "" : `: held, ${formatDropReason(held)}`}`,
     ),
     ...dropped.map(
       ({ lostAt, entry, reason }): StyledLine => ({
-        text: `  ${formatSeconds(lostAt)}  ${describe(entry)}: ${sayReason(reason)}`,
+        text: `  ${formatSeconds(lostAt)}  ${describe(entry)}: ${formatDropReason(reason)}`,
         look: "bad",
       }),
     ),

@@ -1,5 +1,5 @@
 /** The page that compares this run with the previous one: where they diverge, how their nodes differ, and their next events. */
-import { type Describable, entryDescriber, inPart, type Run, sayFaultAt } from "#run"
+import { describeFaultWithTime, entryFormatter, type FormattableRun, inPart, type Run } from "#run"
 import { formatActor } from "../controls/trace-list.ts"
 import { formatSeconds } from "../panels/format.ts"
 import type { StyledLine } from "../scene.ts"
@@ -14,11 +14,11 @@ const maxEvents = 8
 /** Returns a node's role, or its health if it is not up. */
 const roleOf = ({ health, picture, role }: NodeView): string => (health === "up" ? picture?.role || role : health)
 
-const faultsOf = ({ input }: Run): string => input.faults.map(sayFaultAt).join(", ") || "none"
+const faultsOf = ({ input }: Run): string => input.faults.map(describeFaultWithTime).join(", ") || "none"
 
 /** Formats the first events of a run from the time `since` on. */
-const nextEvents = (run: Describable, since: number): readonly string[] => {
-  const describe = entryDescriber(run)
+const nextEvents = (run: FormattableRun, since: number): readonly string[] => {
+  const describe = entryFormatter(run)
   const { trace } = run
   const lines: string[] = []
   for (let index = trace.since(since); index < trace.length && lines.length < maxEvents; index++) {
@@ -34,7 +34,7 @@ export const previousRunPage = (
 ): readonly (string | StyledLine)[] => {
   if (divergedAt === undefined) return ["So far this run is identical to the previous run.", ""]
   const here = session.view
-  const there = { scenario: session.scenario, input: run.input, world: { nodes: run.cast }, trace: run.trace }
+  const there = { scenario: session.scenario, input: run.input, world: { nodes: run.nodeInfos }, trace: run.trace }
   const nodes = here.nodes.flatMap((node) => {
     const other = view?.nodes[node.index]
     return other === undefined || !differs(node, other) ? [] : [`  ${node.id}: ${roleOf(node)}, not ${roleOf(other)}`]

@@ -3,7 +3,7 @@
  * and drops the least important items when space is short.
  */
 
-import { sayFault } from "#run"
+import { describeFault } from "#run"
 import type { Hint, Scene } from "../scene.ts"
 import type { DesignRunLabel } from "../session/design-runs.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
@@ -57,9 +57,12 @@ const verdicts = {
 const separator: Span = { text: " │ ", style: "border" }
 
 /** Formats a design's verdict. `withTime` adds the time of the violation. */
-const formatDesignRun = ({ label, verdict, brokeAt, current }: DesignRunLabel, withTime: boolean): readonly Span[] => {
+const formatDesignRun = (
+  { label, verdict, violatedAt, current }: DesignRunLabel,
+  withTime: boolean,
+): readonly Span[] => {
   const { glyph, style: look } = verdicts[verdict]
-  const when = withTime && brokeAt !== undefined ? ` at ${formatSeconds(brokeAt, 1)} s` : ""
+  const when = withTime && violatedAt !== undefined ? ` at ${formatSeconds(violatedAt, 1)} s` : ""
   return [
     { text: `${label} `, style: current ? "strong" : "dim" },
     { text: `${glyph}${when}`, style: current ? style(look, "bold") : look },
@@ -189,14 +192,14 @@ export const footer: Panel = (canvas, { hints }) => canvas.paintCached(paintHint
 const maxFaultSummaryWidth = 60
 
 export const headline: Panel = (canvas, scene) => {
-  const { view, broken, playing } = scene
+  const { view, violation, playing } = scene
   if (scene.previousStage !== undefined) {
     canvas.text(1, 0, "Both designs run the same workload and the same faults.", "strong")
     return
   }
   if (playing !== undefined) {
     const { title, description } = playing.playback.sequence
-    const isBroken = broken !== undefined
+    const isBroken = violation !== undefined
     const mark = isBroken ? glyphs.violated : glyphs.cursor
     const taken = canvas.text(1, 0, `${mark} ${title}`, style(isBroken ? "bad" : "mark", "bold"))
     canvas.text(3 + taken, 0, description, "dim", canvas.width - taken - 4)
@@ -209,7 +212,7 @@ export const headline: Panel = (canvas, scene) => {
     x += canvas.text(x, 0, scene.headline, "plain", canvas.width - x - 1) + 1
   x += canvas.text(x, 0, scene.question, style("accent", "bold"), canvas.width - x - 1)
   const room = canvas.width - x - 3
-  const faults = view.troubles.map(({ fault }) => sayFault(fault))
+  const faults = view.activeFaults.map(({ fault }) => describeFault(fault))
   const alternatives = view.faultsStopped
     ? [`${glyphs.idle} faults have stopped`]
     : faults.length > 0

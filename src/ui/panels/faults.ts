@@ -1,11 +1,11 @@
 /** Finds the active faults on a node or link, and formats short labels for them. */
-import { nameOfFault, sayStrength } from "#run"
+import { formatFaultValue, nameOfFault } from "#run"
 import { type Fault, faultShape, groupsOf, linkEnds, nodesOf } from "#world"
 import type { NodeView, View } from "../session/view.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 
 /** Formats a fault briefly: `slow disk ×20`. */
-const formatFaultBriefly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${sayStrength(fault)}`.trimEnd()
+const formatFaultBriefly = (fault: Fault): string => `${nameOfFault(fault.kind)} ${formatFaultValue(fault)}`.trimEnd()
 
 /** Returns alternative labels for a list of faults, longest first, or none if the list is empty. */
 export const faultLabels = (faults: readonly Fault[]): readonly string[] => {
@@ -21,7 +21,7 @@ const matches = (pattern: string, id: string): boolean => pattern === "*" || pat
 
 /** Whether a fault targets a node, alone or in a group. */
 const targetsNode = ({ kind, target }: Fault, { id, region, client }: NodeView): boolean => {
-  switch (faultShape(kind).aim) {
+  switch (faultShape(kind).targetKind) {
     case "node":
       return target === id
     case "nodes":
@@ -40,21 +40,21 @@ const targetsNode = ({ kind, target }: Fault, { id, region, client }: NodeView):
 }
 
 /** Returns the active faults on a node. */
-export const faultsOnNode = (node: NodeView, view: Pick<View, "troubles">): readonly Fault[] =>
-  view.troubles.map(({ fault }) => fault).filter((fault) => targetsNode(fault, node))
+export const faultsOnNode = (node: NodeView, view: Pick<View, "activeFaults">): readonly Fault[] =>
+  view.activeFaults.map(({ fault }) => fault).filter((fault) => targetsNode(fault, node))
 
-const isEverywhere = ({ kind, target }: Fault): boolean => faultShape(kind).aim === "link" && target === "*->*"
+const isEverywhere = ({ kind, target }: Fault): boolean => faultShape(kind).targetKind === "link" && target === "*->*"
 
 /** Returns the active faults that affect all links. */
 export const faultsOnAllLinks = (view: View): readonly Fault[] =>
-  view.troubles.map(({ fault }) => fault).filter(isEverywhere)
+  view.activeFaults.map(({ fault }) => fault).filter(isEverywhere)
 
 /** Returns the active faults on one link, except those that affect all links. */
 export const faultsOnLink = (from: string, to: string, view: View): readonly Fault[] =>
-  view.troubles
+  view.activeFaults
     .map(({ fault }) => fault)
     .filter((fault) => {
-      if (faultShape(fault.kind).aim !== "link" || isEverywhere(fault)) return false
+      if (faultShape(fault.kind).targetKind !== "link" || isEverywhere(fault)) return false
       const ends = linkEnds(fault.target)
       return ends !== undefined && matches(ends[0], from) && matches(ends[1], to)
     })

@@ -21,9 +21,9 @@ const tones: Readonly<Record<TraceRow["tone"], Style>> = {
 }
 
 const badgeOf = (scene: Scene): string => {
-  const { filter, typing, scroll, showsAll, broken, matches } = scene
+  const { filter, typing, scroll, showsAll, violation, matches } = scene
   const back = scroll > 0 ? `${glyphs.up}${scroll}  ` : ""
-  if (broken !== undefined) return `${glyphs.cure} causal chain`
+  if (violation !== undefined) return `${glyphs.cure} causal chain`
   const words = typing ? `${filter}█` : filter === "" ? (showsAll ? "all" : "key events") : filter
   const found = matches === undefined ? "" : `  ${formatInteger(matches)} found`
   return `${back}/ filter: ${words}${found}`

@@ -56,10 +56,10 @@ export class Intercept {
   /** Whether a message has been held since the last call of `takeHeld`. */
   #held = false
 
-  constructor({ cast }: Run, from: string, to: string) {
+  constructor({ nodeInfos }: Run, from: string, to: string) {
     this.target = `${from}->${to}`
-    this.#from = cast.findIndex(({ id }) => id === from)
-    this.#to = cast.findIndex(({ id }) => id === to)
+    this.#from = nodeInfos.findIndex(({ id }) => id === from)
+    this.#to = nodeInfos.findIndex(({ id }) => id === to)
   }
 
   /** Whether an entry holds a message on this link, which pauses the run. */
@@ -76,8 +76,8 @@ export class Intercept {
   }
 
   /** Returns the clog fault while it is active. */
-  clog({ troubles }: View): Fault | undefined {
-    return troubles.findLast(({ fault }) => fault.kind === "clog" && fault.target === this.target)?.fault
+  clog({ activeFaults }: View): Fault | undefined {
+    return activeFaults.findLast(({ fault }) => fault.kind === "clog" && fault.target === this.target)?.fault
   }
 
   /** Returns the oldest held message. */

@@ -12,12 +12,12 @@ export interface DesignRun {
   readonly chosen: Design
   readonly verdict: "violated" | "holds" | "unknown"
   /** The time of the first violation, in microseconds. */
-  readonly brokeAt: number | undefined
+  readonly violatedAt: number | undefined
   readonly results: readonly InvariantResult[]
 }
 
 /** The summary of a `DesignRun` that the header shows. */
-export interface DesignRunLabel extends Pick<DesignRun, "verdict" | "brokeAt"> {
+export interface DesignRunLabel extends Pick<DesignRun, "verdict" | "violatedAt"> {
   /** The choices that distinguish this design from the others. `brief` gives only their number. */
   readonly label: string
   readonly brief: string
@@ -46,11 +46,11 @@ const distinguishingChoices = memoized(
 /** Labels each run with the choices that distinguish it. The last run is the current one. */
 export const labelRuns = (designRuns: readonly DesignRun[], scenario: Scenario): readonly DesignRunLabel[] => {
   const choices = distinguishingChoices({ designs: designRuns.map(({ design }) => design), scenario })
-  return designRuns.map(({ design, verdict, brokeAt }, nth) => ({
+  return designRuns.map(({ design, verdict, violatedAt }, nth) => ({
     label: choices.map((choice) => `${choice}=${design[choice]}`).join(" ") || "default design",
     brief: choices.length === 1 ? "1 choice" : `${choices.length} choices`,
     verdict,
-    brokeAt,
+    violatedAt: violatedAt,
     current: nth === designRuns.length - 1,
   }))
 }

@@ -1,6 +1,6 @@
 /** The status of each invariant at a point in a run, and the causal chains of violations. */
 import type { EvidenceStep } from "#consistency"
-import { type InvariantResult, inPart, sayUntolerated } from "#run"
+import { formatUntolerated, type InvariantResult, inPart } from "#run"
 import type { Trace } from "#sim"
 
 /** The status of an invariant at one point in a run. */
@@ -62,7 +62,7 @@ export const statusesOf = (
         description,
         state: broken ? "broken" : isTested ? "holds" : "untested",
         reason: broken ? violation.because : isTested ? undefined : waits,
-        untolerated: broken ? untolerated && sayUntolerated(untolerated) : undefined,
+        untolerated: broken ? untolerated && formatUntolerated(untolerated) : undefined,
         violatedAt: broken ? violation.at : undefined,
         testedAt: isTested || broken ? (tested ?? violation)?.at : undefined,
         exercised,
@@ -92,7 +92,7 @@ export const violationsOf = (
       // Include the faults between the first evidence and the violation.
       const first = Math.min(...violation.evidence, entry)
       for (const each of faultEntries) if (each >= first && each < entry) chain.add(each)
-      const untolerated = faults && sayUntolerated(faults)
+      const untolerated = faults && formatUntolerated(faults)
       return [{ name: inPart(part, name), description, because, untolerated, at, entry, steps, evidence, chain }]
     })
     .sort((a, b) => a.entry - b.entry)

@@ -9,8 +9,8 @@
 import type { Design } from "#kit"
 import type { Finding } from "#report"
 import {
-  type Describable,
   endedInError,
+  type FormattableRun,
   type Input,
   type InvariantResult,
   inPart,
@@ -71,7 +71,7 @@ export interface SessionOptions {
 }
 
 /** The result of a session. */
-export interface Ending {
+export interface SessionResult {
   /** The run to save: the last one that violated an invariant, or else the current one. */
   readonly result: RunResult
   readonly designRuns: readonly DesignRunLabel[]
@@ -107,7 +107,7 @@ export class Session {
   #newViolation: ViolationInfo | undefined
   #violations: readonly ViolationInfo[] = []
   #cachedResults: { readonly moment: readonly unknown[]; readonly results: readonly InvariantResult[] } | undefined
-  #describable: Describable | undefined
+  #describable: FormattableRun | undefined
   #design: { readonly of: Run; readonly design: Design } | undefined
   /** Called for each new entry of the current run. Returning true ends the current `pass` early. A rerun clears it. */
   onEntry: ((entry: Entry) => boolean) | undefined
@@ -134,7 +134,7 @@ export class Session {
 
   #start(input: Input): Run {
     const run = new Run(this.scenario, input, { haltAtViolation: true })
-    run.awaits = (entry) => {
+    run.breakpoint = (entry) => {
       const isNew = this.#run === run && this.onEntry?.(entry) === true
       return this.#intercept?.awaits(entry) === true || isNew
     }
@@ -158,7 +158,7 @@ export class Session {
   }
 
   /** The data needed to describe the current run's entries. */
-  get describable(): Describable {
+  get describable(): FormattableRun {
     const run = this.#run
     if (this.#describable?.trace !== run.trace) {
       this.#describable = {
@@ -166,7 +166,7 @@ export class Session {
         get input() {
           return run.input
         },
-        world: { nodes: run.cast },
+        world: { nodes: run.nodeInfos },
         trace: run.trace,
       }
     }
@@ -223,7 +223,7 @@ export class Session {
     const { about } = this.scenario
     const results = this.#results
     const broken = results.filter(({ verdict }) => verdict === "violated")
-    const brokeAt = Math.min(...broken.map(({ violation }) => violation?.at ?? this.head))
+    const violatedAt = Math.min(...broken.map(({ violation }) => violation?.at ?? this.head))
     const isTested = results.some(
       ({ part, name, tested, kind }) =>
         about.includes(inPart(part, name)) && tested !== undefined && kind !== "eventually",
@@ -232,7 +232,7 @@ export class Session {
       design: this.design,
       chosen: this.#origin.design,
       verdict: broken.length > 0 ? "violated" : isTested ? "holds" : "unknown",
-      brokeAt: broken.length > 0 ? brokeAt : undefined,
+      violatedAt: broken.length > 0 ? violatedAt : undefined,
       results,
     }
   }
@@ -471,7 +471,7 @@ export class Session {
   // Actions
 
   /** Injects a fault at the displayed time. */
-  strike(request: FaultRequest): void {
+  inject(request: FaultRequest): void {
     this.#atPosition("inject the fault", () => {
       const at = this.head + 1
       const fault = withDuration({ ...request, id: `f${nextOrdinal(this.#run.input.faults)}`, at })
@@ -484,7 +484,7 @@ export class Session {
   /** Starts holding every message on a link. The session pauses at each one for the user's decision. */
   intercept(from: string, to: string): void {
     this.#intercept = new Intercept(this.#run, from, to)
-    this.strike({ kind: "clog", target: this.#intercept.target })
+    this.inject({ kind: "clog", target: this.#intercept.target })
   }
 
   /** Whether a link is being intercepted. */
@@ -640,13 +640,13 @@ export class Session {
    * Ends the session. Faults stop at the next whole millisecond, and the recovery phase runs headless. A session with a fixed input
    * runs to that input's end.
    */
-  end(): Ending {
+  end(): SessionResult {
     this.cancel()
     const calmAt = this.calmAt
     const designRuns = this.designRuns
     while (this.head < calmAt - 1 && !this.#run.ended) this.#run.advance(calmAt - 1)
     const input = this.inputAt(calmAt)
-    if (this.open && !this.#run.ended && calmAt < this.#run.input.calmAt) this.#run.settle(calmAt)
+    if (this.open && !this.#run.ended && calmAt < this.#run.input.calmAt) this.#run.startRecoveryAt(calmAt)
     while (!this.#run.ended) this.#run.advance(this.#run.input.until)
     const result = { ...this.#run.result(), input }
     const violatedRun = designRuns.findLast(({ verdict }) => verdict === "violated")

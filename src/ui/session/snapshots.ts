@@ -59,7 +59,7 @@ export class Snapshots {
     this.#history = new HistoryRerun(run, (again) => new Snapshots(again, window))
     run.trace.recall = this.#history
     const { nodes } = run.world
-    const cast = run.cast
+    const cast = run.nodeInfos
     const pictures = new Map(
       run.parts.map(({ as, system, parameters }) => {
         const context = {

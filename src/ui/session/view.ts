@@ -14,7 +14,7 @@ import {
 } from "#kit"
 import type { NodeInfo } from "#run"
 import { type Entry, Kind, type Reason, reasons } from "#sim"
-import { type Fault, faultShape, messageAim, strikesOneMessage, type Transport } from "#world"
+import { type Fault, faultShape, parseMessageTarget, type Transport, targetsOneMessage } from "#world"
 import { deepEqual } from "../deep-equal.ts"
 import { ClientMetrics } from "./client-metrics.ts"
 
@@ -183,7 +183,7 @@ export class View {
   }
 
   /** The active faults, oldest first. */
-  get troubles(): readonly ActiveFault[] {
+  get activeFaults(): readonly ActiveFault[] {
     return this.#activeFaults
   }
 
@@ -266,7 +266,7 @@ export class View {
         return
       case Kind.fault: {
         const fault = entry.value as Fault
-        if (strikesOneMessage(fault.kind)) this.#release(fault)
+        if (targetsOneMessage(fault.kind)) this.#release(fault)
         if (!faultShape(fault.kind).instant) this.#activeFaults = [...this.#activeFaults, { fault, entry: entry.index }]
         return
       }
@@ -296,7 +296,7 @@ export class View {
 
   /** Clears the hold on the message that a single-message fault targets. */
   #release({ target }: Fault): void {
-    const key = messageAim(target)?.key
+    const key = parseMessageTarget(target)?.key
     for (const [number, { held, ...flight }] of this.#flights) {
       if (held !== undefined && this.#messages.keyOf(number) === key) this.#flights.set(number, flight)
     }

@@ -2,7 +2,7 @@
  * A dry run of the script, which finds the active nodes, their links, and the most data that each node holds. The layout is computed
  * from it in advance, so that boxes never move during a run.
  */
-import { type Describable, type Input, type NodeInfo, Run, type Scenario } from "#run"
+import { type FormattableRun, type Input, type NodeInfo, Run, type Scenario } from "#run"
 import { Kind } from "#sim"
 import { type Earth, MessageKind } from "#world"
 import { Snapshots } from "../session/snapshots.ts"
@@ -57,8 +57,8 @@ const depthsOf = (cast: readonly NodeInfo[], links: Iterable<number>): ReadonlyM
 
 export const runDry = (scenario: Scenario, input: Input): DryRun => {
   const run = new Run(scenario, input)
-  const { cast, trace } = run
-  const describable: Describable = { scenario, input, world: { nodes: cast }, trace }
+  const { nodeInfos, trace } = run
+  const describable: FormattableRun = { scenario, input, world: { nodes: nodeInfos }, trace }
   const tokens = new MessageLabels(run, describable)
   const snapshots = new Snapshots(run)
   const peakSizes = new Map<number, Map<string, PeakSize>>()
@@ -74,7 +74,7 @@ export const runDry = (scenario: Scenario, input: Input): DryRun => {
   }
   const hosts = new Map<number, number>()
   for (const { kind, node, peer } of trace)
-    if (kind === Kind.send && cast[peer]?.role === "proxy" && !hosts.has(peer)) hosts.set(peer, node)
+    if (kind === Kind.send && nodeInfos[peer]?.role === "proxy" && !hosts.has(peer)) hosts.set(peer, node)
   const standsAt = (node: number) => hosts.get(node) ?? node
   const links = new Map<number, number>()
   const requested = new Set<number>()
@@ -88,10 +88,10 @@ export const runDry = (scenario: Scenario, input: Input): DryRun => {
   }
   const withData = [...peakSizes].flatMap(([index, some]) => (some.size > 0 ? index : []))
   return {
-    cast,
+    cast: nodeInfos,
     activeNodes: new Set([...[...links.keys()].flatMap(endsOf), ...withData]),
     links,
-    depth: depthsOf(cast, requested),
+    depth: depthsOf(nodeInfos, requested),
     peakSizes: new Map([...peakSizes].map(([index, some]) => [index, [...some.values()]])),
     hosts,
     places: run.parts.length === 1 ? run.parts[0]?.topology.earth?.places : undefined,

@@ -2,7 +2,7 @@
  * A run as an animation of the cluster view, for exports. It slows down for new kinds of events, and ends with the playback of a
  * violation. The run is simulated incrementally, and frames are available as far as it has got.
  */
-import { type Describable, type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
+import { type FormattableRun, type Input, type InvariantResult, inPart, Run, type RunResult, type Scenario } from "#run"
 import { type ViolationInfo, violationsOf } from "../session/invariant-status.ts"
 import { Snapshots } from "../session/snapshots.ts"
 import type { NodeView, View } from "../session/view.ts"
@@ -60,13 +60,13 @@ export class Film {
   #index: number | undefined
   #result: RunResult | undefined
   /** The first violation of an invariant of interest, or else of any invariant, and its playback. */
-  broken: ViolationInfo | undefined
+  violation: ViolationInfo | undefined
   playback: Playback | undefined
 
   constructor(scenario: Scenario, input: Input, { from, about = scenario.about, after }: FilmOptions = {}) {
     const run = new Run(scenario, input, { haltAtViolation: true })
-    const { cast, trace } = run
-    const describable: Describable = { scenario, input, world: { nodes: cast }, trace }
+    const { nodeInfos, trace } = run
+    const describable: FormattableRun = { scenario, input, world: { nodes: nodeInfos }, trace }
     this.#run = run
     this.#snapshots = new Snapshots(run, forever)
     this.#from = from
@@ -74,7 +74,7 @@ export class Film {
     this.stage = Stage.of({ run, describable, scenario, dryRunInput: input }, after?.stage)
     this.stage.leavesRoom = true
     this.#slowMotion = new SlowMotion(run.world.transport, this.stage, () =>
-      this.broken === undefined ? "break" : "next",
+      this.violation === undefined ? "break" : "next",
     )
   }
 
@@ -100,8 +100,8 @@ export class Film {
     return this.#result === undefined ? this.now / this.#run.input.until : 1
   }
 
-  get cast(): Run["cast"] {
-    return this.#run.cast
+  get cast(): Run["nodeInfos"] {
+    return this.#run.nodeInfos
   }
 
   /** Simulates up to `events` more events. */
@@ -109,9 +109,9 @@ export class Film {
     if (this.#result !== undefined) return
     this.#run.advance(this.#run.input.until, events)
     this.#snapshots.follow()
-    if (this.broken === undefined) this.#notice((name) => this.#about.includes(name))
+    if (this.violation === undefined) this.#notice((name) => this.#about.includes(name))
     if (this.#run.ended) {
-      if (this.broken === undefined) this.#notice(() => true)
+      if (this.violation === undefined) this.#notice(() => true)
       this.#result = this.#run.result()
     }
   }
@@ -123,7 +123,7 @@ export class Film {
     const { faultEntries, head: view } = this.#snapshots
     const [first] = violationsOf(broken, this.#run.trace, faultEntries)
     if (first === undefined) return
-    this.broken = first
+    this.violation = first
     this.playback = new Playback(
       sequenceOfBreak({ run: this.#run, tokens: this.stage.tokens, view, faultEntries }, first),
     )
@@ -141,7 +141,7 @@ export class Film {
   /** The time at which the frames before the playback end, as far as it is known. */
   get #until(): number {
     const { input, now } = this.#run
-    return Math.min(this.broken?.at ?? input.calmAt, now)
+    return Math.min(this.violation?.at ?? input.calmAt, now)
   }
 
   /** Whether all frames before the playback exist. */
@@ -149,7 +149,7 @@ export class Film {
     const last = this.#frames.at(-1)?.at ?? this.opening
     return (
       this.#frames.length >= maxFrames ||
-      ((this.broken !== undefined || this.#result !== undefined || this.#run.now >= this.#run.input.calmAt) &&
+      ((this.violation !== undefined || this.#result !== undefined || this.#run.now >= this.#run.input.calmAt) &&
         last >= this.#until)
     )
   }
@@ -174,7 +174,7 @@ export class Film {
     this.#createFrames()
     const told = this.#frames.length
     const millis = this.#hasAllFrames ? (this.playback?.millis ?? 0) : 0
-    const isWhole = this.#hasAllFrames && (this.broken !== undefined || this.#result !== undefined)
+    const isWhole = this.#hasAllFrames && (this.violation !== undefined || this.#result !== undefined)
     return { count: told + Math.ceil(millis / frameMillis), told, isWhole }
   }
 
@@ -204,7 +204,7 @@ export class Film {
   }
 
   /** The frames in which a fault starts or ends. */
-  get blows(): readonly number[] {
+  get faultFrames(): readonly number[] {
     return this.#snapshots.marks.flatMap(({ what, at }) =>
       what === "calm" || at > this.#until ? [] : this.frameAt(at),
     )

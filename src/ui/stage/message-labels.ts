@@ -3,7 +3,7 @@
  * flight and in every log. Background messages have no label.
  */
 import { isFailed } from "#kit"
-import { type Describable, entryDescriber, type Run } from "#run"
+import { entryFormatter, type FormattableRun, type Run } from "#run"
 import type { Entry } from "#sim"
 import { MessageKind } from "#world"
 import type { Flight } from "../session/view.ts"
@@ -40,9 +40,9 @@ export class MessageLabels {
   readonly #operations: ReadonlySet<string>
   readonly #cache = new Map<number, MessageLabel | undefined>()
 
-  constructor(run: Run, describable: Describable) {
+  constructor(run: Run, describable: FormattableRun) {
     this.#run = run
-    this.#describe = entryDescriber(describable)
+    this.#describe = entryFormatter(describable)
     this.#operations = new Set(run.input.operations.map(({ id }) => id))
   }
 
@@ -62,7 +62,7 @@ export class MessageLabels {
   /** Returns a label's colour, which distinguishes failures, responses, client requests and messages between nodes. */
   lookOf({ value, detail, node }: Pick<Entry, "value" | "detail" | "node">): Colour {
     if (isFailed(value)) return "warn"
-    return detail === MessageKind.answer ? "ok" : this.#run.cast[node]?.client === true ? "plain" : "accent"
+    return detail === MessageKind.answer ? "ok" : this.#run.nodeInfos[node]?.client === true ? "plain" : "accent"
   }
 
   #create(number: number, entry: Entry): MessageLabel | undefined {

@@ -64,11 +64,11 @@ const cutOff = (target: string): readonly string[] =>
     .reduce((least, side) => (side.length < least.length ? side : least))
 
 /** Builds the caption of a fault. */
-const captionOf = ({ cast }: Run, { at, value }: Entry): Caption => {
+const captionOf = ({ nodeInfos }: Run, { at, value }: Entry): Caption => {
   const { kind, target } = value as Fault
-  const indexOf = (id: string) => cast.findIndex((each) => each.id === id)
+  const indexOf = (id: string) => nodeInfos.findIndex((each) => each.id === id)
   const [from, to] = (linkEnds(target) ?? [target, ""]).map(indexOf) as [number, number]
-  const [sender, receiver] = [cast[from], cast[to]]
+  const [sender, receiver] = [nodeInfos[from], nodeInfos[to]]
   const who = sender === undefined ? "" : `${receiver === undefined ? sender.id : formatLink(sender, receiver)}: `
   if (kind === "partition") {
     const side = cutOff(target)

@@ -3,7 +3,7 @@
  * them and faults shown where they apply. It is laid out once per size, from a dry run.
  */
 import { type Called, operationName, type Returned } from "#consistency"
-import { type Describable, entryDescriber, type Run } from "#run"
+import { entryFormatter, type FormattableRun, type Run } from "#run"
 import { type Entry, Kind, type Trace } from "#sim"
 import { shortName } from "../node-names.ts"
 import { landOf } from "../panels/earth/map.ts"
@@ -77,9 +77,9 @@ export class Stage {
   /** Whether a small layout reserves its bottom rows for the latest caption. */
   leavesRoom = false
 
-  constructor(run: Run, describable: Describable, dryRun: DryRun) {
+  constructor(run: Run, describable: FormattableRun, dryRun: DryRun) {
     this.run = run
-    this.#describe = entryDescriber(describable)
+    this.#describe = entryFormatter(describable)
     this.#dryRun = dryRun
     this.#links = [...dryRun.links.keys()].map(endsOf)
     this.tokens = new MessageLabels(run, describable)
@@ -90,7 +90,7 @@ export class Stage {
   static of(session: Pick<Session, "run" | "describable" | "scenario" | "dryRunInput">, before?: Stage): Stage {
     const { run, describable, scenario } = session
     const names = (cast: DryRun["cast"]) => cast.map(({ id }) => id).join()
-    const isSame = before !== undefined && names(before.#dryRun.cast) === names(run.cast)
+    const isSame = before !== undefined && names(before.#dryRun.cast) === names(run.nodeInfos)
     const dryRun = isSame ? before.#dryRun : runDry(scenario, session.dryRunInput)
     return new Stage(run, describable, dryRun)
   }
@@ -103,12 +103,12 @@ export class Stage {
     const size = `${width} ${height}`
     let layout = this.#layouts.get(size)
     if (layout === undefined) {
-      const { cast } = this.run
+      const { nodeInfos } = this.run
       const plan = layOutStage(this.#dryRun, width, height - (this.leavesRoom ? rowsBelow({ width, height }) : 0))
       layout = {
         plan,
-        paths: new Paths(plan, (node) => cast[node]?.role ?? ""),
-        partitions: new PartitionLines(plan, new Map(cast.map(({ id }, index) => [id, index]))),
+        paths: new Paths(plan, (node) => nodeInfos[node]?.role ?? ""),
+        partitions: new PartitionLines(plan, new Map(nodeInfos.map(({ id }, index) => [id, index]))),
         linkKinds: new Map(),
       }
       this.#layouts.set(size, layout)
@@ -170,9 +170,9 @@ export class Stage {
   #linkKindOf({ boxOf }: StageLayout, from: number, to: number): LinkKind | undefined {
     const [here, there] = [boxOf.get(from), boxOf.get(to)]
     if (here === undefined || there === undefined || here === there) return undefined
-    const { cast } = this.run
+    const { nodeInfos } = this.run
     const boxes = [here, there]
-    const names = boxes.map(({ kind, title, nodes }) => (kind === "roles" ? title : cast[nodes[0] ?? -1]?.role))
+    const names = boxes.map(({ kind, title, nodes }) => (kind === "roles" ? title : nodeInfos[nodes[0] ?? -1]?.role))
     return { roles: names.join(), isClose: boxes.every(({ kind }) => kind !== "roles") }
   }
 
@@ -180,7 +180,7 @@ export class Stage {
   readonly #operation = (index: number) => {
     const entry = this.run.trace.entry(index)
     const { id, outcome } = entry.value as Called & Partial<Returned>
-    const { part = "" } = this.run.cast[entry.node] ?? {}
+    const { part = "" } = this.run.nodeInfos[entry.node] ?? {}
     return {
       // Drop the part's prefix, as for node names.
       id: operationName(part !== "" && id.startsWith(`${part}-`) ? id.slice(part.length + 1) : id),
@@ -218,7 +218,7 @@ export class Stage {
     else paintLinks(canvas, traffic, this.#links, link)
     partitions.paint(
       canvas,
-      view.troubles.map(({ fault }) => fault),
+      view.activeFaults.map(({ fault }) => fault),
     )
     if (!this.#comparison.shows(view.nodes)) this.#comparison = new StateComparison(view.nodes)
     for (const box of plan.boxes) paintBox(canvas, box, this.#comparison, moment)

@@ -45,7 +45,7 @@ const parameterOf = (rgb: number | undefined, level: ColourLevel): string => {
 }
 
 /** Resolves a style to terminal attributes. */
-export const inkOf = (style: StyleId, look: TerminalOptions): CellAttributes => {
+export const attributesOf = (style: StyleId, look: TerminalOptions): CellAttributes => {
   const token = tokenOf(style)
   const colourless = look.level === "none"
   return {
@@ -91,7 +91,7 @@ export const ansiEncoder = (look: TerminalOptions): AnsiEncoder => {
       const pair = from * 0x10000 + to
       const known = changes.get(pair)
       if (known !== undefined) return known
-      const change = changeOf(inkOf(from, look), inkOf(to, look))
+      const change = changeOf(attributesOf(from, look), attributesOf(to, look))
       changes.set(pair, change)
       return change
     },

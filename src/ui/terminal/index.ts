@@ -1,5 +1,5 @@
 /** The entry point for rendering a canvas without a terminal. */
 
-export { inkOf } from "./ansi.ts"
+export { attributesOf } from "./ansi.ts"
 export { Canvas, columnsOf, type Float } from "./canvas.ts"
 export { type StyleId, showsOnBlank, type Theme, themes, tokenOf } from "./theme.ts"

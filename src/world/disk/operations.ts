@@ -32,7 +32,7 @@ export interface DiskHost {
   /** Runs a task after `micros` microseconds, unless the incarnation has ended by then. */
   readonly after: (micros: number, task: () => void) => void
   /** Draws 32 random bits, keyed by the cause of the running fiber. */
-  readonly die: () => number
+  readonly random: () => number
   /** The current time in microseconds, for file timestamps. */
   readonly now: () => number
   /** Appends a disk event to the trace. */
@@ -123,7 +123,7 @@ export class FileOperations {
     const { device, host } = this
     const mark = node instanceof Inode ? node.changes : device.image.steps
     const honest = !device.faults.lying
-    const bits = host.die()
+    const bits = host.random()
     return Effect.callback<void>((resume) =>
       this.work(
         () => device.syncMicros(bits),
@@ -223,7 +223,7 @@ export class FileOperations {
     const lower = Math.min(offset, inode.length)
     if (device.faults.misdirecting && lower > 0) {
       device.faults.misdirecting = false
-      const wrong = below(host.die(), Math.max(1, lower - bytes.length + 1))
+      const wrong = below(host.random(), Math.max(1, lower - bytes.length + 1))
       const strayed = bytes.subarray(0, lower - wrong)
       inode.write(wrong, new Uint8Array(strayed))
       inode.resize(Math.max(end, inode.length))
@@ -296,7 +296,7 @@ export class FileOperations {
     prefix?: string | undefined
   } = {}) {
     if (directory === "/tmp") this.makeDirectories(directory, undefined)
-    for (let n = this.host.die(); ; n++) {
+    for (let n = this.host.random(); ; n++) {
       const target = this.locate(`${directory}/${prefix}${(n >>> 0).toString(16).padStart(8, "0")}`)
       if (target.node !== undefined) continue
       this.makeDirectory(target, 0o700)

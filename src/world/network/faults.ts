@@ -3,8 +3,8 @@
  *
  * Each random draw is keyed by both the message and the fault, so removing a fault does not change the draws of the others.
  */
-import { between, chance, exponential, hashText, join, pareto, type Reason, Stream } from "#sim"
-import { type Fault, groupsOf, linkEnds, messageAim } from "../fault.ts"
+import { between, exponential, hashText, join, pareto, type Reason, Stream, withProbability } from "#sim"
+import { type Fault, groupsOf, linkEnds, parseMessageTarget } from "../fault.ts"
 
 /** A node at one end of a link. */
 export interface LinkEnd {
@@ -60,7 +60,7 @@ export const linksOf = (fault: Fault, clogged: string | undefined): ((from: Link
     case "drop":
     case "late":
     case "twice": {
-      const target = messageAim(fault.target)
+      const target = parseMessageTarget(fault.target)
       return (from, to) => target !== undefined && matches(target.from, from) && matches(target.to, to)
     }
     default: {
@@ -131,30 +131,30 @@ export class NetworkFaults {
       const value = fault.value ?? 0
       switch (fault.kind) {
         case "loss":
-          if (!chance(join(bits, Stream.loss), value)) continue
+          if (!withProbability(join(bits, Stream.loss), value)) continue
           delivery.lostTo = "lost"
           break
         case "drop":
-          if (formatMessageKey(key) !== messageAim(fault.target)?.key) continue
+          if (formatMessageKey(key) !== parseMessageTarget(fault.target)?.key) continue
           delivery.lostTo = "dropped by hand"
           break
         case "late":
         case "twice":
-          if (formatMessageKey(key) !== messageAim(fault.target)?.key) continue
+          if (formatMessageKey(key) !== parseMessageTarget(fault.target)?.key) continue
           isDecided = true
           if (fault.kind === "late") delivery.delay += value
           else delivery.twice = true
           break
         case "corrupt":
-          if (!chance(join(bits, Stream.corrupt), value)) continue
+          if (!withProbability(join(bits, Stream.corrupt), value)) continue
           delivery.corrupt = true
           break
         case "duplicate":
-          if (!chance(join(bits, Stream.duplicate), value)) continue
+          if (!withProbability(join(bits, Stream.duplicate), value)) continue
           delivery.twice = true
           break
         case "reorder":
-          if (!chance(join(bits, Stream.reorder), value)) continue
+          if (!withProbability(join(bits, Stream.reorder), value)) continue
           delivery.delay += between(join(bits, Stream.latency), normalLatency, normalLatency * 10)
           break
         case "latency":

@@ -24,7 +24,7 @@ export interface Topology {
 }
 
 /** One data centre with three zones: about 0.5 ms within a zone, 1 to 2 ms between zones, and 1 to 6 ms per disk sync. */
-export const ordinaryTopology: Topology = {
+export const defaultTopology: Topology = {
   local: [300, 700],
   remote: [1000, 2000],
   clients: ["east", "west", "north"],
@@ -38,7 +38,7 @@ export interface Coordinates {
 }
 
 /** The time that light needs for 1 km of optical fibre, at 2/3 of its speed in a vacuum, in microseconds. */
-export const lightInGlass = 5
+export const fibreMicrosPerKilometre = 5
 
 const earthRadius = 6371
 const halfTheEarth = 20_015

@@ -16,7 +16,7 @@ import {
   Stream,
 } from "#sim"
 import { mayBeCyclic, refuseCycle, tagged } from "../cyclic-values.ts"
-import { type Fault, messageAim } from "../fault.ts"
+import { type Fault, parseMessageTarget } from "../fault.ts"
 import type { Directory, Node } from "../node/directory.ts"
 import type { Incarnation } from "../node/incarnation.ts"
 import { type Channel, type Connection, retransmitDelay } from "./connection.ts"
@@ -171,7 +171,7 @@ export class Transport {
         key,
         entry,
         cause.operation,
-        from.incarnation?.tracer?.sends(cause.root, kind === "request"),
+        from.incarnation?.tracer?.onSend(cause.root, kind === "request"),
         connection && channel && { connection, channel, sequence: channel.next(), retries: 0 },
       ),
     )
@@ -379,7 +379,7 @@ export class Transport {
   /** Dispatches the message that a fault targets, if it is being held. Returns whether it was. */
   release(fault: Fault): boolean {
     const touches = linksOf(fault, undefined)
-    const key = messageAim(fault.target)?.key
+    const key = parseMessageTarget(fault.target)?.key
     const { seed } = this.#simulation
     for (const waiting of this.#held.values()) {
       const nth = waiting.findIndex(

@@ -149,7 +149,7 @@ export class Incarnation {
     const handler = this.handler
     if (handler === undefined) return
     const cause = new Cause(key, entry, operation)
-    this.tracer?.begins(cause, message, operation, header)
+    this.tracer?.onReceive(cause, message, operation, header)
     const { simulation } = this.#world
     const before = simulation.ambientCause
     simulation.ambientCause = cause
@@ -187,8 +187,8 @@ export class Incarnation {
     if (pending === undefined) return
     this.#pending.delete(request)
     if (pending.connection !== undefined) pending.connection.open--
-    pending.cause.unanswered--
-    this.tracer?.isAnswered(pending.cause, header)
+    pending.cause.pendingRequests--
+    this.tracer?.onResponse(pending.cause, header)
     pending.resume(Exit.succeed(message))
   }
 
@@ -207,7 +207,7 @@ export class Incarnation {
     connection: Connection<unknown> | undefined,
   ): void {
     if (!this.process.alive) return
-    this.tracer?.ends(cause, Exit.isSuccess(exit) ? exit.value : undefined)
+    this.tracer?.onHandled(cause, Exit.isSuccess(exit) ? exit.value : undefined)
     if (Exit.isSuccess(exit)) {
       if (request === 0 || exit.value === undefined) return
       try {
@@ -224,7 +224,7 @@ export class Incarnation {
     if (pending === undefined) return
     this.#pending.delete(request)
     if (pending.connection !== undefined) pending.connection.open--
-    this.tracer?.isAnswered(pending.cause, undefined)
+    this.tracer?.onResponse(pending.cause, undefined)
     pending.resume(Exit.fail(new CallTimeout({ to: pending.to, millis: pending.millis })))
   }
 
@@ -246,7 +246,7 @@ export class Incarnation {
     }
     // The timeout removes the pending entry, so the call needs no finalizer. Resuming an interrupted caller does nothing.
     const { root } = cause
-    root.unanswered++
+    root.pendingRequests++
     if (connection !== undefined) connection.open++
     this.#pending.set(request, { cause: root, resume, to, millis: timeout, connection })
     this.process.after(node.clock.toSimulatedMicros(timeout * 1000), this.#deadline, request)
@@ -339,7 +339,7 @@ export class Incarnation {
     return this.node.disk.fileSystem({
       now: () => simulation.now,
       after: (micros, task) => this.process.after(micros, runTask, task),
-      die: () => join(salt, simulation.runningCause().next()),
+      random: () => join(salt, simulation.runningCause().next()),
       note: (what, value) => {
         simulation.trace.append(
           simulation.now,

@@ -66,7 +66,7 @@ export class UnobservedFailures {
   /** The fibers that raised each defect, in order. The key is the defect, because Effect copies a reason to annotate it. */
   readonly #raises = new Map<unknown, { readonly fiber: AnyFiber; readonly reason: EffectCause.Die }[]>()
 
-  get areAny(): boolean {
+  get hasAny(): boolean {
     return this.#fibers.size > 0
   }
 

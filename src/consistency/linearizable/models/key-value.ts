@@ -16,7 +16,7 @@ export const keyValue = (): Model<string, KeyValueInput, unknown> => ({
   initial: "",
   step: (state, input, output) => (input._tag === "get" && output !== state ? illegal : after(state, input)),
   stepUnknown: after,
-  say: (input, outcome) =>
+  format: (input, outcome) =>
     input._tag === "get"
       ? formatOutcome("get", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined)
       : formatOutcome(`${input._tag} ${formatValue(input.value)}`, outcome),

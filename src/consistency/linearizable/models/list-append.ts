@@ -17,7 +17,7 @@ export const listAppend = (): Model<readonly Value[], ListAppendInput, unknown> 
   step: (state, input, output) =>
     input._tag === "read" && !isSame(state, output as readonly Value[]) ? illegal : after(state, input),
   stepUnknown: after,
-  say: (input, outcome) =>
+  format: (input, outcome) =>
     input._tag === "read"
       ? formatOutcome("read", outcome, outcome._tag === "ok" ? formatValue(outcome.value) : undefined)
       : formatOutcome(`append ${formatValue(input.value)}`, outcome),

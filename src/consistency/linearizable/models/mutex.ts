@@ -18,7 +18,7 @@ export const mutex = (): Model<"free" | "held", MutexInput, unknown> => {
     initial: "free",
     step: stepUnknown,
     stepUnknown,
-    say: ({ _tag }, outcome) => formatOutcome(_tag, outcome),
+    format: ({ _tag }, outcome) => formatOutcome(_tag, outcome),
     formatState: (state) => state,
     keyOf: ({ key = "" }) => key,
     resets: (_, outcome) => outcome._tag === "ok",

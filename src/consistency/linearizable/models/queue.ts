@@ -47,7 +47,7 @@ export const queue = (): Model<readonly Value[], QueueInput, unknown> => ({
     return state.length > 0 && state[0] === output ? state.slice(1) : illegal
   },
   stepUnknown: (state, input) => (input._tag === "enqueue" ? [...state, input.value] : state.slice(1)),
-  say: (input, outcome) => {
+  format: (input, outcome) => {
     if (input._tag === "enqueue") return formatOutcome(`enqueue ${formatValue(input.value)}`, outcome)
     const answer = outcome._tag === "ok" ? (isEmpty(outcome.value) ? "empty" : formatValue(outcome.value)) : undefined
     return formatOutcome("dequeue", outcome, answer)

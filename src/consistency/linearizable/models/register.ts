@@ -39,7 +39,7 @@ export const casRegister = (initial: Value = null): Model<Value, CasRegisterInpu
         return state === input.expected ? input.value : illegal
     }
   },
-  say: (input, outcome) => {
+  format: (input, outcome) => {
     const answer = outcome._tag === "ok" ? formatValue(outcome.value) : undefined
     switch (input._tag) {
       case "read":

@@ -4,19 +4,19 @@
  */
 
 import { shrinkFound, sweep, type ViolationFound } from "#explore"
-import { ordinaryStorm, type Scenario, storm } from "#run"
+import { defaultStormOptions, type Scenario, storm } from "#run"
 import { scenarios } from "#scenarios"
 import { systems } from "#systems"
 import { firstViolations } from "./first-violations.ts"
 
 const defaultStorm = scenarios.find(({ name }) => name === "replication/storm") as Scenario
-const small = { ...ordinaryStorm, millis: 2000, operations: 24, faults: 8, settleMillis: 6000 }
+const small = { ...defaultStormOptions, millis: 2000, operations: 24, faults: 8, settleMillis: 6000 }
 
 /** Short random runs, in which violations are found quickly. */
 export const smallStorm: Scenario = { ...defaultStorm, inputs: storm(defaultStorm, small) }
 
 /** For each flawed design, the fewest lines that violate its first invariant. */
-export const fewest: Readonly<Record<string, number>> = {
+export const minLines: Readonly<Record<string, number>> = {
   // A write, then a crash of the primary before the write is replicated.
   "ack=local": 2,
   "ack=memory": 2,
@@ -58,16 +58,16 @@ export const seedsInTests: Readonly<Record<string, number>> = {
  * The flawed designs, each with the first invariant that it violates. Flaws that need several elections are left out, because short
  * runs never find them.
  */
-export const unsound = Object.entries(systems[0]?.designs ?? {}).flatMap(([choice, { values }]) =>
+export const shrinkCases = Object.entries(systems[0]?.designs ?? {}).flatMap(([choice, { values }]) =>
   Object.entries(values).flatMap(([value, { breaks }]) => {
     const name = `${choice}=${value}`
-    return breaks[0] !== undefined && name in fewest
+    return breaks[0] !== undefined && name in minLines
       ? [{ name, design: { [choice]: value }, invariant: breaks[0] }]
       : []
   }),
 )
 
-export type FlawedDesign = (typeof unsound)[number]
+export type FlawedDesign = (typeof shrinkCases)[number]
 
 /** The number of the first run, starting at `from`, that violates the design's invariant. Throws if 20,000 runs find none. */
 export const findViolatingRun = ({ design, invariant }: FlawedDesign, seed: number, from: number): number => {
@@ -82,7 +82,7 @@ const violatingRun = (value: FlawedDesign, seed: number): number =>
   findViolatingRun(value, seed, firstViolations[value.name]?.[seed - 1] ?? 1)
 
 /** Shrinks the first violation under a seed. Returns the result and the wall-clock milliseconds of the shrinking. */
-export const shrunk = (
+export const shrinkSeed = (
   value: FlawedDesign,
   seed: number,
 ): { readonly violation: ViolationFound; readonly millis: number } => {
@@ -113,20 +113,20 @@ export interface ShrinkStatistics {
 
 /** Shrinks `seeds` violations, taking the flawed designs in turn. */
 export const shrinkSeeds = (seeds: number): ShrinkStatistics => {
-  const ends = unsound.map(() => new Map<number, number>())
+  const ends = shrinkCases.map(() => new Map<number, number>())
   const millis: number[] = []
   let minimal = 0
   for (let nth = 0; nth < seeds; nth++) {
-    const which = nth % unsound.length
-    const value = unsound[which] as (typeof unsound)[number]
-    const { lines, took } = timed(value, 1 + Math.floor(nth / unsound.length))
+    const which = nth % shrinkCases.length
+    const value = shrinkCases[which] as (typeof shrinkCases)[number]
+    const { lines, took } = timed(value, 1 + Math.floor(nth / shrinkCases.length))
     const counts = ends[which] as Map<number, number>
     counts.set(lines, (counts.get(lines) ?? 0) + 1)
     millis.push(took)
-    if (lines <= (fewest[value.name] ?? 0)) minimal++
+    if (lines <= (minLines[value.name] ?? 0)) minimal++
   }
   return {
-    distribution: unsound.map(({ name }, which) => ({
+    distribution: shrinkCases.map(({ name }, which) => ({
       name,
       lines: [...(ends[which] as Map<number, number>)].sort(([a], [b]) => a - b),
     })),
@@ -135,7 +135,7 @@ export const shrinkSeeds = (seeds: number): ShrinkStatistics => {
   }
 }
 
-const timed = (value: (typeof unsound)[number], seed: number) => {
-  const found = shrunk(value, seed)
+const timed = (value: (typeof shrinkCases)[number], seed: number) => {
+  const found = shrinkSeed(value, seed)
   return { lines: linesOf(found.violation), took: found.millis }
 }

@@ -3,10 +3,10 @@
  * it, the tests and the benchmark of shrinking search for the runs themselves and take longer.
  */
 import { writeFileSync } from "node:fs"
-import { findViolatingRun, seedsInTests, unsound } from "./cases.ts"
+import { findViolatingRun, seedsInTests, shrinkCases } from "./cases.ts"
 import { firstViolations } from "./first-violations.ts"
 
-const rows = unsound.map((value) => {
+const rows = shrinkCases.map((value) => {
   const seeds = Math.max(Number(process.argv[2] ?? 0), seedsInTests[value.name] ?? 0)
   const runs = Array.from({ length: seeds }, (_, nth) =>
     findViolatingRun(value, nth + 1, firstViolations[value.name]?.[nth] ?? 1),

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import {
+  checkRecording,
   type Element,
-  judgeRecording,
   type MicroOperation,
   parseRecording,
   type RecordedTransaction,
@@ -25,7 +25,7 @@ import {
   type RegisterInput,
   unknown,
 } from "#consistency"
-import { below, chance, draw, hashText } from "#sim"
+import { below, draw, hashText, withProbability } from "#sim"
 import { type Cost, costOf } from "../command.ts"
 import { assertCount, type Workload } from "../measure.ts"
 
@@ -55,8 +55,8 @@ const generateHistory = (spec: HistorySpec<CasRegisterInput>): History<CasRegist
       returnedAt: calledAt + takes,
       effectAt: calledAt + below(random("effect"), takes),
       input: input((what, bound) => below(random(what), bound), nth),
-      isLost: chance(random("lost"), lost),
-      isStale: chance(random("stale"), stale),
+      isLost: withProbability(random("lost"), lost),
+      isStale: withProbability(random("stale"), stale),
       answer: null as unknown,
     }
   })
@@ -166,7 +166,7 @@ const checkingRecordings = (
   recordings: readonly Recording[],
   check: (recording: Recording) => { readonly verdict: string },
 ): Workload => {
-  const verdicts = recordings.map((recording) => judgeRecording(recording).verdict)
+  const verdicts = recordings.map((recording) => checkRecording(recording).verdict)
   return {
     name,
     run: (size) => {

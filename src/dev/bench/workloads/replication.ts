@@ -4,9 +4,9 @@
  */
 
 import {
+  defaultStormOptions,
   drawValues,
   type Input,
-  ordinaryStorm,
   type RunOptions,
   run,
   type Scenario,
@@ -46,12 +46,12 @@ const drawPasses = (
 
 /** Random runs with 5 nodes and 4 clients. */
 export const largeRuns = (runs: number): Passes =>
-  drawPasses({ nodes: 5, clients: 4 }, { ...ordinaryStorm, parameters: [] }, runs)
+  drawPasses({ nodes: 5, clients: 4 }, { ...defaultStormOptions, parameters: [] }, runs)
 
 /** Random runs with 3 nodes, 2 clients and 50 operations in 5 virtual seconds, which include the recovery phase. */
 export const smallRuns = (runs: number): Passes => {
   const operations = 50
-  const options = { ...ordinaryStorm, millis: 4800, operations: operations * 3, parameters: [] }
+  const options = { ...defaultStormOptions, millis: 4800, operations: operations * 3, parameters: [] }
   const { scenario, inputs } = drawPasses({ nodes: 3, clients: 2 }, options, runs * 3 + 8)
   const enough = inputs.filter((input) => input.operations.length >= operations).slice(0, runs)
   assertCount("small runs", enough.length, runs)

@@ -162,7 +162,7 @@ export const measureRewind = (name: string, virtualSeconds: number): RewindTimes
   }
   session.seek(head - 1_000_000)
   const start = performance.now()
-  session.strike({ kind: "crash", target: session.view.nodes[0]?.id ?? "" })
+  session.inject({ kind: "crash", target: session.view.nodes[0]?.id ?? "" })
   while (session.mode === "working") session.pass(0)
   return { look: millis.sort((a, b) => a - b)[189] as number, branch: performance.now() - start }
 }

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { type Input, type Scenario, wrap } from "#run"
 import { holds } from "#testing"
-import { placeOf, read, withSection } from "./sections.ts"
+import { pageUrl, read, withSection } from "./sections.ts"
 
 type System = Scenario["parts"][string]["system"]
 
@@ -65,7 +65,7 @@ const mistake =
 
 const shrinking = async (): Promise<string> => {
   const demo: { findAndShrink: () => Promise<Record<string, Input>> } = await import(
-    placeOf("demos/property-based/properties.ts").href
+    pageUrl("demos/property-based/properties.ts").href
   )
   const rows = Object.entries(await demo.findAndShrink()).map(
     ([name, { operations, faults }]) => `| \`${name}\` | ${operations.length} | ${faults.length} |`,

@@ -75,9 +75,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, () => string>>>>
 export const pages = Object.keys(sections)
 
 /** The URL of a page, given its path from the repository root. */
-export const placeOf = (page: string): URL => new URL(`../../../../${page}`, import.meta.url)
+export const pageUrl = (page: string): URL => new URL(`../../../../${page}`, import.meta.url)
 
-export const read = (page: string): string => readFileSync(placeOf(page), "utf8")
+export const read = (page: string): string => readFileSync(pageUrl(page), "utf8")
 
 /** Replaces the text between the markers of one section. Throws if the page lacks the markers. */
 export const withSection = (page: string, text: string, name: string, content: string): string => {
@@ -88,5 +88,5 @@ export const withSection = (page: string, text: string, name: string, content: s
 }
 
 /** A page with its sections regenerated. */
-export const renewed = (page: string): string =>
+export const regenerated = (page: string): string =>
   Object.entries(sections[page] ?? {}).reduce((text, [name, make]) => withSection(page, text, name, make()), read(page))

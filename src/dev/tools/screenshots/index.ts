@@ -3,9 +3,9 @@
  * running cluster, a violated invariant, rewinding to the fault, and a design that survives it.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
-import { type Frame, pictureOf } from "#export"
+import { type Frame, renderSvg } from "#export"
 import type { Design } from "#kit"
-import { articles, claimsAt, isMeasured, judge, lessons, noNotes, Played, tellClaim } from "#lessons"
+import { articles, checkClaim, claimsAt, formatClaim, isMeasured, LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Controller, frameOf, Game, Guide, growingFrameOf, lessonFrameOf, Player, Session } from "#ui/headless"
 import { Canvas } from "#ui/terminal"
@@ -52,16 +52,16 @@ const hold = (millis: number): void => {
 
 mkdirSync(folder, { recursive: true })
 const save = (name: string, shown: Canvas | readonly Frame[]): void => {
-  const svg = pictureOf(shown instanceof Canvas ? [{ canvas: shown, millis: 0 }] : shown, "snowglobe")
+  const svg = renderSvg(shown instanceof Canvas ? [{ canvas: shown, millis: 0 }] : shown, "snowglobe")
   writeFileSync(new URL(name, folder), svg)
   process.stdout.write(`demos/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
 }
 
 /** The first 6 claims that `claims 003` prints. */
-const runner = new Played(scenarios)
+const runner = new LessonRunner(scenarios)
 const claimLines = claimsAt(articles, "003")
   .flatMap(({ claims }) => claims.filter(isMeasured).slice(0, 6))
-  .flatMap((claim) => tellClaim(judge(runner, claim)))
+  .flatMap((claim) => formatClaim(checkClaim(runner, claim)))
 const page = new Canvas(82, claimLines.length)
 for (const [row, line] of claimLines.entries()) page.text(0, row, line)
 save("claims.svg", page)
@@ -72,9 +72,9 @@ if (lesson === undefined) throw new Error("There is no second lesson.")
 const guide = new Guide({
   lesson,
   number: 2,
-  played: new Played(scenarios),
+  played: new LessonRunner(scenarios),
   scenarios,
-  notes: noNotes,
+  notes: noProgress,
   keep: () => {},
   share: () => "",
 })
@@ -86,7 +86,7 @@ press("space")
 wait(1600)
 save("1-running.svg", screen())
 press("x")
-while (controller.scene().broken === undefined) wait(frameMillis)
+while (controller.scene().violation === undefined) wait(frameMillis)
 wait(controller.scene().playing?.playback.millis ?? 0)
 hold(3600)
 save("2-broken.svg", screen())
@@ -113,14 +113,14 @@ const until = (name: string, isSeen: (controller: Controller) => boolean): Contr
   const watched = controllerAt(name)
   watched.press("space")
   while (!isSeen(watched)) watched.frame(20)
-  for (let frame = 0; frame < 200; frame++) if (watched.scene().broken !== undefined) watched.frame(40)
+  for (let frame = 0; frame < 200; frame++) if (watched.scene().violation !== undefined) watched.frame(40)
   return watched
 }
-const hasViolation = (watched: Controller): boolean => watched.scene().broken !== undefined
+const hasViolation = (watched: Controller): boolean => watched.scene().violation !== undefined
 
 // One screenshot for each of several other failures.
 const others = {
-  "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.troubles.length > 0),
+  "a-partition.svg": until("replication/split-brain", ({ session }) => session.view.activeFaults.length > 0),
   "keys-that-move.svg": until("ring/join-under-load", ({ session }) => session.at > 1_700_000),
   "missing-money.svg": until("ring/transfer", hasViolation),
   "a-deadlock.svg": until("projection/deadlock", ({ session }) => session.at > 900_000),
@@ -188,6 +188,6 @@ if (growing === undefined) throw new Error("The catalogue has lost site/growing-
 const player = new Player(new Game(growing), scenarios)
 for (const key of ["space", "a", "c", "d", "g"]) {
   player.press(key)
-  while (player.game.step === "play") player.game.goOn()
+  while (player.game.step === "play") player.game.proceed()
 }
 save("growing-site.svg", growingFrameOf(player, 80, 24))

@@ -1,7 +1,7 @@
 /** Records the built-in 10-minute talk as an animation, with the speaker's notes below the screen and no pauses for voting. */
 import { parseTalk, tenMinutes } from "#cli"
 import type { Frame } from "#export"
-import { lessons, Played } from "#lessons"
+import { LessonRunner, lessons } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Presenter } from "#ui/headless"
 import { Canvas } from "#ui/terminal"
@@ -24,7 +24,7 @@ export const recordTalk = (): readonly Frame[] => {
   const begins = (nth: number): void => {
     now = nth
   }
-  const presenter = new Presenter({ beats, scenarios, played: new Played(scenarios), begins })
+  const presenter = new Presenter({ beats, scenarios, played: new LessonRunner(scenarios), begins })
   const film: Frame[] = []
   const show = (millis: number): void => {
     const canvas = Canvas.floating(talkSize.columns, talkSize.rows + talkSize.spoken)

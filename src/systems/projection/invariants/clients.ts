@@ -182,7 +182,7 @@ const prices: Model<number | null, Price, unknown> = {
   initial: null,
   step: (state, { order, euros }, read) => euros ?? (read === (state ?? eurosAtFirst(order)) ? state : illegal),
   stepUnknown: (state, { euros }) => euros ?? state,
-  say: ({ order, euros }, outcome) =>
+  format: ({ order, euros }, outcome) =>
     euros === undefined
       ? `read order ${order} → ${outcome._tag === "ok" ? (outcome.value ?? "nothing") : "no response"}`
       : `set order ${order} to ${euros}`,

@@ -11,7 +11,7 @@ import { recovery } from "./reading.ts"
 
 const registers: Model<Value, RegisterInput> = {
   ...register(),
-  say: (input, outcome) =>
+  format: (input, outcome) =>
     input._tag === "write"
       ? `put ${input.key} = ${input.value}`
       : `get ${input.key} → ${outcome._tag === "ok" ? (outcome.value ?? "nothing") : "no response"}`,
@@ -40,7 +40,7 @@ const bank: Model<Balances, BankInput, string | readonly number[]> = {
   },
   stepUnknown: transferred,
   observes: ({ _tag }) => _tag === "audit",
-  say: (input, outcome) => {
+  format: (input, outcome) => {
     const call = input._tag === "audit" ? "audit" : `transfer ${input.amount} from account ${input.from} to ${input.to}`
     return `${call} → ${outcome._tag === "ok" ? [outcome.value].flat().join(", ") : outcome._tag}`
   },

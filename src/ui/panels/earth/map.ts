@@ -110,12 +110,12 @@ export type Degrees = readonly [east: number, north: number]
 export const westernmost = -169
 
 /** The alphabet of the encoding. The middle letter means a step of 0. */
-export const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-"
+export const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-"
 
 /** A step of this size or more, in either direction, continues in the next pair of letters. */
-export const farthest = letters.length / 2 - 1
+export const maxStep = alphabet.length / 2 - 1
 
-const stepOf = new Map([...letters].map((letter, nth) => [letter, nth - letters.length / 2]))
+const stepOf = new Map([...alphabet].map((letter, nth) => [letter, nth - alphabet.length / 2]))
 
 const decodeRing = (ring: string): readonly Degrees[] => {
   const points: Degrees[] = []
@@ -125,7 +125,7 @@ const decodeRing = (ring: string): readonly Degrees[] => {
     const north = stepOf.get(ring[at + 1] ?? "") ?? 0
     x += east
     y += north
-    if (Math.abs(east) < farthest && Math.abs(north) < farthest) points.push([x / 2, y / 2])
+    if (Math.abs(east) < maxStep && Math.abs(north) < maxStep) points.push([x / 2, y / 2])
   }
   return points
 }
