@@ -9,7 +9,6 @@ import {
   findByName,
   type Input,
   inPart,
-  listed,
   parametersOf,
   Run,
   readSaved,
@@ -17,6 +16,7 @@ import {
   validateInput,
 } from "#run"
 import { scenarios as builtIn } from "#scenarios"
+import { listed } from "#text"
 import { accept, find, note, parseDesign, parseDuration, parseInteger, refuse } from "./usage.ts"
 
 export const seedOf = (text: Option.Option<string>) =>

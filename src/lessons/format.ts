@@ -3,8 +3,8 @@
  * for pipes and screen readers.
  */
 import * as Result from "effect/Result"
-import { beside, type RunResult, replayCommand, wrap } from "#run"
-import { padEnd } from "#text"
+import { type RunResult, replayCommand } from "#run"
+import { beside, padEnd, wrap } from "#text"
 import {
   type Attempt,
   formatScore,

@@ -1,7 +1,8 @@
 /** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
 import { Mistake } from "#kit"
-import { formatFaults, plural, withFaults } from "#run"
+import { formatFaults, withFaults } from "#run"
+import { plural } from "#text"
 import { type Fault, faultKinds, faultShape } from "#world"
 import type { Answer, Challenge, Lesson, Puzzle, Question, Reading } from "./lesson.ts"
 import { indexOfLetter, lettersOf } from "./progress.ts"

@@ -4,8 +4,8 @@
  */
 
 import { operationName, type Verdict } from "#consistency"
-import { asciiOnly, beside, cut, formatInstant, listed, nameOfFault, plural } from "#run"
-import { printable, widthOf } from "#text"
+import { asciiOnly, formatInstant, nameOfFault } from "#run"
+import { beside, cut, listed, plural, printable, widthOf } from "#text"
 import type { ReportRow } from "./analysis/diagram-rows.ts"
 import type { LivenessCutoff } from "./analysis/reruns.ts"
 import { circled, defaultReportWidth, drawRows, lanesOf, legend } from "./analysis/space-time-diagram.ts"

@@ -5,8 +5,8 @@
 
 import type { Margin, Verdict } from "#consistency"
 import { claimOf, coveredBy, type ExhaustiveKind, rarelyChecked, requiredIn } from "#explore"
-import { asciiOnly, beside, formatInstant, inPart, listed, nameOfFault, plural, type Scenario } from "#run"
-import { printable } from "#text"
+import { asciiOnly, formatInstant, inPart, nameOfFault, type Scenario } from "#run"
+import { beside, listed, plural, printable } from "#text"
 import { type FaultKind, faultKinds, targetsOneMessage } from "#world"
 
 /** A batch without violations. */

@@ -3,20 +3,18 @@
 import {
   asciiOnly,
   entryFormatter,
-  few,
   formatInstant,
   formatUntolerated,
   inPart,
   isNotable,
   nameOfFault,
-  plural,
   type RunResult,
   replayLine,
   resolve,
   textSanitizer,
 } from "#run"
 import { type Entry, Kind, reasons } from "#sim"
-import { padEnd, printable, widthOf } from "#text"
+import { few, padEnd, plural, printable, widthOf } from "#text"
 
 export interface FormatOptions {
   readonly ascii?: boolean

@@ -1,6 +1,7 @@
 /** Tests of formatting numbers, and of wrapping, fitting and scrolling text. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { wrapHard } from "#text"
 import {
   firstThatFits,
   formatClock,
@@ -13,7 +14,6 @@ import {
   truncate,
 } from "../../../src/ui/panels/format.ts"
 import { firstVisible } from "../../../src/ui/panels/panel.ts"
-import { wrap } from "../../../src/ui/panels/wrap.ts"
 
 describe("formatting", () => {
   it.each([
@@ -52,7 +52,7 @@ describe("wrapping", () => {
     const word = fc.string({ unit: fc.constantFrom("a", "b", "7"), minLength: 1, maxLength: 12 })
     await fc.assert(
       fc.property(fc.array(word), fc.integer({ min: 12, max: 30 }), (words, width) => {
-        const lines = wrap(words.join(" "), width)
+        const lines = wrapHard(words.join(" "), width)
         for (const line of lines) expect(line.length).toBeLessThanOrEqual(width)
         expect(lines.join(" ")).toBe(words.join(" "))
       }),
@@ -60,12 +60,12 @@ describe("wrapping", () => {
   })
 
   it("fills each line greedily", () => {
-    expect(wrap("one two three", 7)).toEqual(["one two", "three"])
-    expect(wrap("one two three", 6)).toEqual(["one", "two", "three"])
+    expect(wrapHard("one two three", 7)).toEqual(["one two", "three"])
+    expect(wrapHard("one two three", 6)).toEqual(["one", "two", "three"])
   })
 
   it("splits a word that is longer than a line", () => {
-    expect(wrap("a abcdefgh b", 3)).toEqual(["a", "abc", "def", "gh", "b"])
+    expect(wrapHard("a abcdefgh b", 3)).toEqual(["a", "abc", "def", "gh", "b"])
   })
 })
 

@@ -4,7 +4,7 @@
  */
 
 import type { Verdict } from "#consistency"
-import { cut, widthOf } from "#text"
+import { cut, hanging } from "#text"
 import type { Anomaly } from "./anomaly.ts"
 import {
   type Aliases,
@@ -27,19 +27,8 @@ const shownSteps = { most: 8, least: 3 }
 
 export const formatCount = (many: number): string => String(many).replace(/\B(?=(\d{3})+$)/g, ",")
 
-/** Wraps text after the prefix `start`, with a hanging indent. */
-export const wrap = (start: string, text: string): readonly string[] => {
-  const lines: string[] = []
-  let line = start
-  for (const word of text.split(" ")) {
-    const longer = line.length > start.length ? `${line} ${word}` : `${line}${word}`
-    if (widthOf(longer) > width && line.length > start.length) {
-      lines.push(line)
-      line = `${" ".repeat(start.length)}${word}`
-    } else line = longer
-  }
-  return [...lines, line]
-}
+/** Wraps text after a prefix to the width of an explanation. */
+export const wrap = (prefix: string, text: string): readonly string[] => hanging(prefix, text, width)
 
 /** Truncates a line to the width, without splitting a character. */
 export const cutLine = (line: string): string => cut(line, width)

@@ -4,8 +4,9 @@
  * The names and implications follow Viotti & Vukolić (2016). PRAM does not imply writes follow reads (Brzezinski et
  * al., 2004), and causal consistency and causal convergence are incomparable (Bouajjani et al., 2017).
  */
+
 import { checkLinearizable, register } from "#consistency"
-import { widthOf } from "#text"
+import { fill } from "#text"
 import { checkCausal, checkCausalConvergence, checkWeaklyCausal } from "./causal.ts"
 import { type Finding, noViolation, violation } from "./finding.ts"
 import { formatAccess } from "./format.ts"
@@ -152,19 +153,6 @@ const width = 80
 
 const glyphs = { holds: "✔", violated: "✗", unknown: "?" } as const
 
-/** Joins words into lines of at most `room` columns. */
-const wrap = (words: readonly string[], joint: string, room: number): readonly string[] => {
-  const [first = "", ...others] = words
-  const lines: string[] = []
-  let line = first
-  for (const word of others) {
-    const longer = `${line}${joint}${word}`
-    if (widthOf(longer) > room) lines.push(line)
-    line = widthOf(longer) > room ? word : longer
-  }
-  return [...lines, line]
-}
-
 /**
  * Formats the verdict on each model, strongest first, and then the numbered argument for the first violation. The
  * output is deterministic and at most 80 columns wide. `formatDuration` formats a duration in the history's unit.
@@ -181,7 +169,7 @@ export const explainHierarchy = (
     return `${name} ${glyphs[verdict]}${spelled}`
   })
   const first = models.find(({ verdict }) => verdict === "violated")
-  return [...wrap(verdicts, " · ", width), ...(first === undefined ? [] : formatReasons(first))]
+  return [...fill(verdicts, " · ", width), ...(first === undefined ? [] : formatReasons(first))]
 }
 
 const formatStaleness = (staleness: number, formatDuration: (span: number) => string): string =>
@@ -190,7 +178,7 @@ const formatStaleness = (staleness: number, formatDuration: (span: number) => st
 const formatReasons = ({ name, because }: ModelFinding): readonly string[] => [
   `${name} ${glyphs.violated} because`,
   ...because.flatMap((description, nth) =>
-    wrap(description.split(" "), " ", width - 4).map(
+    fill(description.split(" "), " ", width - 4).map(
       (line, at) => `${at === 0 ? `${nth + 1}`.padStart(2) : "  "}  ${line}`,
     ),
   ),

@@ -26,8 +26,8 @@ import {
   recordingToSvg,
   type WeakerModelsResult,
 } from "#check"
-import { asciiOnly, formatFileError, formatUnknownName, plural, quote } from "#run"
-import { printable } from "#text"
+import { asciiOnly, formatFileError, formatUnknownName, quote } from "#run"
+import { plural, printable } from "#text"
 import * as flags from "../flags.ts"
 import { displayName, readRecording, resolveHistoryFiles } from "../load/history-files.ts"
 import { exitCodes } from "../output/json.ts"

@@ -4,16 +4,8 @@ import * as Option from "effect/Option"
 import { formatLeakedState, formatNondeterminism, type ShakeResult, saveToCorpus } from "#explore"
 import type { Design } from "#kit"
 import { formatPass, type Report, reportOf, withLoadFlagsInReport } from "#report"
-import {
-  encodeToken,
-  plural,
-  quote,
-  type RunResult,
-  run as runInput,
-  type Scenario,
-  tokenOfRun,
-  withLoadFlags,
-} from "#run"
+import { encodeToken, quote, type RunResult, run as runInput, type Scenario, tokenOfRun, withLoadFlags } from "#run"
+import { plural } from "#text"
 import { type ShakeOutcome, violatesInFreshProcess } from "../pool/pool.ts"
 import type { Batch } from "../pool/worker-process.ts"
 import { nextMacrotask } from "../process/events.ts"

@@ -2,7 +2,7 @@
  * Formats a linearizability verdict: the anomaly, a timeline of the evidence, and a step-by-step argument. The output
  * is deterministic, has no colour, and fits in 30 lines of 80 columns.
  */
-import { cut, padEnd, widthOf } from "#text"
+import { cut, hanging, padEnd, widthOf } from "#text"
 import type { History, Recorded } from "../history.ts"
 import type { Linearizability, NotLinearizable, Undecided } from "./check.ts"
 import { deadline } from "./dependencies.ts"
@@ -57,19 +57,8 @@ const formatUnknown = (history: History, { steps, keys }: Undecided): readonly s
   ...(keys.length > 1 || keys[0] !== "" ? wrap("  still open: ", keys.slice(0, 20).map(formatKey).join(", ")) : []),
 ]
 
-/** Wraps text after the prefix `start`, with a hanging indent. */
-const wrap = (start: string, text: string): readonly string[] => {
-  const lines: string[] = []
-  let line = start
-  for (const word of text.split(" ")) {
-    const longer = line.length > start.length ? `${line} ${word}` : `${line}${word}`
-    if (widthOf(longer) > width && line.length > start.length) {
-      lines.push(line)
-      line = `${" ".repeat(start.length)}${word}`
-    } else line = longer
-  }
-  return [...lines, line].map((each) => cut(each, width))
-}
+const wrap = (prefix: string, text: string): readonly string[] =>
+  hanging(prefix, text, width).map((line) => cut(line, width))
 
 /** Formats one violation. */
 class ViolationReport {

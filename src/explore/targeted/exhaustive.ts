@@ -4,7 +4,8 @@
  * single fault.
  */
 
-import { formatDuration, type Input, plural, resolve, run, type Scenario, withinBudget } from "#run"
+import { formatDuration, type Input, resolve, run, type Scenario, withinBudget } from "#run"
+import { plural } from "#text"
 import type { Fault } from "#world"
 import { type Step, stepsOf } from "./trace-analysis.ts"
 

@@ -1,7 +1,8 @@
 /** Lists the articles, checks their claims by running or calculating them, and formats the verdicts in 80 columns. */
 
 import { Mistake } from "#kit"
-import { beside, plural, type RunResult, replayCommand } from "#run"
+import { type RunResult, replayCommand } from "#run"
+import { beside, plural } from "#text"
 import type { Reading } from "../lesson.ts"
 import type { LessonRunner, Runnable } from "../runner.ts"
 import { article as first } from "./article-000.ts"

@@ -5,8 +5,8 @@
  * lane. The lane of a node that is down is dotted.
  */
 
-import { cut, formatDropReason, formatInstant } from "#run"
-import { padEnd, widthOf, writeCells } from "#text"
+import { formatDropReason, formatInstant } from "#run"
+import { cut, padEnd, widthOf, writeCells } from "#text"
 import type { ReportRow } from "./diagram-rows.ts"
 
 /** The columns for the time on the left, and for labels to the right of the last lane. */

@@ -11,10 +11,10 @@ import {
   type Input,
   inPart,
   type Operation,
-  plural,
   type RunResult,
   tokenOfRun,
 } from "#run"
+import { plural } from "#text"
 import { type SharedEntry, sharedEntriesOf } from "./entry-identity.ts"
 
 /** One of the two runs. */

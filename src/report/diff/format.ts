@@ -1,7 +1,7 @@
 /** Formats a diff of two runs as side-by-side text. */
 
-import { asciiOnly, beside, cut, formatDropReason, formatInstant, plural } from "#run"
-import { cellsOf, padEnd, printable } from "#text"
+import { asciiOnly, formatDropReason, formatInstant } from "#run"
+import { beside, cellsOf, cut, padEnd, plural, printable } from "#text"
 import type { Difference, Side } from "./diff.ts"
 import type { SharedEntry } from "./entry-identity.ts"
 import { type DiffRow, diffRowsOf } from "./rows.ts"

@@ -3,13 +3,12 @@
 import { type Called, type Outcome, operationName, type Returned } from "#consistency"
 import type { Forward, Forwarded } from "#kit"
 import { type Entry, epochMillis, Kind, type Reason, reasons } from "#sim"
-import { cellsOf, escapeControls, printable } from "#text"
+import { cellsOf, escapeControls, few, plural, printable } from "#text"
 import { DefectKind, type Fault, faultShape, MessageKind } from "#world"
 import type { Input } from "../input/input.ts"
 import { resolve } from "../resolve.ts"
 import type { RunResult } from "../result.ts"
 import { describeFault, nameOfFault } from "./format-fault.ts"
-import { few, plural } from "./wrap.ts"
 
 const reasonLabels: Readonly<Record<string, string>> = {
   "answer too late": "response too late",

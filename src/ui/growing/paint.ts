@@ -10,10 +10,10 @@ import {
   planOf,
   rateOf,
 } from "#systems"
+import { wrapHard } from "#text"
 import { faultKeys } from "../controls/menus.ts"
 import { paintHints } from "../panels/bars.ts"
 import { formatInteger, plural } from "../panels/format.ts"
-import { wrap } from "../panels/wrap.ts"
 import type { Hint } from "../scene.ts"
 import type { Canvas } from "../terminal/canvas.ts"
 import { glyphs, heights } from "../terminal/glyphs.ts"
@@ -117,7 +117,7 @@ const paintFaults = (canvas: Canvas, layout: GameLayout, { game, moment, view }:
   for (const [nth, { name, fault }] of gameFaults.entries()) {
     const y = layout.top + 3 * nth
     canvas.text(layout.list, y, faultKeys[fault.kind], "mark")
-    for (const [line, words] of wrap(name, canvas.width - layout.list - 3).entries())
+    for (const [line, words] of wrapHard(name, canvas.width - layout.list - 3).entries())
       canvas.text(layout.list + 2, y + line, words, "strong")
   }
 }
@@ -242,7 +242,7 @@ const paintStatus = (canvas: Canvas, layout: GameLayout, { game }: GameScene): v
   const day = withPlan(game, game.today)
   const print = (headline: string, look: Style, words = "", then: Style = "plain"): void => {
     canvas.text(1, y, headline, look)
-    for (const [nth, line] of wrap(words, canvas.width - 2).entries()) canvas.text(1, y + 1 + nth, line, then)
+    for (const [nth, line] of wrapHard(words, canvas.width - 2).entries()) canvas.text(1, y + 1 + nth, line, then)
   }
   if (game.step === "begin")
     print(
@@ -309,7 +309,7 @@ const paintExplained = (canvas: Canvas, { top }: GameLayout, { built }: Game): v
     canvas.text(3, top + line, name, isOpen ? "strong" : "dim")
     canvas.text(22, top + line, description)
   }
-  for (const [line, words] of wrap(simplified, canvas.width - 2).entries())
+  for (const [line, words] of wrapHard(simplified, canvas.width - 2).entries())
     canvas.text(1, top + remedies.length + 1 + line, words, "dim")
 }
 

@@ -2,11 +2,11 @@
 
 import { formatStepName, gap, type Line } from "#lessons"
 import { describeFault } from "#run"
+import { wrapHard } from "#text"
 import { paintHints } from "../panels/bars.ts"
 import { formatSeconds } from "../panels/format.ts"
 import { paintMenu, paintPage, paintProgress, paintToast } from "../panels/overlays.ts"
 import { stage } from "../panels/stage.ts"
-import { wrap } from "../panels/wrap.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
@@ -75,7 +75,7 @@ const paintLines = (canvas: Canvas, lines: readonly Line[], isWide: boolean): vo
     }
     const x = lead === undefined ? 0 : left
     if (lead !== undefined) canvas.text(0, y, lead, look === "plain" ? "mark" : look)
-    for (const line of wrap(words, canvas.width - x)) canvas.text(x, y++, line, look)
+    for (const line of wrapHard(words, canvas.width - x)) canvas.text(x, y++, line, look)
   }
   paintOptions(canvas, y, options)
 }

@@ -1,5 +1,5 @@
 /** Helpers that format the lines of a page to fit the smallest terminal. */
-import { wrap } from "../panels/wrap.ts"
+import { wrapHard } from "#text"
 import type { StyledLine } from "../scene.ts"
 
 /** The width of a page in an 80-column terminal. */
@@ -9,4 +9,4 @@ export const heading = (text: string): StyledLine => ({ text, look: "mark" })
 
 /** Wraps text to the page width, with an indent. */
 export const prose = (words: string, indent = 0): readonly string[] =>
-  wrap(words, pageWidth - indent).map((line) => `${" ".repeat(indent)}${line}`)
+  wrapHard(words, pageWidth - indent).map((line) => `${" ".repeat(indent)}${line}`)

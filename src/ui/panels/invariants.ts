@@ -2,6 +2,8 @@
  * The invariants panel. It lists violated invariants first, then those that the scenario is about, then the rest. With several parts,
  * each part has a summary row, and one part is expanded.
  */
+
+import { wrapHard } from "#text"
 import type { Scene } from "../scene.ts"
 import type { InvariantStatus } from "../session/session.ts"
 import { type Canvas, columnsOf } from "../terminal/canvas.ts"
@@ -9,7 +11,6 @@ import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
 import { formatInteger, formatSeconds } from "./format.ts"
 import { firstVisible, framed, type Panel } from "./panel.ts"
-import { wrap } from "./wrap.ts"
 
 const looks = {
   broken: { glyph: glyphs.violated, glyphStyle: style("bad", "bold"), nameStyle: style("bad", "bold") },
@@ -138,7 +139,7 @@ const paintRow = (canvas: Canvas, y: number, row: InvariantRow): void => {
 }
 
 const paintRows = (inside: Canvas, rows: readonly InvariantRow[]): void => {
-  const details = rows.map(({ detail, indent }) => (detail === "" ? [] : wrap(detail, inside.width - 4 - indent)))
+  const details = rows.map(({ detail, indent }) => (detail === "" ? [] : wrapHard(detail, inside.width - 4 - indent)))
   const isRoomy = details.reduce((sum, lines) => sum + 1 + lines.length, 0) <= inside.height
   const chosen = rows.findIndex(({ selected }) => selected)
   const first = isRoomy ? 0 : firstVisible(rows.length, Math.max(0, chosen), inside.height)

@@ -1,12 +1,12 @@
 /** Paints the overlays, which are boxes on top of the panels: menus, pages, toasts and the progress bar. */
 
+import { wrapHard } from "#text"
 import type { MenuItem, Overlay, Scene, StyledLine } from "../scene.ts"
 import { type Canvas, columnsOf, type Frame, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { style } from "../terminal/theme.ts"
 import { truncate } from "./format.ts"
 import { firstVisible } from "./panel.ts"
-import { wrap } from "./wrap.ts"
 
 /** A box expands over margins of at most this many columns, because nothing readable fits in them. */
 const minMargin = 3
@@ -95,7 +95,7 @@ export const paintMenu = (canvas: Canvas, { title, badge, items, chosen, hint }:
   // If the selected item's description is truncated, repeat it below the list.
   const selected = items[chosen]
   if (selected !== undefined && columnsOf(selected.description) > descriptionColumn(inside.width, columns).room) {
-    for (const [nth, line] of wrap(selected.description, inside.width).slice(0, 2).entries())
+    for (const [nth, line] of wrapHard(selected.description, inside.width).slice(0, 2).entries())
       inside.text(0, inside.height - 3 + nth, line, "plain")
   }
   inside.text(0, inside.height - 1, hint, "dim")
@@ -143,7 +143,7 @@ const signs = { ok: glyphs.holds, warn: glyphs.now, bad: glyphs.fault } as const
 const maxToastWidth = 100
 
 export const paintToast = (canvas: Canvas, { words, tone }: NonNullable<Scene["toast"]>, room: Rect): void => {
-  const lines = wrap(words, Math.min(maxToastWidth, room.width) - 8)
+  const lines = wrapHard(words, Math.min(maxToastWidth, room.width) - 8)
   const width = lines.reduce((max, line) => Math.max(max, columnsOf(line)), 0) + 6
   const height = lines.length + 2
   const rect = { x: room.x + room.width - width - 1, y: room.y + room.height - height, width, height }

@@ -1,6 +1,7 @@
 /** Places numbered captions next to the boxes where their events happened, so that they cover as little as possible. */
+
+import { wrapHard } from "#text"
 import { memoized } from "../deep-equal.ts"
-import { wrap } from "../panels/wrap.ts"
 import { type Canvas, columnsOf, type Rect } from "../terminal/canvas.ts"
 import { glyphs } from "../terminal/glyphs.ts"
 import { type Style, style } from "../terminal/theme.ts"
@@ -59,7 +60,7 @@ const placeFor = (
 ): Placed => {
   const box = near ?? { x: canvas.width / 2, y: 0, width: 0, height: 0 }
   const shapes = [30, 24, 40, 18].map((widest) => {
-    const lines = wrap(words, widest)
+    const lines = wrapHard(words, widest)
     return { lines, width: Math.max(...lines.map(columnsOf)) + 3, height: lines.length }
   })
   const placed = (lines: readonly string[], size: Size, at: Place, far: (rect: Rect) => number): Placed => {
@@ -152,7 +153,7 @@ const paintLatest = (canvas: Canvas, plan: StageLayout, paths: Paths, told: read
   }
   const latest = told.at(-1)
   if (latest === undefined) return
-  const lines = wrap(latest.words, canvas.width - 3).slice(0, latestRows)
+  const lines = wrapHard(latest.words, canvas.width - 3).slice(0, latestRows)
   const y = canvas.height - lines.length
   canvas.clear({ x: 0, y, width: canvas.width, height: lines.length })
   canvas.text(0, y, numberOf(told.length - 1), markOf(latest))

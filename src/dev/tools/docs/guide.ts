@@ -4,8 +4,9 @@ import { fileURLToPath } from "node:url"
 import { inputOfBatch, shake } from "#explore"
 import { articles, isMeasured, lessons } from "#lessons"
 import { formatReport, reportOf } from "#report"
-import { type Scenario, versions, wrap } from "#run"
+import { type Scenario, versions } from "#run"
 import { scenarios } from "#scenarios"
+import { wrap } from "#text"
 import { helpLines } from "#ui/headless"
 
 const fenced = (language: string, lines: readonly string[]): string => [`\`\`\`${language}`, ...lines, "```"].join("\n")

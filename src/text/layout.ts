@@ -1,0 +1,51 @@
+/** Text layout: word wrap, headings, plurals and lists. */
+import { cut, padEnd, widthOf } from "./width.ts"
+
+/** Joins items with a separator into lines of at most `width` columns. An item that is longer than a line stays whole. */
+export const fill = (items: readonly string[], separator: string, width: number): string[] => {
+  const lines: string[] = []
+  for (const item of items) {
+    const line = lines.at(-1)
+    const longer = `${line}${separator}${item}`
+    if (line !== undefined && widthOf(longer) <= width) lines[lines.length - 1] = longer
+    else lines.push(item)
+  }
+  return lines
+}
+
+/** Wraps text at spaces to `width` columns. A word that is longer than a line stays whole. */
+export const wrap = (text: string, width: number): readonly string[] => fill(text.split(" "), " ", width)
+
+/** Like `wrap`, but splits a word that is longer than a line. Empty text has no lines. */
+export const wrapHard = (text: string, width: number): readonly string[] => {
+  const pieces = new RegExp(`\\S{1,${Math.max(1, width)}}|(?<= ) `, "gu")
+  return fill(text.match(pieces)?.map((piece) => piece.trim()) ?? [], " ", width)
+}
+
+/** Wraps text after a prefix, and indents the following lines to the end of the prefix. */
+export const hanging = (prefix: string, text: string, width: number): readonly string[] =>
+  wrap(text, width - prefix.length).map((line, nth) => `${nth === 0 ? prefix : " ".repeat(prefix.length)}${line}`)
+
+/** Wraps text beside a heading that is `left` columns wide. An optional limit truncates the number of lines. */
+export const beside = (heading: string, words: string, width: number, left: number, most?: number): string[] => {
+  const all = wrap(words, width - left).map((line) => cut(line, width - left))
+  const shown =
+    most === undefined || all.length <= most ? all : [...all.slice(0, most - 1), cutLast(all, most, width - left)]
+  return shown.map((line, nth) => `${padEnd(nth === 0 ? heading : "", left)}${line}`.trimEnd())
+}
+
+const cutLast = (lines: readonly string[], most: number, room: number): string =>
+  cut(`${lines[most - 1]} …`, room).replace(/ ?…$/, "…")
+
+export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`
+
+/** `a`, `a and b`, `a, b and c`. */
+export const listed = (words: readonly string[]): string =>
+  words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`
+
+/** The maximum number of names that `few` lists in full. */
+const maxNames = 12
+
+/** Joins names with spaces. A long list becomes its first 3 names and a count. */
+export const few = (names: readonly string[]): string =>
+  names.length <= maxNames ? names.join(" ") : `${names.slice(0, 3).join(" ")} and ${names.length - 3} more`
