@@ -16,11 +16,19 @@ describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
     }
     expect(blatant).not.toEqual([])
   })
+})
 
-  it.each(blatant)("are found if $description", { tags: "slow" }, async (mutant) => {
-    const { found, error } = await search(searchFor(name, mutant, 1, blatantRuns))
-    expect(error).toBeUndefined()
-    // A crash of the mutated code would say nothing about the invariants.
-    expect(invariants.map((each) => each.name)).toContain(found?.invariant)
+// One test, because one child process for all mutants is several times faster than one for each system.
+it("every blatant mutant violates an invariant of its system", { tags: "slow", timeout: 600_000 }, async () => {
+  const blatant = systems.flatMap((system) =>
+    (mutants[system.name] ?? []).filter(({ kind }) => kind === "blatant").map((mutant) => ({ system, mutant })),
+  )
+  const results = await search(blatant.map(({ system, mutant }) => searchFor(system.name, mutant, 1, blatantRuns)))
+  const missed = blatant.flatMap(({ system, mutant }, nth) => {
+    const { found, error = "it survives" } = results[nth] ?? {}
+    // A crash of the mutated code (`no-defects`) would say nothing about the invariants.
+    const isCaught = system.invariants.some(({ name }) => name === found?.invariant)
+    return isCaught ? [] : [`${system.name}: ${mutant.description}: ${found?.invariant ?? error}`]
   })
+  expect(missed).toEqual([])
 })

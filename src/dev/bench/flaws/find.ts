@@ -1,30 +1,62 @@
-/** The child process of `search`: it reads a `Search` from its argument, and prints a `SearchResult` as JSON. */
+/** The child process of `search`: it reads a list of `Search` from stdin, and prints a list of `SearchResult` as JSON. */
+import { readFileSync } from "node:fs"
 import { enableCompileCache, registerHooks } from "node:module"
-import { mutatedSource, type Search, type SearchResult, urlOf } from "./mutant.ts"
+import { isInSystem, mutatedSource, type Search, type SearchResult, urlOf } from "./mutant.ts"
 
-const { scenario: name, mutant, runs, ...batch } = JSON.parse(process.argv[2] ?? "") as Search
+const searches = JSON.parse(readFileSync(0, "utf8")) as readonly Search[]
+const src = new URL("../../../", import.meta.url).href
+
+/** The search in progress. Its number, as a URL query, gives it fresh copies of the modules under these prefixes. */
+let current: { readonly query: string; readonly prefixes: readonly string[]; readonly search: Search } | undefined
 
 // The cache compares source texts, so it never serves a mutated module in place of the original.
 enableCompileCache()
-if (mutant !== undefined) {
-  const { href } = urlOf(mutant)
-  const source = mutatedSource(mutant)
-  registerHooks({
-    load: (url, context, next) => (url === href ? { ...next(url, context), source } : next(url, context)),
+registerHooks({
+  resolve: (specifier, context, next) => {
+    const resolved = next(specifier, context)
+    const isCopied = current?.prefixes.some((prefix) => resolved.url.startsWith(src + prefix))
+    return isCopied ? { ...resolved, url: resolved.url + current?.query } : resolved
+  },
+  load: (url, context, next) => {
+    const { mutant } = current?.search ?? {}
+    const isMutated = mutant !== undefined && url === urlOf(mutant).href + current?.query
+    return isMutated ? { ...next(url, context), source: mutatedSource(mutant) } : next(url, context)
+  },
+})
+
+/** The modules that must be loaded again for a mutant. Sharing the simulator and Effect saves seconds for each one. */
+const prefixesOf = ({ scenario, mutant }: Search): readonly string[] => {
+  if (mutant === undefined) return []
+  if (!isInSystem(mutant)) return [mutant.file]
+  const [system = ""] = scenario.split("/")
+  // The three cache systems share the folder scenarios/cache.
+  const scenarios = `scenarios/${system.split("-")[0]}`
+  return [
+    "scenarios/index.ts",
+    scenarios,
+    "systems/index.ts",
+    `systems/${system}/`,
+    `systems/${mutant.file.split("/")[1]}/`,
+  ]
+}
+
+Error.stackTraceLimit = 0
+const results: SearchResult[] = []
+for (const [nth, search] of searches.entries()) {
+  current = { query: `?search=${nth}`, prefixes: prefixesOf(search), search }
+  const { sweep } = await import("#explore")
+  // Node caches what a specifier resolves to, so each search uses its own.
+  const { scenarios }: typeof import("#scenarios") = await import(`${src}scenarios/index.ts?${nth}`)
+  const scenario = scenarios.find(({ name }) => name === search.scenario)
+  if (scenario === undefined) throw new Error(`there is no scenario ${search.scenario}`)
+  const { seed, design, invariant, runs } = search
+  const before = process.cpuUsage()
+  const [first] = sweep(scenario, { seed, design, ...(invariant !== undefined && { invariant }) }, 0, runs).findings
+  const { user, system } = process.cpuUsage(before)
+  results.push({
+    ...(first?._tag === "violation" && { found: { run: first.run + 1, invariant: first.invariant } }),
+    ...(first?._tag === "defect" && { error: first.line }),
+    cpuSeconds: (user + system) / 1e6,
   })
 }
-const { sweep } = await import("#explore")
-const { scenarios } = await import("#scenarios")
-
-const scenario = scenarios.find((each) => each.name === name)
-if (scenario === undefined) throw new Error(`there is no scenario ${name}`)
-Error.stackTraceLimit = 0
-const before = process.cpuUsage()
-const [first] = sweep(scenario, batch, 0, runs).findings
-const { user, system } = process.cpuUsage(before)
-const result: SearchResult = {
-  ...(first?._tag === "violation" && { found: { run: first.run + 1, invariant: first.invariant } }),
-  ...(first?._tag === "defect" && { error: first.line }),
-  cpuSeconds: (user + system) / 1e6,
-}
-process.stdout.write(JSON.stringify(result))
+process.stdout.write(JSON.stringify(results))

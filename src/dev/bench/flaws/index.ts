@@ -94,14 +94,16 @@ const format = ({ system, kind, description }: Flaw, results: readonly SearchRes
 }
 
 console.log(row("kind", "in run", "CPU", "bug → violated invariant"))
-const measured = await Stream.fromIterable(flaws).pipe(
+const measured = await Stream.fromIterable(Map.groupBy(flaws, ({ system }) => system).values()).pipe(
   Stream.mapEffect(
-    (flaw) =>
-      Effect.forEach(seeds, (seed) => Effect.promise(() => search(flaw.search(seed)))).pipe(
-        Effect.map((results) => ({ flaw, results })),
-      ),
+    (group) =>
+      Effect.promise(async () => {
+        const all = await search(group.flatMap((flaw) => seeds.map(flaw.search)))
+        return group.map((flaw, nth) => ({ flaw, results: all.slice(nth * seeds.length, (nth + 1) * seeds.length) }))
+      }),
     { concurrency: positive("jobs") },
   ),
+  Stream.flattenIterable,
   Stream.tap(({ flaw, results }) => Effect.sync(() => console.log(format(flaw, results)))),
   Stream.runCollect,
   Effect.runPromise,

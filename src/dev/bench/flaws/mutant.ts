@@ -64,15 +64,34 @@ export interface SearchResult {
   readonly cpuSeconds: number
 }
 
-/** The real time after which a search counts as hanging, in milliseconds. */
-const timeout = 600_000
+/** The real time after which a child process counts as hanging, in milliseconds. */
+const timeout = 1_800_000
 
-/** Runs a search in a child process, which loads the mutated source in place of the file. Nothing is written to the sources. */
-export const search = async (task: Search): Promise<SearchResult> => {
+/** Whether a mutant edits a system. An edit of a lower layer affects everything that its process loads. */
+export const isInSystem = ({ file }: Mutant): boolean => file.startsWith("systems/")
+
+const searchInChild = async (searches: readonly Search[]): Promise<readonly SearchResult[]> => {
   const script = fileURLToPath(new URL("find.ts", import.meta.url))
-  const args = ["--conditions=snowglobe-source", script, JSON.stringify(task)]
-  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout })
-  return JSON.parse(stdout) as SearchResult
+  const running = promisify(execFile)(process.execPath, ["--conditions=snowglobe-source", script], { timeout })
+  running.child.stdin?.end(JSON.stringify(searches))
+  return JSON.parse((await running).stdout) as readonly SearchResult[]
+}
+
+/**
+ * Runs searches in child processes, which load the mutated source in place of the file. Nothing is written to the sources.
+ *
+ * @returns The results, in the order of the searches.
+ */
+export const search = async (searches: readonly Search[]): Promise<readonly SearchResult[]> => {
+  const results = new Map<Search, SearchResult | undefined>()
+  const groups = Map.groupBy(searches, ({ mutant }, nth) =>
+    mutant === undefined || isInSystem(mutant) ? "shared" : nth,
+  )
+  for (const group of groups.values()) {
+    const found = await searchInChild(group)
+    for (const [nth, each] of group.entries()) results.set(each, found[nth])
+  }
+  return searches.map((each) => results.get(each) as SearchResult)
 }
 
 /** The search for a mutant of a system. */
