@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The stories of many regions say what happens in them, and their figures follow from what they set: change the cause, and they change. */
+/** The GeoDNS scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -40,7 +40,7 @@ const calls = (call: Input["operations"][number]["call"], millis: number, times:
 const stories = scenarios.filter(({ name, expects }) => name.startsWith("geodns/") && expects === "violated")
 
 describe.each(stories.map((scenario) => [scenario.name.slice(7), scenario] as const))("%s", (name, scenario) => {
-  it("breaks what it is about, and nothing under the sound design", () => {
+  it("violates its target invariants, and none with the correct design", () => {
     for (const seed of [1, 2]) {
       for (const each of scenario.about) expect(broken(play(name, {}, seed)), `seed ${seed}`).toContain(each)
     }
@@ -52,8 +52,8 @@ describe.each(stories.map((scenario) => [scenario.name.slice(7), scenario] as co
   })
 })
 
-describe("a region that is lost", () => {
-  /** Lost just after it was probed, when every user has come; times in seconds. */
+describe("a region failure", () => {
+  /** Fails a region just after a probe, once all users have arrived. Times are in seconds. */
   const lose = (region: string, size: Input["size"], ttl = 60, design: Input["design"] = {}) => {
     const at = 2 * ttl
     const lasts = ttl + 60
@@ -67,7 +67,7 @@ describe("a region that is lost", () => {
     })
   }
 
-  it("leaves its users alone until it is detected and their caches have run out: 60 s of 90 at a TTL of 60, 180 of 330 at 300", () => {
+  it("lasts until it is detected and DNS caches expire: mean 60 s and maximum 90 s at TTL 60, 180 s and 330 s at TTL 300", () => {
     for (const [ttl, mean, longest] of [
       [30, 45, 60],
       [60, 60, 90],
@@ -81,43 +81,43 @@ describe("a region that is lost", () => {
     }
   })
 
-  it("is left after three announcements that do not come, where all regions share one address", () => {
+  it("ends after 3 missed announcements with anycast", () => {
     const result = lose("us-east", { pace: 2000 }, 60, { address: "anycast" })
     expect(figure(result, "outage, longest")).toBeLessThan(3 + 2 + 1)
     expect(figure(result, "of them served again")).toBe(16)
   })
 
-  it("is forgotten no later by those who share an answer with others", () => {
+  it("lasts no longer for users who share a resolver's cached record", () => {
     const longest = figure(lose("us-east", {}, 60, { locate: "resolver" }), "outage, longest")
     expect(longest).toBeGreaterThan(30)
     expect(longest).toBeLessThan(95)
   })
 
-  it("is known to be down after as many probes as are asked for", () => {
+  it("is detected after the configured number of failed probes", () => {
     const detected = (size: Input["size"]) => figure(lose("us-east", size), "us-east known to be down after")
     expect(Math.abs(detected({ failures: 2 }) - 20)).toBeLessThan(2)
     expect(Math.abs(detected({ probe: 5000 }) - 15)).toBeLessThan(2)
   })
 
-  it("leaves 2.33 times its load to the next, if that had 30 % and gets 40 more", () => {
+  it("puts 2.33× the load on the next region, which had 30 % of the traffic and gets 40 % more", () => {
     const load = (region: string) => figure(lose(region, {}), "load of the busiest survivor")
     expect(load("us-east")).toBeCloseTo(70 / 30, 1)
     expect(load("us-west")).toBeCloseTo(70 / 40, 1)
   })
 
-  it("has its users turned away by the next, unless that has room for them", () => {
+  it("makes the next region shed load, unless it has spare capacity", () => {
     expect(figure(lose("us-east", {}), "turned away")).toBeGreaterThan(100)
     expect(figure(lose("us-east", { room: 300 }), "turned away")).toBe(0)
   })
 
-  it("is given up by both name servers and trusted again, and the next never, which has time for a probe however full it is", () => {
+  it("is marked down and then up by both name servers, while the overloaded next region keeps passing its probes", () => {
     const lost = { faults: faults("power:us-east@120300ms+120s"), calmAt: 250_000_000, until: 250_000_000 }
     const result = play("region-lost", { ...lost, operations: [], size: { orders: 0, probe: 1000 } })
     expect(figure(result, "turned away")).toBeGreaterThan(100)
     expect(figure(result, "regions taken for healthy or down")).toBe(4)
   })
 
-  it("is cold when it returns, and has room for users who come back bit by bit, not for all at once", () => {
+  it("leaves the region cold, so it can take its users back gradually but not all at once", () => {
     const lost = { faults: faults("power:us-east@120300ms+120s"), calmAt: 500_000_000, until: 500_000_000 }
     const turnedAway = (failback: string) => {
       const size = { orders: 0, room: 240, warm: 600_000 }
@@ -127,7 +127,7 @@ describe("a region that is lost", () => {
     expect(turnedAway("slow-start")).toBe(0)
   })
 
-  it("shares the traffic as the articles do, and as the policy says", () => {
+  it("splits the traffic as in the articles, and according to the routing policy", () => {
     const shares = ({ figures }: RunResult) =>
       figures.flatMap(({ name, value }) => (/^traffic/.test(name) ? [value] : []))
     const quiet = { operations: [], faults: [], calmAt: 130_000_000, until: 130_000_000 }
@@ -138,8 +138,8 @@ describe("a region that is lost", () => {
   })
 })
 
-describe("a name that cannot be asked for", () => {
-  it("is asked for again at once: everybody is served as soon as the name servers are back", () => {
+describe("a failed DNS lookup", () => {
+  it("is retried at once, so all users are served as soon as the name servers return", () => {
     const gone = {
       faults: faults("isolate:nameserver1@0+100s,isolate:nameserver2@0+100s"),
       calmAt: 400_000_000,
@@ -148,7 +148,7 @@ describe("a name that cannot be asked for", () => {
     expect(broken(play("region-lost", { ...gone, operations: [], size: { orders: 0 } }))).toEqual([])
   })
 
-  it("is taken for one that does not exist for as long as that is said to be good, where nobody knows of a healthy region", () => {
+  it("is cached as NXDOMAIN for the negative TTL when no region is known to be healthy", () => {
     const blind = [1, 2, 3, 4].map((nth) => `isolate:prober${nth}@0+70s`).join(",")
     const lost = (negative: number) =>
       broken(
@@ -167,7 +167,7 @@ describe("a name that cannot be asked for", () => {
 })
 
 describe("the active region", () => {
-  it("takes the orders with it until another has taken its place, which depends on how long silence is borne", () => {
+  it("stops orders when it fails, for a time that depends on the election timeout", () => {
     const stopped = (election: number) => {
       const lost = { faults: faults("power:us-east@20300ms"), calmAt: 60_000_000, until: 60_000_000 }
       return figure(play("region-lost", { ...lost, size: { election, users: 0 } }), "no orders taken for")
@@ -177,7 +177,7 @@ describe("the active region", () => {
     expect(slow).toBeGreaterThan(8)
   })
 
-  /** Out of touch with the others, and within reach of those who order twenty times a second. */
+  /** Partitions the active region from the others, while clients send it 20 orders per second. */
   const alone = (ack: string, seconds: number, { rpo = 500, from = 2000, apart = false } = {}) => {
     const cuts = ["us-east|us-west+eu-west+ap-southeast"]
     if (apart) cuts.push("us-west|eu-west+ap-southeast", "eu-west|ap-southeast")
@@ -192,18 +192,18 @@ describe("the active region", () => {
     return figure(result, "of them lost")
   }
 
-  it("loses what it has acknowledged alone, for as long as that lasts", () => {
+  it("loses the orders that it acknowledged asynchronously during a partition", () => {
     const [three, six] = [alone("async", 3), alone("async", 6)]
     expect(Math.abs(three - 3 * 20)).toBeLessThan(12)
     expect(Math.abs(six - 6 * 20)).toBeLessThan(12)
   })
 
-  it("loses nothing where no other can take its place, and brings it to the others afterwards", () => {
+  it("loses nothing if no other region can take over, and replicates its orders afterwards", () => {
     expect(alone("async", 3, { apart: true })).toBe(0)
   })
 
-  it("loses no more than was said, or nothing", () => {
-    // The second has its first order alone, and learns that another region leads while somebody waits for the answer.
+  it("loses at most the RPO with bounded lag, and nothing with a quorum", () => {
+    // In the second run, the first order is on that region alone, which learns of a new leader while the client waits.
     expect([alone("quorum", 3), alone("quorum", 3, { from: 4100 })]).toEqual([0, 0])
     const [half, whole] = [alone("bounded", 3), alone("bounded", 3, { rpo: 1000 })]
     expect(half).toBeGreaterThan(0)
@@ -220,18 +220,18 @@ describe("a clock that is 200 ms fast", () => {
       "of them lost unseen",
     )
 
-  it("loses every change that is made elsewhere 150 ms later, and one that is 100 ms fast none", () => {
+  it("loses every change made elsewhere 150 ms later, but a clock that is 100 ms fast loses none", () => {
     expect(lost(200)).toBeGreaterThanOrEqual(9)
     expect(lost(100)).toBe(0)
   })
 
-  it("loses none where clocks are never behind what they have seen, or changes are merged", () => {
+  it("loses no change with hybrid clocks, CRDTs or a home region", () => {
     expect([lost(200, "hybrid-clock"), lost(200, "crdt"), lost(200, "home")]).toEqual([0, 0, 0])
   })
 })
 
-describe("a change that arrives twice", () => {
-  it("is made once, though the region has started again in between", () => {
+describe("a duplicated change", () => {
+  it("is applied once, even if the region restarts in between", () => {
     const like = { _tag: "change", what: "likes", nth: 0, slot: 0, undo: false }
     const starts = ["2s", "3300ms", "4600ms"].map((at) => `bounce:us-east@${at}`)
     const result = play("region-lost", {
@@ -247,15 +247,15 @@ describe("a change that arrives twice", () => {
 })
 
 describe("a user who comes from another region", () => {
-  it("is told that their change is not there yet", () => {
+  it("gets an error if the region does not have their change yet", () => {
     const result = play("stale-profile", { design: { session: "token" } })
     expect(figure(result, "told that a region is behind")).toBeGreaterThan(0)
     expect(broken(result)).not.toContain("sessions-see-their-own-changes")
   })
 })
 
-describe("a bad line", () => {
-  it("changes the mind of whoever believes each probe, again and again", () => {
+describe("a lossy link", () => {
+  it("causes flapping if the name server acts on every probe", () => {
     const changes = (health: string) =>
       figure(play("flapping", { design: { health } }), "regions taken for healthy or down")
     expect(changes("each-probe")).toBeGreaterThan(5 * changes("quorum"))

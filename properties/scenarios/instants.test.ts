@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
- * Faults where they matter: a design that lacks a mechanism falls to the strike for which the mechanism is there, and every sound design
- * withstands as much as it says that it tolerates, right after any step.
+ * Targeted fault injection. A design that lacks a mechanism fails under the fault that the mechanism guards against,
+ * and every correct design survives its declared fault tolerance right after any step.
  */
 import { describe, expect, it } from "vitest"
 import { type BatchOptions, inputOfBatch, sizeOfBatch, variantsOf } from "#explore"
@@ -15,7 +15,7 @@ const named = (name: string): Scenario => {
   return found
 }
 
-/** The first of the runs in which one of these invariants breaks. */
+/** The first run that violates one of the selected invariants. */
 const broken = (
   scenario: Scenario,
   batch: BatchOptions,
@@ -30,18 +30,18 @@ const broken = (
   return undefined
 }
 
-describe("a mechanism that is there because of one instant", () => {
+describe("a mechanism that guards against a fault right after one step", () => {
   it.each(sample(instants, 8).map((instant) => [instant.mechanism, instant] as const))("%s", (_, instant) => {
     const { scenario: name, every, after, without, breaks } = instant
     const batch = { seed: 1, every, after }
     const lacking = { ...batch, design: Object.fromEntries([without]) }
-    // Without a strike nothing is wrong.
+    // The first runs pass, so the violation needs a fault at the right step.
     expect(broken(named(name), lacking, isThorough ? 1000 : 40, (each) => each === breaks)).toBeGreaterThan(0)
     expect(broken(named(name), batch, isThorough ? 1000 : 6)).toBeUndefined()
   })
 })
 
-describe("as many faults at once as a design tolerates, right after a step", () => {
+describe("the maximum number of tolerated faults, right after a step", () => {
   const storms = scenarios.filter(({ name }) => name.endsWith("/storm") && (isThorough || !isLong(name)))
   const sound = storms.flatMap((storm) =>
     Object.values(storm.parts)

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The stories of the event store say what happens in them, and their figures follow from what they set: change the cause, and they change. */
+/** The projection scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import { type Input, run } from "#run"
 import { scenarios } from "#scenarios"
@@ -14,7 +14,7 @@ withoutStacks()
 const stories = scenarios.filter(({ name, expects }) => name.startsWith("projection/") && expects === "violated")
 
 describe.each(stories.map((scenario) => [scenario.name.slice(11), scenario] as const))("%s", (name, scenario) => {
-  it("breaks what it is about, and nothing under the sound design", () => {
+  it("violates its target invariants, and none with the correct design", () => {
     const [{ design = {} } = {}] = Object.values(scenario.parts)
     const sound = Object.fromEntries(
       Object.keys(design).map((choice) => [choice, projection.designs[choice]?.default ?? ""]),
@@ -27,7 +27,7 @@ describe.each(stories.map((scenario) => [scenario.name.slice(11), scenario] as c
   })
 })
 
-/** Everybody who takes part in a story of another size. */
+/** The size and node list of a scenario with other parameters. */
 const sized = (name: string, size: Input["size"]): Partial<Input> => ({
   size,
   core: projection.nodes({ ...named(name).parts[""]?.parameters, ...size }).map(({ id }) => id),
@@ -47,7 +47,7 @@ describe("a view", () => {
       ...more,
     })
 
-  it("is behind by its backlog over its throughput", () => {
+  it("lags by its backlog divided by its throughput", () => {
     const lags = [
       [10, 60],
       [20, 60],
@@ -63,7 +63,7 @@ describe("a view", () => {
     expect(lags[2]).toBeGreaterThan(1.8 * (lags[1] ?? 0))
   })
 
-  it("is as old as the way by which it hears of events", () => {
+  it("has a lag that depends on its sync mechanism", () => {
     const [trigger, subscription, polling] = ["trigger", "subscription", "polling"].map((sync) => {
       const result = play("rebuild-live", { ...sized("rebuild-live", { views: 1, work: 0 }), design: { sync } })
       return [50, 99].map((percent) => figure(result, `p1: lag p${percent}`))
@@ -78,13 +78,13 @@ describe("a view", () => {
     expect(polling[1]).toBeLessThan(300)
   })
 
-  it("shows nothing after its disk was lost, until it has had again what the log has", () => {
+  it("serves no reads after losing its disk, until it has replayed the log", () => {
     const wiped = play("rebuild-live", { faults: faults("wipe:p1@1500+50") })
     expect(violated(wiped)).toEqual([])
     expect(figure(wiped, "show p99")).toBeGreaterThan(10 * figure(play("rebuild-live"), "show p99"))
   })
 
-  it("is built anew once at a time, and as often as somebody asks", () => {
+  it("is rebuilt on each request, one rebuild at a time", () => {
     const story = named("rebuild-live").story(1)
     const again = ["c1", "c2", "c1"].map((client, nth) => ({
       id: `again${nth}`,
@@ -100,7 +100,7 @@ describe("a view", () => {
     expect(replaced?.exercised).toBe(2)
   })
 
-  it("is sent each event once, as long as nothing is lost", () => {
+  it("receives each event once if no message is lost", () => {
     for (const befalls of ["", "bounce:store@1s"]) {
       const story = named("rebuild-live")
       const told = story.story(1)
@@ -109,18 +109,18 @@ describe("a view", () => {
       const { trace, world } = run(story, input)
       const sent = [...trace].flatMap(({ kind, node, value }) => {
         if (kind !== Kind.deliver || world.nodes[node]?.id !== "p2") return []
-        // Sent by the store, or answered by it.
+        // Count the events that the store pushes and those in its responses.
         const { payload = value } = value as { readonly payload?: unknown }
         const { events = [] } = payload as { readonly events?: readonly { readonly position: number }[] }
         return events.map(({ position }) => position)
       })
       expect(new Set(sent).size).toBeGreaterThan(70)
-      // A few are asked for while they are under way.
+      // A few events are requested while they are in flight.
       expect(sent.length - new Set(sent).size).toBeLessThan(8)
     }
   })
 
-  it("never shows less than another has shown before, unless it may answer at any time", () => {
+  it("never returns older data than another view did, unless reads may be stale", () => {
     const adds = Array.from({ length: 20 }, (_, nth) => ({
       id: `a${nth}`,
       client: "c1",
@@ -144,17 +144,17 @@ describe("a view", () => {
     expect(violated(alternately("any"))).toEqual(["monotonic-reads"])
   })
 
-  it("makes the command wait that writes it in the same transaction", () => {
+  it("slows down commands if it is updated in the same transaction", () => {
     const p50 = (sync: string) => figure(burst(30, 20, { design: { sync } }), "add p50")
     expect(p50("trigger") - p50("subscription")).toBeGreaterThan(25)
   })
 })
 
-describe("a row that everybody increments", () => {
+describe("a hot counter", () => {
   const rate = (size: Input["size"], count = "one-row") =>
     figure(play("hot-counter", { size, design: { count } }), "actions")
 
-  it("takes one increment for each time that it is held, on any disk", () => {
+  it("allows one increment per lock hold time, on any disk", () => {
     for (const hold of [6, 20]) {
       expect(rate({ hold })).toBeLessThanOrEqual(1000 / hold)
       expect(rate({ hold })).toBeGreaterThan(850 / hold)
@@ -166,7 +166,7 @@ describe("a row that everybody increments", () => {
     expect(figure(play("hot-counter", {}, quick), "actions")).toBeLessThanOrEqual(1000 / 6)
   })
 
-  it("takes as many at a time as there are rows of it", () => {
+  it("scales with the number of rows that it is split into", () => {
     const one = rate({ hold: 20 })
     for (const slots of [2, 4]) {
       const several = rate({ hold: 20, slots }, "slots")
@@ -175,7 +175,7 @@ describe("a row that everybody increments", () => {
     }
   })
 
-  it("costs a write for each number, and one for all of them where actions are appended", () => {
+  it("costs one write per counter, or one write in total if actions are appended", () => {
     const written = (count: string, counters: number) => {
       const result = play("hot-counter", { size: { counters }, design: { count } })
       return [figure(result, "rows written for an action"), figure(result, "bytes written for an action")] as const
@@ -188,7 +188,7 @@ describe("a row that everybody increments", () => {
 })
 
 describe("two transactions in opposite orders", () => {
-  it("wait for ever, or one of them begins again, or it does not come to that", () => {
+  it("deadlock, unless one is aborted and retried or locks are taken in order", () => {
     const [wait, detect, ordered] = ["wait", "detect", "ordered"].map((locks) =>
       play("deadlock", { design: { locks } }),
     )
@@ -203,17 +203,17 @@ describe("two transactions in opposite orders", () => {
 })
 
 describe("a report", () => {
-  it("makes everybody wait for the processor, and nobody where it has a store of its own", () => {
+  it("delays other requests by using the CPU, unless it runs on a separate store", () => {
     const played = (report: string) => play("report-on-oltp", { design: { report } })
     const [operational, sink] = [played("operational"), played("sink")]
-    // Each of its eight readers has the processor for ten milliseconds before it is somebody else's turn, twice for an item.
+    // Each of its 8 readers gets a 10 ms time slice, and adding an item waits for the CPU twice.
     expect(figure(operational, "add p99")).toBeGreaterThan(2 * 8 * 10)
     expect(figure(sink, "add p99")).toBeLessThan(30)
     expect(violated(operational)).toEqual(["nobody-waits-for-a-report"])
     expect(violated(sink)).toEqual([])
   })
 
-  it("reads whole rows, and only the columns that it needs where those are kept apart", () => {
+  it("reads whole rows from a row store, and only the needed columns from a column store", () => {
     const read = (report: string) =>
       figure(play("report-on-oltp", { design: { report } }), "read for a row of a report")
     expect([read("operational"), read("sink")]).toEqual([6, 2])
@@ -221,7 +221,7 @@ describe("a report", () => {
 })
 
 describe("a write to two stores", () => {
-  /** When each of two writers reaches the old store and the new one, as extra latencies in milliseconds. */
+  /** Sets the extra latency of each of the two writers to the old and the new store, in milliseconds. */
   const interleaved = (old: readonly [number, number], anew: readonly [number, number]) => {
     const ways = [1, 2].flatMap((client, nth) => [
       `latency:c${client}->store=${old[nth]}ms@0`,
@@ -251,7 +251,7 @@ describe("a write to two stores", () => {
     return [order.join(" "), violated(result).includes("two-stores-agree")] as const
   }
 
-  it("ends in two of six interleavings with two stores that differ", () => {
+  it("leaves the stores different in 2 of 6 interleavings", () => {
     const all = [
       interleaved([1, 50], [1, 1]),
       interleaved([1, 10], [60, 120]),
@@ -282,12 +282,12 @@ describe("a read that has moved to the new store", () => {
         at: (300 + nth * 60) * 1000,
         call: { _tag, product: 0 },
       })),
-      // The new store is a fifth of a second behind.
+      // The new store lags by 200 ms.
       faults: faults("latency:store->products=200ms@350"),
       calmAt: 1_500_000,
     })
 
-  it("shows what was written before, and nothing older, unless it may answer at any time", () => {
+  it("returns the preceding write, unless reads may be stale", () => {
     expect(violated(labelled("token"))).toEqual([])
     expect(violated(labelled("any"))).toContain("read-your-writes")
   })
@@ -302,12 +302,12 @@ describe("an item whose product is withdrawn", () => {
         call("a", "c1", 200, { _tag: "add", payment: 0, product: 0, euros: 5, build: 2, currency: "EUR" }),
         call("w", "c2", 300, { _tag: "withdraw", product: 0 }),
       ] as Input["operations"],
-      // Whoever hears of it cannot tell the payments at once.
+      // The product store cannot notify the payments store for 1 s.
       faults: faults("cut:products->store@250+1s"),
       calmAt: 1_500_000,
     })
 
-  it("is struck as soon as that is possible, and stays for ever where nobody is told", () => {
+  it("is removed by tombstones or reconciliation, and stays forever if references are unchecked", () => {
     expect(violated(withdrawn("tombstones"))).toEqual([])
     expect(violated(withdrawn("reconciliation"))).toEqual([])
     expect(violated(withdrawn("unchecked"))).toEqual(["no-reference-dangles"])
@@ -318,18 +318,18 @@ describe("a backfill", () => {
   const filled = (size: Input["size"] = {}) =>
     play("backfill-behind-the-cursor", { size, design: { migrate: "dual-write-first" } })
 
-  /** A thousandth of the article's 20,000 batches. */
+  /** The scenario has 0.1 % of the article's 20,000 batches. */
   const scale = 1000
   const hour = 3_600_000
 
-  it("of 200 million rows in batches of ten thousand takes six hours, and locks nobody out for longer than a batch", () => {
+  it("of 200 million rows in batches of 10,000 takes 6 hours, and blocks writes for at most one batch", () => {
     const result = filled()
     expect((figure(result, "backfill took") * scale) / hour).toBeCloseTo(6.1, 1)
     expect(figure(result, "batches") * scale).toBe(20_000)
     expect(figure(result, "longest write of a row")).toBeLessThan(130)
   })
 
-  it("takes half as long in batches twice as large or with half the pause, and locks everybody out if it is one batch", () => {
+  it("takes half as long with twice the batch size or half the pause, and blocks all writes as a single batch", () => {
     const usual = figure(filled(), "backfill took")
     for (const size of [{ batch: 20 }, { pause: 500 }]) {
       const share = figure(filled(size), "backfill took") / usual

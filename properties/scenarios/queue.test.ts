@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The stories of the queue say what happens in them, and their figures follow from what they set: change the cause, and they change. */
+/** The queue scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
@@ -42,7 +42,7 @@ const publish = { _tag: "publish", poison: false, delay: 0 }
 const stories = scenarios.filter(({ name, expects }) => name.startsWith("queue/") && expects === "violated")
 
 describe.each(stories.map((scenario) => [scenario.name.slice(6), scenario] as const))("%s", (name, scenario) => {
-  it("breaks what it is about, and nothing under the sound design", () => {
+  it("violates its target invariants, and none with the correct design", () => {
     for (const seed of [1, 2]) {
       for (const each of scenario.about) expect(broken(play(name, {}, seed)), `seed ${seed}`).toContain(each)
       const designs = Object.values(scenario.parts).flatMap(({ design, system }) =>
@@ -55,16 +55,16 @@ describe.each(stories.map((scenario) => [scenario.name.slice(6), scenario] as co
 })
 
 describe("the uploads", () => {
-  it("are absorbed: 850 wait after a minute, and the last is done after six and a half", () => {
+  it("are buffered: 850 are queued after 1 minute, and the last is done after 6.5 minutes", () => {
     const result = play("uploads")
     expect(result.verdict).toBe("holds")
     expect(Math.abs(figure(result, "deepest") - 850)).toBeLessThan(20)
     expect(Math.abs(figure(result, "drained after") / 1000 - 400)).toBeLessThan(5)
-    // The work takes twice as long as a lease, which is kept alive meanwhile.
+    // Processing takes twice as long as a lease, so workers renew their leases.
     expect(figure(result, "tries")).toBe(1000)
   })
 
-  /** A tenth of the article's work on each, and a tenth of the workers. */
+  /** Runs with 10 % of the article's work per message and 10 % of its workers. */
   const tenth = (workers: number, operations: Input["operations"], work = 400) => {
     const size = { workers, work }
     const core = queue.nodes(size).map(({ id }) => id)
@@ -77,7 +77,7 @@ describe("the uploads", () => {
     expect(seven).toBeLessThan(14)
   })
 
-  it("drain six times as fast with six times the workers, if they are all there is to wait for", () => {
+  it("drain 6× faster with 6× the workers, if the workers are the bottleneck", () => {
     const [two, twelve] = [2, 12].map(
       (workers) => figure(tenth(workers, calls(publish, 5, 120), 1000), "drained after") / 1000,
     ) as [number, number]
@@ -87,7 +87,7 @@ describe("the uploads", () => {
 })
 
 describe("an upload", () => {
-  it("is answered within the article's 200 ms where 5 MB take as long, and after two seconds where lines are usual", () => {
+  it("takes the article's 200 ms on a fast link, and 2 s on a typical one", () => {
     const answered = (line: string, size: Input["size"] = {}) =>
       figure(play("slow-upload", { size }), `${line}: publish p50`)
     expect(Math.abs(answered("fast") - 205)).toBeLessThan(10)
@@ -108,7 +108,7 @@ describe("when the consumers are down", () => {
       until: 20_000_000,
     })
 
-  it("the queue grows as long as they are, and nothing is lost", () => {
+  it("the queue grows with the length of the outage, and nothing is lost", () => {
     const [short, long] = [outage(1000), outage(3000)]
     expect(figure(short, "deepest")).toBeGreaterThan(40)
     expect(figure(long, "deepest")).toBeGreaterThan(2 * figure(short, "deepest"))
@@ -117,7 +117,7 @@ describe("when the consumers are down", () => {
 })
 
 describe("the poison message", () => {
-  it("costs as many tries as it is given, and then no more", () => {
+  it("is attempted the configured number of times, and no more", () => {
     for (const tries of [2, 5]) {
       const parked = play("poison-message", { design: { retry: "dead-letter" }, size: { tries } })
       expect(figure(parked, "failures")).toBe(tries)
@@ -128,7 +128,7 @@ describe("the poison message", () => {
 })
 
 describe("a message", () => {
-  /** When it is tried, in milliseconds after it was published: at a time when everybody is there. */
+  /** The times of a message's attempts, in milliseconds after publication. It is published once all nodes are up. */
   const triesOf = (message: object, backoff = "jittered") => {
     const scenario = named("poison-message")
     const since = 1500
@@ -144,7 +144,7 @@ describe("a message", () => {
     return tries.slice(1).map((at, nth) => at - (tries[nth] ?? 0))
   }
 
-  it("that is delayed is handed out once, when its time has come", () => {
+  it("with a delay is delivered once, when it is due", () => {
     for (const delay of [0, 300, 900]) {
       const [at = 0, ...more] = triesOf({ delay })
       expect(more).toEqual([])
@@ -153,10 +153,10 @@ describe("a message", () => {
     }
   })
 
-  it("that fails waits twice as long after each failure, less half of that by chance, or always as long", () => {
+  it("that fails is retried with jittered exponential backoff, or with a fixed delay", () => {
     const [doubled, fixed] = [pauses("jittered"), pauses("fixed")]
     expect(doubled).toHaveLength(5)
-    // The broker looks every 20 ms, and messages take their time.
+    // Allow for the broker's 20 ms polling interval and for network latency.
     for (const [nth, pause] of doubled.entries()) {
       expect(pause).toBeGreaterThan(25 * 2 ** nth)
       expect(pause).toBeLessThan(50 * 2 ** nth + 45)
@@ -166,7 +166,7 @@ describe("a message", () => {
 })
 
 describe("the four services", () => {
-  it("get a quarter of the orders between them from one queue, and all of them from a queue each", () => {
+  it("each get 25 % of the orders from a shared queue, and all of them from their own queues", () => {
     const [one, each] = ["one-queue", "queue-per-group"].map((fanout) =>
       figure(play("competing-consumers", { design: { fanout } }), "tries"),
     )

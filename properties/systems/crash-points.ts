@@ -1,15 +1,15 @@
-/** Crash points: a run is played once, and then again with a crash at each instant at which something happened in it. */
+/** Crash-point testing: run a scenario once, then rerun it with a crash right after each of its events. */
 import { type Input, type RunResult, run, type Scenario } from "#run"
 import type { Entry } from "#world"
 
-/** An instant just after something happened, and a node that loses power right then. */
+/** A time just after an event, and the node that crashes then. */
 export interface Point {
   /** In microseconds. */
   readonly at: number
   readonly node: string
 }
 
-/** The crashes that a run suggests: `of` tells which nodes might fall at an entry. Each is there once. */
+/** The distinct crash points of a run. `of` returns the nodes to crash after a trace entry, or "enough" to stop. */
 export const pointsOf = (
   { trace }: RunResult,
   of: (entry: Entry) => readonly string[] | "enough",
@@ -26,7 +26,7 @@ export const pointsOf = (
 /** How long a node is down, in microseconds. */
 const down = 60_000
 
-/** Plays a baseline in which power is lost at these points, besides what befalls it anyway. */
+/** Runs `baseline` with crashes at these points, in addition to its own faults. */
 export const crashedAt = (scenario: Scenario, baseline: Input, points: readonly Point[]): RunResult => {
   const faults = points.map(({ at, node }, nth) => ({
     id: nth === 0 ? "f" : `f${nth + 1}`,

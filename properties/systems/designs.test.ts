@@ -1,5 +1,5 @@
 /**
- * Every system of the catalogue under storms: its default design keeps every invariant, and each other design violates
+ * Every system under random faults: its default design satisfies every invariant, and each other design violates
  * exactly the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
@@ -22,13 +22,13 @@ const systems = scenarios.flatMap((storm) => {
 describe.each(systems)("$name", ({ system, storm }) => {
   const [, ...others] = variantsOf(system)
 
-  it("keeps every invariant in storms, in which many faults strike", {
+  it("satisfies every invariant in random runs with many faults", {
     tags: system.name === "replication" ? [] : "slow",
   }, () => {
     const { violations, defect, faultsFired } = shake(storm, { seed: 1, runs: runs(isLong(storm.name) ? 5 : 15) })
     expect([violations, defect]).toEqual([[], undefined])
     const families = new Set(Object.keys(faultsFired).map((kind) => faultShape(kind as FaultKind).family))
-    // Each run draws some of the five.
+    // Each run draws a subset of the 5 fault families.
     expect(families.size).toBeGreaterThanOrEqual(isThorough ? 5 : 2)
   })
 
@@ -43,7 +43,7 @@ describe.each(systems)("$name", ({ system, storm }) => {
     expect(promises.filter((name) => !violated.has(name))).toEqual([])
   })
 
-  it("has a token that shows the violation for each cell that can break", { tags: "slow" }, () => {
+  it("has a replay token for each declared violation", { tags: "slow" }, () => {
     const declarations = [
       ...Object.entries(system.designs).flatMap(([choice, { values }]) =>
         Object.entries(values).map(([value, declared]) => ({ ...declared, values: { [choice]: value } })),

@@ -1,10 +1,10 @@
-/** How runs are played in the tests of systems. */
+/** Helpers that run scenarios in the tests of systems. */
 import { afterAll, beforeAll } from "vitest"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
 
-/** The scenarios of a system, by the second half of their names, and how they are played. */
+/** Returns functions that look up and run a system's scenarios by the part of their name after the slash. */
 export const playing = (system: string) => {
   const named = (name: string): Scenario => {
     const found = scenarios.find((scenario) => scenario.name === `${system}/${name}`)
@@ -31,7 +31,7 @@ export const figure = (result: RunResult, name: string): number => {
 export const violated = ({ invariants }: RunResult): readonly string[] =>
   invariants.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)
 
-/** As `shake` does: nobody reads the stack of a time-out under the glass. */
+/** Disables stack traces, as `shake` does. The stacks of simulated timeouts are never read. */
 export const withoutStacks = (): void => {
   const limit = Error.stackTraceLimit
   beforeAll(() => {

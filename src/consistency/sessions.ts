@@ -1,36 +1,37 @@
 /**
- * Session guarantees (Terry et al., 1994), judged by what clients were answered.
+ * Session guarantees (Terry et al., 1994), checked against the responses that clients received.
  *
- * A system says which version a call wrote or saw; versions of one key are ordered as its log orders them.
+ * A system reports which version each call wrote or read. The versions of a key are ordered by their position in the
+ * log.
  */
 import { Kind } from "#sim"
 import type { Returned } from "./history.ts"
 import type { Invariant, Violation } from "./invariant.ts"
 import { Memory, ownReads, ownWrites, type SessionRule } from "./session-rules.ts"
 
-/** A place in a log: the epoch, and the position within it. */
+/** A position in a log: the epoch and the log sequence number. */
 export interface Version {
   readonly epoch: number
   readonly lsn: number
 }
 
-/** What an answered call tells about a key. */
+/** A version of a key that a completed call wrote or read. */
 export interface Observation {
   readonly key: string
-  /** Whether the session wrote this version, or saw it. */
+  /** True if the session wrote this version, and false if it read it. */
   readonly wrote: boolean
   readonly version: Version
 }
 
-/** Reads an answer in a system's words: what it tells, in the order in which it happened. */
+/** Extracts the observations from a system-specific response, in the order in which they happened. */
 export type Observe = (returned: Returned) => readonly Observation[]
 
 export const isBefore = (a: Version, b: Version): boolean => a.epoch < b.epoch || (a.epoch === b.epoch && a.lsn < b.lsn)
 
-/** An entry of a log, as people name it. The first epoch is not worth a word. */
+/** Formats a log position, such as "entry 3 of epoch 2". Epoch 1 is omitted. */
 export const formatEntry = ({ epoch, lsn }: Version): string => `entry ${lsn}${epoch > 1 ? ` of epoch ${epoch}` : ""}`
 
-/** What was read of a key. */
+/** Formats the version that a read returned. */
 const sayRead = (version: Version): string => (version.lsn === 0 ? "no value" : formatEntry(version))
 
 interface Known {
@@ -42,7 +43,7 @@ interface Known {
 
 const learnt = (wrote: boolean): string => (wrote ? "is told that its write is saved as" : "reads")
 
-/** Remembers one version per session and key, and compares what is seen with it. */
+/** Builds an invariant that remembers one version per session and key, and compares later reads with it. */
 const sessionGuarantee = (
   { name, description, remembers }: SessionRule,
   observe: Observe,

@@ -1,17 +1,17 @@
 /**
- * Mechanisms that are there because of one instant: without them all goes well, unless something strikes right after a certain step. Each is
- * a line of `shake … --every … --after …`, which finds the step in a recorded run.
+ * Mechanisms that matter only if a fault comes right after one particular step. Each entry corresponds to a command
+ * `shake … --every … --after …`, which finds that step in a recorded run and injects the fault there.
  */
 import type { ExhaustiveKind } from "#explore"
 
 export interface Instant {
-  /** What a sound design does about it. */
+  /** The mechanism of the correct design, as a sentence. */
   readonly mechanism: string
   readonly scenario: string
   readonly every: ExhaustiveKind
-  /** What has just happened, as `--after` has it. */
+  /** The step that precedes the fault, in the syntax of `--after`. */
   readonly after: string
-  /** The design that lacks the mechanism, and what it breaks. */
+  /** The design that lacks the mechanism, and the invariant that it violates. */
   readonly without: readonly [choice: string, value: string]
   readonly breaks: string
 }

@@ -1,14 +1,14 @@
-/** Any scenario beside a dashboard: `web/retry-storm+monitoring` is that run, and what its monitoring says of it. */
+/** Adds monitoring to any scenario: `web/retry-storm+monitoring` is `web/retry-storm` with a dashboard. */
 import { type Input, type Operation, partOf, type Scenario } from "#run"
 import { monitoring } from "#systems"
 
 const as = "monitoring"
 const questions = ["servers", "p99", "log", "slowest"]
-/** So often somebody looks at the dashboard during a story, and its servers are looked at, in microseconds. */
+/** The target number of dashboard queries in a script, and the bounds of the monitoring interval in microseconds. */
 const looks = 60
 const [soonest, latest] = [1_000_000, 30_000_000]
 
-/** The same scenario with an agent on each node, a collector, and somebody who looks at its dashboard. */
+/** Returns the scenario with an agent on each node, a collector, and an operator who queries the dashboard. */
 export const monitored = (scenario: Scenario): Scenario => {
   const name = `${scenario.name}+${as}`
   const pause = ({ calmAt }: Pick<Input, "calmAt">) =>
@@ -39,7 +39,7 @@ export const monitored = (scenario: Scenario): Scenario => {
     get parts() {
       const interval = pause(scenario.story(1)) / soonest
       const part = partOf(monitoring)({ parameters: { servers: 0, clients: 1, keeps: 1000, interval } })
-      // Next to the first part: where there are many, not all are seen on the screen at once.
+      // Put monitoring right after the first part, because the UI cannot show many parts at once.
       const [first, ...others] = Object.entries(scenario.parts)
       return Object.fromEntries([...(first === undefined ? [] : [first]), [as, part], ...others])
     },

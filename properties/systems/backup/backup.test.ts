@@ -1,21 +1,21 @@
 // @module-tag slow
-/** Backups: what comes back from an archive that is late, damaged or busy. */
+/** The backup system: what can be restored from an archive that is late, damaged or busy. */
 import { describe, expect, it } from "vitest"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 
 const { named: scenario, play } = playing("backup")
 withoutStacks()
 
-describe("a segment that is missing", () => {
+describe("a missing log segment", () => {
   it("leaves a gap that no restore crosses, up to the next base backup", () => {
     const result = play("missing-segment")
     expect(violated(result)).toEqual(scenario("missing-segment").about)
-    // To Wednesday at 23:00 and at 14:00; the log ends at 9:45.
+    // The restores to Wednesday 23:00 and 14:00 fail, because the log ends at 09:45.
     expect(figure(result, "refused")).toBe(2)
     expect(figure(result, "log ends too early by")).toBeCloseTo(4.25, 1)
   })
 
-  it("is not missing where the log is kept until the archive has it", () => {
+  it("cannot occur if the log is kept until it is archived", () => {
     const result = play("missing-segment", { design: { retention: "until-archived" } })
     expect(violated(result)).toEqual([])
     expect(figure(result, "refused")).toBe(0)
@@ -28,14 +28,14 @@ describe("a nightly backup", () => {
     return [figure(result, "base backups at once"), figure(result, "last base backup")]
   }
 
-  it("of 14 hours takes 58 % of the day, and does not meet the next one", () => {
+  it("of 14 hours takes 58 % of the day, and does not overlap with the next one", () => {
     const result = play("slow-backup")
     expect(violated(result)).toEqual([])
     expect(figure(result, "last base backup, of a day")).toBe(58)
     expect(figure(result, "base backups at once")).toBe(1)
   })
 
-  it("of more than a day meets the next one, and each takes longer than the last", () => {
+  it("of more than a day overlaps with the next one, and each takes longer than the last", () => {
     expect(violated(play("overlapping-dumps"))).toEqual(["one-backup-at-a-time"])
     expect(atOnce(23)).toEqual([1, 23])
     expect(atOnce(25)).toEqual([4, 80])
@@ -50,15 +50,15 @@ describe("a disaster", () => {
     return [figure(result, had), figure(result, has)]
   }
 
-  it("takes most of what there was, where nobody noticed that a bit had flipped", () => {
+  it("loses most transactions if a flipped bit in the archive went undetected", () => {
     expect(violated(play("untested"))).toEqual(scenario("untested").about)
     expect(kept("none")).toEqual([284, 94])
     expect(kept("restore")).toEqual([284, 284])
   })
 
-  it("keeps everybody waiting while a base backup is copied back", () => {
+  it("causes an outage for as long as the base backup takes to restore", () => {
     const outage = (hours: number) => figure(play("untested", { size: { hours } }), "last outage")
-    // The disk itself was away for an hour.
+    // The outage includes the hour for which the node was down.
     expect([outage(1), outage(5)]).toEqual([2, 6])
   })
 
@@ -82,13 +82,13 @@ describe("a disaster", () => {
         ],
       })
 
-    it("takes what the archive did not have yet, and a backup from before does not bring it back", () => {
+    it("loses the unarchived transactions, and a backup that started earlier does not bring them back", () => {
       const result = struck("cut:primary->archive@23s+4s,wipe:primary@25500ms+200ms", 5)
       expect([figure(result, had), figure(result, has)]).toEqual([3, 1])
       expect(violated(result)).toEqual([])
     })
 
-    it("nor does it where the archive has lost its disk as well, and takes whatever comes", () => {
+    it("does not bring lost transactions back even if the archive was wiped and accepts any backup", () => {
       const result = struck("cut:primary->archive@23s+2s,wipe:primary@24900ms+200ms,wipe:archive@27s+100ms", 3)
       expect(figure(result, had)).toBe(3)
       expect(violated(result)).toEqual([])

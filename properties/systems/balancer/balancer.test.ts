@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The balancers: how long a dead server is not noticed, a cold one is spared, and a cart is complete. */
+/** The load balancers: failure detection time, slow start, and where carts are stored. */
 import { describe, expect, it } from "vitest"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -10,7 +10,7 @@ const unanswered = "requests that a server left unanswered"
 const unnoticed = "milliseconds until a dead server was out"
 
 describe("a dead server", () => {
-  it("gets half of all requests first until three probes have failed, and nobody sees an error", () => {
+  it("gets half of all first attempts until 3 probes have failed, and no client sees an error", () => {
     const probed = play("dead-server")
     expect(violated(probed)).toEqual(scenario("dead-server").about)
     expect(figure(probed, unnoticed)).toBeGreaterThan(10_000)
@@ -19,7 +19,7 @@ describe("a dead server", () => {
     expect(figure(probed, "answered")).toBe(3000)
   })
 
-  it("is found within three probes, however often a balancer probes", () => {
+  it("is detected within 3 probes at any probe interval", () => {
     for (const probe of [500, 1000, 2000]) {
       const found = figure(play("dead-server", { size: { probe } }), unnoticed)
       expect(found).toBeGreaterThan(2 * probe)
@@ -27,7 +27,7 @@ describe("a dead server", () => {
     }
   })
 
-  it("is found as soon as three requests are not answered, also if it is alive and too slow", () => {
+  it("is detected after 3 request timeouts with passive checks, as is a server that is too slow", () => {
     const design = { health: "passive" }
     const passive = play("dead-server", { design })
     expect(violated(passive)).toEqual([])
@@ -38,7 +38,7 @@ describe("a dead server", () => {
     expect(figure(slow, unanswered)).toBeLessThan(25)
   })
 
-  it("that is back is slow at first, and leaves requests unanswered where it gets its full share", () => {
+  it("is slow after its restart, and times out if it gets its full share at once", () => {
     const late = (rejoin: string) =>
       figure(play("dead-server", { design: { health: "passive", rejoin } }), unanswered) -
       figure(
@@ -49,7 +49,7 @@ describe("a dead server", () => {
     expect(late("at-once")).toBeGreaterThan(20)
   })
 
-  it("is not one whose stores are dead", () => {
+  it("is distinguished from a server whose stores are down", () => {
     const result = play("storm", { faults: faults("crash:sessions@1s+2s,crash:db@4s+2s") })
     expect(figure(result, "unknown")).toBeGreaterThan(0)
     expect(figure(result, unanswered)).toBe(0)
@@ -59,21 +59,21 @@ describe("a dead server", () => {
 describe("a cart", () => {
   const lacking = (result: ReturnType<typeof play>) => figure(result, "carts that lack an item")
 
-  it("on one server is missing on half of the pages of two servers, and on three quarters of those of four", () => {
+  it("in server memory is incomplete on 50 % of pages with 2 servers, and on 75 % with 4", () => {
     expect(figure(play("lost-session"), "carts shown")).toBe(100)
     expect(lacking(play("lost-session"))).toBe(50)
     expect(lacking(play("lost-session", { size: { servers: 4 } }))).toBe(75)
   })
 
-  it("on the server to which its user is always sent is gone when that server is", () => {
+  it("in a sticky session is lost when its server crashes", () => {
     const crash = faults("crash:server1@5s+1s")
     expect(lacking(play("lost-session", { design: { cart: "sticky" } }))).toBe(0)
     expect(lacking(play("lost-session", { design: { cart: "sticky" }, faults: crash }))).toBeGreaterThan(40)
     expect(lacking(play("lost-session", { design: { cart: "versioned" }, faults: crash }))).toBe(0)
   })
 
-  it("loses an item in 4 of the 6 orders in which two tabs can read and write it", () => {
-    // How long the first and the second tab need to the session store and back, in milliseconds.
+  it("loses an item in 4 of the 6 interleavings of two tabs", () => {
+    // The latencies of the two tabs to and from the session store, in milliseconds.
     const orders = {
       "read write READ WRITE": [0, 0, 60, 0],
       "read READ write WRITE": [0, 40, 20, 40],

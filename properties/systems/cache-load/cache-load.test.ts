@@ -1,4 +1,4 @@
-/** Caches under load: what is seen when one is lost. */
+/** Caches under load: the effects of losing a cache. */
 import { describe, expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -6,11 +6,11 @@ const { play } = playing("cache")
 withoutStacks()
 
 describe("a cache that restarts empty", () => {
-  /** How long it takes until all are answered again, in seconds after the restart. */
+  /** The time from the restart until all requests succeed again, in seconds. */
   const recovers = (design: Readonly<Record<string, string>>) =>
     figure(play("cold-restart", { design }), "late until") - 10
 
-  it("takes the site down for good, if late results are thrown away", () => {
+  it("takes the site down permanently if late results are discarded", () => {
     const down = play("cold-restart")
     expect(violated(down)).toContain("recovers-after-faults")
     expect(figure(down, "hits before 10 s")).toBe(87)
@@ -18,22 +18,22 @@ describe("a cache that restarts empty", () => {
     expect(figure(down, "hits from 75 s on")).toBe(0)
   })
 
-  it("is warm again after five seconds with load shedding, and after twelve if late results are cached", () => {
+  it("is warm after 5 s with load shedding, and after 12 s if late results are cached", () => {
     expect(recovers({ overload: "shed" })).toBeLessThan(6)
     const late = recovers({ late: "store" })
     expect(late).toBeGreaterThan(9)
     expect(late).toBeLessThan(15)
   })
 
-  it("takes nothing down if it begins with what it had", () => {
+  it("causes no outage if it restores a snapshot", () => {
     const warm = play("cold-restart", { design: { restart: "warm" } })
     expect(violated(warm)).toEqual([])
     expect(figure(warm, "hits until 12 s")).toBeGreaterThan(75)
   })
 })
 
-describe("one of ten caches that is lost", () => {
-  it("takes a tenth of the entries with it, or most of them with modulo", { tags: "slow" }, () => {
+describe("the loss of 1 of 10 caches", () => {
+  it("loses 10 % of the entries, or most of them with modulo hashing", { tags: "slow" }, () => {
     const [modulo, rendezvous] = [play("lost-node"), play("lost-node", { design: { placement: "rendezvous" } })]
     expect(violated(modulo)).toEqual(["other-caches-keep-their-keys"])
     expect(figure(modulo, "hits until 12 s")).toBeLessThan(45)
@@ -42,8 +42,8 @@ describe("one of ten caches that is lost", () => {
   })
 })
 
-describe("a key that everybody asks for", () => {
-  it("costs one query, or one for each request", { tags: "slow" }, () => {
+describe("a stampede on one key", () => {
+  it("costs one query with single flight, and one per request without it", { tags: "slow" }, () => {
     expect(figure(play("stampede"), "most queries at once")).toBeLessThan(20)
     expect(figure(play("stampede", { design: { miss: "each" } }), "most queries at once")).toBe(50)
   })

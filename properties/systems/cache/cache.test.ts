@@ -1,4 +1,4 @@
-/** Caches beside a database: what each story shows follows from what it sets. */
+/** The cache scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import type { Input } from "#run"
@@ -25,7 +25,7 @@ describe("a fill and a write", () => {
     }
   })
 
-  it("is found in storms, and told in two operations and no fault", { tags: "slow" }, () => {
+  it("is found by random runs, and shrinks to 2 operations and no fault", { tags: "slow" }, () => {
     const { violation } = shake(named("stale-fill"), { seed: 1, runs: 10 })
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect([operations.map(({ call }) => (call as { readonly _tag: string })._tag).sort(), faults]).toEqual([
@@ -35,7 +35,7 @@ describe("a fill and a write", () => {
   })
 })
 
-it("two clients who write a row to both stores leave them with different rows in two interleavings of six", () => {
+it("two concurrent write-throughs leave cache and database different in 2 of 6 interleavings", () => {
   for (const seed of [1, 2, 3]) {
     expect(figure(play("dual-write", { seed }), "stale entries")).toBe(2)
     expect(figure(play("dual-write", { seed, design: { fill: "versioned" } }), "stale entries")).toBe(0)
@@ -47,19 +47,19 @@ it("two clients who write a row to both stores leave them with different rows in
 describe("a revoked permission", () => {
   const lasts = (more: Partial<Input> = {}) => figure(play("revoked-permission", more), "longest out of date")
 
-  it("opens the door until the time to live of its entry is over", { tags: "slow" }, () => {
+  it("grants access until the TTL of its entry expires", { tags: "slow" }, () => {
     expect(lasts()).toBeGreaterThan(285)
     expect(lasts()).toBeLessThanOrEqual(300)
     expect(lasts({ size: { ttl: 100_000 } })).toBeLessThanOrEqual(100)
   })
 
-  it("does so for longer, if it is cached once more from a copy that is behind: at most by how far that is", () => {
+  it("grants access for longer if it is refilled from a lagging replica, by at most the lag", () => {
     const behind = lasts({ design: { source: "replica" } })
     expect(behind).toBeGreaterThan(330)
     expect(behind).toBeLessThanOrEqual(300 + 80)
   })
 
-  it("does not, if caches ask what has changed", () => {
+  it("grants no access if caches follow the change feed", () => {
     expect(violated(play("revoked-permission", { design: { update: "change-feed" } }))).toEqual([])
   })
 })
@@ -72,14 +72,14 @@ describe("an invalidation that two of ten servers miss", () => {
     ) as [number, number, number]
   }
 
-  it("makes one page in five old, is seen by 89 % within ten pages, and changes back and forth three times", () => {
+  it("makes 20 % of pages stale, affects 89 % of clients within 10 pages, and flips versions 3 times per client", () => {
     const [pages, clients, switches] = seen()
     expect(Math.abs(pages - 20)).toBeLessThan(2)
     expect(Math.abs(clients - 89)).toBeLessThan(5)
     expect(Math.abs(switches / 99 - 2.9)).toBeLessThan(0.3)
   })
 
-  it("is worse the more of them miss it, and nothing where servers ask what has changed", () => {
+  it("is worse if more servers miss it, and harmless if servers follow the change feed", () => {
     const deaf = ["web2+web3+web4+web5", "web1+web6+web7+web8+web9+web10"]
     expect(seen({ faults: faults(`partition:${deaf.join("|")}@2400+400`) })[0]).toBeGreaterThan(35)
     expect(seen({ design: { near: "versioned" } })).toEqual([0, 0, 0])
@@ -89,7 +89,7 @@ describe("an invalidation that two of ten servers miss", () => {
 describe("a cache that was down", () => {
   const queries = (design: Input["design"]) => figure(play("missed-while-down", { design }), "queries")
 
-  it("has what it had, and asks what has changed: the database is asked for what has, and for little else", () => {
+  it("restores its snapshot and catches up, with few extra database queries", () => {
     const cold = 100
     const warm = queries({ restart: "catch-up" })
     expect(warm).toBeGreaterThan(cold)
@@ -97,14 +97,14 @@ describe("a cache that was down", () => {
     expect(violated(play("missed-while-down", { design: { restart: "catch-up" } }))).toEqual([])
   })
 
-  it("has old rows for ever, if it hears only of what changes from then on", () => {
+  it("keeps stale rows forever if it follows only new changes", () => {
     const result = play("missed-while-down")
     expect(violated(result)).toEqual(named("missed-while-down").about)
     expect(figure(result, "stale entries")).toBeGreaterThan(0)
   })
 })
 
-it("a leaderboard that is put in place of the one that knows them loses scores", () => {
+it("a rebuilt leaderboard that replaces the live one loses scores", () => {
   expect(violated(play("replaced-leaderboard"))).toEqual(named("replaced-leaderboard").about)
   expect(violated(play("replaced-leaderboard", { design: { leaderboard: "incremental" } }))).toEqual([])
 })
@@ -120,7 +120,7 @@ it("a row that was written through is read without a query", () => {
   expect([queries("write-through"), queries("change-feed")]).toEqual([0, 1])
 })
 
-it("twenty clients who want the same row are one query, or twenty", () => {
+it("20 concurrent reads of a row cost 1 query with single flight, and 20 without", () => {
   const many = 20
   const operations = Array.from({ length: many }, (_, nth) => {
     return { id: `r${nth}`, client: `c${nth + 1}`, at: 500_000, call: { _tag: "read", player: 0 } }

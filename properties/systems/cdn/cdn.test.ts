@@ -1,4 +1,4 @@
-/** Edge caches: what each story shows follows from how far away the origins are. */
+/** The CDN scenarios: each shows what it claims, and its latencies follow from the distance to the origins. */
 import { describe, expect, it } from "vitest"
 import type { Input } from "#run"
 import { cdn } from "#systems"
@@ -19,7 +19,7 @@ describe("the designs", () => {
 })
 
 describe("a purge", () => {
-  /** The story, with the purge at another time, in milliseconds. */
+  /** Runs the script with the purge at another time, in milliseconds. */
   const purgedAt = (at: number, more: Partial<Input> = {}) => {
     const { operations } = scenario("purge-race").story(1)
     const moved = operations.map((each) =>
@@ -28,14 +28,14 @@ describe("a purge", () => {
     return play("purge-race", { operations: moved, ...more })
   }
 
-  it("leaves an old page that is shown for as long as the edge keeps it", () => {
+  it("leaves an old page visible until its TTL expires", () => {
     for (const ttl of [5000, 10_000, 20_000]) {
       const shown = figure(play("purge-race", { size: { ttl } }), "purged pages are shown for")
       expect(Math.abs(shown - ttl)).toBeLessThan(1000)
     }
   })
 
-  it("misses what comes after it: nothing, 150 ms after a release is published, unless an answer takes longer", () => {
+  it("is safe 150 ms after a release is published, unless a response is delayed for longer", () => {
     const published = 1110
     const late = { faults: faults("latency:origin2->edge4=300ms@1050+500") }
     expect(violated(purgedAt(published + 90))).toEqual(["purged-content-is-gone"])
@@ -46,17 +46,17 @@ describe("a purge", () => {
 })
 
 describe("without the CDN", () => {
-  it("an origin gets twenty times as many requests, and the last one waits for as long as all before it take", () => {
+  it("an origin gets 20× the requests, and the last one waits for the whole backlog", () => {
     const lost = play("outage")
     expect(figure(lost, "asked by users") / figure(play("outage", { faults: [] }), "asked by edges")).toBeCloseTo(
       20,
       -1,
     )
-    // 1,050 come in a second, 120 are answered, for two seconds.
+    // For 2 s, 1,050 requests per second arrive and 120 are served.
     expect(Math.abs(figure(lost, "longest wait at an origin") - (2 * (1050 - 120) * 1000) / 120)).toBeLessThan(500)
   })
 
-  it("nearly everybody is answered by an origin that keeps copies", () => {
+  it("an origin with cached copies serves nearly all requests", () => {
     const copies = play("outage", { design: { fallback: "serve-stale" } })
     expect(figure(copies, "asked by users")).toBe(figure(play("outage"), "asked by users"))
     expect(figure(copies, "longest wait at an origin")).toBeLessThan(500)
@@ -76,7 +76,7 @@ describe("an image in Tokyo", () => {
     expect(Math.abs(warm - 20)).toBeLessThan(3)
   })
 
-  it("takes its time fifty times one by one, and nine times over six connections", () => {
+  it("takes 50 round trips when loaded 50 times serially, and 9 over 6 connections", () => {
     const story = play("fifty-images")
     expect(figure(story, "images one by one") / 180).toBeCloseTo(50, -1)
     expect(figure(story, "images over several connections") / 180).toBeCloseTo(9, 0)

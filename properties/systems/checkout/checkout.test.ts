@@ -1,4 +1,4 @@
-/** A shop that sees its orders through: what a time-out costs a customer who takes it for a failure. */
+/** The checkout system: the transactional outbox, and the cost of treating a timeout as a failure. */
 import { describe, expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -11,7 +11,7 @@ it("loses an order between its database and the queue, unless there is an outbox
 })
 
 describe("a payment", () => {
-  it("is charged once more for each that is answered too late, and not to whoever waits a little longer", () => {
+  it("is charged twice if its response is late, but not with a slightly longer timeout", () => {
     const late = play("charged-twice")
     expect(violated(late)).toEqual(["charged-at-most-once"])
     expect(figure(late, "charges")).toBe(figure(late, "payers") + 1)

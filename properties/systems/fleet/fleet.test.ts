@@ -1,5 +1,5 @@
 // @module-tag slow
-/** A fleet: what a release, an autoscaler and a health checker cost its users. */
+/** The fleet system: how deploys, autoscaling and health checks affect users. */
 import { describe, expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -9,26 +9,27 @@ withoutStacks()
 const errors = (result: ReturnType<typeof play>) => figure(result, "errors")
 
 describe("a release", () => {
-  it("takes the only server away for as long as it takes to start, unless another one is there first", () => {
+  it("causes downtime for the boot time of the only server, unless a replacement starts first", () => {
     const restart = play("restart")
     expect(violated(restart)).toEqual(scenario("restart").about)
-    // 28 seconds at 50 requests a second, and what was on its way.
+    // 28 s at 50 requests per second, plus the requests in flight.
     expect(errors(restart)).toBeGreaterThanOrEqual(1400)
     expect(errors(restart)).toBeLessThan(1450)
     expect(errors(play("restart", { design: { surge: "one-extra" } }))).toBe(0)
   })
 
-  it("leaves the work of two servers to one that is too small for it, and that of three to two that are not", () => {
+  it("overloads the remaining server out of 2, but not the remaining 2 out of 3", () => {
     const result = play("no-headroom")
     expect(violated(result)).toEqual(scenario("no-headroom").about)
-    // Twice 28 seconds in which 20 of 120 requests a second are too many, and queues of a second that fill first.
+    // For 2 × 28 s, 20 of 120 requests per second exceed the capacity, minus the 1 s of requests that the queues
+    // absorb.
     expect(errors(result)).toBeGreaterThan(900)
     expect(errors(result)).toBeLessThan(1000)
     expect(errors(play("no-headroom", { size: { machines: 4 } }))).toBe(0)
     expect(errors(play("no-headroom", { design: { surge: "one-extra" } }))).toBe(0)
   })
 
-  it("that is bad fails half of all requests in the end, or some hundred of them at the canary", () => {
+  it("that is bad ends up failing half of all requests, or only a few hundred with a canary", () => {
     const result = play("bad-release")
     expect(violated(result)).toEqual([...scenario("bad-release").about, "users-get-a-good-release"])
     expect(errors(result)).toBeGreaterThan(30_000)
@@ -44,12 +45,12 @@ describe("an autoscaler", () => {
     expect(figure(play("autoscaler-overshoot", { design: { autoscale } }), "started for the load")).toBe(started)
   })
 
-  it("that goes by what waits has 10,000 images done when ten servers are done with a fifth of them", () => {
+  it("that measures the backlog converts 10,000 images while 10 servers convert 20 % of them", () => {
     const quarter = 15 * 60_000_000
     const few = play("backlog", { until: quarter })
     expect(violated(few)).toEqual(scenario("backlog").about)
     expect(figure(few, "images that wait")).toBeGreaterThan(7500)
-    // Sixty servers need 667 seconds, and half a minute to start.
+    // 60 servers need 667 s, plus about 30 s to boot.
     const result = play("backlog", { design: { measure: "backlog" }, until: quarter })
     expect(figure(result, "last image converted")).toBeGreaterThan(677)
     expect(figure(result, "last image converted")).toBeLessThan(720)
@@ -60,14 +61,14 @@ describe("a health checker", () => {
   const outage = (heal: string) => play("self-healing-outage", { design: { heal } })
   const replaced = (result: ReturnType<typeof play>) => figure(result, "replaced for their health")
 
-  it("replaces all twenty servers because their database is slow, and for three minutes nobody is served", () => {
+  it("replaces all 20 servers because their database is slow, which causes a 3-minute outage", () => {
     const result = outage("unlimited")
     expect(violated(result)).toEqual(expect.arrayContaining([...scenario("self-healing-outage").about]))
     expect(replaced(result)).toBe(20)
     expect(errors(result)).toBeGreaterThan(180 * 1600)
   })
 
-  it("keeps fifteen of them with a disruption budget", () => {
+  it("keeps 15 of the 20 servers with a disruption budget", () => {
     const result = outage("disruption-budget")
     expect(replaced(result)).toBe(5)
     expect(errors(result)).toBeLessThan(20_000)

@@ -1,4 +1,4 @@
-/** The list: what the article's way to flush it loses, which follows from how long it takes. */
+/** The list system: the events that the article's flush loses depend on how long a flush takes. */
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { findByName, type Input } from "#run"
@@ -9,7 +9,7 @@ import { figure, playing, violated, withoutStacks } from "../play.ts"
 const { named: scenario, play } = playing("list")
 withoutStacks()
 
-/** Evenly spaced pushes of so many events; times in milliseconds. */
+/** Evenly spaced pushes of `count` events each; times in milliseconds. */
 const pushes = (count: number, millis: number, times: number, from = 0): Input["operations"] =>
   Array.from({ length: times }, (_, nth) => ({
     id: `e${from}.${nth}`,
@@ -24,7 +24,7 @@ describe("the stopgap", () => {
   const times = 1025
   const flushed = (size: Input["size"]) => {
     const until = times * 20_000
-    // A tenth of the article's ten thousand a second, and a tenth of its range.
+    // 10 % of the article's 10,000 events per second, and 10 % of its range.
     return play("trim-race", {
       operations: pushes(20, 20, times),
       size: { batch: 100, flush, ...size },
@@ -34,13 +34,13 @@ describe("the stopgap", () => {
   }
   const usual = flushed({ insert: 50 })
 
-  it("breaks what it is about, and nothing under the sound design", () => {
+  it("violates its target invariants, and none with the correct design", () => {
     // It also stores events more slowly than clients push them.
     expect(violated(play("trim-race"))).toEqual([...scenario("trim-race").about, "the-list-drains"])
     expect(violated(play("trim-race", { design: { flush: "processing-list" } }))).toEqual([])
   })
 
-  it("loses what is pushed while it stores: a twentieth of a second's worth at each flush, and more if storing takes longer", {
+  it("loses the events pushed during a flush: 50 ms worth each time, and more if the insert is slower", {
     tags: "slow",
   }, () => {
     const slow = flushed({ insert: 80 })
@@ -51,20 +51,20 @@ describe("the stopgap", () => {
     expect(figure(flushed({ insert: 200 }), "lost")).toBe(flushes * 100)
   })
 
-  it("stores 101 events a flush where 5,000 come", { tags: "slow" }, () => {
+  it("stores 101 events per flush while 5,000 arrive", { tags: "slow" }, () => {
     expect(figure(usual, "pushed")).toBeGreaterThan(0.97 * times * 20)
     expect(figure(usual, "stored")).toBe(flushes * 101)
     expect(figure(flushed({ insert: 50, flush: 2500 }), "stored")).toBe(2 * flushes * 101)
   })
 
-  it("stores again what it had kept, once the list drains", () => {
+  it("stores retained events twice once the list drains", () => {
     const operations = [...pushes(150, 1, 1, 100), ...pushes(1, 10, 1000, 500)]
     const burst = play("trim-race", { operations, size: { batch: 100 }, calmAt: 40_000_000, until: 40_000_000 })
     expect(figure(burst, "stored again")).toBeGreaterThan(0)
     expect(figure(burst, "lost")).toBeGreaterThan(0)
   })
 
-  it("stores again at once, where two flush or a flush takes longer than the pause between two", () => {
+  it("stores duplicates at once with two jobs, or if a flush outlasts the interval", () => {
     const again = (size: Input["size"]) => {
       const core = list.nodes({ ...scenario("trim-race").parts[""]?.parameters, ...size }).map(({ id }) => id)
       return figure(play("trim-race", { operations: pushes(8, 1, 1, 100), size, core }), "stored again")
@@ -74,20 +74,20 @@ describe("the stopgap", () => {
     expect(again({ flush: 1000, insert: 1500 })).toBe(8)
   })
 
-  it("keeps up and loses nothing, when each event is moved to a list of the flusher's own and removed once it is stored", () => {
+  it("keeps up and loses nothing with a processing list", () => {
     const result = play("trim-race", { design: { flush: "processing-list" }, calmAt: 40_000_000, until: 40_000_000 })
     expect(figure(result, "lost") + figure(result, "stored again")).toBe(0)
     expect(figure(result, "stored")).toBe(figure(result, "pushed"))
   })
 
-  it("is explained in at most five steps", () => {
+  it("shrinks to at most 5 steps", () => {
     const { violation } = shake(scenario("trim-race"), { seed: 1, runs: 10 })
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect(operations.length + faults.length).toBeLessThanOrEqual(5)
     expect(operations.length).toBeGreaterThan(0)
   })
 
-  it("is found by the name that it had in the queue", () => {
+  it("is found by its alias queue/stopgap", () => {
     expect(findByName(scenarios, "queue/stopgap")).toBe(scenario("trim-race"))
   })
 })

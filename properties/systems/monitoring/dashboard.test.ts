@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Monitoring as a part of other runs: whoever sees nothing but its dashboard finds the server that is to blame. */
+/** Monitoring added to other scenarios: the dashboard alone identifies the faulty server. */
 import { expect, it } from "vitest"
 import type { Returned } from "#consistency"
 import { run } from "#run"
@@ -10,10 +10,10 @@ import { faults, withoutStacks } from "../play.ts"
 
 withoutStacks()
 
-/** Long enough to be looked at a few times. */
+/** Long enough for several dashboard queries. */
 const untilMicros = 30_000_000
 
-/** What the dashboard showed whenever somebody looked. */
+/** The dashboard's rows at each query. */
 const looksAt = (name: string, spelled: string): readonly (readonly DashboardRow[])[] => {
   const scenario = scenarios.find((each) => each.name === name)
   if (scenario === undefined) throw new Error(`No scenario ${name}.`)
@@ -30,7 +30,7 @@ const looksAt = (name: string, spelled: string): readonly (readonly DashboardRow
 
 const urgency = { silent: 2, busy: 1, well: 0 }
 
-/** Who is silent, or else too busy, or else slower than on a good day. */
+/** The most suspicious server: a silent one, else a busy one, else one that is slower than in the fault-free run. */
 const suspect = (now: readonly DashboardRow[], goodDay: readonly DashboardRow[]): string | undefined => {
   const worse = (row: DashboardRow): number => {
     const usual = goodDay.find(({ server }) => server === row.server)
@@ -50,6 +50,6 @@ it.each([
   ["shop/end-to-end", "crash:cdn.origin1@3s+60s"],
 ])("two looks at the dashboard of %s tell who suffers from %s", (name, fault) => {
   const guilty = /:([^=@]+)/.exec(fault)?.[1]
-  // The last look may come when all is healed.
+  // Use the second-to-last query, because the last may come after recovery.
   expect(suspect(looksAt(name, fault).at(-2) ?? [], looksAt(name, "").at(-2) ?? [])).toBe(guilty)
 })

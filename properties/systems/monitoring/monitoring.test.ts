@@ -1,30 +1,30 @@
 // @module-tag slow
-/** What a dashboard shows, and where it is wrong. */
+/** The monitoring scenarios: what a dashboard shows, and when it misleads. */
 import { expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
 const { play } = playing("monitoring")
 withoutStacks()
 
-it("the mean of ten percentiles hides the slow server that the sum of their histograms shows", () => {
+it("the mean of 10 percentiles hides a slow server that merged histograms reveal", () => {
   const shows = (aggregate: string) => figure(play("slow-server", { design: { aggregate } }), "p99 on the dashboard")
   expect(violated(play("slow-server"))).toEqual(["percentiles-are-accurate"])
   expect(shows("histogram-merge") / shows("mean-of-p99")).toBeGreaterThan(2.5)
 })
 
-it("a third of the lines stand before their cause, if clocks order them that differ", () => {
+it("a third of the log lines precede their cause when sorted by skewed clocks", () => {
   expect(violated(play("clock-skew"))).toEqual(["causes-come-first"])
-  // Of each order, two of its six lines.
+  // That is 2 of the 6 lines of each order.
   expect(figure(play("clock-skew"), "lines before their cause")).toBe(2000)
   expect(violated(play("clock-skew", { design: { order: "logical-clock" } }))).toEqual([])
 })
 
-it("nobody is woken in a night in which nothing is wrong, unless each sample may wake somebody", () => {
+it("a healthy night fires no alert, unless a single sample can fire one", () => {
   const alerts = (alert: string) => figure(play("noisy-alert", { design: { alert } }), "alerts")
   expect([alerts("for-duration"), alerts("each-sample")]).toEqual([0, 248])
 })
 
-it("no trace is whole where each server draws its own", () => {
+it("no trace is complete if each server samples independently", () => {
   const kept = play("broken-traces")
   expect(figure(kept, "traces kept")).toBeGreaterThan(300)
   expect(figure(kept, "of them whole")).toBe(0)

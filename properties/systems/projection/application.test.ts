@@ -1,4 +1,4 @@
-/** An instance of the application says what it knows and no more, and decides anew when somebody was faster. */
+/** An application instance reports only outcomes that it knows, and decides again after a write conflict. */
 import * as Clock from "effect/Clock"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -11,7 +11,7 @@ import { initialState } from "../../../src/systems/projection/aggregate.ts"
 import { type Append, Conflict, type Loaded } from "../../../src/systems/projection/protocol.ts"
 import { onMachine } from "../../fixtures/machine.ts"
 
-/** What the store answers, one request after the other: how things stand, a position, or an error. */
+/** The store's responses, one per request: the loaded state, a position, an error, or no response. */
 type Script = readonly (Loaded | number | object | "silence")[]
 
 const loaded = (more: Partial<Loaded> = {}): Loaded => ({
@@ -23,7 +23,7 @@ const loaded = (more: Partial<Loaded> = {}): Loaded => ({
   ...more,
 })
 
-/** A clock that stands still, but for those who sleep. */
+/** A clock that advances only on `sleep`. */
 const clock = (): Clock.Clock => {
   let now = 0
   const nanos = () => BigInt(now) * 1_000_000n
@@ -41,7 +41,7 @@ const clock = (): Clock.Clock => {
   } as Clock.Clock
 }
 
-/** Carries out a call against a store that answers as the script says, and is silent after that. */
+/** Runs a call against a store that responds as the script says, and then stops responding. */
 const told = async (call: object, script: Script) => {
   const asked: { readonly _tag: string; readonly payload: Append }[] = []
   const network: Network["Service"] = {
@@ -96,7 +96,7 @@ describe("a command", () => {
     expect((await told(call, script)).outcome._tag).toBe(expected)
   })
 
-  it("is decided anew, under the same name, on what there is when somebody was faster", async () => {
+  it("is retried with the same request id on the new state after a conflict", async () => {
     const conflict = { _tag: "~failure", error: { ...new Conflict({ version: 1 }) } }
     const script = [loaded(), conflict, loaded({ version: 1, state: paid }), appended]
     const { appended: all } = await told(add, script)

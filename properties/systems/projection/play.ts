@@ -1,4 +1,4 @@
-/** How runs of the event store are played in its tests. */
+/** Helpers that run the projection scenarios in tests. */
 import { playing } from "../play.ts"
 
 export { faults, figure, violated } from "../play.ts"

@@ -1,6 +1,6 @@
 /**
- * What a queue would be without networks, disks and failures: a list of messages, taken from its front, put back to its end
- * when they fail, and parked when they have failed too often.
+ * The sequential model of a queue: a list of messages. Workers take from the front. A failed message returns to the
+ * back, or goes to the dead-letter queue after too many attempts.
  */
 export class QueueModel {
   readonly waiting: string[] = []

@@ -1,4 +1,4 @@
-/** Leases: for how long a primary may answer alone, where clocks disagree as far as they may. */
+/** Leader leases: how long a primary may serve reads without a quorum, under the maximum clock drift. */
 import { expect, test } from "vitest"
 import { type Input, run } from "#run"
 import { scenarios } from "#scenarios"
@@ -16,7 +16,7 @@ const seeds = Array.from({ length: runs(8) }, (_, seed) => seed)
 
 const at = 1_000_000
 const cutOff: Fault = { id: "f1", kind: "partition", target: "n1|n2+n3", at, for: 2_500_000 }
-/** What is over last at n1 is over first at the others. */
+/** The worst case: n1's clock is slow and the other clocks are fast. */
 const clocks: readonly Fault[] = [
   { id: "f2", kind: "drift", target: "n1", value: -200_000, at: 0 },
   { id: "f3", kind: "drift", target: "n2", value: 200_000, at: 0 },
@@ -26,7 +26,7 @@ const clocks: readonly Fault[] = [
 const call = (id: string, at: number, call: object): Input["operations"][number] =>
   ({ id, client: "c1", at, call }) as Input["operations"][number]
 
-test("is over before anybody else may lead, however fast the next primary is found and asked", () => {
+test("expires before another node can become primary, however fast the failover is", () => {
   const first = call("w1", 300_000, { _tag: "write", key: 0 })
   for (const seed of seeds) {
     const design = { read: "lease" }
@@ -36,7 +36,7 @@ test("is over before anybody else may lead, however fast the next primary is fou
       (entry) => entry.at > at && (entry.value as { readonly _tag?: string } | undefined)?._tag === "Led",
     )
     const [since, replica] = [led?.at ?? Number.NaN, led?.node ?? Number.NaN]
-    // Its session gets to know the new primary, writes there, and asks the old one.
+    // The session discovers the new primary, writes there, and then reads from the old one.
     const operations = [
       first,
       call("r2", since + 10_000, { _tag: "read", key: 0, replica }),
@@ -48,9 +48,9 @@ test("is over before anybody else may lead, however fast the next primary is fou
   }
 })
 
-test("spares whoever reads the time that the questions take", () => {
+test("saves reads the quorum round trip", () => {
   const story = named("failover").story(1)
-  // All of them ask the primary.
+  // All reads go to the primary.
   const operations = story.operations.map((each) => ({ ...each, call: { ...(each.call as object), replica: 0 } }))
   const median = (read: string) => {
     const { figures } = run(
@@ -63,7 +63,7 @@ test("spares whoever reads the time that the questions take", () => {
   expect(median("lease")).toBeLessThan(0.8 * median("confirmed"))
 })
 
-test("goes by the time of day at its peril", () => {
+test("is unsafe with the wall clock", () => {
   const isBroken = (read: string) => run(scenario, { ...scenario.story(1), design: { read } }).verdict === "violated"
   expect(["lease", "wall-clock-lease"].map(isBroken)).toEqual([false, true])
 })

@@ -1,4 +1,4 @@
-/** What the invariants of the log tell of a violation, and of how near they came: true of the trace, and in its order. */
+/** The explanations and safety margins that the log's invariants report: they match the trace and its order. */
 import { describe, expect, it } from "vitest"
 import type { Invariant, Returned } from "#consistency"
 import { run } from "#run"
@@ -35,13 +35,13 @@ describe("the steps of a violation", () => {
         const names = result.world.nodes.map(({ id }) => id)
         const who = /^\w+/.exec(what)?.[0] ?? ""
         expect(names).toContain(who)
-        // A majority that follows is told of whom it follows.
+        // The step in which a majority accepts a primary names that primary, not the node of the entry.
         if (!what.includes("is accepted by")) expect(who).toBe(names[node])
       }
     },
   )
 
-  it("say on which disks a write was when it was acknowledged", () => {
+  it("list the disks that had a write when it was acknowledged", () => {
     const told = (design: (typeof flawedDesigns)[number]) =>
       broken.find(([each]) => each === design)?.[1].violation.steps?.[0]?.what
     expect(told("ack=local")).toMatch(/^c1 gets an ack for \w+ while only n1 has it on disk$/)
@@ -49,7 +49,7 @@ describe("the steps of a violation", () => {
     expect(told("promote=latest")).toMatch(/^c1 gets an ack for \w+ while n1 and n2 have it on disk$/)
   })
 
-  it("say who answered a read, and from how little", () => {
+  it("name the node that served a read, and how far its log reached", () => {
     for (const [design, { violation }] of broken.filter(([each]) => each.startsWith("read="))) {
       const answered = violation.steps?.filter(({ what }) => what.includes("serves the read")) ?? []
       expect(answered, design).toHaveLength(1)
@@ -58,8 +58,8 @@ describe("the steps of a violation", () => {
   })
 })
 
-describe("who answered", () => {
-  it("is told of the session's own read, whoever else is answered meanwhile", () => {
+describe("the node that served a read", () => {
+  it("is taken from the session's own read, even if other reads are served concurrently", () => {
     const always: Invariant = {
       name: "never-told",
       kind: "always",
@@ -98,12 +98,12 @@ describe("who answered", () => {
   })
 })
 
-describe("the closest call of acknowledged writes", () => {
+describe("the safety margin of acknowledged writes", () => {
   const failover = scenarioOf("replication/failover")
   const result = run(failover, failover.story(1))
   const margin = result.invariants.find(({ name }) => name === "acknowledged-writes-survive")?.closest
 
-  it("is the fewest other disks that held one when a node lost power, counted from the trace", () => {
+  it("is the minimum number of other disks that held a write when a node crashed, as counted from the trace", () => {
     const crash = [...result.trace].find(({ kind }) => kind === Kind.crash) ?? expect.fail("nothing crashes")
     const durable = new Map<string, Set<number>>()
     const logs = new Map<number, string[]>()
@@ -130,7 +130,7 @@ describe("the closest call of acknowledged writes", () => {
     expect(margin?.at).toBe(crash.at)
   })
 
-  it("counts a disk only for what it has confirmed, and until it is lost", () => {
+  it("counts a disk only for synced entries, and only until it is lost", () => {
     const logs = new Logs()
     const append = (node: number) =>
       logs.follow(node, { _tag: "Appended", lsn: 1, epoch: 1, author: "n1", request: "w1" })
@@ -146,7 +146,7 @@ describe("the closest call of acknowledged writes", () => {
     expect(logs.holders("w1")).toEqual([0, 1, 2])
   })
 
-  it("is none where no node lost power", () => {
+  it("is undefined if no node crashed", () => {
     const quiet = run(failover, { ...failover.story(1), faults: [] })
     expect(quiet.invariants.every(({ closest }) => closest === undefined)).toBe(true)
   })

@@ -1,4 +1,4 @@
-/** A store whose network goes nowhere: whoever asks waits until the test answers. */
+/** A fake network for unit tests of the sharded store: each request waits until the test responds to it. */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as TestClock from "effect/testing/TestClock"
@@ -11,7 +11,7 @@ const defaultsOf = (all: Readonly<Record<string, { readonly default: unknown }>>
 
 export const sound = defaultsOf(ring.designs) as RingDesign
 
-/** What a node or client knows of a small store, different from the usual where it is said. */
+/** The configuration of a node or client in a small store, with the given overrides. */
 export const placeOf = (
   design: Partial<RingDesign> = {},
   parameters: Partial<Parameters> = {},
@@ -32,7 +32,7 @@ export interface Question {
   readonly fail: (error: object) => void
 }
 
-/** A node's network, and the questions it was asked to carry, in order. */
+/** A node's fake network, and the requests sent through it, in order. */
 export const askedOf = (
   self: string,
 ): { readonly asked: readonly Question[]; readonly network: Network["Service"] } => {
@@ -55,6 +55,6 @@ export const askedOf = (
   return { asked, network }
 }
 
-/** Runs a program on that network, in a time that passes when it is told to. */
+/** Runs a program on the fake network with a test clock. */
 export const among = <A, E>(network: Network["Service"], program: Effect.Effect<A, E, Network>): Promise<A> =>
   Effect.runPromise(Effect.provide(Effect.provideService(program, Network, network), TestClock.layer()))

@@ -1,7 +1,7 @@
 /**
- * Whoever crashes, and at whatever point of a reshard or a migration: it comes to its end, nothing acknowledged is lost, one
- * shard holds each key. A small one is played once; then again, once for every instant at which one of its nodes did something
- * that a crash could undo, with that node crashing right then.
+ * Crash points of a reshard and a migration: each completes, loses no acknowledged write, and leaves each key on one
+ * shard. A small scenario runs once without crashes, and then once per step that a crash could undo, with that node
+ * crashing there.
  */
 import { describe, expect, it } from "vitest"
 import { type Input, run, type Scenario } from "#run"
@@ -25,7 +25,7 @@ const small: Scenario = {
   },
 }
 
-/** So many writes and as many reads, and what an operator wishes in the middle of them. */
+/** An input with `many` writes and as many reads, and the operator's requests in the middle. */
 const inputOf = (many: number, wishes: readonly Input["operations"][number]["call"][]): Input => ({
   ...named("storm").story(1),
   operations: [
@@ -51,7 +51,7 @@ const inputOf = (many: number, wishes: readonly Input["operations"][number]["cal
 
 const facts = new Set<unknown>(["Adopted", "Moved", "Dropped", "Migrated", "Published"])
 
-/** What a crash could undo, or cut off from what should follow. */
+/** The steps that a crash could undo, or separate from the next step. */
 const points = (baseline: Input): readonly Point[] => {
   const result = run(small, baseline, { keep: "everything" })
   expect(violated(result)).toEqual([])
@@ -69,7 +69,7 @@ const points = (baseline: Input): readonly Point[] => {
   })
 }
 
-describe("whoever crashes at whatever point", () => {
+describe("a crash of any node at any point", () => {
   const transfer = { _tag: "transfer", from: 0, to: 1, amount: 10 }
   it.each([
     ["a reshard", 60, inputOf(30, [{ _tag: "resize", shards: 3 }, transfer])],

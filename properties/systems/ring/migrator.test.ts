@@ -1,4 +1,4 @@
-/** What a shard gives away: the last look before the map flips finds what a copy has left, and mends it. */
+/** A shard's handover: the verification before the map flips finds and repairs the rows that the copy missed. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
@@ -9,7 +9,7 @@ import { KeyMigrator } from "../../../src/systems/ring/migrator.ts"
 import { ShardState } from "../../../src/systems/ring/state.ts"
 import { among, askedOf, placeOf } from "./asked.ts"
 
-it("is not done while the new owner lacks anything, and hands over what it lacks", async () => {
+it("is not done while the new owner lacks rows, and sends the missing rows", async () => {
   const nothing = () => {}
   const place = placeOf({}, { shards: 1, spare: 1, pace: 0 })
   const watcher = { adopted: nothing, holds: nothing, dropped: nothing, migrated: nothing }

@@ -1,4 +1,4 @@
-/** What a sharded store would be without shards, networks and failures: a map. */
+/** The sequential model of a sharded store: a map. */
 export type Model = ReadonlyMap<string, string>
 
 export const wrote = (model: Model, key: string, text: string): Model => new Map(model).set(key, text)

@@ -1,4 +1,4 @@
-/** How runs of the sharded store are played in its tests. */
+/** Helpers that run the sharding scenarios in tests. */
 import { playing } from "../play.ts"
 
 export { faults, figure, violated } from "../play.ts"

@@ -1,4 +1,4 @@
-/** What holds in the middle of a reshard, and could not be told from its outcome. */
+/** Properties that hold during a reshard, and that its final state does not reveal. */
 import { describe, expect, it } from "vitest"
 import { type Events, facts, listen, requests } from "#kit"
 import { type Input, run } from "#run"
@@ -11,7 +11,7 @@ const join = named("join-under-load")
 
 const played = (more: Partial<Input>) => {
   const result = run(join, { ...join.story(1), ...more }, { keep: "everything" })
-  /** What happened, with the node and the time in milliseconds. */
+  /** All events of a stream, each with its node and its time in milliseconds. */
   const all = <A>(events: Events<A>) => {
     const seen: { readonly value: A; readonly node: string; readonly time: number }[] = []
     const see = listen(
@@ -26,7 +26,7 @@ const played = (more: Partial<Input>) => {
 }
 
 describe("while a reshard is announced", () => {
-  it("nothing is told about a key that moves before its new owner has it, and others are served", () => {
+  it("no response reveals a write to a moving key before its new owner has it, and other keys are served", () => {
     // s1 cannot reach the shard that joins.
     const { result, all } = played({ faults: faults("partition:s1|s5@1300+1500") })
     const moves = (key: string) => placementOf("ring", 5).owner(key) === "s5"
@@ -39,7 +39,7 @@ describe("while a reshard is announced", () => {
     expect(violated(result)).toEqual([])
   })
 
-  it("every shard compares what it gives away with the new owner before the map flips, and nothing is missing", () => {
+  it("every shard verifies its outgoing keys with the new owner before the map flips, and none is missing", () => {
     const { all } = played({})
     const compared = all(requests(Shard, "compare")).map(({ value }) => value.from)
     expect([...new Set(compared)].sort()).toEqual(["s1", "s2", "s3", "s4"])
@@ -48,7 +48,7 @@ describe("while a reshard is announced", () => {
     expect(new Set(copied).size).toBe(copied.length)
   })
 
-  it("scans all the way through have every key, and lists have each once", () => {
+  it("scans return every key throughout, and lists return each key once", () => {
     const many = Array.from({ length: 130 }, (_, nth) => ({
       id: `all${nth}`,
       client: "c3",
@@ -57,7 +57,7 @@ describe("while a reshard is announced", () => {
     }))
     const back = { id: "back", client: "c4", at: 2_300_000, call: { _tag: "resize", shards: 4 } }
     const operations = [...join.story(1).operations.filter(({ client }) => client !== "c3"), ...many, back]
-    // The shard that joins and leaves is far away and answers late: some scans see the map change, both times.
+    // The shard that joins and leaves responds late, so some scans span each of the two map changes.
     const spelled = "latency:c3->s5=8ms@1400+2500"
     const { result } = played({ operations, faults: faults(spelled), size: { pace: 10 } })
     const flips = result.figures.filter(({ name, value }) => name.endsWith(": took") && value < 500)

@@ -1,4 +1,4 @@
-/** A router among shards that answer as a script says: what it may share, how often it asks, and what it can read. */
+/** A router against scripted shards: request coalescing, retries, and the row formats that it can read. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
@@ -16,7 +16,7 @@ const routerOf = (design: Partial<RingDesign> = {}) => ({
 })
 
 describe("a router", () => {
-  it("asks once for all who want the same key, and anew for those who came while it asked", async () => {
+  it("coalesces concurrent reads of a key, and sends a new request for reads that arrive meanwhile", async () => {
     const { router, asked, network } = routerOf()
     const read = Effect.map(router.get("k000"), ({ version }) => version.lsn)
     const seen = await among(
@@ -28,7 +28,7 @@ describe("a router", () => {
           yield* Effect.forkChild(read, { startImmediately: true }),
         ]
         expect(asked.length).toBe(1)
-        // Whoever wrote version 2 and then read must not be told of version 1.
+        // A client that wrote version 2 and then read must not get version 1.
         asked[0]?.answer(found(1))
         const early = yield* Fiber.join(first)
         yield* Effect.yieldNow
@@ -41,7 +41,7 @@ describe("a router", () => {
     expect(asked.length).toBe(2)
   })
 
-  it("asks a shard that cannot serve yet less and less often", async () => {
+  it("backs off when a shard cannot serve yet", async () => {
     const { router, asked, network } = routerOf()
     await among(
       network,
@@ -60,7 +60,7 @@ describe("a router", () => {
     )
   })
 
-  it("reads the format that every row has and the next one; for a later one it asks what has changed", async () => {
+  it("reads the current row format and the next one, and refreshes its map for a later one", async () => {
     const { router, asked, network } = routerOf()
     await among(
       network,
@@ -78,7 +78,7 @@ describe("a router", () => {
     expect(asked.length).toBe(3)
   })
 
-  it("does not go back to an older map, whoever still has one", () => {
+  it("never goes back to an older map", () => {
     const { router } = routerOf()
     const later = { ...firstMap({ shards: 3 }), epoch: 3 }
     router.learn(later)
@@ -86,7 +86,7 @@ describe("a router", () => {
     expect(router.map).toEqual(later)
   })
 
-  it("sends a celebrity of its own list to the shard apart, where the design is to have such lists", () => {
+  it("routes a key on its celebrity list to the dedicated shard with route=router-list", () => {
     const { router } = routerOf({ route: "router-list" })
     const owner = router.owner("k000")
     router.list("k000", true)

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** What the stories of the store measure follows from what they set: change the cause, and the figure changes. */
+/** The sharding scenarios: their metrics respond to their parameters. */
 import { describe, expect, it } from "vitest"
 import type { Input, RunResult } from "#run"
 import { fourTo } from "../../../src/scenarios/ring/four-to-eight.ts"
@@ -7,11 +7,11 @@ import { everyKey } from "../../../src/systems/ring/keys.ts"
 import { placementOf } from "../../../src/systems/ring/map.ts"
 import { faults, figure, named, play, violated } from "./play.ts"
 
-describe("from four shards", () => {
+describe("resharding from 4 shards", () => {
   const moved = (shards: number, part: string) =>
     figure(play("four-to-eight", {}, fourTo(shards)), `${part}: 4 to ${shards}: keys moved`)
 
-  it("to eight, both modulo and the ring move half, and the article's 75 and 25 % are wrong", () => {
+  it("to 8 moves 50 % with both modulo and the ring, not the article's 75 % and 25 %", () => {
     const result = play("four-to-eight")
     for (const part of ["modulo", "ring"]) {
       expect(Math.abs(figure(result, `${part}: 4 to 8: keys moved`) - 50), part).toBeLessThan(5)
@@ -19,12 +19,12 @@ describe("from four shards", () => {
     }
   })
 
-  it("to five it is the ring that moves little: 20 % against 80 %", () => {
+  it("to 5 moves 80 % with modulo and 20 % with the ring", () => {
     expect(Math.abs(moved(5, "modulo") - 80)).toBeLessThan(6)
     expect(Math.abs(moved(5, "ring") - 20)).toBeLessThan(6)
   })
 
-  it("to six, modulo moves two thirds, the ring one third", () => {
+  it("to 6 moves two thirds with modulo and one third with the ring", () => {
     expect(Math.abs(moved(6, "modulo") - 66.7)).toBeLessThan(6)
     expect(Math.abs(moved(6, "ring") - 33.3)).toBeLessThan(6)
   })
@@ -38,7 +38,7 @@ describe("a reshard without faults", () => {
     expect(violated(result)).toEqual([])
   })
 
-  it("lasts the longer the slower it copies, and moves the same", () => {
+  it("takes longer with a slower copy, and moves the same keys", () => {
     const [quick, slow] = [0, 200].map((pace) => play("join-under-load", { size: { pace } }))
     if (quick === undefined || slow === undefined) throw new Error("Two were played.")
     expect(figure(slow, "4 to 5: took")).toBeGreaterThan(figure(quick, "4 to 5: took") + 200)
@@ -54,13 +54,13 @@ describe("a shard of three nodes", () => {
     return play("join-under-load", { size: { replicas }, faults: faults(spelled), core, ...more })
   }
 
-  it("goes on without one of them, and a shard of one waits", () => {
+  it("stays available without one node, while a single-node shard blocks", () => {
     const [one, three] = [away(1, "crash:s1@1450+2400"), away(3, "crash:s1a@1450+2400")]
     expect([violated(one), violated(three)]).toEqual([[], []])
     expect([figure(one, "unknown") > 0, figure(three, "unknown")]).toEqual([true, 0])
   })
 
-  it("is not answered for by a node that was cut off and does not lead any more", () => {
+  it("serves no reads from a partitioned former leader", () => {
     const key = everyKey.findIndex((each) => placementOf("ring", 4).owner(each) === "s1")
     const line = (id: string, client: string, at: number, _tag: "put" | "get") => ({
       id,
@@ -68,7 +68,8 @@ describe("a shard of three nodes", () => {
       at: at * 1000,
       call: { _tag, key },
     })
-    // One writes through the new leader; the others ask the old one for the first time, just before it hears of that.
+    // One client writes through the new leader. The others first read from the old one just before it learns of the
+    // change.
     const operations = [
       ...Array.from({ length: 30 }, (_, nth) => line(`p${nth}`, "c1", 300 + nth * 50, "put")),
       ...[2, 3, 4, 5, 6, 7, 8].map((client) => line(`g${client}`, `c${client}`, 1560 + client * 30, "get")),
@@ -87,7 +88,7 @@ describe("a shard of three nodes", () => {
 })
 
 describe("a hot key", () => {
-  /** What its shard is asked for, in percent of all requests; nobody is too busy to answer. */
+  /** The busiest shard's share of all requests, in percent. Requests cost no work here, so no shard is overloaded. */
   const share = (more: Partial<Input> = {}) =>
     figure(play("hot-key", { ...more, size: { ...more.size, effort: 0 } }), "requests to the busiest shard")
 
@@ -99,7 +100,7 @@ describe("a hot key", () => {
     })
   const apart = [{ id: "r", client: "c1", at: 200_000, call: { _tag: "route", key: 0, apart: true } }, ...story]
 
-  it("gives its shard 15 % and a tenth of the rest, and with more points or more shards never less than 15 %", () => {
+  it("gives its shard 15 % plus a tenth of the rest, and never less than 15 % with more vnodes or shards", () => {
     const usual = share()
     expect(Math.abs(usual - 23.5)).toBeLessThan(3)
     expect(share({ design: { hot: "more-vnodes" } })).toBeGreaterThan(20)
@@ -109,16 +110,16 @@ describe("a hot key", () => {
     }
   })
 
-  it("is as hot as it is wanted, and the first of many warm ones where Zipf's law says what people want", () => {
+  it("loads its shard in proportion to its popularity, and is one of many warm keys under Zipf's law", () => {
     const [none, five, thirty] = [0, 5, 30].map((hot) => share({ operations: wanted(hot) })) as [number, number, number]
     expect(thirty).toBeGreaterThan(five + 15)
     expect(none).toBeGreaterThan(16)
     expect(share({ operations: wanted(0), size: { keys: 4 } })).toBeGreaterThan(none + 5)
   })
 
-  it("is too much for its shard, however many there are, and for one of its own; asked for together it is not", () => {
+  it("overloads its shard with any number of shards or a dedicated one, but not with request coalescing", () => {
     const overloads = (more: Partial<Input>) => violated(play("hot-key", more)).includes("load-is-within-capacity")
-    // Alone it is a fifth too much, or less: that takes longer to show.
+    // On a dedicated shard, the overload is at most 20 %, which takes longer to show.
     const longer = { _tag: "crowd", people: 4800, hot: 15, millis: 1200 }
     const alone = [...apart.slice(0, 2), { id: "l", client: "c2", at: 300_000, call: longer }]
     const helpless = [{}, { design: { hot: "more-vnodes" } }, { size: { shards: 16 } }, { operations: alone }]
@@ -127,7 +128,7 @@ describe("a hot key", () => {
     expect(overloads({ size: { effort: 1000 } })).toBe(false)
   })
 
-  it("is cooled by having it more than once, and asked for less often by those who share what they have read", () => {
+  it("is spread out by key splitting, and gets fewer requests with a cache or single flight", () => {
     const result = (hot: string) => play("hot-key", { design: { hot }, size: { effort: 0 } })
     const [none, split, cache, together] = ["none", "split", "cache", "single-flight"].map(result) as RunResult[]
     expect(share({ design: { hot: "replicate" } })).toBeLessThan(share() - 4)
@@ -145,7 +146,7 @@ describe("a celebrity", () => {
       play("celebrity", { design: { fanout }, size: { people }, faults: [] }).figures.find(
         ({ name }) => name === "writes to inboxes",
       )?.value ?? 0
-    // Four posts of the first person, who has all as followers, and four of the second, who has two.
+    // There are 4 posts by the first user, whom all others follow, and 4 by the second, who has 2 followers.
     expect(inboxes("push", 40)).toBe(4 * 39 + 4 * 2)
     expect(inboxes("push", 20)).toBe(4 * 19 + 4 * 2)
     expect(inboxes("hybrid", 40)).toBe(4 * 2)
@@ -154,7 +155,7 @@ describe("a celebrity", () => {
 })
 
 describe("a scan", () => {
-  it("waits for the slowest of its shards: the more there are, the longer", () => {
+  it("waits for its slowest shard, so it takes longer with more shards", () => {
     const scan = (shards: number) =>
       figure(
         play("scatter-gather", { design: { gather: "wait" }, size: { shards, spare: 0 }, faults: tailed }),
@@ -166,7 +167,7 @@ describe("a scan", () => {
   })
 })
 
-describe("a story that breaks", () => {
+describe("a scenario with a flawed design", () => {
   it.each([
     "flip-first",
     "stale-copy",
@@ -184,7 +185,7 @@ describe("a story that breaks", () => {
     expect(violated(play(name, { design: Object.fromEntries(sound) }))).toEqual([])
   })
 
-  it("of a transfer holds as a saga too", () => {
+  it("for transfers also passes with a saga", () => {
     expect(violated(play("transfer", { design: { transfer: "saga" } }))).toEqual([])
   })
 })

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** A site that grows: each day fails by what is missing. */
+/** The growing site: each missing scaling technique causes a failure on a particular day. */
 import { describe, expect, it } from "vitest"
 import { faults, playing, violated, withoutStacks } from "../play.ts"
 
@@ -11,7 +11,7 @@ const built = {
   ...{ cache: "yes", pooler: "yes", shards: "yes", regions: "yes" },
 }
 const day = 24_000_000
-/** One day alone, on a site on which all is built but for what is said. */
+/** Runs a single day on the fully scaled site, with the given overrides. */
 const on = (nth: number, design: Readonly<Record<string, string>>, spelled = "") =>
   play("growing-up", {
     size: { day: nth },
@@ -21,8 +21,8 @@ const on = (nth: number, design: Readonly<Record<string, string>>, spelled = "")
     until: day + 3_000_000,
   })
 
-describe("a site on which all is built", () => {
-  it("lasts for twelve days, and needs no copies of its databases for that", () => {
+describe("the fully scaled site", () => {
+  it("survives all 12 days without read replicas", () => {
     expect(violated(play("growing-up", { design: built }))).toEqual([])
   })
 })
@@ -35,7 +35,7 @@ describe("the scripted run of site/storm", () => {
   })
 })
 
-describe("a site that lacks one thing", () => {
+describe("a site that lacks one scaling technique", () => {
   it.each([
     [3, "index", "searches-are-fast"],
     [4, "servers", "pages-are-made-in-time"],
@@ -46,7 +46,7 @@ describe("a site that lacks one thing", () => {
     [9, "pooler", "databases-accept-connections"],
     [10, "shards", "disks-keep-up-with-orders"],
   ])("fails on day %i without %s", (nth, remedy, invariant) => {
-    // What is needed later is not there yet.
+    // The techniques for later days are absent too.
     const later = Object.fromEntries(
       Object.keys(built)
         .slice(Object.keys(built).indexOf(remedy))
@@ -56,12 +56,12 @@ describe("a site that lacks one thing", () => {
     expect(violated(on(nth, { ...later, [remedy]: "yes" }))).toEqual([])
   })
 
-  it("fails where the power does, unless there is a second region", () => {
+  it("fails in a power outage, unless there is a second region", () => {
     expect(violated(on(11, { regions: "no" }, "power:east@18s+6s"))).toEqual(["a-region-can-lose-power"])
     expect(violated(on(11, {}, "power:east@18s+6s"))).toEqual([])
   })
 
-  it("is not to blame for machines that are slower than they should be", () => {
+  it("violates no invariant because of an injected CPU slowdown", () => {
     expect(violated(on(8, {}, "slow-cpu:east=20x@12s+6s"))).toEqual([])
   })
 })

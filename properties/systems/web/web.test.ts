@@ -1,4 +1,4 @@
-/** A busy site: what each scenario shows. */
+/** The web scenarios: each shows the overload behavior that it claims. */
 import { describe, expect, it } from "vitest"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -6,7 +6,7 @@ const { play } = playing("web")
 withoutStacks()
 
 describe("a slow query", () => {
-  it("keeps a page waiting that needs no database, unless nobody waits long for a connection", { tags: "slow" }, () => {
+  it("delays static pages, unless connection checkouts have a timeout", { tags: "slow" }, () => {
     const slow = play("slow-query")
     expect(violated(slow)).toEqual(expect.arrayContaining(["static-pages-stay-fast", "checkouts-meet-their-deadline"]))
     expect(figure(slow, "a page waited for")).toBeGreaterThan(15_000)
@@ -16,8 +16,8 @@ describe("a slow query", () => {
   })
 })
 
-describe("a connection for everybody", () => {
-  it("never catches up with a second that was lost, and twenty do at once", () => {
+describe("one connection per request", () => {
+  it("never recovers from a 1 s pause, while a pool of 20 recovers at once", () => {
     expect(violated(play("too-many-connections"))).toEqual([
       "connections-stay-within-the-pool",
       "recovers-after-faults",
@@ -28,8 +28,8 @@ describe("a connection for everybody", () => {
   })
 })
 
-describe("a connection that is kept", () => {
-  it("is missing for good, unless it is returned also when a query fails", () => {
+describe("a leaked connection", () => {
+  it("is lost permanently, unless failed queries also return their connection", () => {
     expect(violated(play("leaked-connections"))).toEqual(["connections-are-returned"])
     expect(violated(play("leaked-connections", { design: { pool: "bounded" } }))).toEqual([])
   })
@@ -40,10 +40,10 @@ describe("retries", () => {
   const afterwards = (design: Readonly<Record<string, string>>) =>
     figure(play("retry-storm", { design }), "late until") - 20
 
-  it("keep a site down that is healthy again", { tags: "slow" }, () => {
+  it("keep a site down after the fault has ended", { tags: "slow" }, () => {
     const storm = play("retry-storm")
     expect(violated(storm)).toContain("recovers-after-faults")
-    // 1,120 requests a second, each tried four times.
+    // 1,120 requests per second, with 4 attempts each.
     expect(figure(storm, "most attempts")).toBe(4480)
     expect(afterwards({ retry: "backoff" })).toBeGreaterThan(35)
   })
@@ -57,10 +57,10 @@ describe("retries", () => {
 })
 
 describe("a heavy report", () => {
-  it("sends every customer away until it is done, unless it has workers of its own", () => {
+  it("causes all customers to be rejected until it is done, unless it has its own workers", () => {
     const shared = play("heavy-report")
     expect(violated(shared)).toContain("customers-never-wait-for-reports")
-    // Two a second for ten seconds.
+    // 2 requests per second for 10 s.
     expect(figure(shared, "refused")).toBe(19)
     expect(figure(play("heavy-report", { design: { reports: "bulkhead" } }), "refused")).toBe(0)
   })

@@ -1,9 +1,9 @@
-/** What an archive does not have when it is needed, and what becomes of a nightly backup that takes too long (000:61 to 73). */
+/** Backup scenarios: data that is missing from the archive, and nightly backups that take too long (000:61 to 73). */
 import { defineScenario, every } from "#run"
 import { backup } from "#systems"
 import { defaultTopology } from "#world"
 
-/** An hour takes a second. The stories begin on a Monday at midnight. */
+/** One hour is simulated as 1 s. The scripts start on Monday at 00:00. */
 const hour = 1000
 const day = 24 * hour
 const [wednesday, thursday] = [2 * day, 3 * day]
@@ -11,7 +11,7 @@ const [wednesday, thursday] = [2 * day, 3 * day]
 const transfers = every(hour / 4, 83 * 4, (at) => ({ at, client: 1, call: { _tag: "transfer" } }), hour)
 const restore = (at: number, hoursAgo: number) => ({ at, client: 2, call: { _tag: "restore", hoursAgo } })
 
-/** The archive is out of reach on Wednesday from 09:42 to 11:42. */
+/** The archive is unreachable on Wednesday from 09:42 to 11:42. */
 export const missingSegment = defineScenario({
   system: backup,
   name: "backup/missing-segment",
@@ -30,7 +30,7 @@ export const missingSegment = defineScenario({
     lines: [
       transfers,
       restore(wednesday + 18 * hour, 0),
-      // To Thursday at 01:00, and to Wednesday at 23:00 and at 14:00.
+      // Restore to Thursday 01:00, Wednesday 23:00 and Wednesday 14:00.
       ...[11, 13, 22].map((hoursAgo, nth) => restore(thursday + 12 * hour + nth, hoursAgo)),
     ],
     faults: "cut:primary->archive@57.7s+2s",
@@ -39,7 +39,10 @@ export const missingSegment = defineScenario({
   },
 })
 
-/** "The dump is now taking fourteen hours" (000:65): more than half a day, and yet over before the next one begins. */
+/**
+ * "The dump is now taking fourteen hours" (000:65). It takes more than half a day, but ends before the next one
+ * starts.
+ */
 export const slowBackup = defineScenario({
   system: backup,
   name: "backup/slow-backup",
@@ -55,11 +58,11 @@ export const slowBackup = defineScenario({
     selects: "standby",
   },
   story: { lines: [], calmAt: 30 * day, until: 31 * day },
-  // Its length is what it is about, and a slow disk makes it longer than a day: that is the next story.
+  // No random faults: a slow disk would stretch the backup beyond a day, which is the subject of the next scenario.
   storm: { parameters: [], faults: 0 },
 })
 
-/** "Two backups running simultaneously, fighting for IO" (000:65): each makes the next one longer. */
+/** "Two backups running simultaneously, fighting for IO" (000:65). Each overlap makes the next backup slower. */
 export const overlappingDumps = defineScenario({
   system: backup,
   name: "backup/overlapping-dumps",

@@ -1,4 +1,7 @@
-/** Two days of faults, and four to get over them: what the matrix is judged on. */
+/**
+ * Random faults against the backup system: 2 simulated days of faults and 4 of recovery. The matrix uses this
+ * scenario.
+ */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { backup } from "#systems"
 
@@ -11,7 +14,7 @@ export const backupStorm = defineStory(
   {
     name: "backup/storm",
     summary: "A database, its standby and its archive run under random faults for 2 simulated days.",
-    // An hour takes a second: a slow disk would need minutes for a write.
+    // Keep the default disk speed: at 1 s per hour, a slow disk would take simulated minutes per write.
     parts: partOf(backup)(),
     expects: "holds",
     about: backup.invariants.map(({ name }) => name),

@@ -1,4 +1,7 @@
-/** A test as people write them: two tabs of a browser add to carts, and look at them. Only once do both change the same cart at once. */
+/**
+ * A typical handwritten test: two browser tabs add to carts and read them. Only once do both update the same cart
+ * concurrently.
+ */
 import { defineScenario } from "#run"
 import { balancer } from "#systems"
 

@@ -1,7 +1,8 @@
 /**
- * "If Server 1 crashes, the load balancer detects this through health checks and automatically routes all traffic to Server 2. Users
- * experience no downtime" (004:82). Three probes, one every five seconds, take 10 to 15 seconds. Until then half of the requests go to
- * the dead server first, and each of them is 200 ms late. Twelve seconds later the server is back, with nothing cached.
+ * "If Server 1 crashes, the load balancer detects this through health checks and automatically routes all traffic to
+ * Server 2. Users experience no downtime" (004:82). Three probes at 5 s intervals take 10 to 15 s. Until then, half
+ * of the requests try the dead server first, which delays each by 200 ms. The server restarts 12 s later with cold
+ * caches.
  */
 import { defineScenario, every } from "#run"
 import { balancer } from "#systems"

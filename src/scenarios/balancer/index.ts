@@ -1,3 +1,4 @@
+/** The scenarios of the `balancer` system. */
 import type { Scenario } from "#run"
 import { busyCarts } from "./busy-carts.ts"
 import { deadServer } from "./dead-server.ts"

@@ -1,4 +1,7 @@
-/** Two tabs of a browser: each request reads the cart, adds to it and writes it back, and the second one has not seen the first. */
+/**
+ * A lost update: two browser tabs each read the cart, add an item and write it back, and the second overwrites the
+ * first.
+ */
 import { defineScenario } from "#run"
 import { balancer } from "#systems"
 

@@ -1,4 +1,4 @@
-/** Every family of faults against the sound design: what the matrix is judged on. */
+/** Random faults against the correct load balancers. The matrix uses this scenario. */
 import { defineScenario, every } from "#run"
 import { balancer } from "#systems"
 
@@ -21,6 +21,7 @@ export const balancerStorm = defineScenario({
     calmAt: 8000,
     until: 30_000,
   },
-  // Servers are put back after seconds. With all browsers that there can be, most links would be between two of them.
+  // Servers take seconds to rejoin. The number of browsers is fixed, or most link faults would hit unused links between
+  // them.
   storm: { millis: 8000, operations: 400, parameters: ["users", "servers"] },
 })

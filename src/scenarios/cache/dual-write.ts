@@ -1,11 +1,12 @@
 /**
- * Write-through, as article 002 has it (line 48): a server writes to the database and to the cache. Two clients write the same row;
- * their four steps can come in six orders, one for each player here. In two of them the stores end with different rows.
+ * Write-through as in article 002 (line 48): a server writes to the database and then to the cache. Two clients write
+ * the same row. Their 4 steps have 6 interleavings, one per player here, and 2 of them leave the two stores with
+ * different rows.
  */
 import { defineScenario } from "#run"
 import { cache } from "#systems"
 
-/** Who writes first, how much later the other one does, and how long each waits for the database to answer. */
+/** Which client writes first, the delay of the other, and the latency of each database response, in milliseconds. */
 const orders = [
   { first: 1, later: 100, waits: [0, 0] },
   { first: 1, later: 20, waits: [40, 80] },

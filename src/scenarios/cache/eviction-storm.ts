@@ -1,4 +1,4 @@
-/** Every family of faults against a full cache: what the matrix is judged on. */
+/** Random faults against a full cache. The matrix uses this scenario. */
 import { defineScenario, every } from "#run"
 import { cacheEviction } from "#systems"
 
@@ -16,6 +16,6 @@ export const cacheEvictionStorm = defineScenario({
     calmAt: 3200,
     until: 10_000,
   },
-  // Each operation is some thousand requests.
+  // Each operation makes thousands of requests.
   storm: { operations: 100, parameters: [] },
 })

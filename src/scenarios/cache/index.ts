@@ -1,3 +1,4 @@
+/** The scenarios of the `cache`, `cache-eviction` and `cache-load` systems. */
 import type { Scenario } from "#run"
 import { dualWrite } from "./dual-write.ts"
 import { cacheEvictionStorm } from "./eviction-storm.ts"

@@ -1,4 +1,4 @@
-/** Every family of faults against caches that carry a site. */
+/** Random faults against caches under load. The matrix uses this scenario. */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { cacheLoad } from "#systems"
 

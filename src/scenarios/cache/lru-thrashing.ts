@@ -1,6 +1,6 @@
 /**
- * A hundred entries fit, and somebody reads the same hundred and ten keys over and over. The one that was not asked for for longest is
- * the one that is asked for next: with LRU nothing is ever there (CLOCK and LRU on loops: Jiang and Zhang, 2002).
+ * A client loops over 110 keys, and the cache holds 100. The least recently used key is always the next one
+ * requested, so LRU never hits (CLOCK and LRU on loops: Jiang and Zhang, 2002).
  */
 import { defineScenario, every } from "#run"
 import { cacheEviction } from "#systems"

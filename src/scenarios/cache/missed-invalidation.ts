@@ -1,6 +1,7 @@
 /**
- * Ten servers keep what they read (002:52). Somebody changes a row, his server tells the others, and two of them do not hear it.
- * Each page comes from any server: one in five is old, and whoever loads ten of them sees both.
+ * Ten servers cache rows locally (002:52). One server changes a row and broadcasts an invalidation, which two servers
+ * miss. Requests go to any server, so 20 % of pages are stale, and a user who loads 10 pages usually sees both
+ * versions.
  */
 import { defineScenario, every } from "#run"
 import { cache } from "#systems"

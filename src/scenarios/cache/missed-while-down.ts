@@ -1,13 +1,14 @@
 /**
- * One of ten caches loses power for a second, and twenty rows change. It comes back with what it had: if it asks what it has missed,
- * it answers at once, and the database hardly notices. If it only hears of changes from then on, it has old rows for ever.
+ * One of 10 caches is down for 1 s while 20 rows change, and then restores its snapshot. If it fetches the changes
+ * that it missed, it is warm at once and adds little database load. If it follows only new changes, it keeps stale
+ * rows forever.
  */
 import { defineScenario } from "#run"
 import { cache } from "#systems"
 
 const players = 100
 const clients = 10
-/** Somebody else each time: whoever has seen a new row does not take an old one. */
+/** Use a different client in each round, because a client that has seen a new row rejects the old one. */
 const client = (player: number, round: number) => 1 + ((player + round) % clients)
 const rounds = 5
 const read = (at: number, nth: number) => {
@@ -33,7 +34,7 @@ export const missedWhileDown = defineScenario({
     selects: "cache1",
   },
   story: {
-    // Each line alone, so that nothing goes on after them: whoever comes again with a new row mends the cache.
+    // Use single calls, not a repeating load: a later read by a client that knows the new row would repair the cache.
     lines: [
       ...Array.from({ length: rounds * players }, (_, nth) => read(12 * nth, nth)),
       ...Array.from({ length: players / 5 }, (_, nth) => write(3100 + 25 * nth, nth)),

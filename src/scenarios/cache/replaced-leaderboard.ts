@@ -1,6 +1,6 @@
 /**
- * A leaderboard follows the scores one by one. Every so often it is computed anew from the database and put in place of the old one:
- * scores that have changed since it was read are lost, until they change again.
+ * A leaderboard applies score changes one by one. Periodically, it is rebuilt from the database and swapped in.
+ * Scores that changed during the rebuild are lost until they change again.
  */
 import { defineScenario, every } from "#run"
 import { cache } from "#systems"

@@ -1,6 +1,6 @@
 /**
- * A permission is cached for 300 seconds (002:45 to 48), and revoked right after that. Another is revoked a minute before its entry
- * expires, while the copy of the database, if that is asked, is behind: then the old permission is cached once more.
+ * A permission is cached for 300 s (002:45 to 48) and revoked right afterwards. Another is revoked 1 minute before
+ * its entry expires. If misses go to a lagging replica, that old permission is cached again.
  */
 import { defineScenario, every } from "#run"
 import { cache } from "#systems"

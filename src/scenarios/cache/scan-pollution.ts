@@ -1,4 +1,7 @@
-/** A crowd asks for what is popular. Then somebody reads all keys, again and again, as fast as the whole crowd does. */
+/**
+ * Users request popular keys. Then one client scans all keys repeatedly, at the same request rate as all users
+ * together.
+ */
 import { defineScenario, every } from "#run"
 import { cacheEviction } from "#systems"
 
@@ -8,7 +11,7 @@ export const scanPollution = defineScenario({
   aliases: ["cache/scan"],
   summary: "Cache pollution: a scan makes up 50 % of requests, and evicts the popular keys from an LRU cache.",
   design: { evict: "lru" },
-  // Both are as far from the cache, so that they ask as often.
+  // Both clients have the same latency to the cache, so they have the same request rate.
   topology: { clients: ["east"] },
   expects: "violated",
   about: ["scans-do-not-flush-the-cache"],

@@ -1,11 +1,11 @@
 /**
- * A row is read from the database and stored in a cache; meanwhile somebody writes it, and then deletes the entry. These are four
- * steps, and they can come in six orders: one for each player here. In one of them the old row is stored last, and stays.
+ * A reader queries a row and fills the cache, while a writer updates the row and deletes the entry. These 4 steps
+ * have 6 interleavings, one per player here. In one of them, the old row is stored last and stays in the cache.
  */
 import { defineScenario } from "#run"
 import { cache } from "#systems"
 
-/** When a row is read and written, and how long the answer takes after which a write takes its second step. */
+/** The times of the read and the write, and the delay before the write's second step, in milliseconds. */
 const orders = [
   { read: 0, write: 300, waits: 0 },
   { read: 0, write: 40, waits: 120 },

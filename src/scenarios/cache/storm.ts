@@ -1,10 +1,10 @@
-/** Every family of faults against the sound caches: what the matrix is judged on. */
+/** Random faults against the correct caches. The matrix uses this scenario. */
 import { defineScenario, every } from "#run"
 import { cache } from "#systems"
 
 const players = 3
 
-/** What somebody plays, and what somebody else sees of it. */
+/** The calls of a player, and of a client that watches that player. */
 const play = (player: number, nth: number) =>
   nth % 2 === 0 ? { _tag: "read", player } : { _tag: "score", player, score: 1 + (nth % 9) }
 const watch = (player: number, nth: number) =>
@@ -18,7 +18,7 @@ export const cacheStorm = defineScenario({
     lines: [
       every(80, 45, (at, nth) => ({ at, client: 1, call: watch((nth >> 2) % players, nth) }), 50),
       every(80, 41, (at, nth) => ({ at, client: 2, call: play(nth % players, nth) }), 410),
-      // Revoked once every server has cached it, and asked for until its time to live is over.
+      // Revoke the permission once every server has cached it, and check it until its TTL has expired.
       every(10, 4, (at) => ({ at, client: 1, call: { _tag: "enter", player: 1 } }), 60),
       { at: 300, client: 2, call: { _tag: "revoke", player: 1 } },
       every(50, 8, (at) => ({ at, client: 1, call: { _tag: "enter", player: 1 } }), 1400),

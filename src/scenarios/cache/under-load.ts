@@ -1,4 +1,4 @@
-/** What a cache carries shows when it is lost. Each begins after ten seconds, and all is told of the seconds after. */
+/** Scenarios that show how much load a cache absorbs, by removing it. Each incident starts after 10 s. */
 import { defaultStormOptions, defineStory, partOf } from "#run"
 import { cacheLoad } from "#systems"
 
@@ -7,7 +7,7 @@ const ends = { calmAt: 80_000, until: 83_000 }
 const options = { ...defaultStormOptions, settleMillis: 40_000, operations: 3 }
 const about = ["recovers-after-faults"]
 
-/** A cache that comes back empty answers nothing, and the database gets all that it has answered (002:51). */
+/** A cache that restarts empty misses on every key, so its whole load goes to the database (002:51). */
 export const coldRestart = defineStory(
   {
     name: "cache/cold-restart",
@@ -25,7 +25,7 @@ export const coldRestart = defineStory(
   options,
 )
 
-/** With modulo most keys move when one cache of ten is lost: nearly all entries are lost with it. */
+/** With modulo hashing, the loss of 1 of 10 caches moves most keys, so nearly all entries miss. */
 export const lostNode = defineStory(
   {
     name: "cache/lost-node",
@@ -39,7 +39,7 @@ export const lostNode = defineStory(
   options,
 )
 
-/** A thousand requests a second for one key that is in no cache. */
+/** 1,000 requests per second for one uncached key. */
 export const stampede = defineStory(
   {
     name: "cache/stampede",

@@ -1,4 +1,7 @@
-/** "Image delivered to User A in Tokyo (now ~20ms instead of 180ms)" (004:263): not to user A, but to whoever comes next. */
+/**
+ * "Image delivered to User A in Tokyo (now ~20ms instead of 180ms)" (004:263). User A gets a cache miss; only the
+ * next user benefits.
+ */
 import { defineScenario } from "#run"
 import { cdn } from "#systems"
 import { ask, overEarth } from "./stories.ts"

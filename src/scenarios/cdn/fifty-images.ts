@@ -1,6 +1,6 @@
 /**
- * "50 images from Sydney means 50 × 230ms = 11.5 seconds" (004:242), if a browser loads them one by one. It has six connections. (From
- * Tokyo here, which is on the map.)
+ * "50 images from Sydney means 50 × 230ms = 11.5 seconds" (004:242). That holds only for serial loads, and a browser
+ * opens 6 connections. This scenario uses Tokyo, which is on the map.
  */
 import { defineScenario } from "#run"
 import { cdn } from "#systems"

@@ -1,3 +1,4 @@
+/** The scenarios of the `cdn` system. */
 import type { Scenario } from "#run"
 import { coldEdge } from "./cold-edge.ts"
 import { fiftyImages } from "./fifty-images.ts"

@@ -1,4 +1,6 @@
-/** "Cookies: Personalized content based on user sessions" (004:279): a page that was made for one user is cached for all. */
+/**
+ * "Cookies: Personalized content based on user sessions" (004:279). One user's personal page is cached for all users.
+ */
 import { defineScenario } from "#run"
 import { cdn } from "#systems"
 import { ask, overEarth } from "./stories.ts"

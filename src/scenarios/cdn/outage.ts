@@ -1,6 +1,6 @@
 /**
- * "If CDN_unreachable, fallback_to_origin_server" (004:303). The edges answer 95 % of all requests by themselves; without them an
- * origin gets twenty times as many, eight times what it can answer. After two seconds the last one waits for a quarter of a minute.
+ * "If CDN_unreachable, fallback_to_origin_server" (004:303). The edges serve 95 % of all requests. Without them, an
+ * origin gets 20× its usual load, which is 8× its capacity. After a 2 s outage, the last request waits for 15 s.
  */
 import { defineScenario, every } from "#run"
 import { cdn } from "#systems"

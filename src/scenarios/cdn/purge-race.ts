@@ -1,7 +1,6 @@
 /**
- * An old page on its way to an edge is cached after all that was cached is deleted (004:312). Nobody deletes it again: users in
- * Tokyo see it for as long as the edge keeps it. Here that is twenty seconds; the article keeps pages for an hour, and images for
- * thirty days.
+ * An old page is in flight to an edge during a purge, and is cached afterwards (004:312). Users in Tokyo see it until
+ * its TTL expires. The TTL is 20 s here; the article uses 1 hour for pages and 30 days for images.
  */
 import { defineScenario, every } from "#run"
 import { cdn } from "#systems"

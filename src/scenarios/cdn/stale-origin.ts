@@ -1,6 +1,6 @@
 /**
- * "Add version to filename or query string" (004:319). One origin has the new release, the other does not: what it gives for the
- * new URL is the old file, and the edge keeps that.
+ * "Add version to filename or query string" (004:319). Only one origin has the new release. The other returns the old
+ * file for the new URL, and the edge caches it.
  */
 import { defineScenario } from "#run"
 import { cdn } from "#systems"

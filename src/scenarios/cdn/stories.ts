@@ -1,4 +1,4 @@
-/** What the stories of the edge caches are made of. */
+/** The topology and helpers that the CDN scenarios share. */
 import type { StoryCall } from "#run"
 import { type cdn, earth } from "#systems"
 import type { Topology } from "#world"
@@ -6,8 +6,8 @@ import type { Topology } from "#world"
 const cities = ["new-york", "los-angeles", "london", "tokyo"] as const
 
 /**
- * Ten milliseconds one way to whatever is near. Cables are longer than the way of a bird: from Virginia to Los Angeles and back it
- * takes the article's 70 ms, and to Tokyo 180 (004:238 and 239).
+ * Local latency is 10 ms one way. Cables are longer than the great-circle distance, so the latency per kilometer is
+ * fitted to the article's round trips from Virginia: 70 ms to Los Angeles and 180 ms to Tokyo (004:238 and 239).
  */
 export const overEarth: Partial<Topology> = {
   local: [9000, 11_000],

@@ -1,4 +1,4 @@
-/** Every family of faults against the sound edges and origins: what the matrix is judged on. */
+/** Random faults against the correct edges and origins. The matrix uses this scenario. */
 import { defineScenario, every } from "#run"
 import { cdn } from "#systems"
 import { ask, overEarth } from "./stories.ts"
@@ -22,6 +22,6 @@ export const cdnStorm = defineScenario({
     calmAt: 4000,
     until: 9000,
   },
-  // Nothing has to come true afterwards, so nobody waits for long.
+  // No invariant needs a long recovery phase.
   storm: { settleMillis: 5000, parameters: ["load"] },
 })

@@ -1,6 +1,6 @@
 /**
- * "Payment service timeout after 1000ms. Checkout failed for user 789" (004:714 to 717). The answer is not a failure: it is
- * late. Whoever takes it for one pays again.
+ * "Payment service timeout after 1000ms. Checkout failed for user 789" (004:714 to 717). The payment succeeded, and
+ * only the response is late. A customer who treats the timeout as a failure pays again.
  */
 import { defineStory, every, partOf } from "#run"
 import { checkout } from "#systems"

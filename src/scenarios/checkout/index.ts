@@ -1,3 +1,4 @@
+/** The scenarios of the `checkout` system. */
 import type { Scenario } from "#run"
 import { chargedTwice } from "./charged-twice.ts"
 import { outbox } from "./outbox.ts"

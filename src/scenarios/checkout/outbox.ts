@@ -1,6 +1,6 @@
 /**
- * "Producer goes down ... no messages are lost" (004:617). The shop writes the order to its database, then hands it to the
- * queue; between the two a message can be lost, and the power can go.
+ * "Producer goes down ... no messages are lost" (004:617). The shop writes the order to its database, then publishes
+ * it to the queue. A lost message or a crash can come between the two.
  */
 import { defineStory, every, partOf } from "#run"
 import { checkout } from "#systems"

@@ -1,4 +1,4 @@
-/** Every family of faults against a shop that sees its orders through: what the matrix is judged on. */
+/** Random faults against the correct checkout. The matrix uses this scenario. */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { checkout } from "#systems"
 
@@ -8,7 +8,8 @@ export const checkoutStorm = defineStory(
   {
     name: "checkout/storm",
     summary: "The outbox, the saga and the payments run under random faults.",
-    // Slow disks: something is always half written when the power goes. Little is in stock, and nobody is patient.
+    // Slow disks make crashes likely to interrupt a write. Low stock and a short timeout exercise rejections and
+    // retries.
     parts: partOf(checkout)({ parameters: { work: 30, stock: 4, patience: 100 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",
     about: checkout.invariants.map(({ name }) => name),

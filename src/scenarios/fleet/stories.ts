@@ -1,4 +1,6 @@
-/** What becomes of a fleet that is looked after, and of its users. Each story is told under the design that is to blame. */
+/**
+ * Fleet scenarios: deploys, autoscaling and self-healing. Each runs with the flawed design that causes its incident.
+ */
 import { defineScenario } from "#run"
 import { fleet } from "#systems"
 
@@ -6,7 +8,7 @@ const second = 1000
 const minute = 60 * second
 const release = (failsPercent: number) => ({ at: 10 * second, client: 1, call: { _tag: "release", failsPercent } })
 
-/** Each keeps its size in storms, too. */
+/** Random runs keep each scenario's parameters. */
 const storm = { parameters: [] }
 
 /** "The restart took 28 seconds, during which the server returned 502s" (000:49). */
@@ -27,7 +29,10 @@ export const restart = defineScenario({
   storm,
 })
 
-/** "Take instances out of rotation one at a time" (000:51): the one that is left has to be large enough for all. */
+/**
+ * "Take instances out of rotation one at a time" (000:51). The remaining server needs the capacity for the whole
+ * load.
+ */
 export const noHeadroom = defineScenario({
   system: fleet,
   name: "fleet/no-headroom",
@@ -41,7 +46,9 @@ export const noHeadroom = defineScenario({
   storm,
 })
 
-/** "Automatically rollback if error rate spikes" (004:886): by then, who has the release? */
+/**
+ * "Automatically rollback if error rate spikes" (004:886). Without a canary, the bad release reaches the whole fleet.
+ */
 export const badRelease = defineScenario({
   system: fleet,
   name: "fleet/bad-release",
@@ -59,7 +66,10 @@ export const badRelease = defineScenario({
   storm,
 })
 
-/** `launch_new_server()` at each look that finds too few (004:405): the first one has not started yet when that is asked again. */
+/**
+ * `launch_new_server()` on every check that finds too few servers (004:405). The first new server is still booting at
+ * the next check.
+ */
 export const overshoot = defineScenario({
   system: fleet,
   name: "fleet/autoscaler-overshoot",
@@ -82,8 +92,8 @@ export const overshoot = defineScenario({
 })
 
 /**
- * `terminate_unhealthy_server()`, and launch a new one (004:963). All of them wait for the same database, which
- * takes 300 ms instead of 10: customers hardly notice, and the health check allows 200.
+ * `terminate_unhealthy_server()`, and launch a new one (004:963). All servers share a database that takes 300 ms
+ * instead of 10 ms. Customers hardly notice, but the health check times out after 200 ms.
  */
 export const selfHealing = defineScenario({
   system: fleet,
@@ -102,7 +112,7 @@ export const selfHealing = defineScenario({
   storm,
 })
 
-/** "Backlog of 10,000 images? Temporarily spin up 50 more" (004:629). No request a second tells of them. */
+/** "Backlog of 10,000 images? Temporarily spin up 50 more" (004:629). The request rate does not reveal the backlog. */
 export const backlog = defineScenario({
   system: fleet,
   name: "fleet/backlog",
@@ -117,7 +127,7 @@ export const backlog = defineScenario({
     selects: "orchestrator",
   },
   story: {
-    // No more than these, however long somebody looks on.
+    // Use single calls, so that the uploads do not continue when the run is extended.
     lines: Array.from({ length: 50 }, (_, nth) => ({
       at: 10 * second + 20 * nth,
       client: 1,

@@ -1,4 +1,4 @@
-/** Minutes of faults: a release takes half a minute for each server. */
+/** Random faults against the fleet. They last for minutes, because a release takes 30 s per server. */
 import { defineScenario } from "#run"
 import { fleet } from "#systems"
 
@@ -7,7 +7,7 @@ const minute = 60_000
 export const fleetStorm = defineScenario({
   system: fleet,
   summary: "A server fleet runs under random faults for 3 simulated minutes.",
-  // One server is enough for that: the last one is the one that matters.
+  // This load needs only one server, which exercises the rules that protect the last one.
   parameters: { demand: 10 },
   story: {
     lines: [

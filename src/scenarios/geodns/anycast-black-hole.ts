@@ -1,6 +1,6 @@
 /**
- * With anycast there is no name to cache and nothing to wait for: the network leads everybody to the nearest region that announces the
- * address. Here the routers of a region announce it, and nobody has told them that its servers are down.
+ * With anycast, there is no DNS record to expire: the network routes each user to the nearest region that announces
+ * the address. Here a region's routers keep announcing it although its servers are down.
  */
 import { defineStory, every, part, visit } from "./stories.ts"
 

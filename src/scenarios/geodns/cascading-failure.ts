@@ -1,6 +1,6 @@
 /**
- * "All other traffic continues normally" (004:468). The survivor gets 2.33 times its load and lets everybody in: soon each page
- * comes too late, its probes come too late, it is taken for dead, and what it had falls on the next.
+ * "All other traffic continues normally" (004:468). The surviving region gets 2.33× its load and sheds none of it.
+ * Its pages and then its health probes time out, so it is marked down, and its load moves to the next region.
  */
 import { defineStory, every, part, visit } from "./stories.ts"
 

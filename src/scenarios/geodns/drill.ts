@@ -1,13 +1,13 @@
 /**
- * "Failover drills: intentionally fail a data center and verify automatic recovery" (004:516). Each region in its turn, at an hour of one's
- * own choice, and what the article wants to know besides: whether the data still match (004:517) and whether each of the others has room
- * for those who come (004:518). It is a drill because it must end well: what it finds is found before it matters.
+ * "Failover drills: intentionally fail a data center and verify automatic recovery" (004:516). Each region is shut
+ * down in turn, at a planned time. As the article asks, the drill also checks that the data still match (004:517) and
+ * that the other regions have enough capacity (004:518). All invariants must hold.
  */
 import { buy, change, defineStory, every, look, part } from "./stories.ts"
 
 const regions = ["us-east", "us-west", "eu-west", "ap-southeast"]
 
-/** In seconds: each is away for long enough to be missed, and then back for long enough to be trusted. */
+/** In seconds. Each region is down for long enough to be detected, and then up for long enough to count as healthy. */
 const [first, away, apart] = [20, 25, 55]
 
 export const drill = defineStory(

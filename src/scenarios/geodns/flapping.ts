@@ -1,4 +1,7 @@
-/** Half of the probes to one region are lost, and its name server believes each answer anew. Its users are sent to and fro. */
+/**
+ * Half of the probes to one region are lost, and the name server acts on every single result. Users move back and
+ * forth.
+ */
 import { defineStory, every, part, visit } from "./stories.ts"
 
 export const flapping = defineStory(

@@ -1,4 +1,7 @@
-/** The answer is good for a minute. One resolver keeps it for ten, and its users go where nobody is. */
+/**
+ * The DNS record has a TTL of 1 minute. One resolver caches it for 10 minutes, and sends its users to a failed
+ * region.
+ */
 import { defineStory, every, part, visit } from "./stories.ts"
 
 export const ignoredTtl = defineStory(

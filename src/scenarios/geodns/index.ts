@@ -1,3 +1,4 @@
+/** The scenarios of the `geodns` system. */
 import type { Scenario } from "#run"
 import { anycastBlackHole } from "./anycast-black-hole.ts"
 import { cascadingFailure } from "./cascading-failure.ts"

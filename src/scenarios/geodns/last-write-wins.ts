@@ -1,6 +1,6 @@
 /**
- * "Conflict resolution needed for master-master" (004:498). The clock of us-east is 200 ms fast. Whoever writes there wins
- * against what is written elsewhere up to 200 ms later, and nobody is told.
+ * "Conflict resolution needed for master-master" (004:498). The clock of us-east is 200 ms fast. Its writes silently
+ * overwrite writes that other regions make up to 200 ms later.
  */
 import { change, defineStory, every, part } from "./stories.ts"
 

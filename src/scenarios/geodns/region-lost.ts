@@ -1,7 +1,7 @@
 /**
- * "Scenario: US-East data center experiences a power outage" (004:462). The articles call the failover instant. It takes half a
- * minute until most probers have asked three times in vain, and up to another minute until a user's cache has run out; the
- * region next door has 2.33 times its load then. Orders go on after half a second, for whoever still has a region.
+ * "Scenario: US-East data center experiences a power outage" (004:462). The articles call the failover instant. In
+ * fact, it takes 30 s until most probers have seen 3 failures, and up to 60 s more until a user's DNS cache expires.
+ * The next region then has 2.33× its load. Orders resume after 0.5 s for users who can still reach a region.
  */
 import { buy, defineStory, every, part } from "./stories.ts"
 
@@ -24,6 +24,6 @@ export const regionLost = defineStory(
     calmAt: 310_000,
     until: 700_000,
   },
-  // A storm of minutes: what it breaks takes minutes to notice.
+  // Random runs last for minutes, because failures take minutes to detect.
   { millis: 60_000, operations: 10, faults: 4, settleMillis: 400_000, parameters: ["clients"] },
 )

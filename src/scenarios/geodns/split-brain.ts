@@ -1,6 +1,7 @@
 /**
- * "One master, slaves in each region" (004:497). The lines between the regions are cut, and every region is alive: whoever
- * misses the master takes its place, and all of them take orders. When the lines are back, one of them is right.
+ * "One master, slaves in each region" (004:497). The regions are partitioned, but all are up. Each region that cannot
+ * reach the primary promotes itself, and all of them accept orders. After the partition heals, only one history
+ * survives.
  */
 import { buy, defineStory, every, part } from "./stories.ts"
 

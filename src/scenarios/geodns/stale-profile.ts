@@ -1,6 +1,7 @@
 /**
- * "User updates profile in US-East data center. Connection to US-East lost. User routed to EU-West data center. EU-West needs
- * the updated profile data" (004:487 to 490). It has not got it, and shows the old one.
+ * "User updates profile in US-East data center. Connection to US-East lost. User routed to EU-West data center.
+ * EU-West needs the updated profile data" (004:487 to 490). The new region does not have the update, and returns the
+ * old profile.
  */
 import { change, defineStory, every, look, part } from "./stories.ts"
 
@@ -27,7 +28,8 @@ export const staleProfile = defineStory(
       change(5000, 1, "profile"),
       every(1000, 8, (at) => look(at, 1, "profile"), 6000),
     ],
-    // First the line to the next region is lost, which nobody notices, for another one has a copy; and then the region.
+    // First the next region is partitioned, which goes unnoticed because another region has a copy. Then the home
+    // region fails.
     faults: "partition:us-west|us-east+eu-west+ap-southeast@4900+10s,power:us-east@5100+10s",
     calmAt: 16_000,
     until: 40_000,

@@ -1,4 +1,4 @@
-/** What the stories of the name service and its regions are made of. */
+/** The topology and helpers that the GeoDNS scenarios share. */
 
 import type { Part } from "#run"
 import { partOf } from "#run"
@@ -7,14 +7,14 @@ import type { Topology } from "#world"
 
 export { defineStory, every } from "#run"
 
-/** Each client lives in a city; the last mile takes ten milliseconds, whatever lies behind it. */
+/** Each client is in a city, with a last-mile latency of 10 ms on top of the distance. */
 const overEarth: Partial<Topology> = {
   clients: ["new-york", "los-angeles", "london", "tokyo"],
   remote: [8000, 12_000],
   earth,
 }
 
-/** A name and its regions on earth, different from the usual where it is said. */
+/** A GeoDNS part with the world topology and the given overrides. */
 export const part = (more: Parameters<ReturnType<typeof partOf>>[0] = {}): Part =>
   partOf(geodns)({ ...more, topology: { ...overEarth, ...more.topology } })
 

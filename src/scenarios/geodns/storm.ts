@@ -1,4 +1,4 @@
-/** Every family of faults against the sound design: what the matrix is judged on. */
+/** Random faults against the correct GeoDNS design. The matrix uses this scenario. */
 import { defaultStormOptions } from "#run"
 import { earth, geodns } from "#systems"
 import { buy, change, defineStory, every, look, part, visit, type What } from "./stories.ts"
@@ -9,7 +9,7 @@ export const geodnsStorm = defineStory(
   {
     name: "geodns/storm",
     summary: "GeoDNS and multi-region replication run under random faults.",
-    // Minutes become tenths of seconds, and the earth a tenth of its size.
+    // Scale minutes down to tenths of a second, and distances to 10 %.
     parts: part({
       parameters: {
         clients: 4,
@@ -54,7 +54,8 @@ export const geodnsStorm = defineStory(
       every(60, 16, (at) => buy(at, 4), 60),
       every(900, 4, (at) => visit(at, 2), 300),
     ],
-    // First us-east takes orders alone; then us-west is out of touch with the others when us-east is lost, whose clock is fast.
+    // First us-east accepts orders while partitioned. Then us-west is partitioned while us-east, whose clock is fast,
+    // fails.
     faults:
       "skew:us-east=+500ms@50+4200,partition:us-east|us-west+eu-west@100+1300,partition:us-west|us-east+eu-west@2000+1000," +
       "power:us-east@2200+700,loss:*->*=30%@3400+500,cut:prober1->*@4000+600",

@@ -1,4 +1,4 @@
-/** Every family of faults against the sound way to flush a list: what the matrix is judged on. */
+/** Random faults against the correct flush of a list. The matrix uses this scenario. */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { list } from "#systems"
 
@@ -11,7 +11,7 @@ export const listStorm = defineStory(
   {
     name: "list/storm",
     summary: "Two jobs flush a list under random faults.",
-    // Slow disks: something is always half written when the power goes.
+    // Slow disks make crashes likely to interrupt a write.
     parts: partOf(list)({ parameters: { flushers: 2 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",
     about: list.invariants.map(({ name }) => name),

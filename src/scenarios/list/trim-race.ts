@@ -1,7 +1,7 @@
 /**
- * The stopgap of article 001 (lines 92 to 98): events are pushed to the head of a list; every five seconds a range is read
- * from the head, stored, and as many are trimmed from the head. A hundredth of the article's ten thousand a second: a
- * hundred events a second, and ten read at a time instead of a thousand.
+ * The stopgap of article 001 (lines 92 to 98). Events are pushed to the head of a list. Every 5 s, a job reads a
+ * range from the head, stores it, and trims that many events from the head. The scale is 1 % of the article's: 100
+ * events per second instead of 10,000, and 10 per read instead of 1,000.
  */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { list } from "#systems"

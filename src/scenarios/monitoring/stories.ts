@@ -1,4 +1,4 @@
-/** What a dashboard gets wrong. Each story is told under the design that is to blame. */
+/** Scenarios in which monitoring misleads. Each runs with the flawed design that causes the problem. */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { monitoring } from "#systems"
 
@@ -7,13 +7,13 @@ const part = partOf(monitoring)
 interface Call {
   readonly _tag: string
 }
-/** Twenty orders a second, from one server after the other. */
+/** 20 orders per second, round-robin over the servers. */
 const orders = (times: number) =>
   every<Call>(50, times, (at, nth) => ({ at, client: 1 + (nth % 10), call: { _tag: "order" } }), 1000)
 const asks = (at: number, tag: string) => ({ at, client: 1, call: { _tag: tag } })
 const options = { ...defaultStormOptions, parameters: [] }
 
-/** The mean of ten percentiles is none (004:786). */
+/** The mean of 10 percentiles is not a percentile (004:786). */
 export const slowServer = defineStory(
   {
     name: "monitoring/slow-server",
@@ -27,7 +27,7 @@ export const slowServer = defineStory(
   options,
 )
 
-/** By the time of day an answer may stand before its question. */
+/** Sorted by wall-clock time, a response can appear before its request. */
 export const clockSkew = defineStory(
   {
     name: "monitoring/clock-skew",
@@ -52,7 +52,7 @@ export const clockSkew = defineStory(
   options,
 )
 
-/** Busy is not broken: "alert if > 80% for 5 minutes" (004:744). */
+/** A brief CPU spike is not a failure: "alert if > 80% for 5 minutes" (004:744). */
 export const noisyAlert = defineStory(
   {
     name: "monitoring/noisy-alert",
@@ -66,7 +66,7 @@ export const noisyAlert = defineStory(
   options,
 )
 
-/** One trace in ten is kept, but each server draws its own. */
+/** The sampling rate is 10 %, but each server samples independently. */
 export const brokenTraces = defineStory(
   {
     name: "monitoring/broken-traces",

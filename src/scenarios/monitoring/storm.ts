@@ -1,4 +1,4 @@
-/** Half an hour of faults: whoever wakes people needs minutes. */
+/** Random faults against monitoring. They last for 30 minutes, because alerts take minutes to fire. */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { monitoring } from "#systems"
 

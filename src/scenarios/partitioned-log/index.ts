@@ -1,3 +1,4 @@
+/** The scenarios of the `partitioned-log` system. */
 import type { Scenario } from "#run"
 import { rebalance } from "./rebalance.ts"
 import { partitionedLogStorm } from "./storm.ts"

@@ -1,6 +1,6 @@
 /**
- * A reader freezes in the middle of a batch, is given up, and its partition goes to another. When it wakes, it goes on where
- * it was: nothing tells it that somebody else has read on.
+ * A consumer pauses in the middle of a batch, its session expires, and its partition is reassigned. Without fencing,
+ * it resumes the batch although another consumer has moved on.
  */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { partitionedLog } from "#systems"

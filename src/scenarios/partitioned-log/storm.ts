@@ -1,4 +1,4 @@
-/** Every family of faults against a log whose partitions are shared by its readers: what the matrix is judged on. */
+/** Random faults against the correct partitioned log. The matrix uses this scenario. */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { partitionedLog } from "#systems"
 
@@ -6,7 +6,7 @@ export const partitionedLogStorm = defineStory(
   {
     name: "partitioned-log/storm",
     summary: "The partitioned log runs under random faults.",
-    // Slow disks: something is always half written when the power goes.
+    // Slow disks make crashes likely to interrupt a write.
     parts: partOf(partitionedLog)({ parameters: { readers: 3, work: 30 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",
     about: partitionedLog.invariants.map(({ name }) => name),

@@ -1,7 +1,7 @@
 /**
- * "You have a 200 million row table. Add the column nullable. Backfill in batches of ten thousand rows with delays between
- * batches" (000:89 to 93), while the application goes on writing the old column. A thousandth of that: twenty batches instead of
- * twenty thousand, each locked for a tenth of a second, and a second between two.
+ * "You have a 200 million row table. Add the column nullable. Backfill in batches of ten thousand rows with delays
+ * between batches" (000:89 to 93), while the application keeps writing the old column. This scenario has 20 batches
+ * instead of 20,000. Each holds its locks for 100 ms, with a pause of 1 s between batches.
  */
 import { ask, defineStory, every, part } from "./stories.ts"
 

@@ -1,6 +1,7 @@
 /**
- * "The operational database streams changes (via CDC - Change Data Capture - or batch export) to the OLAP store" (002:104). A job
- * that asks for what is newer than the newest that it has never hears of a change that began earlier and was committed later.
+ * "The operational database streams changes (via CDC - Change Data Capture - or batch export) to the OLAP store"
+ * (002:104). A job that polls for timestamps newer than its latest misses a change that started earlier but committed
+ * later.
  */
 import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 
@@ -23,7 +24,7 @@ export const cdcToOlap = defineStory(
       every(170, 10, (at) => add(at, 2, 3), 310),
       every(600, 3, (at) => ask(at, 3, { _tag: "report" }), 900),
     ],
-    // One instance is far away: what it begins is late.
+    // One instance has a high latency, so its changes commit long after their timestamps.
     faults: "latency:c2->store=120ms@500+1500",
     calmAt: 2400,
     until: 8000,

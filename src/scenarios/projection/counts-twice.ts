@@ -1,6 +1,6 @@
 /**
- * "The sync mechanism can be a database trigger, a background job, or an event system" (002:82). Events come at least once, and
- * a view that adds one for each that comes has counted some of them twice.
+ * "The sync mechanism can be a database trigger, a background job, or an event system" (002:82). Events are delivered
+ * at least once, so a view that counts every delivery counts some events twice.
  */
 import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 

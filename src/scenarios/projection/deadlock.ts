@@ -1,6 +1,6 @@
 /**
- * "Deadlocks appear under normal Tuesday afternoon load" (000:20). Two places in the code increment the same two rows, one in this
- * order and one in that, and each waits for the row that the other holds.
+ * "Deadlocks appear under normal Tuesday afternoon load" (000:20). Two code paths increment the same two rows in
+ * opposite order, and each waits for the lock that the other holds.
  */
 import { ask, defineStory, every, part, storms } from "./stories.ts"
 

@@ -1,6 +1,6 @@
 /**
- * "Extract one domain at a time, maintaining dual-write and dual-read during transition" (002:91). Two writers, two stores, and no
- * order that both stores share: in two of six interleavings they differ for ever.
+ * "Extract one domain at a time, maintaining dual-write and dual-read during transition" (002:91). Two writers write
+ * to two stores with no shared order. In 2 of the 6 interleavings, the stores diverge permanently.
  */
 import { ask, defineStory, every, part, storms } from "./stories.ts"
 
@@ -12,7 +12,7 @@ export const dualWrite = defineStory(
       design: { extract: "dual-write" },
       // Reads stay with the old store, so the difference shows only when the two stores are compared.
       parameters: { views: 0, catalogue: 1, clients: 3, shadow: 100 },
-      // The new store is in another region: the way there takes longer than the disk of the old one.
+      // The new store is in another region, so reaching it takes longer than a disk write in the old store.
       topology: { clients: ["east"], sync: [100, 300] },
     }),
     expects: "violated",

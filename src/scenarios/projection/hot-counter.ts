@@ -1,6 +1,6 @@
 /**
- * "UPDATE daily_metrics SET count = count + 1 WHERE date = ?" (001:39), for everybody, all day: one row takes one increment for
- * each time that it is held, whatever the hardware. Several rows take as many at a time as there are.
+ * "UPDATE daily_metrics SET count = count + 1 WHERE date = ?" (001:39), for every action. A single row allows one
+ * increment per lock hold time, on any hardware. With N rows, N increments run concurrently.
  */
 import { ask, defineStory, every, part } from "./stories.ts"
 

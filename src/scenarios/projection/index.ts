@@ -1,3 +1,4 @@
+/** The scenarios of the `projection` system. */
 import type { Scenario } from "#run"
 import { backfillBehindTheCursor } from "./backfill-behind-the-cursor.ts"
 import { cdcToOlap } from "./cdc-to-olap.ts"

@@ -1,6 +1,6 @@
 /**
- * "The sync mechanism can be a database trigger, a background job, or an event system" (002:82). They differ in how old a summary
- * may be: with a job it is as old as the time between two runs, however little there is to do.
+ * "The sync mechanism can be a database trigger, a background job, or an event system" (002:82). The three differ in
+ * staleness. With a job, a summary can be as old as the job's interval, even under light load.
  */
 import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 

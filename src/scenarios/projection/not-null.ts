@@ -1,6 +1,6 @@
 /**
- * "Add the NOT NULL constraint at the end as a separate, fast operation" (000:93). The database has to look at every row before it believes
- * that none is empty, and locks the table meanwhile, unless that was checked before, while the table was in use.
+ * "Add the NOT NULL constraint at the end as a separate, fast operation" (000:93). The database locks the table while
+ * it scans every row for nulls, unless the constraint was validated online beforehand.
  */
 import { ask, defineStory, every, part, storms } from "./stories.ts"
 

@@ -1,6 +1,6 @@
 /**
- * "Rebuild analytics views on demand" (001:132). While a view is built anew from the first event on, the old one is read and goes
- * on; the new one takes its place once it has had the same events, and nobody notices.
+ * "Rebuild analytics views on demand" (001:132). While a view is rebuilt from the first event, the old view keeps
+ * serving reads and applying events. The new view replaces it after catching up, with no visible effect on clients.
  */
 import { add, ask, defineStory, every, part, storms } from "./stories.ts"
 

@@ -1,7 +1,7 @@
 /**
- * "Your data team runs a report against the production database at 9 AM, and your product slows to a crawl" (002:18). It is not
- * for its locks (002:94): a report reads a snapshot, and holds none. But it reads every row, and its readers stand in line for the
- * same processor as everybody else.
+ * "Your data team runs a report against the production database at 9 AM, and your product slows to a crawl" (002:18).
+ * Locks are not the cause (002:94), because a report reads a snapshot. But it scans every row, and competes with all
+ * other requests for the CPU.
  */
 import { add, ask, defineStory, every, part } from "./stories.ts"
 

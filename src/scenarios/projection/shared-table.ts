@@ -1,6 +1,7 @@
 /**
- * "If multiple services share a single database, you don't have microservices" (002:85), and "breaking schema changes require advance
- * notice to consumers" (002:106). One team migrates its table as it should, step by step; another one reads it, and is not told.
+ * "If multiple services share a single database, you don't have microservices" (002:85), and "breaking schema changes
+ * require advance notice to consumers" (002:106). One team migrates its table correctly, step by step, but does not
+ * notify another team that reads it.
  */
 import { ask, defineStory, every, part } from "./stories.ts"
 

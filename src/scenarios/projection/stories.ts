@@ -1,10 +1,10 @@
-/** What the stories of the event store are made of. */
+/** The helpers that the projection scenarios share. */
 import { defaultStormOptions, partOf, type StoryCall } from "#run"
 import { projection } from "#systems"
 
 export { defineStory, every } from "#run"
 
-/** A store of events and those who follow it, different from the usual one where it is said. */
+/** A projection part with the given overrides. */
 export const part = partOf(projection)
 
 type Call = { readonly _tag: string } & Readonly<Record<string, unknown>>
@@ -24,5 +24,8 @@ export const add = (
 /** Any other call. */
 export const ask = (at: number, client: number, call: Call): Asked => ({ at, client, call })
 
-/** Of what such stories are shaken with: who takes part and how slow they are is what they are about. */
+/**
+ * The options for random runs. They vary only the clients, because each scenario depends on its nodes and their
+ * speeds.
+ */
 export const storms = { ...defaultStormOptions, millis: 3000, operations: 60, parameters: ["clients"] } as const

@@ -1,9 +1,9 @@
-/** Every family of faults against the sound store and all who follow it: what the matrix is judged on. */
+/** Random faults against the correct event store and its consumers. The matrix uses this scenario. */
 import { defaultStormOptions } from "#run"
 import { projection } from "#systems"
 import { add, ask, defineStory, every, part } from "./stories.ts"
 
-/** Commands need the processor that a report takes, and to look at all rows takes longer than anybody would wait. */
+/** Commands compete with reports for the CPU, and a full table scan takes longer than any timeout. */
 const noticeable = { query: 1, report: 400, fill: 60 }
 
 export const projectionStorm = defineStory(
@@ -12,7 +12,7 @@ export const projectionStorm = defineStory(
     summary: "The event store, its projections and its migrations run under random faults.",
     parts: part({
       parameters: { clients: 4, views: 2, work: 4, sink: 1, catalogue: 1, migration: 1, hold: 20, ...noticeable },
-      // Slow disks: something is always half written when the power goes.
+      // Slow disks make crashes likely to interrupt a write.
       topology: { sync: [2000, 20_000] },
     }),
     expects: "holds",
@@ -40,7 +40,7 @@ export const projectionStorm = defineStory(
       add(240, 4, 6),
       ask(280, 4, { _tag: "settle", payment: 6 }),
       ask(320, 4, { _tag: "show", payment: 6, view: 0 }),
-      // A user is renamed while a view is down that does not have the latest of their payments.
+      // A user is renamed while a view that lacks their latest payment is down.
       add(740, 4, 4),
       ask(800, 4, { _tag: "rename", user: 1 }),
       ask(915, 4, { _tag: "report" }),
@@ -49,7 +49,7 @@ export const projectionStorm = defineStory(
       ask(1500, 2, { _tag: "withdraw", product: 1 }),
       ask(1700, 1, { _tag: "settle", payment: 2 }),
       ask(1900, 4, { _tag: "rebuild", view: 1 }),
-      // The new store of the products cannot be reached by who labels one.
+      // The client that labels a product cannot reach the new product store.
       ask(2200, 4, { _tag: "label", product: 7 }),
     ],
     faults: [
@@ -64,6 +64,6 @@ export const projectionStorm = defineStory(
     calmAt: 2600,
     until: 25_000,
   },
-  // Everybody takes part: what a storm is about is who was interrupted.
+  // Keep the parameters fixed, so that every component is present and can be interrupted.
   { ...defaultStormOptions, millis: 3000, operations: 60, parameters: [] },
 )

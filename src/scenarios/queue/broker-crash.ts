@@ -1,6 +1,6 @@
 /**
  * "Messages are stored in memory (and often persisted to disk for critical systems), ensuring they survive temporary
- * failures" (004:526). The broker says that it has a message as soon as it has it in memory; then the power goes.
+ * failures" (004:526). The broker acknowledges a message as soon as it is in memory, and then crashes.
  */
 import { every, part, publish, tell } from "./stories.ts"
 
@@ -15,7 +15,7 @@ export const brokerCrash = tell(
   },
   {
     lines: [every(5, 200, (at) => publish(at, 1), 500), every(7, 140, (at) => publish(at, 2), 503)],
-    // What came in the last twentieth of a second, the others have not heard of.
+    // The messages of the last 50 ms have not reached the other brokers.
     faults: "crash:b1@1s+2s",
     calmAt: 3500,
     until: 8000,

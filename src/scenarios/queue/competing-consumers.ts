@@ -1,6 +1,6 @@
 /**
- * "Process order #12345. Multiple services consume: inventory, payment, shipping, notification" (004:641 to 646), all from one
- * queue. A queue gives each message to one of those who ask.
+ * "Process order #12345. Multiple services consume: inventory, payment, shipping, notification" (004:641 to 646), all
+ * from one queue. But a queue delivers each message to only one of its consumers.
  */
 import { every, part, publish, tell } from "./stories.ts"
 

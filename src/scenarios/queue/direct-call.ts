@@ -1,6 +1,6 @@
 /**
- * "Image processor (must be online): if processor is down, upload fails" (004:551). With a queue in between an upload is accepted all the
- * same, and done when somebody is there again.
+ * "Image processor (must be online): if processor is down, upload fails" (004:551). With a queue in between, the
+ * upload is accepted anyway, and processed after the outage.
  */
 import { every, part, publish, tell } from "./stories.ts"
 

@@ -1,6 +1,6 @@
 /**
- * A worker has done what a message says, and the broker never hears of it. The message goes to another worker, who does it again:
- * what the first one remembers is in the memory of the first one.
+ * A worker processes a message, but its acknowledgment is lost. The broker redelivers the message to another worker,
+ * which processes it again, because each worker deduplicates only in its own memory.
  */
 import { every, part, publish, tell } from "./stories.ts"
 

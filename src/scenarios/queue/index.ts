@@ -1,3 +1,4 @@
+/** The scenarios of the `queue` system. */
 import type { Scenario } from "#run"
 import { brokerCrash } from "./broker-crash.ts"
 import { competingConsumers } from "./competing-consumers.ts"

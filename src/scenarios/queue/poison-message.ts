@@ -1,6 +1,6 @@
 /**
- * "If processing fails, message stays in queue for retry" (004:607). One message fails whoever tries it: how often, and who
- * waits for it meanwhile?
+ * "If processing fails, message stays in queue for retry" (004:607). One message fails on every worker. The scenario
+ * shows how often it is retried, and which messages wait behind it.
  */
 import { every, part, publish, tell } from "./stories.ts"
 

@@ -1,13 +1,13 @@
 /**
- * "User continues browsing (response in 200ms)" instead of waiting for 5 seconds (004:592 to 603). The queue takes the message
- * within milliseconds, and the work is done later. But a picture of 5 MB has to be uploaded first: that takes 200 ms at 200
- * megabits a second, and two seconds at the 20 that people have at home.
+ * "User continues browsing (response in 200ms)" instead of waiting for 5 seconds (004:592 to 603). The queue accepts
+ * the message within milliseconds, and the work is done later. But the 5 MB image must be uploaded first, which takes
+ * 200 ms at 200 Mbit/s, and 2 s at a typical home uplink of 20 Mbit/s.
  */
 import { queue } from "#systems"
 import { defaultTopology } from "#world"
 import { every, publish, tell } from "./stories.ts"
 
-/** A picture of 5 MB, and five seconds of work on it. */
+/** A 5 MB image that takes 5 s to process. */
 const partAt = (uplink: number) => ({
   system: queue,
   design: {},

@@ -1,21 +1,24 @@
-/** What the stories of the queue are made of. */
+/** The helpers that the queue scenarios share. */
 import * as shared from "#run"
 import { defaultStormOptions, type StormOptions } from "#run"
 import { queue } from "#systems"
 
 export { every } from "#run"
 
-/** Storms leave alone how long work takes: what needs ten seconds a message is not done when faults have stopped, whatever the design. */
+/**
+ * Random runs do not vary the processing time. At 10 s per message, no design could drain the queue in the recovery
+ * phase.
+ */
 const stormOptions: StormOptions = { ...defaultStormOptions, parameters: ["clients", "lease", "tries"] }
 
-/** A scenario that tells a story, and is shaken by storms. */
+/** Defines a scenario from a script and the options for its random runs. */
 export const tell = (
   about: Parameters<typeof shared.defineStory>[0],
   story: Parameters<typeof shared.defineStory>[1],
   options: StormOptions = stormOptions,
 ) => shared.defineStory(about, story, options)
 
-/** A queue, different from the usual one where it is said. */
+/** A queue part with the given overrides. */
 export const part = shared.partOf(queue)
 
 type Asked = shared.StoryCall<{ readonly _tag: string; readonly poison: boolean; readonly delay: number }>

@@ -1,4 +1,4 @@
-/** Every family of faults against the sound queue: what the matrix is judged on. */
+/** Random faults against the correct queue. The matrix uses this scenario. */
 import { defaultStormOptions } from "#run"
 import { queue } from "#systems"
 import { every, part, publish, tell } from "./stories.ts"
@@ -7,8 +7,8 @@ export const queueStorm = tell(
   {
     name: "queue/storm",
     summary: "The message queue runs under random faults.",
-    // Slow disks: something is always half written when the power goes. Two services, little room, and
-    // what a broker has in memory is some time on its way to the others.
+    // Slow disks make crashes likely to interrupt a write. There are 2 consumer groups, a small queue limit, and
+    // replication lag.
     parts: part({
       parameters: { groups: 2, depth: 5, work: 30, lag: 30 },
       topology: { sync: [2000, 20_000] },

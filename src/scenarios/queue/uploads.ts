@@ -1,6 +1,6 @@
 /**
- * "1,000 uploads in 1 minute? Queue holds them; processors work through them steadily" (004:606), ten of them, four seconds
- * each. Nothing is lost, and the last picture is ready five and a half minutes after the burst.
+ * "1,000 uploads in 1 minute? Queue holds them; processors work through them steadily" (004:606), with 10 workers and
+ * 4 s per image. Nothing is lost, but the last image is ready 5.5 minutes after the burst.
  */
 import { every, part, publish, tell } from "./stories.ts"
 
@@ -18,6 +18,6 @@ export const uploads = tell(
     calmAt: 61_000,
     until: 600_000,
   },
-  // Storms on so much work would take minutes each.
+  // Random runs with the full workload would take minutes each.
   { millis: 3000, operations: 10, faults: 6, settleMillis: 60_000, parameters: ["clients"] },
 )

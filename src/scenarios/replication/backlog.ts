@@ -1,6 +1,7 @@
 /**
- * Writes come three times as fast as replicas can apply them (003:55). Their backlog grows for as long as that goes on, and whoever reads
- * there sees an ever older past. Faster disks move the limit; a primary that refuses writes while a replica is behind keeps one.
+ * Writes arrive 3× faster than replicas can apply them (003:55). The backlog grows for as long as this lasts, and
+ * reads from replicas become ever more stale. Faster disks only raise the threshold. Backpressure from the primary
+ * bounds the lag.
  */
 import { defineStory, every, part, read, write } from "./stories.ts"
 

@@ -1,6 +1,6 @@
 /**
- * A lease spares the primary a round of questions for each read. What is left of it must be told by a clock that only goes forward: here
- * somebody sets the time of day back, and the lease of a primary that was replaced long ago still holds.
+ * A lease saves the primary a quorum round trip on each read, but must be timed with a monotonic clock. Here the wall
+ * clock is set back, so a deposed primary considers its lease still valid.
  */
 import { defineStory, part, read, write } from "./stories.ts"
 

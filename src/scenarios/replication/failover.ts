@@ -1,4 +1,7 @@
-/** The primary dies with everything that is in its memory. How long until writes are taken again, and what is lost? */
+/**
+ * The primary crashes and loses its memory. The scenario measures the time until writes resume, and checks for lost
+ * writes.
+ */
 import { defineStory, every, part, read, write } from "./stories.ts"
 
 export const failover = defineStory(

@@ -1,3 +1,4 @@
+/** The scenarios of the `replication` system. */
 import type { Scenario } from "#run"
 import { slowReplicas } from "./backlog.ts"
 import { expiredLease } from "./expired-lease.ts"

@@ -1,7 +1,7 @@
 /**
- * The articles' way of acknowledging: "saved" means "on the primary's own disk" (001:77, 004:104). Its sender is a fifth
- * of a second behind, so at any moment some acknowledged write lives on the primary alone. Nothing is wrong until
- * somebody presses a key.
+ * Asynchronous replication as in the articles: "saved" means "on the primary's own disk" (001:77, 004:104).
+ * Replication lags by 200 ms, so some acknowledged write is always on the primary alone. No invariant is violated
+ * until the primary crashes.
  */
 import { defineStory, every, part, read, write } from "./stories.ts"
 

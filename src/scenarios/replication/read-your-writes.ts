@@ -1,6 +1,6 @@
 /**
- * You save your profile, the page reloads, and the old one is back. The articles answer with a cookie: read from the
- * primary for two seconds after a write (003:60). A time-out guesses; a position knows.
+ * A user saves a profile, reloads the page, and sees the old one. The articles' fix is a cookie: read from the
+ * primary for 2 s after a write (003:60). That fails when the lag exceeds 2 s; tracking the log position does not.
  */
 import { defineStory, part, read, write } from "./stories.ts"
 
@@ -16,7 +16,7 @@ export const readYourWrites = defineStory(
   },
   () => ({
     lines: [write(100, 1), read(150, 1, 1), write(1000, 1), read(1050, 1, 2), read(3300, 1, 1), read(3400, 1, 2)],
-    // One replica is cut off from the others, and nobody tells the reader.
+    // One replica is partitioned from the others, but clients can still reach it.
     faults: "partition:n2|n1+n3@900+3s",
     calmAt: 4000,
     until: 20_000,

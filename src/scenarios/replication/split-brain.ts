@@ -1,4 +1,7 @@
-/** The old primary is not dead, only unheard (004:104 does not mention it). Without epochs that a majority has voted for, two nodes are primary. */
+/**
+ * The old primary is partitioned, not dead (004:104 omits this case). Without epochs elected by a majority, two nodes
+ * act as primary.
+ */
 import { defineStory, every, part, read, write } from "./stories.ts"
 
 export const splitBrain = defineStory(
@@ -16,7 +19,7 @@ export const splitBrain = defineStory(
       every(50, 60, (at, nth) => write(at, 1, nth % 2), 100),
       every(110, 25, (at, nth) => read(at, 2, nth, nth % 2), 140),
     ],
-    // The primary is alone, and so are the two that are left.
+    // Partition the primary from the replicas, and the replicas from each other.
     faults: "partition:n1|n2+n3@800+2s,partition:n2|n3@800+1500",
     calmAt: 3500,
     until: 20_000,

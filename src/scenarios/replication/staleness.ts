@@ -1,10 +1,10 @@
 /**
- * Replicas are 40 ms behind and a profile changes every 500 ms, so a reader meets an old one in 8 % of the cases
- * (003:78). That is right for strangers. Whoever reads right after their own write always comes inside the window.
+ * Replicas lag by 40 ms and a profile changes every 500 ms, so 8 % of reads are stale (003:78). That holds for other
+ * users. An author who reads right after writing always falls inside the lag window.
  */
 import { defineStory, every, part, read, write } from "./stories.ts"
 
-/** An evenly spread instant in [0, 500), different at each call: the golden section leaves no pattern. */
+/** A time in [0, 500) ms. Steps of the golden ratio spread successive values evenly. */
 const spread = (nth: number): number => (nth * 309) % 500
 
 export const staleness = defineStory(
@@ -23,11 +23,11 @@ export const staleness = defineStory(
   () => ({
     lines: [
       every(500, 120, (at) => write(at, 1), 1000),
-      // The author's page reloads 20 ms after each tenth write.
+      // The author's page reloads 20 ms after every 10th write.
       every(5000, 12, (at) => read(at, 1, 1), 1520),
       every(500, 120, (at, nth) => read(at + spread(nth), 2, 1), 1000),
     ],
-    // The lag: what the primary ships is 40 ms on its way, while readers and the author are close to everybody.
+    // Replication links have 40 ms of latency, while clients are close to all nodes.
     faults: "latency:n1->n2=40ms@0,latency:n1->n3=40ms@0",
     calmAt: 62_000,
     until: 75_000,

@@ -1,11 +1,11 @@
-/** What the stories of the replicated log are made of. */
+/** The helpers that the replication scenarios share. */
 
 import { partOf, type StoryCall } from "#run"
 import { replication } from "#systems"
 
 export { defineStory, every } from "#run"
 
-/** A replicated log, different from the usual one where it is said. */
+/** A replication part with the given overrides. */
 export const part = partOf(replication)
 
 type Asked = StoryCall<{ readonly _tag: string } & Readonly<Record<string, unknown>>>

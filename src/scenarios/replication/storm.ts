@@ -1,4 +1,4 @@
-/** Every family of faults against the sound log: what the matrix is judged on. */
+/** Random faults against the correct replicated log. The matrix uses this scenario. */
 import { defaultStormOptions, type Input, type Scenario } from "#run"
 import { replication } from "#systems"
 import { defineStory, every, part, read, write } from "./stories.ts"
@@ -7,7 +7,7 @@ const oneKey = defineStory(
   {
     name: "replication/storm",
     summary: "The replicated log runs under random faults.",
-    // Slow disks: some write is always under way when the power goes. One key: whoever reads, reads what was just written.
+    // Slow disks make crashes likely to interrupt a write. With one key, every read depends on the latest write.
     parts: part({ parameters: { keys: 1 }, topology: { sync: [2000, 20_000] } }),
     expects: "holds",
     about: replication.invariants.map(({ name }) => name),
@@ -18,7 +18,8 @@ const oneKey = defineStory(
       every(75, 48, (at, nth) => read(at, 1, nth), 90),
       every(200, 18, (at, nth) => read(at, 2, nth), 130),
     ],
-    // After the crash n2 or n3 leads: each is cut off in its turn, and still answers whoever asks it.
+    // After the crash, n2 or n3 is the primary. Each is partitioned from its peers in turn, while clients can still
+    // reach it.
     faults:
       "crash:n1=torn@800+500,latency:*->*=exponential/5ms@1300+300," +
       "partition:n2|n1+n3@1600+900,partition:n3|n1+n2@2600+900,loss:*->*=10%@3500+300",

@@ -1,4 +1,4 @@
-/** Power goes while the log is being written. What is left of the last record has a length, and is not an entry. */
+/** A torn write: power fails during a log write, and leaves a last record with a valid length but invalid contents. */
 import { defineStory, every, part, write } from "./stories.ts"
 
 export const tornTail = defineStory(
@@ -7,7 +7,7 @@ export const tornTail = defineStory(
     summary: "Torn write: a node loses power during a write, and recovery does not verify checksums.",
     parts: part({
       design: { recover: "trust-length" },
-      // A disk slow enough that some write is always under way.
+      // The disk is slow enough that a write is always in progress.
       topology: { sync: [25_000, 35_000] },
     }),
     expects: "violated",

@@ -1,4 +1,4 @@
-/** Two copies are a majority of three nodes. Somebody adds two more for safety, and two copies are a minority. */
+/** Two copies are a majority of 3 nodes. After an operator adds 2 more nodes for safety, two copies are a minority. */
 import { defineStory, every, part, read, write } from "./stories.ts"
 
 export const twoOfFive = defineStory(

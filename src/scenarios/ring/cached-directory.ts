@@ -1,4 +1,4 @@
-/** A router that has cached the directory (002:65) goes on asking the old owner, and the old owner answers. */
+/** A router with a cached directory (002:65) keeps sending requests to the old owner, which keeps serving them. */
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 

@@ -1,6 +1,6 @@
 /**
- * `if (user_id in celebrity_list) route_to_dedicated_celebrity_shard(user_id)` (004:1163). The router that has the list goes
- * to a shard on which there is nothing yet; the others go on writing where they always did.
+ * `if (user_id in celebrity_list) route_to_dedicated_celebrity_shard(user_id)` (004:1163). The router that has the
+ * list uses a shard that is still empty, while the other routers keep writing to the old shard.
  */
 import { every, get, part, put, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

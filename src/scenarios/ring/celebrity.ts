@@ -1,6 +1,7 @@
 /**
- * Everybody follows one person (003:59). Pushed, each post of that person is a write to every inbox; pulled, it is one write,
- * and one read more for whoever looks. The worker that carries posts keeps its place in memory here, and a shard goes down.
+ * All users follow one celebrity (003:59). With fan-out on write, each post is a write to every inbox. With fan-out
+ * on read, it is one write and an extra read per viewer. Here the fan-out worker keeps its cursor in memory, and a
+ * shard crashes.
  */
 import { every, part, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

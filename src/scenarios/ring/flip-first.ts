@@ -1,6 +1,6 @@
 /**
- * The article's order (004:1112): add servers, change the hash function, then move the data. Between the second step and the
- * last one, every key that moves is looked for where it has not arrived.
+ * The article's order (004:1112): add servers, change the hash function, then move the data. Between the last two
+ * steps, reads of a moving key go to a shard that does not have it yet.
  */
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

@@ -1,8 +1,8 @@
 /**
- * The article says (004:1137) that four more shards make about 75 % of the data move under modulo, and only about 25 % on a
- * consistent-hash ring. Measured here, on two stores with the same load: both move half. Eight shards must hold half of what
- * four held, so no balanced way of placing can move less; and modulo, when it doubles, splits each shard in two and moves
- * nothing else. It is the step from four to *five* that tells them apart.
+ * The article says (004:1137) that adding 4 shards moves about 75 % of the data under modulo hashing, and about 25 %
+ * on a consistent-hash ring. Measured here on two stores with the same load, both move 50 %. The 4 new shards must
+ * hold half of the data, so no balanced placement can move less. Doubling under modulo splits each shard in two and
+ * moves nothing else. The two differ in the step from 4 to 5 shards.
  */
 import type { Input, Scenario } from "#run"
 import { ring } from "#systems"
@@ -19,7 +19,9 @@ const store = (placement: string) => ({
 
 const writers = 7
 
-/** Whatever else a storm does, what it asks for is this step: any other would move more by modulo than must move. */
+/**
+ * Makes every resize in a random run target `shards`. With other targets, modulo would move more keys than necessary.
+ */
 const onlyTo =
   (shards: number) =>
   (input: Input): Input => ({
@@ -29,7 +31,7 @@ const onlyTo =
     ),
   })
 
-/** The same from four shards to any other number. */
+/** The same scenario, from 4 shards to any other number. */
 export const fourTo = (shards: number): Scenario => {
   const told = tell(
     {

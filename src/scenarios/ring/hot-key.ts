@@ -1,7 +1,8 @@
 /**
- * One key draws 15 % of 200,000 requests a second, and a shard serves 25,000 (003:80); here both are divided by 50, and there
- * are the ten shards that the article plans for. More points on the ring (003:54), more shards and a shard of its own (003:59)
- * move other keys away from it, never the key itself: 30,000 are more than 25,000. What helps is to ask for it less often.
+ * One key gets 15 % of 200,000 requests per second, and a shard serves 25,000 (003:80). Here both rates are divided
+ * by 50, with the article's 10 shards. More virtual nodes (003:54), more shards and a dedicated shard (003:59) only
+ * move other keys away. The key's own 30,000 requests still exceed 25,000, so the fix is to send fewer requests for
+ * it.
  */
 import { every, part, put, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

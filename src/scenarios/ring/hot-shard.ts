@@ -1,11 +1,11 @@
 /**
- * Ids count up, and shards own ranges of them: every new user lands on the last shard (002:63, 003:22).
- * A hash of the id spreads them over all four, and then no shard has them in order.
+ * With sequential ids and range sharding, every new user lands on the last shard (002:63, 003:22). Hashing the id
+ * spreads users over all 4 shards, but loses their order.
  */
 import { every, part, put, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 
-/** Ranges are cut from all ids, and three quarters of them are taken. */
+/** The ranges divide the whole id space, of which 75 % is already in use. */
 const ids = 1000
 const taken = 750
 

@@ -1,3 +1,4 @@
+/** The scenarios of the `ring` system. */
 import type { Scenario } from "#run"
 import { cachedDirectory } from "./cached-directory.ts"
 import { celebrity } from "./celebrity.ts"

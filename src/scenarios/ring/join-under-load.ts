@@ -1,4 +1,4 @@
-/** A shard joins while everybody goes on writing. Keys move under their feet, and nobody is refused. */
+/** A shard joins while clients keep writing. Keys move while they are in use, and no request is rejected. */
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 

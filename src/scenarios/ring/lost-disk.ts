@@ -1,4 +1,4 @@
-/** Shards of three nodes each, and disks that are lost, rot and write in the wrong place while keys are on the move. */
+/** Shards of 3 nodes each suffer lost disks, bit rot and misdirected writes while keys are moving. */
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 

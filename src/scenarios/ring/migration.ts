@@ -1,6 +1,6 @@
 /**
- * "Schema migrations must be applied to every shard" (002:69), says the article, and no more. A script goes over all of them;
- * one is down at that moment, and afterwards readers know the new format and the next one, but not the one it has.
+ * "Schema migrations must be applied to every shard" (002:69). A script migrates all shards, but one is down at the
+ * time. Afterwards, readers support the new format and the next one, but not that shard's old format.
  */
 import { every, get, part, put, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

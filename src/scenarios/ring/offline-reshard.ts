@@ -1,6 +1,6 @@
 /**
- * The simplest way to move data is to let nobody use it meanwhile. How long that is depends on how much there is to move, and a
- * live reshard exists because nobody can wait so long.
+ * The simplest way to move data is to block access during the move. The downtime grows with the amount of data, which
+ * is the reason for live resharding.
  */
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

@@ -1,6 +1,6 @@
 /**
- * Two-phase commit carries out both halves of a transfer or none, but not at one instant: each shard hears of the decision by
- * itself. Whoever adds up balances in between counts one half. No machine has to fail for that.
+ * Two-phase commit applies both halves of a transfer or neither, but each shard learns the decision at a different
+ * time. An audit that sums the balances in between sees only one half. This needs no fault.
  */
 import { every, part, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

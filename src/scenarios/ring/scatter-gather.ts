@@ -1,6 +1,6 @@
 /**
- * A scan asks all shards and takes as long as the slowest of them: with four shards few scans meet a slow one, with 64 nearly
- * every other does (004:1201). And whoever answers without a shard that is silent, and does not say so, tells an untruth.
+ * A scan queries all shards and takes as long as the slowest. With 4 shards, few scans hit a slow one; with 64,
+ * nearly half do (004:1201). A router that silently omits an unresponsive shard returns a wrong result.
  */
 import { every, part, put, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

@@ -1,6 +1,6 @@
 /**
- * "Copy, and write twice meanwhile" (003:101) is right, and not enough. A batch is read, a client writes, both copies of the
- * write arrive, and then the batch does: the old value, on top of the new one.
+ * Copying with dual writes (003:101) is necessary but not sufficient. A batch is read, a client's write reaches both
+ * shards, and then the batch arrives and overwrites the new value with the old one.
  */
 import { every, get, part, put, resize, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"

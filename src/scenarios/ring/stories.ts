@@ -1,9 +1,9 @@
-/** What the stories of the sharded store are made of. */
+/** The helpers that the sharding scenarios share. */
 import type { StormOptions } from "#run"
 import * as shared from "#run"
 import { ring } from "#systems"
 
-/** A sharded store, different from the usual one where it is said. */
+/** A sharded-store part with the given overrides. */
 export const part = shared.partOf(ring)
 
 type Call = { readonly _tag: string } & Readonly<Record<string, unknown>>
@@ -16,21 +16,21 @@ export const put = (at: number, client: number, key: number): Asked => ({ at, cl
 
 export const get = (at: number, client: number, key: number): Asked => ({ at, client, call: { _tag: "get", key } })
 
-/** An operator's wish; the operator is a client like others. */
+/** An operator's request to reshard. The operator is an ordinary client. */
 export const resize = (at: number, client: number, shards: number): Asked => ({
   at,
   client,
   call: { _tag: "resize", shards },
 })
 
-/** Held open, a story goes on at a walking pace: so many milliseconds lie between two lines of a rhythm, at least. */
+/** The minimum interval of a repeating call when a run is extended, in milliseconds. */
 const walkingPace = 100
 
-/** In the order of their instants. */
+/** Sorts calls by time, then by client. */
 const inOrder = (lines: readonly Asked[]): readonly Asked[] =>
   [...lines].sort((a, b) => a.at - b.at || a.client - b.client)
 
-/** What goes on when it is held open, up to an instant; single lines, an operator's among them, do not come again. */
+/** The calls that extend a run up to `until`. Only repeating calls continue, so operator requests are not repeated. */
 const goesOn = ({ lines, calmAt }: Story, until: number): readonly Asked[] =>
   inOrder(
     lines.flatMap((each) => {
@@ -41,6 +41,9 @@ const goesOn = ({ lines, calmAt }: Story, until: number): readonly Asked[] =>
     }),
   )
 
-/** A scenario that tells a story, and is shaken by storms. Where there are several stores, each is told the same. */
+/**
+ * Defines a scenario from a script and the options for its random runs. With several stores, each gets the same
+ * calls.
+ */
 export const tell = (about: Parameters<typeof shared.defineStory>[0], story: Story, options: StormOptions) =>
   shared.defineStory(about, story, options, { told: (tale) => inOrder(shared.toldLines(tale)), goesOn })

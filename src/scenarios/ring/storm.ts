@@ -1,9 +1,9 @@
-/** Every family of faults against the sound store, while it is resharded: what the matrix is judged on. */
+/** Random faults against the correct sharded store during resharding. The matrix uses this scenario. */
 import { defaultStormOptions } from "#run"
 import { ring } from "#systems"
 import { every, get, part, put, resize, tell } from "./stories.ts"
 
-/** Sizes stay: what a storm is about is keys that move, and nodes that only stand by cost time. */
+/** Keep the cluster size fixed. These runs test moving keys, and idle nodes only cost time. */
 export const stormOptions = {
   ...defaultStormOptions,
   millis: 2000,
@@ -24,7 +24,7 @@ export const ringStorm = tell(
     lines: [
       every(40, 60, (at, nth) => put(at, 1, nth % 5), 400),
       every(50, 50, (at, nth) => get(at, 2, nth % 5), 420),
-      // All to one account, which takes only so much: the last ones have to be undone.
+      // All transfers go to one account with a balance limit, so the last ones must be rolled back.
       every(
         230,
         9,

@@ -1,4 +1,7 @@
-/** The application takes from one shard and gives to another, in two updates. The second one may be refused, or never come. */
+/**
+ * The application debits one shard and credits another, in two separate updates. The credit may be rejected or never
+ * sent.
+ */
 import { every, part, tell } from "./stories.ts"
 import { stormOptions } from "./storm.ts"
 
@@ -12,7 +15,7 @@ export const transfer = tell(
     opening: { at: 600_000, question: "s1 loses power amid transfers. Is any money lost?", selects: "s1" },
   },
   {
-    // Everybody pays the first, whose account takes only so much; nobody asked it before taking from the others.
+    // All users pay the first one, whose account has a balance limit. The limit is not checked before the debit.
     lines: [
       every(
         90,

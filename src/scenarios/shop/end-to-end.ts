@@ -1,8 +1,8 @@
 /**
- * The shop of the articles, grown up: people in four cities find it by a name that leads to the nearest region; the server
- * there keeps what they order in a sharded store, sends it through an outbox to a queue, and writes an event that a view is
- * made of. All data live in us-east, so whoever orders from Tokyo waits for half the earth, several times. Whoever only looks has
- * pictures from an edge in their city, and the stock from a cache.
+ * The articles' shop at full scale. GeoDNS routes customers in 4 cities to the nearest region. The server there
+ * stores each order in a sharded store, publishes it through an outbox to a queue, and appends an event for a
+ * projection. All data is in us-east, so an order from Tokyo takes several intercontinental round trips. Browsing
+ * gets images from a local edge, and stock levels from a cache.
  */
 
 import { defineStory, every, partOf } from "#run"
@@ -12,10 +12,10 @@ import type { Topology } from "#world"
 const cities = ["new-york", "los-angeles", "london", "tokyo"] as const
 const regions = ["us-east", "us-west", "eu-west", "ap-southeast"] as const
 
-/** Each customer lives in a city; the last mile takes ten milliseconds. */
+/** Each customer is in a city, with a last-mile latency of 10 ms. */
 const overEarth: Partial<Topology> = { clients: cities, remote: [8000, 12_000], earth }
 
-/** The rooms of the data centre in which everything is kept; servers ask for it from their own regions. */
+/** All zones of the backend systems are in us-east. Servers call them from their own regions. */
 const home = earth.places["us-east"] as (typeof earth.places)[string]
 const inOnePlace: Partial<Topology> = {
   clients: regions,
@@ -75,6 +75,6 @@ export const endToEnd = defineStory(
     calmAt: 7500,
     until: 40_000,
   },
-  // Sizes stay: five systems are a large cast as they are.
+  // Keep the parameters fixed, because the composed systems already have many nodes.
   { millis: 4000, operations: 24, faults: 6, settleMillis: 30_000, parameters: [] },
 )

@@ -1,3 +1,4 @@
+/** The scenarios of the `shop` system. */
 import type { Scenario } from "#run"
 import { endToEnd } from "./end-to-end.ts"
 

@@ -1,4 +1,4 @@
-/** From one server to many regions: nothing is built, and the load doubles every day (000:14–116). */
+/** The site starts on one server with no scaling techniques, and its load doubles every day (000:14–116). */
 import { defineStory, partOf } from "#run"
 import { site } from "#systems"
 
@@ -24,6 +24,6 @@ export const growingUp = defineStory(
     about: ["searches-are-fast"],
     opening: { at: 48_000_000, question: "Requests double every day. When is east too slow?", selects: "east" },
   },
-  // At six in the evening of the eleventh day.
+  // The power fails at 18:00 on day 11.
   { lines: [], faults: "power:east@258s+6s", calmAt: 290_000, until: 291_000 },
 )

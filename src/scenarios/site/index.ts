@@ -1,3 +1,4 @@
+/** The scenarios of the `site` system. */
 import type { Scenario } from "#run"
 import { growingUp } from "./growing-up.ts"
 import { siteStorm } from "./storm.ts"

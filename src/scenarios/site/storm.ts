@@ -1,4 +1,4 @@
-/** One of the twelve days, under every family of faults, and everything is built: what the matrix is judged on. */
+/** Random faults against the fully scaled site, on one of its 12 days. The matrix uses this scenario. */
 import { defineScenario, every } from "#run"
 import { site } from "#systems"
 
@@ -8,7 +8,7 @@ const day = 24_000
 export const siteStorm = defineScenario({
   system: site,
   summary: "The fully scaled shop runs under random faults on one of its 12 days of growth.",
-  // The last days have hundreds of times the requests of the first, and take as much longer to play.
+  // The last days have hundreds of times the requests of the first, and take correspondingly longer to run.
   parameters: { day: 6 },
   // The load peaks in the evening, so the scripted run must last the whole day, as the random runs do.
   story: {

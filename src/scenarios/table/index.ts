@@ -1,3 +1,4 @@
+/** The scenarios of the `table` system. */
 import type { Scenario } from "#run"
 import { eightCounters, missingIndex, tableStorm } from "./stories.ts"
 

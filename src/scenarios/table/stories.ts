@@ -1,6 +1,6 @@
 /**
- * An index saves what it takes to read a table, and costs a page for every row that is written: the cheapest remedy for a slow page
- * (002:35), and the cause of a slow database (001:47).
+ * Index scenarios. An index avoids a table scan, but costs an extra page for each row written. It is both the
+ * cheapest fix for a slow page (002:35) and a cause of a slow database (001:47).
  */
 import { defaultStormOptions, defineStory, every, partOf } from "#run"
 import { table } from "#systems"

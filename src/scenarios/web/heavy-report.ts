@@ -1,4 +1,4 @@
-/** A report that uses the workers of everybody (000:79–87). */
+/** A report occupies the workers that all other requests need (000:79–87). */
 import { defineStory, partOf } from "#run"
 import { web } from "#systems"
 import { busy, pages } from "./stories.ts"

@@ -1,3 +1,4 @@
+/** The scenarios of the `web` system. */
 import type { Scenario } from "#run"
 import { heavyReport } from "./heavy-report.ts"
 import { leakedConnections } from "./leaked-connections.ts"

@@ -1,4 +1,4 @@
-/** A query that fails keeps its connection for good: after twenty of them there is none left, and only a restart helps. */
+/** A failed query never returns its connection. After 20 failures the pool is empty, and only a restart helps. */
 import { defineStory, every, partOf } from "#run"
 import { web } from "#systems"
 import { busy } from "./stories.ts"

@@ -1,6 +1,6 @@
 /**
- * "Saturday, 2 PM: disabled real-time analytics features" (001:83). What is given up first is decided while nothing burns, or else it is
- * whatever the database happens to drop.
+ * "Saturday, 2 PM: disabled real-time analytics features" (001:83). Graceful degradation decides in advance which
+ * work to drop. Without it, overload fails arbitrary requests.
  */
 import { defineStory, partOf } from "#run"
 import { web } from "#systems"

@@ -1,4 +1,7 @@
-/** Recovered, and still down: whoever is not answered asks again, and the retries alone are more than can be answered: "thought we fixed it" (001:67). */
+/**
+ * A metastable failure: clients retry after a timeout, and the retries alone exceed the capacity, so the site stays
+ * down after the fault: "thought we fixed it" (001:67).
+ */
 import { defineStory, partOf } from "#run"
 import { web } from "#systems"
 import { busy, pages } from "./stories.ts"

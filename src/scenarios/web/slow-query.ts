@@ -1,6 +1,6 @@
 /**
- * A query that takes 100 ms instead of 5 keeps every connection, and then every worker: also those of pages that need no database
- * (003:92, 001:59).
+ * Queries that take 100 ms instead of 5 ms exhaust the connection pool and then the worker pool, which also blocks
+ * static pages (003:92, 001:59).
  */
 import { defineStory, partOf } from "#run"
 import { web } from "#systems"

@@ -1,4 +1,4 @@
-/** What the stories of a busy site have in common. */
+/** The helpers that the web scenarios share. */
 import { defaultStormOptions, every } from "#run"
 
 interface Call {
@@ -6,9 +6,9 @@ interface Call {
   readonly [field: string]: unknown
 }
 
-/** Every half second somebody asks for a page that needs no database. */
+/** A request for a static page every 500 ms. */
 export const pages = (times: number) =>
   every<Call>(500, times, (at, nth) => ({ at, client: 1 + (nth % 4), call: { _tag: "page" } }))
 
-/** Its load stays as the story has it. */
+/** Random runs keep the scenario's load. */
 export const busy = { ...defaultStormOptions, parameters: [] }

@@ -1,4 +1,4 @@
-/** Every family of faults against the sound site: what the matrix is judged on. */
+/** Random faults against the correct web server. The matrix uses this scenario. */
 import { defaultStormOptions, defineStory, partOf } from "#run"
 import { web } from "#systems"
 import { pages } from "./stories.ts"

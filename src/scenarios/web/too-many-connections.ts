@@ -1,4 +1,7 @@
-/** A connection for each request: after a pause all of them ask at once, and share eight cores so badly that they never catch up. */
+/**
+ * Each request opens its own connection. After a pause, all of them contend for 8 cores, and throughput never
+ * recovers.
+ */
 import { defineStory, partOf } from "#run"
 import { web } from "#systems"
 import { busy, pages } from "./stories.ts"

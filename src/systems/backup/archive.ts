@@ -1,4 +1,7 @@
-/** The archive: a file for each backup, with a checksum. What is damaged is as good as gone, and the rest can still be read. */
+/**
+ * The archive server: one checksummed file per backup. A corrupt file counts as missing, and the others remain
+ * readable.
+ */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { frame, serve, showState, syncDirectory, unframe } from "#kit"
@@ -6,7 +9,7 @@ import { Archive, type Backup, patiently } from "./protocol.ts"
 
 const decoder = new TextDecoder()
 
-/** The name of a file says what is in it, also when its bytes do not any more. */
+/** The file name encodes the timeline and the log range, so they are known even if the contents are corrupt. */
 const nameOf = ({ timeline, from, changes, begun }: Backup): string =>
   `${timeline}-${from}-${from + changes.length}-${begun === null ? "log" : "base"}`
 
@@ -26,7 +29,8 @@ export const archiveServer = serve(
     const put = Effect.fnUntraced(function* (backup: Backup) {
       const { timeline, files } = yield* list
       const name = nameOf(backup)
-      // What comes from an earlier timeline was lost since, and what is there was sent twice.
+      // Ignore a backup from an earlier timeline, whose changes have since been lost, and a duplicate of an existing
+      // file.
       if (backup.timeline < timeline || files.some((file) => file.name === name)) return
       const file = yield* fs.open(`/${name}-new`, { flag: "w" })
       yield* file.writeAll(frame(JSON.stringify(backup)))

@@ -1,4 +1,4 @@
-/** Base backups of a server, which take hours. Its disk has little time for anything else meanwhile. */
+/** Base backups of a server. Each takes hours and uses most of the disk's bandwidth. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as Semaphore from "effect/Semaphore"
@@ -6,10 +6,13 @@ import { type Machine, memory, record } from "#kit"
 import { hour, minute, type NodeSelf } from "./design.ts"
 import { archive, Began, Ended, patiently, type Segment } from "./protocol.ts"
 
-/** For how long a backup keeps a disk busy at a time. */
+/** How long a backup holds the disk at a time, in milliseconds. */
 export const slice = 6 * minute
 
-/** What begins a base backup of all changes that there are at that moment; `current` returns the log that the server has by now. */
+/**
+ * Creates the function that starts a base backup of all changes up to that moment. `current` returns the server's
+ * current log.
+ */
 export const baseBackups = (
   { parameters, design }: NodeSelf,
   disk: Semaphore.Semaphore,
@@ -29,7 +32,8 @@ export const baseBackups = (
         running.set(backup, `${Math.round((100 * done) / whole)} %`)
         yield* disk.withPermit(Effect.sleep(slice))
       }
-      // What was lost meanwhile is not to come back. An archive that has lost its own disk would take it.
+      // Discard the backup if the server has lost its changes since. An archive that was wiped would accept it and
+      // bring them back.
       const [now, end] = [current(), changes.changes.length - 1]
       const isPrefix = now.timeline === changes.timeline && now.changes[end]?.time === changes.changes[end]?.time
       if (isPrefix) yield* patiently(archive.put({ ...changes, begun }))

@@ -1,4 +1,4 @@
-/** How a database can be backed up, and what each way costs. */
+/** The design choices of the backup system, and the invariants that each flawed value violates. */
 export const designs = {
   method: {
     description: "What does the archive contain?",
@@ -7,7 +7,7 @@ export const designs = {
       dump: {
         description: "The archive holds only periodic base backups.",
         breaks: ["losses-stay-within-the-rpo"],
-        // Nobody notices what the primary has lost, and a backup of the standby may still have it.
+        // The primary's data loss goes undetected, and a backup of the standby may still contain the lost changes.
       },
     },
   },
@@ -58,7 +58,7 @@ export const designs = {
       none: {
         description: "Restores are never tested.",
         breaks: ["latest-backup-is-restorable"],
-        // What has rotted in the archive unnoticed is lost when the primary burns down too.
+        // Undetected corruption in the archive becomes data loss when the primary's disk is lost too.
       },
     },
   },
@@ -66,13 +66,13 @@ export const designs = {
 
 type Designs = typeof designs
 
-/** What a node knows of itself. */
+/** The parameters and design that a node runs with. */
 export interface NodeSelf {
   readonly parameters: { readonly hours: number; readonly days: number }
   readonly design: { readonly [Choice in keyof Designs]: keyof Designs[Choice]["values"] }
 }
 
-/** An hour takes a second: times are in milliseconds. */
+/** One hour of the model is simulated as 1 s. Times are in milliseconds. */
 export const hour = 1000
 export const minute = hour / 60
 export const day = 24 * hour

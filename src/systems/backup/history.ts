@@ -1,4 +1,4 @@
-/** What happened, as the trace tells it: the log of the primary through all disasters, and its base backups. */
+/** Event streams derived from the trace: the primary's log across failures, its outages and its base backups. */
 import { type At, ends, facts, merge, stored } from "#kit"
 import { hour } from "./design.ts"
 import { Began, type Change, Ended, Log, Opened } from "./protocol.ts"
@@ -8,7 +8,10 @@ export interface Entry {
   readonly at: At
 }
 
-/** The log whenever something becomes durable, and whenever the primary begins to serve: only then is lost what did not come back. */
+/**
+ * Emits the log whenever a change becomes durable or the primary starts serving. Changes count as lost only at a
+ * start.
+ */
 export const primaryLog = merge(stored(Log), facts(Opened)).mapAccum(
   () => [] as Entry[],
   (log, event, at) => {
@@ -18,7 +21,7 @@ export const primaryLog = merge(stored(Log), facts(Opened)).mapAccum(
   },
 )
 
-/** Whenever the primary serves again: for how many hours it did not. */
+/** Emits the length of the outage, in hours, whenever the primary resumes serving. */
 export const outages = merge(facts(Opened), ends).mapAccum(
   () => Number.NaN,
   (since, event, { node, time }) => {
@@ -30,7 +33,7 @@ export const outages = merge(facts(Opened), ends).mapAccum(
 export const commits = (entries: readonly Entry[]): readonly Entry[] =>
   entries.filter(({ change }) => change.what === "commit")
 
-/** Base backups as they begin and end: how many run on that node, and how many hours the one took that ends. */
+/** Emits when a base backup starts or ends: the number running on that node and, at an end, the duration in hours. */
 export const baseBackups = merge(facts(Began, Ended), ends).mapAccum(
   () => new Map<string, ReadonlyMap<number, number>>(),
   (nodes, event, { node, time }) => {

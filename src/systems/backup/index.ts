@@ -1,13 +1,11 @@
 /**
- * A database whose servers can burn down, and the archive from which it comes back: base backups and point-in-time recovery
- * (000:61 to 73).
+ * A database that recovers from the loss of a server with base backups and point-in-time recovery (000:61 to 73).
  *
- * Guarantees: a restore to a point in time has both rows of each transfer that was acknowledged by then, and no later transfer;
- * what a disaster takes is a quarter of an hour
- * old at most; it takes as long to copy a base backup back as to make it.
- * Does not guarantee: that the primary starts without the archive, which alone knows whether something was lost; or that a transfer
- * which is sent twice happens once.
- * Breaks when: the log is deleted before the archive has it (`retention`), or nobody tries whether a restore works (`verify`).
+ * Guarantees: a restore to a point in time has both rows of each transfer acknowledged by then, and no later
+ * transfer. A disaster loses at most the last 15 minutes. Restoring a base backup takes as long as making it.
+ * Does not guarantee: that the primary starts without the archive, which it needs to detect data loss; or that a
+ * transfer that is sent twice happens once.
+ * Breaks when: the log is deleted before it is archived (`retention`), or restores are never tested (`verify`).
  */
 import { client, defineSystem, facts, latest, says } from "#kit"
 import { archiveServer } from "./archive.ts"
@@ -24,7 +22,7 @@ const mostAtOnce = baseBackups.mapAccum(
   () => 0,
   (most, { running }) => [Math.max(most, running), [Math.max(most, running)]],
 )
-/** How many transactions there were when the primary last failed, and how many there are since it serves again. */
+/** The number of committed transactions before and after each restart of the primary. */
 const recovered = primaryLog
   .filter(({ isStart }) => isStart)
   .map(({ log, lost }) => ({ before: commits([...log, ...lost]).length, after: commits(log).length }))

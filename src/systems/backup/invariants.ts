@@ -1,4 +1,4 @@
-/** What must hold of backups, read off what the primary has on its disk and what somebody gets back. */
+/** The invariants of the backup system. They read the primary's durable log and the results of restores. */
 import * as Effect from "effect/Effect"
 import {
   type At,
@@ -23,7 +23,7 @@ import { baseBackups, commits, type Entry, primaryLog } from "./history.ts"
 import { type Change, Ledger, NotInArchive, type Row, sayRow } from "./protocol.ts"
 import { restoresMatchTransfers } from "./transfers.ts"
 
-/** The recovery point objective: what is older may not be lost. */
+/** The recovery point objective (RPO): data older than this must not be lost. */
 const rpo = 15 * minute
 
 const has = (rows: readonly Row[], { transaction, transfer }: Change): boolean =>
@@ -34,8 +34,9 @@ const delaysArchiving = ({ target }: Fault): boolean =>
   !target.split("->").some((end) => /^(standby|scheduler|c\d+)$/.test(end))
 
 /**
- * Up to when all was well for long enough: what was written by then is in the archive. If that was damaged, it takes a new base
- * backup, behind one that may still run, and behind a primary that is being restored.
+ * Returns a function that gives the time up to which writes must be archived, because no fault delayed archiving for
+ * long enough. A damaged archive needs a new base backup, which may have to wait for a running backup and for a
+ * restore of the primary.
  */
 const archivedUntil = (watch: Watch, isServing: () => boolean): (() => number) => {
   const { hours = 1 } = watch.parameters
@@ -53,7 +54,7 @@ const archivedUntil = (watch: Watch, isServing: () => boolean): (() => number) =
     isDamaged = true
     until = 0
   })
-  // It forgets the peace before a fault, and so comes second.
+  // Subscribe after the handler above, because `undisturbed` resets its fault-free time at each fault.
   const peace = undisturbed(watch)
   const reachable = undisturbed(watch, delaysArchiving)
   return settle
@@ -134,7 +135,7 @@ export const invariants = {
     const begun = new Map<string, number>()
     const peace = undisturbed(watch)
     watch.on(calls(Ledger, "transfer"), ({ id }, { time }) => void begun.set(id, time))
-    // Who asked before the primary served has waited for that.
+    // A write that was sent before the primary started serving waited for the start, so it is not checked.
     let isServing = false
     watch.on(primaryLog, ({ isStart }) => {
       if (isStart) begun.clear()
@@ -147,7 +148,7 @@ export const invariants = {
     watch.on(returns(Ledger, "transfer"), ({ id }, { time }) => {
       if (!isServing) return
       const took = time - (begun.get(id) ?? time)
-      // What waited for the primary while something was wrong is written first.
+      // Skip writes soon after a fault, because the primary first works through its backlog.
       if (peace() > took + hour) watch.check(took < slice, () => `a write took ${Math.round(took / minute)} minutes`)
     })
   }),

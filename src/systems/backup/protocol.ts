@@ -1,4 +1,4 @@
-/** What the database logs, what is kept of it in the archive, and who asks whom for it. */
+/** The log records, backups, RPCs and facts of the backup system. */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
@@ -17,10 +17,10 @@ export type Row = typeof Row.Type
 
 export const sayRow = ({ transaction, transfer, what }: Row): string => `"${transaction} ${what}" of ${transfer}`
 
-/** A transfer writes two rows, and has happened once its commit is in the log. */
+/** A log record. A transfer writes two rows, and takes effect when its commit record is in the log. */
 export const Change = Schema.Struct({
   ...Row.fields,
-  /** By the clock of the primary, but never earlier than the change before. */
+  /** The primary's wall-clock time in milliseconds, adjusted so that it never decreases. */
   time: Schema.Finite,
 })
 export type Change = typeof Change.Type
@@ -28,19 +28,19 @@ export type Change = typeof Change.Type
 /** The write-ahead log of the primary. */
 export const Log = journal("/log", Change)
 
-/** Part of a log, and the timeline that it belongs to: one begins whenever the primary has lost something, as in PostgreSQL. */
+/** A part of the log and its timeline. As in PostgreSQL, a new timeline starts whenever the primary has lost data. */
 export const Segment = Schema.Struct({
   timeline: Schema.Int,
-  /** How many changes stand before it. */
+  /** The number of changes that precede the segment. */
   from: Schema.Int,
   changes: Schema.Array(Change),
 })
 export type Segment = typeof Segment.Type
 
-/** What the archive keeps: a segment of the log, or a base backup, which has all changes up to some instant. */
+/** An archived file: a log segment, or a base backup with all changes up to some point in time. */
 export const Backup = Schema.Struct({
   ...Segment.fields,
-  /** When a base backup was begun; null for a segment. */
+  /** The start time of a base backup; null for a log segment. */
   begun: Schema.NullOr(Schema.Finite),
 })
 export type Backup = typeof Backup.Type
@@ -56,7 +56,7 @@ export class NotInArchive extends Schema.TaggedError<NotInArchive>()("NotInArchi
 
 export const Ledger = RpcGroup.make(
   transfer,
-  /** The rows as they were some hours ago, or as late as possible for 0; `time` is that instant. */
+  /** Returns the rows as of `hoursAgo` hours ago, or the latest restorable rows for 0. `time` is the restore point. */
   Rpc.make("restore", {
     payload: { hoursAgo: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 24 })) },
     success: Schema.Struct({ time: Schema.Finite, rows: Schema.Array(Row) }),
@@ -69,11 +69,11 @@ export const Primary = RpcGroup.make(
   /** Returns the changes after the first `from`, or the whole log if it has diverged. `time` identifies the caller's last change. */
   Rpc.make("since", { payload: { timeline: Schema.Int, from: Schema.Int, time: Schema.Finite }, success: Segment }),
 )
-/** Begins a base backup. */
+/** The RPC that starts a base backup. */
 export const Source = RpcGroup.make(backup)
 export const Archive = RpcGroup.make(
   Rpc.make("put", { payload: Backup.fields }),
-  /** All that is whole of the latest timeline, and how many changes of it were ever stored. */
+  /** Returns the intact backups of the latest timeline, and how many of its changes were ever archived. */
   Rpc.make("read", {
     success: Schema.Struct({ timeline: Schema.Int, end: Schema.Int, backups: Schema.Array(Backup) }),
   }),
@@ -81,14 +81,14 @@ export const Archive = RpcGroup.make(
 
 export const archive = client(Archive, "archive", { timeout: 3 * minute })
 
-/** Tries again every minute until it works. */
+/** Retries `attempt` every minute until it succeeds. */
 export const patiently = <A, E, R>(attempt: Effect.Effect<A, E, R>) =>
   Effect.orDie(Effect.retry(attempt, Schedule.spaced(minute)))
 
-/** The primary serves from now on, and has so many changes. */
+/** The primary starts serving, with this many changes in its log. */
 export const Opened = Schema.TaggedStruct("Opened", { changes: Schema.Int })
-/** A base backup begins, and ends once the archive has it. */
+/** A base backup starts. It ends when the archive has stored it. */
 export const Began = Schema.TaggedStruct("Began", { backup: Schema.Int })
 export const Ended = Schema.TaggedStruct("Ended", { backup: Schema.Int })
-/** Somebody wanted what the archive does not have: its log ends so many hours earlier. */
+/** A restore failed because the archived log ends this many hours before the target time. */
 export const Missed = Schema.TaggedStruct("Missed", { hours: Schema.Finite })

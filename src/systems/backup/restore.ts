@@ -1,4 +1,4 @@
-/** Point-in-time recovery: a base backup, and the log behind it up to an instant. */
+/** Point-in-time recovery: restores a base backup, then replays the log up to the target time. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { record } from "#kit"
@@ -6,8 +6,8 @@ import { hour, type NodeSelf } from "./design.ts"
 import { archive, type Backup, type Change, Missed, NotInArchive } from "./protocol.ts"
 
 /**
- * The log that can be restored: what a base backup has, and what follows up to the first gap. A base backup cannot be restored as it
- * was earlier, so that only those count which end before `until`.
+ * The restorable log: a base backup and the segments that follow it, up to the first gap. A base backup cannot be
+ * rolled back, so only those that end by `until` are used.
  */
 export const restorable = (backups: readonly Backup[], until = Number.POSITIVE_INFINITY): readonly Change[] => {
   const usable = backups.filter(({ begun, changes }) => begun === null || (changes.at(-1)?.time ?? 0) <= until)
@@ -18,7 +18,10 @@ export const restorable = (backups: readonly Backup[], until = Number.POSITIVE_I
   return log
 }
 
-/** The rows as they were some hours ago, or as late as possible for 0. */
+/**
+ * Restores the rows as of `hoursAgo` hours ago, or the latest rows for 0. Fails with `NotInArchive` if the log is too
+ * short.
+ */
 export const restore = Effect.fnUntraced(function* (hoursAgo: number, target: NodeSelf["design"]["target"]) {
   const { backups } = yield* archive.read()
   const wanted = hoursAgo === 0 ? Number.POSITIVE_INFINITY : (yield* Clock.currentTimeMillis) - hoursAgo * hour

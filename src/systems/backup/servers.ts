@@ -10,7 +10,7 @@ import { day, hour, minute, type NodeSelf } from "./design.ts"
 import { archive, type Change, Log, Opened, Primary, patiently, type Segment, Source } from "./protocol.ts"
 import { restorable } from "./restore.ts"
 
-/** −1 on a disk that is new. */
+/** The current timeline; −1 on an empty disk. */
 const Timeline = durable("/timeline", Schema.Int, -1)
 
 export const primary = (place: NodeSelf) =>
@@ -28,11 +28,11 @@ export const primary = (place: NodeSelf) =>
       let archived = kept.timeline === timeline.value ? kept.end : 0
       if (file.isDamaged || timeline.value < kept.timeline || log.length < kept.end) {
         const lost = restorable(kept.backups).slice(log.length)
-        // A base backup takes as long to copy back as to make.
+        // Restoring a base backup takes as long as making it.
         if (lost.length > 0) yield* Effect.sleep(place.parameters.hours * hour)
         yield* file.append(...lost)
         log.push(...lost)
-        // Named by the time, so that no two have one name even if the archive has forgotten the last one.
+        // Number the timeline by the current time, so that it is unique even if the archive has lost the previous one.
         yield* timeline.set(Math.max(yield* Clock.currentTimeMillis, 1 + Math.max(timeline.value, kept.timeline)))
         yield* patiently(archive.put({ ...since(0), begun: null }))
         archived = log.length
@@ -83,7 +83,7 @@ export const primary = (place: NodeSelf) =>
     }),
   )
 
-/** Has a copy of the primary, in memory. */
+/** A standby that keeps a copy of the primary's log in memory. */
 export const standby = (place: NodeSelf) =>
   serve(
     Source,
@@ -100,13 +100,15 @@ export const standby = (place: NodeSelf) =>
         return copy
       })
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.ignore(follow), Effect.sleep(10 * minute))))
-      // One that has just started has nothing yet: it catches up first.
+      // A standby that has just started is empty, so each backup first catches up with the primary.
       const backup = yield* baseBackups(place, yield* Semaphore.make(1), follow, () => copy)
       return { backup }
     }),
   )
 
-/** Looks every hour how old the last base backup is, and whether all that was archived can be restored. */
+/**
+ * Checks every hour whether a base backup is due and, with `verify=restore`, whether the whole archive is restorable.
+ */
 export const scheduler = ({ parameters, design }: NodeSelf) => {
   const { backup } = client(Source, design.source)
   let asked = 0
@@ -115,7 +117,7 @@ export const scheduler = ({ parameters, design }: NodeSelf) => {
     const { end, backups } = yield* archive.read()
     const bases = backups.flatMap(({ begun }) => begun ?? [])
     const isBroken = design.verify === "restore" && (bases.length === 0 || restorable(backups).length < end)
-    // Where the next one does not wait for the last, only the scheduler knows of one that still runs.
+    // With `overlap=start`, only the scheduler knows about a backup that is still running.
     const last = Math.max(design.overlap === "start" ? asked : 0, ...bases)
     if (!isBroken && time - last < parameters.days * day - minute) return
     yield* backup()

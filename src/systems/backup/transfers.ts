@@ -1,4 +1,7 @@
-/** Restores against the model of a ledger: a list of transfers with two rows each. It reads only calls, responses and faults. */
+/**
+ * Checks restores against a model of the ledger: a list of transfers with two rows each. It reads only calls,
+ * responses and faults.
+ */
 import { type At, always, answers, calls, faults } from "#kit"
 import { faultShape } from "#world"
 import { hour } from "./design.ts"
@@ -10,7 +13,7 @@ interface Acknowledged {
   readonly at: At
 }
 
-/** Clocks count whole milliseconds. */
+/** The tolerance for clocks that round to whole milliseconds. */
 const rounding = 2
 
 export const restoresMatchTransfers = always(

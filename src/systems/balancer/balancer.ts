@@ -1,6 +1,6 @@
 /**
- * A load balancer: it sends each request to a server, and to the next one if that does not answer. That is how it learns which of
- * them are alive, and by probes.
+ * A load balancer. It forwards each request to a server, and fails over to the next one after a timeout. It detects
+ * unhealthy servers from these timeouts and from health probes.
  */
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
@@ -9,24 +9,24 @@ import { client, recorder, serve, Unknown } from "#kit"
 import type { CallTimeout, Network } from "#world"
 import { Site } from "./server.ts"
 
-/** A request goes to one server first, and again to others if that one does not answer. A probe is the balancer's own. */
+/** Why the balancer sends a request: a first attempt, a retry on another server, or a health probe. */
 const as = Schema.Literals(["first", "again", "probe"])
 type As = typeof as.Type
-/** `open` are the requests and probes that the server has yet to answer. */
+/** `open` is the number of requests and probes in flight to the server. */
 const fields = { server: Schema.String, as, open: Schema.Int }
 
 export const Sent = Schema.TaggedStruct("Sent", fields)
 export const Heard = Schema.TaggedStruct("Heard", fields)
 export const TimedOut = Schema.TaggedStruct("TimedOut", fields)
-/** A server gets no more requests, as long as there are others. */
+/** The server is out of rotation: it gets requests only as a last resort. */
 export const TakenOut = Schema.TaggedStruct("TakenOut", { server: Schema.String })
 export const PutBack = Schema.TaggedStruct("PutBack", { server: Schema.String })
-/** So many servers were asked, and none of them has answered. */
+/** The balancer tried this many servers, and none responded. */
 export const GaveUp = Schema.TaggedStruct("GaveUp", { asked: Schema.Int })
 
-/** A server is taken out when it has left so many requests in a row unanswered. */
+/** The number of consecutive timeouts after which a server is taken out of rotation. */
 export const patience = 3
-/** One that was put back has warmed up when it has answered so many. */
+/** The number of responses after which a server that rejoined counts as warm. */
 export const warmUp = 100
 
 interface NodeSelf {
@@ -40,16 +40,16 @@ interface NodeSelf {
   }
 }
 
-/** What a balancer knows of a server. */
+/** A balancer's initial state for one server. */
 const known = (id: string) => ({
   id,
   site: client(Site, id),
-  /** Requests and probes that it has yet to answer. */
+  /** The number of requests and probes in flight. */
   open: 0,
-  /** How many in a row it has left unanswered. */
+  /** The number of consecutive timeouts. */
   silent: 0,
   isOut: false,
-  /** How many it has yet to answer until it has warmed up. */
+  /** The number of responses still needed before the server counts as warm. */
   cold: 0,
 })
 type Known = ReturnType<typeof known>
@@ -75,7 +75,7 @@ export const loadBalancer = ({ nodes, parameters, design: { health, failover, re
         server.cold = warmUp
         tell(isOut ? TakenOut : PutBack, { server: server.id })
       }
-      /** What a server answers, be it an error; undefined if it is silent. */
+      /** Sends a request and returns the server's response, which may be an error, or undefined after a timeout. */
       const ask = <A>(server: Known, as: As, request: Request<A>) => {
         server.open++
         tell(Sent, { server: server.id, as, open: server.open })
@@ -90,7 +90,9 @@ export const loadBalancer = ({ nodes, parameters, design: { health, failover, re
         Effect.flatMap(Effect.sleep(parameters.probe), () => ask(server, "probe", (site) => site.page()))
       if (health !== "requests") for (const server of servers) yield* Effect.forkScoped(Effect.forever(probe(server)))
 
-      /** Those that are out come last, and not never; before them those that are just back and have something to do. */
+      /**
+       * Servers out of rotation are the last resort. Before them come servers in slow start with a request in flight.
+       */
       const rank = ({ isOut, cold, open }: Known) =>
         isOut ? 2 : rejoin === "slow-start" && cold > 0 && open > 0 ? 1 : 0
       const most = failover === "next" ? servers.length : 1

@@ -1,11 +1,12 @@
 /**
- * Two load balancers before some web servers (004:64 to 88, 331 to 376): who gets a request, who gets it next where nobody answers,
- * and where the cart is meanwhile.
+ * Two load balancers in front of several web servers (004:64 to 88, 331 to 376): routing, health checks, failover and
+ * session state.
  *
- * Guarantees: a request is answered as long as one server answers; an acknowledged order happens exactly once; a cart keeps
- * every item that its user added, and has no others.
- * Does not guarantee: that nobody has to wait. A dead server does not refuse what it is sent, it is silent.
- * Breaks when: balancers judge servers by probes alone or by one failure (`health`), or servers keep carts themselves (`cart`).
+ * Guarantees: a request gets a response as long as one server responds; an acknowledged order happens exactly once; a
+ * cart keeps every item that its user added, and has no others.
+ * Does not guarantee: low latency. A dead server does not refuse requests, so they time out.
+ * Breaks when: health checks rely only on probes or on a single failure (`health`), or servers store carts locally
+ * (`cart`).
  */
 import { operationName } from "#consistency"
 import {
@@ -33,16 +34,16 @@ import { Cart, database, Orders, ownCarts, Site, sessionStore, storedCarts, webS
 type BalancerFact =
   typeof Sent.Type | typeof Heard.Type | typeof TimedOut.Type | typeof TakenOut.Type | typeof PutBack.Type
 
-/** What a balancer has seen of a server since it started. */
+/** What a balancer has observed about one server since the balancer started. */
 interface Seen {
-  /** Requests and probes that it has yet to answer. */
+  /** The number of requests and probes in flight. */
   readonly open: number
-  /** How many in a row it has left unanswered. */
+  /** The number of consecutive timeouts. */
   readonly silent: number
-  /** How many it has answered since it was put back. */
+  /** The number of responses since the server rejoined. */
   readonly answered: number
   readonly isOut: boolean
-  /** When each was done last. */
+  /** When each kind of fact was last recorded. */
   readonly last: { readonly [Tag in BalancerFact["_tag"]]?: At }
 }
 
@@ -57,7 +58,7 @@ const changes: { readonly [Tag in BalancerFact["_tag"]]: (seen: Seen) => Partial
 const isSilent = ({ silent }: Seen) => silent >= patience
 const isWarmingUp = ({ isOut, open, answered }: Seen) => !isOut && open > 0 && answered < warmUp
 
-/** What balancers do, and what they had seen until then of that server and of all. */
+/** Each fact of a balancer, with its earlier observations of that server and of all servers. */
 const observed = merge(starts, facts(Sent, Heard, TimedOut, TakenOut, PutBack)).mapAccum(
   () => new Map<string, Map<string, Seen>>(),
   (balancers, fact, at) => {
@@ -71,10 +72,10 @@ const observed = merge(starts, facts(Sent, Heard, TimedOut, TakenOut, PutBack)).
   },
 )
 
-/** Whom a balancer chooses for a request. */
+/** The routing decisions: the first attempt of each request. */
 const choices = observed.filter(({ fact }) => fact._tag === "Sent" && fact.as === "first")
 
-/** Each cart that a user was shown, and what is not in it that he had been told is there before he asked. */
+/** For each read of a cart, the missing items whose addition was acknowledged before the read began. */
 const carts = merge(
   answers(Site, "add").map(({ id, call: { user } }) => ({ user, added: id })),
   calls(Site, "cart").map(({ id, call: { user } }) => ({ user, asked: id })),
@@ -93,7 +94,7 @@ const carts = merge(
   },
 )
 
-/** For how many milliseconds a dead server was not known to be dead. */
+/** The time from a server's crash until a balancer takes it out of rotation, in milliseconds. */
 const unnoticed = merge(starts, ends, facts(TakenOut)).mapAccum(
   () => new Map<string, number>(),
   (died, event, { node, time }) => {
@@ -108,7 +109,7 @@ const unnoticed = merge(starts, ends, facts(TakenOut)).mapAccum(
   },
 )
 
-/** What keeps nothing on its disk withstands whatever happens there. */
+/** A stateless node tolerates every kind of disk fault. */
 const anyDamage = ["wipe", "lie", "rot", "misdirect"] as const
 
 export const balancer = defineSystem({

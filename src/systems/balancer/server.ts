@@ -1,4 +1,4 @@
-/** A web server, and the two nodes that keep what it must not lose: the session store with the carts, and the database. */
+/** The web server, and the two nodes that hold its durable state: the session store for carts, and the database. */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
@@ -11,7 +11,10 @@ const Items = Schema.Array(Schema.String)
 export const Cart = Schema.Struct({ version: Schema.Int, items: Items })
 class Outdated extends Schema.TaggedError<Outdated>()("Outdated", {}) {}
 
-/** What users ask of balancers, and balancers of servers. Orders and items have the id of the operation. */
+/**
+ * The RPCs from users to balancers, and from balancers to servers. An order or item is identified by its operation
+ * id.
+ */
 export const Site = RpcGroup.make(
   Rpc.make("page", { error: Unknown }),
   Rpc.make("order", { error: Unknown }),
@@ -24,22 +27,27 @@ const Sessions = RpcGroup.make(
   Rpc.make("put", { payload: { user, cart: Cart }, error: Outdated }),
 )
 
-/** How often each order was carried out. */
+/** How many times each order was executed. */
 export const Orders = table("/orders", Schema.Int, Schema.String)
 const Carts = table("/carts", Cart, Schema.Int)
 
-/** Requests that a server works on at a time; the others wait. */
+/** The number of requests that a server processes concurrently. The rest are queued. */
 const workers = 4
-/** What each takes, in milliseconds: longer for the first ones after a start, when nothing is cached yet. */
+/**
+ * The service time of a request, in milliseconds. The first requests after a start are slower, because caches are
+ * cold.
+ */
 const warmMillis = 10
 const coldMillis = 100
 const coldRequests = 100
-/** Servers give up on a store before balancers give up on them. */
+/** Shorter than the balancer's timeout, so that a server can report a failed store in time. */
 const stores = { timeout: 80 }
 
 const withItem = (items: readonly string[], item: string) => (items.includes(item) ? items : [...items, item])
 
-/** Carts in the session store. Whoever changes one names the version that it becomes, and begins anew if that is there already. */
+/**
+ * Carts in the session store, with optimistic concurrency control: an update retries if its version is already taken.
+ */
 export const storedCarts = Effect.sync(() => {
   const sessions = client(Sessions, "sessions", stores)
   return {
@@ -69,7 +77,7 @@ export const webServer = (opened: typeof storedCarts | typeof ownCarts, isWarm: 
       const carts = yield* opened
       let cold = isWarm ? 0 : coldRequests
       const work = Effect.suspend(() => Effect.sleep((cold-- > 0 ? coldMillis : warmMillis) / speed()))
-      /** A server whose stores are silent says so: it is alive. */
+      /** Return an error when a store times out, so that the balancer does not consider this server dead. */
       const answer = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
         Effect.mapError(Effect.andThen(work, effect), () => new Unknown({ reason: "a store does not answer" }))
       return {

@@ -1,11 +1,12 @@
 /**
- * A cache that is full. A crowd asks for what is popular; now and then somebody reads every key once; and some groups of keys are
- * pinned, because they have to be there when somebody needs them.
+ * A cache with limited capacity, under three workloads: requests for popular keys, occasional full scans, and pinned
+ * groups of keys that must always hit.
  *
- * Guarantees: a read returns the origin's value, the cache never exceeds its capacity, pinned keys always hit, and a scan does not
- * evict the popular keys. Without faults, every call succeeds, except a pin for which there is no room.
- * Does not guarantee: that anything else is there.
- * Breaks when: what was asked for last counts for most (`evict=lru`), as a scan asks last for what nobody wants.
+ * Guarantees: a read returns the origin's value, the cache never exceeds its capacity, pinned keys always hit, and a
+ * scan does not evict the popular keys. Without faults, every call succeeds, except a pin for which there is no room.
+ * Does not guarantee: that any other key is cached.
+ * Breaks when: eviction considers only recency (`evict=lru`), because a scan makes unpopular keys the most recent
+ * ones.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -39,7 +40,9 @@ import {
 import { counterexamples } from "./counterexamples.ts"
 import { Slots } from "./slots.ts"
 
-/** Keys that go together; only the least popular of all have to be pinned. */
+/**
+ * A group of keys that are pinned together. Groups contain the least popular keys, which would otherwise be evicted.
+ */
 const group = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 4 }))
 const keysOf = (group: number, keys: number): readonly number[] => {
   const many = Math.floor(keys / 16)
@@ -58,12 +61,12 @@ const Hits = Schema.Struct({
 const sayHits = ({ hits, of }: typeof Hits.Type): string => `${hits} of ${of} keys were there`
 
 const Site = RpcGroup.make(
-  /** A crowd asks for what is popular. */
+  /** Requests many keys, by popularity. */
   Rpc.make("browse", { success: Hits }),
-  /** Somebody asks for every key once. */
+  /** Requests every key once. */
   Rpc.make("scan", { success: Hits }),
   Rpc.make("pin", { payload: { group }, error: Refused }),
-  /** Somebody asks for all keys of a group. */
+  /** Requests all keys of a group. */
   Rpc.make("need", { payload: { group }, success: Hits }),
 )
 
@@ -157,7 +160,7 @@ const cache = ({ design, parameters: { keys, room } }: NodeSelf) =>
     { concurrency: 1 },
   )
 
-/** Keys asked for at a time. */
+/** The number of keys in one request to the cache. */
 const batch = 100
 
 export const cacheEviction = defineSystem({
@@ -180,7 +183,7 @@ export const cacheEviction = defineSystem({
         const keys = asked.slice(from, from + batch)
         const found = yield* get({ keys })
         hits += found.hits
-        // The position differs from batch to batch, beginning with the last.
+        // Sample a different position in each batch, starting with the last.
         const nth = keys.length - 1 - (samples.length % keys.length)
         samples.push([keys[nth] as number, found.values[nth] ?? null])
       }
@@ -221,11 +224,14 @@ export const cacheEviction = defineSystem({
     "scans-do-not-flush-the-cache": always(
       "A single scan of all keys reduces the other clients' cache hits by at most 10 %.",
       ({ on, check }) => {
-        /** The last crowd before there was a scan. Who reads every key again and again is a crowd too: only the first scan counts. */
+        /**
+         * The last `browse` before any scan. Only the first scan is checked, because repeated scans make every key
+         * popular.
+         */
         let before: { readonly hits: number; readonly at: At } | undefined
         let scans = 0
         let scanned: At | undefined
-        /** Crowds that came since the cache has had as much room as now, and the last one that was answered by then. */
+        /** The `browse` calls since the usable capacity last changed, each with the baseline at its start. */
         const crowds = new Map<string, typeof before>()
         on(merge(starts, stored(Pinned)), () => {
           before = undefined

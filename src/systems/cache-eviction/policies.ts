@@ -1,14 +1,16 @@
-/** The order in which the entries of a full cache go: the policies of article 004 (lines 218 to 227). */
+/**
+ * The eviction policies of article 004 (lines 218 to 227). Each defines the order in which a full cache evicts keys.
+ */
 
 export interface Order {
   readonly size: number
   readonly has: (key: number) => boolean
   /** Adds a key that is not in the cache. */
   readonly add: (key: number) => void
-  /** Somebody has asked for one that is there. */
+  /** Records a cache hit. */
   readonly touch: (key: number) => void
   readonly delete: (key: number) => void
-  /** The one that goes next. */
+  /** The key to evict next. */
   readonly next: () => number | undefined
 }
 
@@ -114,7 +116,7 @@ class ByHits implements Order {
   }
 }
 
-/** Any of them goes. */
+/** Random eviction. */
 class Drawn implements Order {
   readonly #keys: number[] = []
   readonly #places = new Map<number, number>()
@@ -138,7 +140,7 @@ class Drawn implements Order {
 
   touch(): void {}
 
-  /** The last one takes its place. */
+  /** Removes a key in O(1) by moving the last key into its slot. */
   delete(key: number): void {
     const place = this.#places.get(key)
     if (place === undefined) return
@@ -155,7 +157,7 @@ class Drawn implements Order {
   }
 }
 
-/** `draw` is from 0 to 1. */
+/** The eviction policies by name. `draw` returns a random number in [0, 1). */
 export const orders = {
   lru: () => new LinkedList({ movesOnHit: true }),
   lfu: () => new ByHits(),

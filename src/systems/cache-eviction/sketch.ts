@@ -1,17 +1,17 @@
 /**
- * About how often each key was asked for lately: a count-min sketch (Cormode and Muthukrishnan, 2005) that forgets, as TinyLFU has it
- * (Einziger, Friedman and Manes, 2017).
+ * Estimates how often each key was requested recently: a count-min sketch (Cormode and Muthukrishnan, 2005) with the
+ * periodic halving of TinyLFU (Einziger, Friedman and Manes, 2017).
  */
 import { join } from "#world"
 
 const rows = 4
-/** Counts for each entry that there is room for, in each row. */
+/** Counters per row, for each entry of the cache's capacity. */
 const width = 4
-/** How many requests are remembered, for each entry that there is room for. */
+/** The counters are halved when the request count reaches this multiple of the cache's capacity. */
 const memory = 10
 
 export class Sketch {
-  /** Row after row. */
+  /** The counters, in row-major order. */
   readonly #counts: Uint8ClampedArray
   readonly #room: number
   #requests = 0
@@ -21,7 +21,7 @@ export class Sketch {
     this.#counts = new Uint8ClampedArray(rows * width * room)
   }
 
-  /** Never too low; too high where other keys share its counts. */
+  /** The estimated frequency of a key. Hash collisions can make it too high, but never too low. */
   of(key: number): number {
     let least = Number.POSITIVE_INFINITY
     for (let row = 0; row < rows; row++) least = Math.min(least, this.#counts[this.#place(key, row)] as number)

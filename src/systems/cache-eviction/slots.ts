@@ -1,4 +1,4 @@
-/** The entries of a cache that has room for so many. */
+/** The entries of a cache with a fixed capacity, an eviction policy and pinned keys. */
 import { type Order, orders } from "./policies.ts"
 import { Sketch } from "./sketch.ts"
 
@@ -7,9 +7,9 @@ export type Policy = keyof typeof orders | "tinylfu"
 export class Slots {
   readonly #room: number
   readonly #order: Order
-  /** How often keys are asked for, where an entry does not go for one that is asked for less often. */
+  /** Request frequencies for TinyLFU admission: a new key replaces an entry only if it is requested more often. */
   readonly #uses: Sketch | undefined
-  /** They do not go. */
+  /** Keys that are never evicted. */
   readonly #pinned = new Set<number>()
   /** The value of each entry, by key. */
   readonly #values: (number | undefined)[] = []

@@ -1,11 +1,12 @@
 /**
- * Caches under load: a thousand requests a second, of which caches answer most, before a database that can answer three hundred.
+ * Caches under load: they absorb most of 1,000 requests per second, in front of a database that can serve 300.
  *
- * Guarantees: a read returns the database's value, and a miss fills the cache. After any fault of a cache, requests succeed in time
- * again. No query waits longer than a client does, and a key moves only if its cache fails or returns.
- * Does not guarantee: that everybody is answered while a cache is empty.
- * Breaks when: the database works for clients that have left, and what it finds for them is thrown away: then the caches stay empty
- * (`overload=queue` with `late=discard`).
+ * Guarantees: a read returns the database's value, and a miss fills the cache. After any fault of a cache, requests
+ * succeed in time again. No query waits longer than the client's timeout, and a key moves only if its cache fails or
+ * returns.
+ * Does not guarantee: that every request succeeds while a cache is cold.
+ * Breaks when: the database runs queries whose clients have timed out, and the results are discarded, so the caches
+ * stay empty (`overload=queue` with `late=discard`).
  */
 import * as fc from "fast-check"
 import {
@@ -28,7 +29,7 @@ import {
 import { counterexamples } from "./counterexamples.ts"
 import { cache, database, Looked, Placed, patience, rowOf, Site, Waited, web } from "./nodes.ts"
 
-/** How many per cent of the requests of some seconds caches have answered. */
+/** The cache hit rate in percent, from `from` to `until` (in milliseconds). */
 const hits = (from: number, until = Number.POSITIVE_INFINITY) =>
   share(
     facts(Looked)

@@ -1,4 +1,7 @@
-/** Web servers that ask caches first, the caches, and a database that could answer three requests in ten. */
+/**
+ * The nodes of `cache-load`: web servers that use cache-aside, the caches, and a database that can serve 30 % of the
+ * load.
+ */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
@@ -20,15 +23,15 @@ import {
 import { modulo, rendezvous } from "#systems/ring/placement"
 import { join } from "#world"
 
-/** The requests of so many milliseconds are one message. */
+/** The requests of this many milliseconds are batched into one message. */
 const slice = 50
-/** How many milliseconds a client waits, and an entry lives on average. */
+/** The client's timeout and the mean TTL of an entry, in milliseconds. */
 export const patience = 1000
 const ttl = 30_000
 const keys = 5000
-/** Queries that the database works on at a time. Each takes 50 to 150 ms: three hundred a second. */
+/** The number of concurrent queries in the database. Each takes 50 to 150 ms, which gives 300 per second. */
 const workers = 30
-/** How long everybody asks for the same new key, in milliseconds. */
+/** The duration of a stampede on one new key, in milliseconds. */
 const rushTime = 1000
 
 /** The value that the database has for a key. It never changes, and no two keys have the same value. */
@@ -41,7 +44,7 @@ type Pair = (typeof Pairs.Type)[number]
 type Found = typeof Found.Type
 
 export const Site = RpcGroup.make(
-  /** For a second everybody asks for one key that is new. */
+  /** Starts a stampede: for 1 s, all users request the same new key. */
   Rpc.make("rush"),
   /** Reads one key. The request joins the next slice of the load, and takes the same path. */
   Rpc.make("read", { payload: { key: Schema.Int }, success: Found, error: Refused }),
@@ -53,18 +56,18 @@ const Cache = RpcGroup.make(
 /** The number of a query, its key, and the value. */
 const Result = Schema.Tuple([Schema.Int, Schema.Int, Schema.Int])
 const Database = RpcGroup.make(
-  /** Takes queries as number and key. Returns those that have ended since the last exchange. */
+  /** Submits queries as pairs of number and key. Returns the queries that have finished since the last exchange. */
   Rpc.make("exchange", {
     payload: { queries: Pairs },
     success: Schema.Struct({ found: Schema.Array(Result), refused: Schema.Array(Schema.Int) }),
   }),
 )
 
-/** For how many milliseconds a query has waited at most that began in this slice. */
+/** The longest queueing delay among the queries that started in this slice, in milliseconds. */
 export const Waited = Schema.TaggedStruct("Waited", { millis: Schema.Int })
-/** What became of the requests of a slice. */
+/** The number of requests, cache hits and database queries in a slice. */
 export const Looked = Schema.TaggedStruct("Looked", { asked: Schema.Int, hits: Schema.Int, queries: Schema.Int })
-/** Which caches answer, and which of them has each of the first hundred keys. */
+/** The caches that respond, and the owner of each of the first 100 keys. */
 export const Placed = Schema.TaggedStruct("Placed", {
   alive: Schema.Array(Schema.String),
   owners: Schema.Array(Schema.String),
@@ -84,7 +87,7 @@ interface NodeSelf {
   }
 }
 
-/** What a cache holds, and until when. It is saved every so often. */
+/** The periodic snapshot of a cache: its entries and their expiry times. */
 const Saved = durable(
   "/held",
   Schema.Array(Schema.Tuple([Schema.Int, Schema.Struct({ value: Schema.Int, until: Schema.Finite })])),
@@ -92,7 +95,7 @@ const Saved = durable(
 )
 const saveEvery = "5 seconds"
 
-/** Many numbers from 0 to 1 for one draw. */
+/** A cheap PRNG for numbers in [0, 1), seeded with one draw from `Random`. */
 const dice = Effect.map(Random.nextInt, (seed) => {
   let drawn = 0
   return () => chanceOf(join(seed, drawn++))
@@ -158,7 +161,7 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
         return entry !== undefined && entry.until > at ? entry.value : null
       }
       const owner = placed(nodes.cache, design)
-      // When a run begins, the site has been there for a while.
+      // Pre-warm the cache at the start of a run, as if the site had been up for 3 TTLs.
       const booted = now()
       const isOwn = Array.from({ length: bootstrap ? keys : 0 }, (_, key) => owner(key) === id)
       for (let ago = bootstrap ? 3 * ttl : 0; ago > 0; ago -= 1000 / parameters.requests) {
@@ -175,7 +178,7 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
       })
       const shown = yield* memory<string, string>("cache")
       let [asks, misses] = [0, 0]
-      /** What it has, and how much of what it was asked for in the last second it had. */
+      /** Updates the displayed number of entries and the hit rate of the last second. */
       const show = Effect.sync(() => {
         const at = now()
         for (const [key, { until }] of held) if (until <= at) held.delete(key)
@@ -184,7 +187,7 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
         ;[asks, misses] = [0, 0]
       })
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(show, Effect.sleep("1 second"))))
-      // Nobody waits for the disk: until it has been read there are few misses.
+      // Load the snapshot in the background. Only a few requests miss before it is read.
       if (design.restart === "warm") yield* Effect.forkScoped(snapshots)
       return {
         look: ({ asked, found }) =>
@@ -200,23 +203,26 @@ export const cache = ({ id, bootstrap, nodes, parameters, design }: NodeSelf) =>
     }),
   )
 
-/** A query on its way, and since when clients wait for it. */
+/** A query in flight, and the times at which its clients started waiting. */
 interface Flight {
   readonly key: number
   readonly waiting: number[]
 }
 
-/** The queries of a server. */
+/** A server's queries in flight. */
 class Flights {
   readonly #all = new Map<number, Flight>()
   /** The last query for each key. */
   readonly #latest = new Map<number, number>()
   #made = 0
 
-  /** A client waits for a key. Returns the number of a new query, unless it can wait for the one of somebody else. */
+  /**
+   * Registers a client that waits for a key. Returns the number of a new query, or undefined if it joins one in
+   * flight.
+   */
   join(key: number, at: number, isShared: boolean): number | undefined {
     const other = this.#all.get(this.#latest.get(key) ?? -1)
-    // Once the first client has left, nobody knows whether an answer will ever come.
+    // Do not join a query whose first client has timed out, because its response may never arrive.
     if (isShared && other !== undefined && at - (other.waiting[0] ?? 0) < patience) {
       other.waiting.push(at)
       return undefined
@@ -227,7 +233,10 @@ class Flights {
     return number
   }
 
-  /** A query has ended: for which key, and how long those have waited who still do, in milliseconds. */
+  /**
+   * Completes a query. Returns its key and the waiting times, in milliseconds, of the clients that have not timed
+   * out.
+   */
   land(number: number, at: number): { readonly key: number; readonly waited: readonly number[] } | undefined {
     const flight = this.#all.get(number)
     this.#all.delete(number)
@@ -338,7 +347,7 @@ export const web = ({ nodes, parameters, design }: NodeSelf) =>
         }
         yield* record(Answered, { first: asked.length, again: 0, inTime, took })
       })
-      /** A cache that did not answer is asked for nothing until it does. */
+      /** A cache that timed out gets no requests until it responds to a probe. */
       const probe = Effect.gen(function* () {
         yield* Effect.sleep("1 second")
         for (const each of caches.filter(({ isAway }) => isAway)) {

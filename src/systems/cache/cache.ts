@@ -1,11 +1,11 @@
-/** A cache that several servers use. What it has it remembers over a restart. */
+/** A cache node that several web servers share. It can restore its entries from a snapshot after a restart. */
 import * as Effect from "effect/Effect"
 import { durable, serve } from "#kit"
 import type { NodeSelf } from "./design.ts"
 import { Cache } from "./protocol.ts"
 import { nothing, rowsInMemory, Snapshot } from "./rows.ts"
 
-/** Between two snapshots, in milliseconds. */
+/** The interval between snapshots, in milliseconds. */
 const saveEvery = 500
 
 export const cacheServer = ({ design: { fill, update, restart }, parameters }: NodeSelf) =>
@@ -13,14 +13,15 @@ export const cacheServer = ({ design: { fill, update, restart }, parameters }: N
     Cache,
     Effect.gen(function* () {
       const follows = update === "change-feed" || update === "write-through"
-      // Whoever does not hear of changes has to begin anew.
+      // A cache without the change feed cannot update a snapshot, so it restarts empty.
       const saved = follows && restart !== "empty" ? yield* durable("/snapshot", Snapshot, nothing) : undefined
       const { at, entries } = saved?.value ?? nothing
       const rows = yield* rowsInMemory({
         follows,
         compares: fill === "versioned",
         ttl: update === "ttl" ? parameters.ttl : Number.POSITIVE_INFINITY,
-        // Nothing is newer than the newest: what has changed until now is not told.
+        // With `snapshot-only`, resume from the highest possible version, so that changes since the snapshot are
+        // skipped.
         from: { at: restart === "snapshot-only" ? Number.MAX_SAFE_INTEGER : at, entries },
       })
       if (saved !== undefined) {

@@ -1,4 +1,6 @@
-/** The caches as a server sees them: which of them has a row, and which does not answer. */
+/**
+ * A web server's client for the cache cluster. It routes keys by rendezvous hashing and skips caches that timed out.
+ */
 import * as Effect from "effect/Effect"
 import { client, monotonicClock } from "#kit"
 import { rendezvous } from "#systems/ring/placement"
@@ -6,7 +8,7 @@ import type { CallTimeout, Network } from "#world"
 import type { NodeSelf } from "./design.ts"
 import { Cache, type Row } from "./protocol.ts"
 
-/** For how long a cache is left alone that has not answered, in milliseconds. */
+/** How long a cache is skipped after a timeout, in milliseconds. */
 const restsFor = 1000
 
 const cacheAt = (name: string) => client(Cache, name)
@@ -15,7 +17,7 @@ export const clusterOf = Effect.fnUntraced(function* ({ nodes }: NodeSelf) {
   const now = yield* monotonicClock
   const caches = new Map(nodes.cache.map((name) => [name, cacheAt(name)]))
   const awayUntil = new Map<string, number>()
-  /** Asks the cache that has a row. While none answers it is as if that had nothing. */
+  /** Sends a request to the cache that owns the key. A timeout, or having no reachable cache, counts as a miss. */
   const ask = Effect.fnUntraced(function* <A>(
     key: string,
     question: (cache: ReturnType<typeof cacheAt>) => Effect.Effect<A, CallTimeout, Network>,
@@ -32,7 +34,7 @@ export const clusterOf = Effect.fnUntraced(function* ({ nodes }: NodeSelf) {
   return {
     get: (key: string) => ask(key, ({ get }) => get({ key })),
     set: (key: string, row: Row) => ask(key, ({ set }) => set({ key, row })),
-    /** Deletes a row that has this version by now; without one, in any case. */
+    /** Invalidates a row that now has `version`. With null, it deletes the row unconditionally. */
     delete: (key: string, version: number | null) => ask(key, (cache) => cache.delete({ key, version })),
   }
 })

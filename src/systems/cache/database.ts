@@ -1,4 +1,4 @@
-/** The database, who follows its changes, and a copy that does. */
+/** The database, its change feed, and a read replica that follows the feed. */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { client, memory, monotonicClock, serve, table } from "#kit"
@@ -6,7 +6,7 @@ import { Database, Replica, Row, unwritten } from "./protocol.ts"
 
 export const Rows = table("/rows", Row, Schema.String)
 
-/** How long a query takes, in milliseconds. It tells what there was when it began. */
+/** The duration of a query, in milliseconds. A query returns the row as of its start. */
 const queryMillis = 100
 const queried = (row: Row = unwritten) => Effect.delay(Effect.succeed(row), queryMillis)
 
@@ -33,19 +33,19 @@ export const database = serve(
   }),
 )
 
-/** How often the database is asked what has changed, and for how long an answer is good, in milliseconds. */
+/** The polling interval of the change feed, and how long a poll keeps a follower current, in milliseconds. */
 const askEvery = 100
 const goodFor = 500
 
-/** Whoever follows the database. */
+/** A consumer of the database's change feed. */
 export interface Follower {
-  /** The newest version of which it has heard. */
+  /** The newest version that it has received. */
   readonly at: () => number
-  /** Whether it has heard of every change that is older than half a second. */
+  /** Whether it has received every change that is older than 500 ms. */
   readonly isCurrent: () => boolean
 }
 
-/** Hears of each change of the database after a version, in their order or together. */
+/** Polls for the changes after version `since`, and calls `hear` with the latest version of each changed row. */
 export const follow = Effect.fnUntraced(function* (since: number, hear: (key: string, row: Row) => void) {
   const now = yield* monotonicClock
   const { changes } = client(Database, "db")

@@ -1,7 +1,7 @@
-/** The choices between ways to build it, and what a node knows of itself. */
+/** The design choices of the cache system, and the configuration that a node receives. */
 import type { Self } from "#kit"
 
-/** An entry that stays stale for ever is read for longer than any limit, if somebody asks for it late enough. */
+/** An entry that stays stale forever also exceeds any staleness bound, if a client reads it late enough. */
 const stale = {
   breaks: ["no-stale-entry-remains"],
 } as const

@@ -1,4 +1,4 @@
-/** What invariants and figures read off a run. */
+/** The event streams that the invariants and metrics of the cache system derive from a trace. */
 import { type At, answers, facts, held, latest, merge, share, staleness, starts, stored } from "#kit"
 import { Rows } from "./database.ts"
 import { granted, permissionOf, playerOf, revoked, Site, scoreOf, unwritten } from "./protocol.ts"
@@ -40,7 +40,7 @@ export interface StaleEntry {
   readonly node: string
   readonly key: string
   readonly held: Copy
-  /** What the database has. */
+  /** The database's version of the row. */
   readonly row: Copy | undefined
 }
 
@@ -55,7 +55,7 @@ const staleOf = (copies: ReadonlyMap<string, ReadonlyMap<string, Copy>>): readon
   )
 const rowsOf = "the database"
 
-/** All entries of caches that are not as the database has them, told whenever there may be others than before. */
+/** All cache entries that differ from the database. Emits whenever that set may have changed. */
 export const staleEntries = merge(
   starts.map((_, { node }) => ({ node, key: undefined, row: undefined })),
   held(Held).map(({ key, value }, { node }) => ({ node, key, row: value })),

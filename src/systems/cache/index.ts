@@ -1,12 +1,13 @@
 /**
- * Caches between web servers and a database. Whoever caches has two copies of everything, and they can disagree (002:51): the
- * database knows all changes in one order, and whoever has a copy asks it what has changed, and knows since when it has not heard.
+ * Caches between web servers and a database. A cached row is a second copy, which can disagree with the first
+ * (002:51). The database orders all changes. Each node with a copy polls for them, and tracks how long ago it last
+ * succeeded.
  *
- * Guarantees: a read returns a value that was written to its row, and is at most 1 s stale, so a revocation takes effect within 1 s.
- * Each client has read-your-writes and monotonic reads. After the faults, every cached row matches the database. Without faults,
- * every call succeeds.
- * Does not guarantee: that anything is cached while the database does not answer.
- * Breaks when: a cache has to be told of a change by whoever makes it, who may be late, or never come to it (`update`).
+ * Guarantees: a read returns a value that was written to its row, and is at most 1 s stale, so a revocation takes
+ * effect within 1 s. Each client has read-your-writes and monotonic reads. After the faults, every cached row matches
+ * the database. Without faults, every call succeeds.
+ * Does not guarantee: that anything is cached while the database is unreachable.
+ * Breaks when: the writer is responsible for invalidation, which can arrive late or never (`update`).
  */
 import * as Effect from "effect/Effect"
 import {
@@ -40,7 +41,7 @@ import { granted, Leaderboard, permissionOf, playerOf, Row, revoked, Server, Sit
 import { Held } from "./rows.ts"
 import { Query, Served, webServer } from "./web.ts"
 
-/** How long a client waits for a server, in milliseconds. */
+/** The client's timeout, in milliseconds. */
 const patience = 1000
 
 /** Milliseconds after a fault within which every node has polled the database again. */
@@ -138,7 +139,7 @@ export const cache = defineSystem({
       description: "A revoked permission grants no access later than 1 s after the revocation is acknowledged.",
     },
     "staleness-is-bounded": {
-      // Clocks differ by a fifth, and a fill takes no longer than a client waits.
+      // The factor 1.25 allows for 20 % clock drift. A fill takes at most the client's timeout.
       ...boundedStaleness(Site, accesses, ({ design: { update, near, restart }, parameters: { ttl = 0 } }) => {
         const follows = update === "change-feed" || update === "write-through"
         const seesEveryChange = follows && near !== "broadcast" && restart !== "snapshot-only"
@@ -259,6 +260,6 @@ export const cache = defineSystem({
     says(Query, ({ key, is }) => (is === "begun" ? `queries the database for ${key}` : `has queried ${key}`)),
     says(Served, ({ from }) => `answers from ${from === "server" ? "its own cache" : `the ${from}`}`),
   ],
-  // Only the database has what nobody else has.
+  // Only the database holds data that cannot be rebuilt.
   tolerates: { drift: 200_000, jump: 3_600_000_000, damages: ["wipe", "lie", "rot", "misdirect"] },
 })

@@ -1,4 +1,4 @@
-/** A leaderboard: a sorted set of players, kept by whoever follows the scores. */
+/** A leaderboard: a sorted set of players, maintained from the change feed of scores. */
 import * as Effect from "effect/Effect"
 import { client, memory, serve } from "#kit"
 import { follow } from "./database.ts"
@@ -10,18 +10,18 @@ interface Ranked {
   readonly score: number
 }
 
-/** The higher score goes first, and of equal ones the lower player. */
+/** Higher scores rank first. Ties go to the lower player number. */
 const isAhead = (one: Ranked, other: Ranked): boolean =>
   one.score > other.score || (one.score === other.score && one.player < other.player)
 
-/** A board with a player in his new place. */
+/** Returns the board with the player moved to the correct rank. */
 const ranked = (board: readonly Ranked[], its: Ranked): readonly Ranked[] => {
   const others = board.filter(({ player }) => player !== its.player)
   const place = others.findIndex((other) => isAhead(its, other))
   return others.toSpliced(place < 0 ? others.length : place, 0, its)
 }
 
-/** How often it is computed anew, and how long that takes, in milliseconds. */
+/** The interval and the duration of a full rebuild, in milliseconds. */
 const replaceEvery = 500
 const replaceTakes = 50
 
@@ -29,7 +29,7 @@ export const leaderboard = ({ design }: NodeSelf) =>
   serve(
     Leaderboard,
     Effect.gen(function* () {
-      /** By place. */
+      /** The players, by rank. */
       const board = yield* memory<number, Ranked>("board", ({ player, score }) => `player ${player} has ${score}`)
       const add = (key: string, { value }: Row) => {
         const player = playerOf(key)

@@ -1,4 +1,4 @@
-/** Who may be asked for what. */
+/** The RPCs and row keys of the cache system. */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
@@ -7,15 +7,15 @@ import { below } from "#kit"
 const player = below("players")
 const score = Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 9 }))
 const wrote = Schema.Struct({ wrote: Schema.Int })
-/** For a miss the database was asked. */
+/** A miss means that the row came from the database. */
 const cache = Schema.Literals(["hit", "miss"])
 
 export const Leaderboard = RpcGroup.make(
-  /** The players in their order, as of a version of the database. */
+  /** Returns the players by rank, as of a database version. */
   Rpc.make("top", { success: Schema.Struct({ players: Schema.Array(Schema.Int), at: Schema.Int }) }),
 )
 
-/** A site of players: what clients ask. They are told the versions of what they read and write. */
+/** The client API of a game site. Responses include the version that was read or written. */
 export const Site = Leaderboard.add(
   Rpc.make("score", { payload: { player, score }, success: wrote }),
   Rpc.make("read", {
@@ -27,7 +27,7 @@ export const Site = Leaderboard.add(
   Rpc.make("enter", { payload: { player }, success: Schema.Struct({ read: Schema.Int, may: Schema.Boolean }) }),
 )
 
-/** A number, and its version: versions count the changes of all rows. */
+/** A value and its version. One version counter covers all rows. */
 export const Row = Schema.Struct({ value: Schema.Int, version: Schema.Int })
 export type Row = typeof Row.Type
 const Fetched = Schema.Struct({ ...Row.fields, cache })
@@ -40,22 +40,22 @@ export const Server = RpcGroup.make(
   Rpc.make("write", { payload: change, success: Row }),
   /** `seen` is the newest version that the client knows of. */
   Rpc.make("fetch", { payload: { key, seen: Schema.Int }, success: Fetched }),
-  /** From another server: forget what you have. */
+  /** An invalidation from another web server: drop the local copy of the row. */
   Rpc.make("forget", { payload: { key } }),
 )
 
 export const Cache = RpcGroup.make(
   Rpc.make("get", { payload: { key }, success: Schema.NullOr(Row) }),
   Rpc.make("set", { payload: { key, row: Row } }),
-  /** Whoever has changed the row knows its new version. */
+  /** Invalidates a row. A writer that has already changed the row passes its new version. */
   Rpc.make("delete", { payload: { key, version: Schema.NullOr(Schema.Int) } }),
 )
 
-/** What a copy of the database answers as well. */
+/** The RPCs that both the database and its read replica serve. */
 export const Replica = RpcGroup.make(Rpc.make("query", { payload: { key }, success: Row }))
 export const Database = Replica.add(
   Rpc.make("save", { payload: change, success: Row }),
-  /** What has changed since a version, and the newest version of all. */
+  /** Returns the rows that changed after version `since`, and the newest version. */
   Rpc.make("changes", {
     payload: { since: Schema.Int },
     success: Schema.Struct({ rows: Schema.Array(Schema.Tuple([key, Row])), at: Schema.Int }),
@@ -65,9 +65,9 @@ export const Database = Replica.add(
 /** The values of a permission. A player may enter until the permission is revoked. */
 export const [granted, revoked] = [0, 1]
 
-/** The rows of a player. */
+/** The keys of a player's rows. */
 export const scoreOf = (player: number): string => `score/${player}`
 export const permissionOf = (player: number): string => `permission/${player}`
-/** Whose score a row is, if it is one. */
+/** The player of a score key, or undefined for any other key. */
 export const playerOf = (key: string): number | undefined =>
   key.startsWith("score/") ? Number(key.slice("score/".length)) : undefined

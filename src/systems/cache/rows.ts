@@ -1,15 +1,15 @@
-/** Rows in memory: what a cache holds, and what a server may hold for itself. */
+/** An in-memory store of rows, used by cache nodes and by the near cache of a web server. */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { memory, monotonicClock } from "#kit"
 import { follow } from "./database.ts"
 import type { Row } from "./protocol.ts"
 
-/** A row; or its version alone, if it has changed and nobody has asked for it since. */
+/** A cached row. `value` is null for a tombstone: the row has changed and has not been fetched since. */
 interface Entry {
   readonly value: number | null
   readonly version: number
-  /** When it came, by this node's clock. */
+  /** When the entry was stored, by this node's monotonic clock. */
   readonly from: number
 }
 
@@ -17,7 +17,7 @@ export const Held = memory<string, Entry, Row | undefined>("rows", ({ value, ver
   value === null ? undefined : { value, version },
 )
 
-/** What was held when the database was at a version. */
+/** The entries of a cache as of database version `at`. */
 export const Snapshot = Schema.Struct({
   at: Schema.Int,
   entries: Schema.Array(Schema.Struct({ key: Schema.String, value: Schema.NullOr(Schema.Int), version: Schema.Int })),
@@ -26,11 +26,11 @@ type Snapshot = typeof Snapshot.Type
 export const nothing: Snapshot = { at: 0, entries: [] }
 
 interface Keeping {
-  /** Whether it asks the database what has changed. Then it has nothing for as long as it gets no answer. */
+  /** Whether the store follows the change feed. If so, every lookup misses while the feed is not current. */
   readonly follows: boolean
-  /** Whether it refuses a row that is older than what it knows of. */
+  /** Whether the store rejects a row that is older than the newest version it knows. */
   readonly compares: boolean
-  /** After how many milliseconds a row goes. */
+  /** The TTL of a row, in milliseconds. */
   readonly ttl: number
   readonly from?: Snapshot
 }
@@ -63,9 +63,9 @@ export const rowsInMemory = Effect.fnUntraced(function* ({ follows, compares, tt
     set: (key: string, { value, version }: Row) => {
       if (!compares || version >= known(key)) put(key, value, version)
     },
-    /** Lets go of a row that has this version by now; without one, in any case. */
+    /** Invalidates a row that now has `version`. With null, it deletes the row unconditionally. */
     forget,
-    /** What it holds, if that has changed since it was last asked. */
+    /** Returns the entries, or undefined if they have not changed since the last snapshot. */
     snapshot: (): Snapshot | undefined => {
       if (isSaved) return undefined
       isSaved = true

@@ -1,4 +1,4 @@
-/** A web server: it asks a cache first, and the database for what that lacks. */
+/** A web server that uses cache-aside: it reads from the cache first, and from the database on a miss. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -9,9 +9,9 @@ import type { NodeSelf } from "./design.ts"
 import { Database, Replica, type Row, Server } from "./protocol.ts"
 import { rowsInMemory } from "./rows.ts"
 
-/** A server begins to query the database for a row, or waits no longer. */
+/** A server starts a database query for a row, or stops waiting for it. */
 export const Query = Schema.TaggedStruct("Query", { key: Schema.String, is: Schema.Literals(["begun", "over"]) })
-/** A client is given a row. */
+/** A server returns a row to a client, from this source. */
 export const Served = Schema.TaggedStruct("Served", { from: Schema.Literals(["server", "cache", "database"]) })
 
 export const webServer = (place: NodeSelf) =>
@@ -52,7 +52,8 @@ export const webServer = (place: NodeSelf) =>
         const held = yield* caches.get(key)
         if (held !== null && held.version >= seen) return [held, "cache"] as const
         const found = yield* query(key, source)
-        // A query that others had begun may be older than what this client has seen, and a copy is behind.
+        // A shared query or a lagging replica can return a version older than the client has seen. Then query the
+        // primary.
         const row = found.version >= seen ? found : yield* query(key, database)
         yield* caches.set(key, row)
         return [row, "database"] as const

@@ -1,13 +1,14 @@
 /**
- * Edge caches around the world, in front of origins that are updated one after the other (004:230 to 330).
+ * A CDN: edge caches around the world, in front of origins that receive rolling updates (004:230 to 330).
  *
- * Guarantees: whoever gets a page gets its files; a URL gives the same file for ever; nobody is shown what was there before a
- * purge, nor another user's page; and without the CDN an origin serves the requests that it can finish in time. Responses have the
- * published content of their URL, a page is stale for at most the TTL, and without faults a repeated request is a cache hit.
- * Does not guarantee: that a page is new. An edge keeps it until it is too old, or purged.
- * Breaks when: what is on its way survives a purge (`purge=delete`), a page comes before its files (`assets=hash-only`), two files
- * share a path (`assets=query-version`), personal pages are cached for everybody (`personal=by-path`), or everybody goes to the
- * origin at once (`fallback=origin`).
+ * Guarantees: a user who gets a page also gets its files; a URL always returns the same file; no user sees purged
+ * content or another user's page; and without the CDN an origin serves the requests that it can finish in time.
+ * Responses have the published content of their URL, a page is stale for at most the TTL, and without faults a
+ * repeated request is a cache hit.
+ * Does not guarantee: that a page is fresh. An edge keeps it until it expires or is purged.
+ * Breaks when: a fetch in flight survives a purge (`purge=delete`), a page is published before its files
+ * (`assets=hash-only`), two files share a path (`assets=query-version`), personal pages are cached for all users
+ * (`personal=by-path`), or all users fall back to the origin at once (`fallback=origin`).
  */
 import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
@@ -20,7 +21,7 @@ import { crowds, edge, origin, userTimeout } from "./nodes.ts"
 import { Edge, Origin, Site, What } from "./protocol.ts"
 
 const cityOf = (index: number): string => everyCity[index % everyCity.length]?.name ?? ""
-/** Milliseconds that an origin is given to start with a release, before the next one is updated. */
+/** The delay between the updates of two origins, in milliseconds. */
 const updateTime = 500
 const atOnce = { concurrency: "unbounded", discard: true } as const
 
@@ -101,7 +102,7 @@ export const cdn = defineSystem({
   },
   clients: 2 * everyCity.length,
   calls: Site,
-  // In storms nobody waits for fifty images.
+  // Random runs load at most 3 images per call, to stay fast.
   arbitraries: {
     images: () =>
       fc.record({

@@ -1,15 +1,15 @@
-/** What users see of a purge, and what is measured of a run. */
+/** The event streams and metrics of the CDN, including which pages users see after a purge. */
 import { type At, answered, answers, calls, type Events, type Figures, facts, latest, merge } from "#kit"
 import { Load, Site } from "./protocol.ts"
 
-/** A purge that was complete, and the release that had been published before it. */
+/** A completed purge, and the latest release published before it. */
 interface Purged {
   readonly release: number
   readonly published?: At
   readonly complete?: At
 }
 
-/** Pages as users see them: the release, and the last purge that was complete when they asked. */
+/** Each page that a user receives: its release, and the last purge that completed before the request. */
 export const pages: Events<{ readonly release: number; readonly purged: Purged }> = merge(
   calls(Site, "purge", "page", "account").map(({ id, call }) => ({ id, begins: call._tag })),
   answers(Site, "publish").map(({ answer }) => ({ published: answer })),
@@ -39,7 +39,7 @@ const images = answers(Site, "images").map(({ call, answer }) => ({ ...call, ...
 type Images = typeof images extends Events<infer A> ? A : never
 const took = (isMeant: (images: Images) => boolean) => latest(images.filter(isMeant), ({ millis }) => millis, "ms")
 
-/** The busiest second of an origin so far, and the longest wait. */
+/** The peak load per second on an origin so far, and the longest queueing delay. */
 const busiest = facts(Load).mapAccum(
   () => ({ edges: 0, users: 0, waited: 0 }),
   (most, { edges, users, waited }) => {
@@ -52,7 +52,7 @@ const busiest = facts(Load).mapAccum(
   },
 )
 
-/** How many requests of crowds were answered in time so far. */
+/** The running totals of background requests: sent, and served in time. */
 const fared = answered.mapAccum(
   () => ({ asked: 0, inTime: 0 }),
   (before, { first, inTime }) => {

@@ -1,24 +1,24 @@
-/** The origins, which have the site; the edges, which cache it in each city; and the crowds that live there. */
+/** The nodes of the CDN: the origins, an edge cache in each city, and the background traffic of each city. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Schema from "effect/Schema"
 import { client, crowd, durable, memory, monotonicClock, record, type Served, serve, stations, users, work } from "#kit"
 import { type Answer, Edge, fileAt, Load, logoUrl, NotFound, Origin } from "./protocol.ts"
 
-/** Milliseconds that a page takes of a worker at full speed: an origin makes 120 pages a second. */
+/** A worker's time per page at full speed, in milliseconds. An origin renders 120 pages per second. */
 const pageTime = 200
 const workers = 24
 /** How many pages an origin renders per second. */
 export const originCapacity = (workers * 1000) / pageTime
 
-/** For how many milliseconds a user waits for an answer. */
+/** The user's timeout, in milliseconds. */
 export const userTimeout = 1000
-/** How many milliseconds a cohort is long. Its answer sets out when none of its users waits any more. */
+/** The length of a cohort, in milliseconds. Its response is sent once all its requests have finished or timed out. */
 const slice = 200
 const originTimeout = slice + userTimeout + 350
 const edgeTimeout = originTimeout + 150
 
-/** What a node knows of itself. */
+/** The configuration that a node receives. */
 interface Node {
   readonly index: number
   readonly nodes: { readonly origin: readonly string[]; readonly edge: readonly string[] }
@@ -31,7 +31,7 @@ interface Node {
   readonly parameters: { readonly ttl: number; readonly hits: number; readonly load: number }
 }
 
-/** What was fetched, until it is purged or too old. */
+/** Creates a cache that keeps responses until they expire or are purged. */
 const openCache = Effect.fnUntraced(function* ({ design, parameters: { ttl } }: Node) {
   const now = yield* monotonicClock
   const cached = yield* memory<string, { readonly answer: Answer; readonly until: number }>(
@@ -39,7 +39,7 @@ const openCache = Effect.fnUntraced(function* ({ design, parameters: { ttl } }: 
     ({ answer }) => answer.text,
   )
   let purges = 0
-  /** By what something is cached; undefined for what is not. */
+  /** The cache key of a request, or undefined if the response must not be cached. */
   const keyOf = (url: string, user: string) => {
     if (url !== "/account") return url
     return { "per-user": `${url} of ${user}`, "no-store": undefined, "by-path": url }[design.personal]
@@ -54,7 +54,7 @@ const openCache = Effect.fnUntraced(function* ({ design, parameters: { ttl } }: 
       // A response ages from the time of its request (RFC 9111), so a slow fetch does not extend the TTL.
       const until = now() + ttl
       const answer = yield* fetch
-      // What was asked for before a purge may be what was purged.
+      // Do not cache a response that was requested before a purge, because it may be the purged content.
       if (design.purge === "delete" || purges === before) cached.set(key, { answer, until })
       return answer
     }),
@@ -116,7 +116,9 @@ export const origin = (self: Node) =>
         return record(Load, { ...last, waited: Math.round(open.pages.peak().waited) })
       })
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep("1 second"), tell)))
-      /** Counts requests, and says whether they are answered with copies: those that come past the CDN. */
+      /**
+       * Counts requests, and returns whether to serve them from cached copies. Only requests that bypass the CDN are.
+       */
       const getsCopies = (from: string, requests: number) => {
         const by = nodes.edge.includes(from) ? "edges" : "users"
         load = { ...load, [by]: load[by] + requests }
@@ -126,7 +128,7 @@ export const origin = (self: Node) =>
       const answer = Effect.fnUntraced(function* (url: string, user: string) {
         const { files, pages } = site.value
         if (url.includes(".")) return fileAt(url, files) ?? (yield* new NotFound({ url }))
-        // A page is made of what there was when somebody began with it.
+        // The page shows the release that was current when the request arrived.
         yield* work(open.pages, pageTime)
         return {
           release: pages,
@@ -152,7 +154,7 @@ export const origin = (self: Node) =>
     }),
   )
 
-/** Many users of a city. Whoever gets no answer from the edge asks an origin. */
+/** The background traffic of a city. Requests fall back to an origin when the edge times out. */
 export const crowds = ({ index, nodes, parameters }: Node) => {
   const near = client(Edge, nodes.edge[index % nodes.edge.length], { timeout: edgeTimeout })
   const far = client(Origin, nodes.origin[index % nodes.origin.length], { timeout: originTimeout })

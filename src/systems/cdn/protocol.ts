@@ -1,4 +1,4 @@
-/** What users do, what edges and origins may be asked, and what is at a URL. */
+/** The calls of users, the RPCs of edges and origins, and the contents of each URL. */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
@@ -7,11 +7,11 @@ import { Cohorts, Refused } from "#kit"
 const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
 
 export const Site = RpcGroup.make(
-  /** Somebody publishes the next release, and is told its number. */
+  /** Publishes the next release and returns its number. */
   Rpc.make("publish", { success: Schema.Int }),
-  /** Somebody has everything deleted that is cached. */
+  /** Purges all cached content. */
   Rpc.make("purge"),
-  /** A user sees the start page: its release, the URL of its logo, and the logo; null if there is none. */
+  /** Loads the home page. Returns its release, the URL of its logo, and the logo, or null if that is missing. */
   Rpc.make("page", {
     success: Schema.Struct({ release: Schema.Int, url: Schema.String, logo: Schema.NullOr(Schema.String) }),
   }),
@@ -28,7 +28,7 @@ export const Site = RpcGroup.make(
 const Answer = Schema.Struct({ release: Schema.Int, text: Schema.String, cache: Schema.Literals(["hit", "miss"]) })
 export type Answer = typeof Answer.Type
 
-/** What a release consists of. */
+/** The two parts of a release. */
 export const What = Schema.Literals(["files", "pages"])
 
 export class NotFound extends Schema.TaggedError<NotFound>()("NotFound", { url: Schema.String }) {}
@@ -43,27 +43,25 @@ export const Edge = RpcGroup.make(
 ).merge(Cohorts)
 
 export const Origin = RpcGroup.make(
-  /** The latest release that it has. */
+  /** Returns the origin's latest release. */
   Rpc.make("latest", { success: Schema.Int }),
-  /** Replaces what it has, if that is older. */
+  /** Installs one part of a release, unless the origin has a newer one. */
   Rpc.make("put", { payload: { release: Schema.Int, what: What } }),
 ).merge(Edge)
 
-/** What came to an origin within a second, from edges and past them. */
+/** The requests that an origin received in 1 s, from edges and directly from users. */
 export const Load = Schema.TaggedStruct("Load", {
   edges: Schema.Int,
   users: Schema.Int,
-  /** For how many milliseconds those had waited, at most, that it began with. */
+  /** The longest queueing delay among the requests that started, in milliseconds. */
   waited: Schema.Int,
 })
 
-/**
- * The URL of a release's logo. A name that is made of the content would be a hash; here the content is short enough to be read.
- */
+/** The URL of a release's logo. The release number stands in for a content hash, to keep URLs readable. */
 export const logoUrl = (assets: "content-hash" | "hash-only" | "query-version", release: number): string =>
   assets === "query-version" ? `/logo.png?v=${release}` : `/logo-${release}.png`
 
-/** The file at a URL, where there are those up to a release. What follows a question mark is nothing to a file server. */
+/** The file at a URL on an origin that has the releases up to `latest`. The query string is ignored. */
 export const fileAt = (url: string, latest: number): Answer | undefined => {
   // Images do not change with releases, so their URLs need no version.
   const [, image] = /^\/images\/(\d+)\./.exec(url) ?? []

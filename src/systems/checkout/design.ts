@@ -1,4 +1,4 @@
-/** The choices of a shop that takes orders, and what can be set. */
+/** The design choices and parameters of the checkout system. */
 import type { Self } from "#kit"
 
 export const designs = {
@@ -54,6 +54,6 @@ export const parameters = {
 
 export type Place = Self<keyof typeof parameters, typeof designs, "broker" | "services" | "shop" | "worker">
 
-/** The group that orders are handed to, and for how many milliseconds one is kept from the others. */
+/** The consumer group for orders, and the lease (visibility timeout) of a message in milliseconds. */
 export const topic = "orders"
 export const lease = 400

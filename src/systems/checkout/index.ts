@@ -1,12 +1,14 @@
 /**
- * A shop whose orders go through four services: it writes an order down, hands it to a message queue, and workers carry it through stock,
- * payment, shipping and notification. Customers also pay directly, and request a statement of all steps.
+ * A checkout across four services. The shop stores an order and publishes it to a message queue. Workers then run it
+ * through stock, payment, shipping and notification. Customers also pay directly, and request a statement of all
+ * steps.
  *
- * Guarantees: the queue has an order if and only if the shop has its row. An acknowledged order is completed, or undone if a step is
- * declined. Nothing is shipped unpaid, and no customer pays twice. A statement is up to date, and lists only what customers requested.
- * Does not guarantee: that an order which got no answer has not been placed.
- * Breaks when: row and event are written one after the other (`outbox=…`), nobody undoes what was done (`saga=…`), or a
- * time-out is taken for a failure (`payment=timeout-is-failure`).
+ * Guarantees: the queue has an order if and only if the shop has its row. An acknowledged order is completed, or
+ * compensated if a step is declined. Nothing is shipped unpaid, and no customer pays twice. A statement is up to
+ * date, and lists only what customers requested.
+ * Does not guarantee: that an order without a response was not placed.
+ * Breaks when: row and event are a dual write (`outbox=…`), completed steps are not compensated (`saga=…`), or a
+ * timeout is treated as a failure (`payment=timeout-is-failure`).
  */
 import * as Effect from "effect/Effect"
 import { appended, client, defineSystem, Refused, record } from "#kit"
@@ -21,7 +23,7 @@ import { shop } from "./shop.ts"
 
 const regions = ["east", "west", "north"]
 
-/** For how many milliseconds a customer tries to pay. */
+/** How long a customer retries a payment, in milliseconds. */
 const paymentDeadline = 3000
 
 const queue = {
@@ -39,7 +41,7 @@ const queue = {
   },
 } as const
 
-/** How often the services did something, and undid it. */
+/** Emits +1 for each step of kind `does`, and −1 for each compensation. */
 const count = (does: Kind, undoes?: Kind) =>
   appended(Steps).map(({ kind }) => (kind === does ? 1 : kind === undoes ? -1 : undefined))
 
@@ -100,6 +102,6 @@ export const checkout = defineSystem({
   picture: queuePicture,
   state: queueState,
   quorum: "broker",
-  // One node of all may be away: a majority of brokers is left, and whoever stands alone comes back.
+  // One node may be down at a time: a majority of brokers remains, and unreplicated nodes restart.
   tolerates: { absent: 1, damaged: 1, drift: 200_000, jump: 10_000_000 },
 })

@@ -1,4 +1,7 @@
-/** Row and event of an order agree, nothing is shipped unpaid, each order ends, no customer pays twice, and statements are right. */
+/**
+ * The invariants of checkout: row and event agree, nothing ships unpaid, each order ends, no customer pays twice, and
+ * statements are correct.
+ */
 import {
   type At,
   always,
@@ -17,10 +20,10 @@ import { lease } from "./design.ts"
 import { Customer, GaveUp, type Kind, rows, Steps } from "./protocol.ts"
 
 const steps = appended(Steps)
-/** Orders whose event the queue has had. */
+/** The orders whose event the queue has accepted. */
 const events = facts(Taken).map(({ op }) => op)
 
-/** Why an order has not come to an end; nothing if it has: all of it was done, or all that was done was undone. */
+/** Why an order is unfinished, or undefined if all its steps are either completed or compensated. */
 const unsettled = (done: ReadonlySet<Kind>): string | undefined => {
   if (done.has("ship"))
     return done.has("charge") && done.has("notify")
@@ -149,7 +152,7 @@ export const orders = {
       const { stock = 0 } = parameters
       const faultless = undisturbed(watch)
       const done = new Map<string, Set<Kind>>()
-      /** What has become of the message of each order. */
+      /** The state of each order's message. */
       const ends = new Map<string, string>()
       const models = new Map<string, readonly Kind[]>()
       let reserved = 0

@@ -1,4 +1,4 @@
-/** What customers ask of a shop, and what its services keep. */
+/** The RPCs and durable state of the shop and its services. */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
@@ -9,7 +9,7 @@ const declines = Schema.Literals(["", "charge", "ship"])
 
 export const Shop = RpcGroup.make(Rpc.make("order", { payload: { id: Schema.String, declines }, error: Unknown }))
 
-/** The orders that the shop has written down. Where there is an outbox, a row says whether its event is still to be published. */
+/** The shop's table of orders. With an outbox, `isWaiting` marks a row whose event is not published yet. */
 const Order = Schema.Struct({ declines, isWaiting: Schema.Boolean })
 export const Orders = table("/orders", Order, Schema.String)
 export const rows = stored(Orders).map(({ key }) => key)
@@ -18,15 +18,15 @@ export const rows = stored(Orders).map(({ key }) => key)
 const kind = Schema.Literals(["reserve", "charge", "ship", "notify", "release", "refund", "pay", "decline"])
 export type Kind = typeof kind.Type
 
-/** `key` names it: what is asked for twice is done once. */
+/** `key` is the idempotency key: a repeated request takes effect once. */
 const step = { kind, key: Schema.String, op: Schema.String }
 const Step = Schema.Struct(step)
 export const Steps = journal("/steps", Step)
 
-/** The service that was asked says no. */
+/** The service declined the step. */
 export class Declined extends Schema.TaggedError<Declined>()("Declined", {}) {}
 
-/** A customer takes a payment for failed. */
+/** A customer treats a payment as failed. */
 export const GaveUp = Schema.TaggedStruct("GaveUp", { op: Schema.String })
 
 /** Lists every step that the services have done for orders and payments, oldest first. */

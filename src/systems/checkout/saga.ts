@@ -1,6 +1,6 @@
 /**
- * An order's way through its services (Garcia-Molina and Salem 1987, "Sagas"): each step is a transaction of its own with
- * an id, and where a step is declined, the steps before it are undone. Shipping comes after payment.
+ * The saga of an order (Garcia-Molina and Salem 1987, "Sagas"). Each step is a separate transaction with an
+ * idempotency key. If a step is declined, the earlier steps are compensated. Shipping comes after payment.
  */
 import * as Effect from "effect/Effect"
 import { client, serve } from "#kit"
@@ -43,7 +43,10 @@ export const worker = ({ nodes, parameters, design }: Place) => {
   )
 }
 
-/** Stock, bank, carrier and post. A request with a known key gets the same response as the first one. */
+/**
+ * The stock, payment, shipping and notification services. A request with a known key gets the same response as the
+ * first one.
+ */
 export const services = ({ parameters: { stock } }: Place) =>
   serve(
     Services,

@@ -1,7 +1,7 @@
 /**
- * An order is a row in the shop's database and an event in the queue, and there is no transaction over both. The outbox writes down with
- * the row that there is an event, and a relay publishes it until the queue has it; the other ways do one after the other, and a crash
- * between leaves the gap.
+ * The shop stores each order as a database row and publishes it as an event, with no transaction across both. The
+ * transactional outbox stores the pending event with the row, and a relay retries until the queue has it. The other
+ * designs do a dual write, which a crash can leave half done.
  */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -10,7 +10,7 @@ import { Broker } from "#systems/queue"
 import type { Place } from "./design.ts"
 import { Orders, Shop } from "./protocol.ts"
 
-/** For how long the shop waits for an answer, in milliseconds. */
+/** The shop's timeout for the broker, in milliseconds. */
 const timeout = 400
 
 export const shop = ({ nodes, design }: Place) =>

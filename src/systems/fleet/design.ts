@@ -1,4 +1,4 @@
-/** How a fleet can be run, and what each way costs. */
+/** The parameters and design choices of the fleet system. */
 import type { Self } from "#kit"
 
 export const parameters = {
@@ -103,5 +103,5 @@ export const designs = {
   },
 } as const
 
-/** What a node knows of itself. */
+/** The configuration that a node receives. */
 export type NodeSelf = Self<keyof typeof parameters, typeof designs, "machine">

@@ -1,11 +1,14 @@
 /**
- * A fleet of servers that gets new releases, grows, shrinks and heals while it is in use (004:892 to 971, 000:49 to 59): machines are
- * told what to run until they do.
+ * A fleet of servers with rolling deploys, autoscaling and self-healing under load (004:892 to 971, 000:49 to 59). An
+ * orchestrator resends each machine's desired state until the machine reaches it.
  *
- * Guarantees: whoever is being served is answered; a bad release stops at the first server; most servers are kept, whatever seems to be
- * wrong with them. Users get the last good release, and the backlog counts every uploaded image until a server has converted it.
- * Does not guarantee: that a server that fails its health check is replaced. If all of them fail, it is hardly their own fault.
- * Breaks when: servers stop before others have started (`surge=none`), or each is replaced for itself (`heal=unlimited`).
+ * Guarantees: a request in progress gets its response; a bad release stops at the canary; most servers keep running,
+ * whatever their health checks report. Users get the last good release, and the backlog counts every uploaded image
+ * until a server has converted it.
+ * Does not guarantee: that a server that fails its health check is replaced. If all servers fail, the cause is
+ * probably elsewhere.
+ * Breaks when: servers stop before their replacements have started (`surge=none`), or replacements have no budget
+ * (`heal=unlimited`).
  */
 
 import * as Predicate from "effect/Predicate"
@@ -53,7 +56,7 @@ import {
 
 const isStatus = Schema.is(Status)
 
-/** What machines are told, each with its order, and how many run or start from then on, by the whole plan. */
+/** Each new order to a machine, with the number of servers that the plan then has running or starting. */
 const orders = stored(Planned).mapAccum(
   () => null as Plan | null,
   (before, { value: plan }) => {
@@ -70,7 +73,10 @@ const polls = sends.map(({ message }, { time }) => (Predicate.isTagged(message, 
 type Stop = typeof Stopped.Type & {
   /** For each machine that has served: why it was stopped, or undefined if it was not or serves again. */
   readonly machines: readonly (Order["why"] | undefined)[]
-  /** The servers that still run. One that crashed after the orchestrator began to decide counts, because it could not know. */
+  /**
+   * The servers that still run. One that crashed after the orchestrator's last poll counts, because the orchestrator
+   * could not know.
+   */
   readonly left: number
 }
 
@@ -243,7 +249,7 @@ export const fleet = defineSystem({
         let most = 0
         const course = new Course<number>((running) => `${running} servers are running or starting`)
         on(orders, ({ machine: id, order: { release }, running, plan }, at) => {
-          // Some may have been told under a smaller load.
+          // Some orders may date from a different load.
           most = Math.max(most, ...Object.values(plan.orders).map(({ load }) => serversFor(load, size)))
           course.add(running, at)
           const steps = [

@@ -1,4 +1,4 @@
-/** A machine: it runs one server at a time, and only what it is told. */
+/** A machine. It runs at most one server, as the orchestrator orders. */
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import { client, crowd, durable, monotonicClock, record, serve, stations } from "#kit"
@@ -7,19 +7,19 @@ import type { NodeSelf } from "./design.ts"
 import { capacity, first, imageTime, initialPlan, Order, type Release } from "./plan.ts"
 import { Database, Machine, NotServing, Queue, Serving, Stopped } from "./protocol.ts"
 
-/** For how many milliseconds a request waits for its server, a server for the database, and a health check. */
+/** The timeouts of a queued request, a database query and a health check, in milliseconds. */
 const patience = 1000
 const queryTimeout = 1000
 const healthTimeout = 200
-/** How often a server looks how fast it is, in milliseconds. */
+/** The interval at which a server updates its speed, in milliseconds. */
 const beat = 1000
 
-/** A server that has just started on a machine. */
+/** The initial state of a server. */
 const started = (release: Release) => ({
   release,
-  /** Whether it gets new requests. */
+  /** Whether it accepts new requests. */
   isOpen: true,
-  /** What it has heard of its database last: whether that has all columns, and how many milliseconds it took. */
+  /** The result of the last database check: whether the query succeeded, and its latency in milliseconds. */
   isConnected: true,
   waits: 0,
   unanswered: 0,
@@ -41,7 +41,7 @@ export const machine = (place: NodeSelf) =>
       const { take } = client(Queue, "queue", { ordered: true })
       const { worker } = yield* stations({ worker: { workers: 1, patience } }, beat)
       let server: ReturnType<typeof started> | undefined
-      /** Of the last order that was carried out. */
+      /** The generation of the last order that was executed. */
       let generation = -1
 
       const stop = Effect.fnUntraced(function* ({ why, load }: Order) {
@@ -60,7 +60,7 @@ export const machine = (place: NodeSelf) =>
         if (given.generation === generation) return
         yield* stop(given)
         if (given.release !== null) {
-          // When the fleet starts for the first time, its servers run already.
+          // At the start of a run, the initial servers are already booted.
           if (!bootstrap || given.generation > 0) yield* Effect.sleep(parameters.boot * 1000)
           server = started(given.release)
           yield* record(Serving, { release: given.release })
@@ -69,7 +69,7 @@ export const machine = (place: NodeSelf) =>
       })
       yield* Effect.forkScoped(oneByOne.withPermit(carryOut))
 
-      /** Each page needs a query, and takes as long as that did last. */
+      /** Each page needs a query, which is modeled with the result and latency of the last check. */
       const checkDatabase = Effect.gen(function* () {
         yield* Effect.sleep("2 seconds")
         if (server === undefined) return
@@ -79,7 +79,7 @@ export const machine = (place: NodeSelf) =>
       })
       yield* Effect.forkScoped(Effect.forever(checkDatabase))
 
-      /** One image after the other, beside the requests. */
+      /** The server converts images one at a time, concurrently with requests. */
       let isDone = false
       const convert = Effect.gen(function* () {
         const mine = server
@@ -112,7 +112,7 @@ export const machine = (place: NodeSelf) =>
               givesUp: leave,
               ends: (done) => {
                 leave()
-                // Whoever asked a server that is gone never hears of it.
+                // A request to a server that has stopped gets no response.
                 if (server !== mine) return
                 mine.requests++
                 if (mine.isConnected && 100 * chance >= mine.release.failsPercent) served(done)

@@ -1,4 +1,4 @@
-/** Who tells machines what to run, and what lies around them: a database, a queue, and customers with their load balancer. */
+/** The orchestrator and the nodes around the fleet: a database, a queue, and the customers with their load balancer. */
 import * as Effect from "effect/Effect"
 import { type Cohort, client, monotonicClock, record, serve, users } from "#kit"
 import { Processor } from "#world"
@@ -21,14 +21,17 @@ import {
   Users,
 } from "./protocol.ts"
 
-/** Milliseconds that a query takes the database. */
+/** The duration of a database query, in milliseconds. */
 const queryTime = 10
-/** The requests of so many milliseconds are one message. */
+/** The requests of this many milliseconds are batched into one message. */
 const slice = 500
-/** For how many milliseconds a machine is asked for nothing after it has said that it does not serve. */
+/** How long the load balancer skips a machine after `NotServing`, in milliseconds. */
 const closedFor = 400
 
-/** Looks at the fleet every few seconds, and tells machines what to run until they do. */
+/**
+ * The reconciliation loop: it polls the fleet every few seconds, and resends each order until the machine has
+ * executed it.
+ */
 export const orchestrator = (place: NodeSelf) =>
   serve(
     Orchestrator,
@@ -40,7 +43,7 @@ export const orchestrator = (place: NodeSelf) =>
       const { contract } = client(Database, "database")
       const { measure } = client(Users, "users")
       const { length } = client(Queue, "queue")
-      /** The last order that each machine was told. */
+      /** The generation of the last order sent to each machine. */
       const told = new Map<string, number>()
 
       const look = Effect.gen(function* () {
@@ -56,7 +59,7 @@ export const orchestrator = (place: NodeSelf) =>
           { concurrency: "unbounded" },
         )
         const seen = Object.fromEntries(machines.map(({ id }, nth) => [id, answers[nth]]))
-        // Who cannot measure changes nothing.
+        // If a measurement fails, this round changes nothing.
         const load = { requests: yield* measure(), images: design.measure === "backlog" ? yield* length() : 0 }
         const plan = replan(before, { declared: declared.value, load, machines: seen }, place)
         if (plan !== planned.value) yield* planned.set(plan)
@@ -77,7 +80,7 @@ export const orchestrator = (place: NodeSelf) =>
     }),
   )
 
-/** Each release needs the columns that came with it. */
+/** The database. A release's queries fail once a later migration has dropped its columns. */
 export const database = serve(
   Database,
   Effect.gen(function* () {
@@ -95,13 +98,13 @@ export const database = serve(
   }),
 )
 
-/** Images that wait for a server to convert them. Those of a server that does not come back are given to another one. */
+/** The queue of images to convert. An image is redelivered to another server when its lease expires. */
 export const queue = serve(
   Queue,
   Effect.gen(function* () {
     const now = yield* monotonicClock
     const images = yield* Images
-    /** Until when nobody else gets the image that a machine has. */
+    /** When each machine's lease on its image expires. */
     const taken = new Map<string, number>()
     return {
       upload: ({ images: more }) => images.update((left) => left + more),
@@ -118,7 +121,7 @@ export const queue = serve(
   { concurrency: 1 },
 )
 
-/** Customers, and their load balancer: the next one goes to the server whose turn was the longest ago. */
+/** The customers and their load balancer, which picks the least recently used server. */
 export const customers = ({ nodes, parameters }: NodeSelf) =>
   serve(
     Users,
@@ -139,7 +142,7 @@ export const customers = ({ nodes, parameters }: NodeSelf) =>
             return ask(cohort)
           })
         })
-      // A crowd for each server that is needed: what comes at once is not for one of them alone.
+      // Generate one stream of cohorts per required server, so that a single cohort does not overload a server.
       const crowds = serversFor({ requests: rate, images: 0 }, parameters)
       const come = users({ rate: () => rate / crowds, retry: "never", ask, slice, timeout: customerTimeout })
       for (let nth = 0; nth < crowds; nth++) yield* Effect.forkScoped(Effect.delay(come, "1 second"))

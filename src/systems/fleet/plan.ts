@@ -1,11 +1,14 @@
-/** What each machine is to run: decided anew at each look, by what is declared and what is seen. */
+/**
+ * The orchestrator's planner. In each round, it computes what each machine should run from the declared and the
+ * observed state.
+ */
 import * as Schema from "effect/Schema"
 import type { NodeSelf } from "./design.ts"
 
-/** Requests that a server can answer in a second, and how many it should get. */
+/** A server's capacity and its target load, in requests per second. */
 export const capacity = 100
 const target = 80
-/** Seconds that an image takes a server, and within which all that wait should be done. */
+/** The time to convert one image, and the target time to clear the backlog, in seconds. */
 export const imageTime = 4
 const patience = 240
 
@@ -13,11 +16,11 @@ export const Release = Schema.Struct({ number: Schema.Int, failsPercent: Schema.
 export type Release = typeof Release.Type
 export const first: Release = { number: 1, failsPercent: 0 }
 
-/** How many requests a second some per cent of what all machines but one can answer are. */
+/** Converts a percentage of the capacity of all machines but the spare into requests per second. */
 export const requestsOf = (percent: number, { machines }: Pick<NodeSelf["parameters"], "machines">): number =>
   ((machines - 1) * capacity * percent) / 100
 
-/** What there is to do: requests a second, and images that wait. */
+/** The load: requests per second, and the backlog of images. */
 export const Load = Schema.Struct({ requests: Schema.Finite, images: Schema.Int })
 export type Load = typeof Load.Type
 
@@ -30,7 +33,10 @@ export const serversFor = (
   return Math.min(needed, machines - 1)
 }
 
-/** What a machine is to run, if anything, and why that has changed. The latest order counts, whichever arrives last. */
+/**
+ * The release that a machine should run, if any, and the reason. The highest generation wins, regardless of arrival
+ * order.
+ */
 export const Order = Schema.Struct({
   release: Schema.NullOr(Release),
   why: Schema.Literals(["release", "rollback", "health", "scale"]),
@@ -40,26 +46,26 @@ export const Order = Schema.Struct({
 export type Order = typeof Order.Type
 
 export const Status = Schema.Struct({
-  /** The last order that was carried out. */
+  /** The generation of the last order that was executed. */
   generation: Schema.Int,
   isHealthy: Schema.Boolean,
-  /** Of the server that runs: what it has answered, and how much of that failed. */
+  /** The number of requests that the current server has handled, and how many of them failed. */
   requests: Schema.Int,
   failures: Schema.Int,
 })
 
 export const Plan = Schema.Struct({
-  /** The release to fall back to, the one on its way, and whether more than one server may have that. */
+  /** The release to roll back to, the release being rolled out, and whether that has passed the canary stage. */
   stable: Release,
   next: Schema.NullOr(Release),
   isTrusted: Schema.Boolean,
-  /** The last release that was begun with. */
+  /** The number of the last release whose rollout started. */
   newest: Schema.Int,
   orders: Schema.Record(Schema.String, Order),
 })
 export type Plan = typeof Plan.Type
 
-/** When the fleet starts for the first time, as many servers run as are needed. */
+/** The plan at the start of a run, with as many servers as the load needs. */
 export const initialPlan = ({ nodes, parameters }: Pick<NodeSelf, "nodes" | "parameters">): Plan => {
   const load = { requests: requestsOf(parameters.demand, parameters), images: 0 }
   const running = serversFor(load, parameters)
@@ -73,11 +79,11 @@ export const initialPlan = ({ nodes, parameters }: Pick<NodeSelf, "nodes" | "par
 export interface Seen {
   readonly declared: Release
   readonly load: Load
-  /** What machines answer; undefined for one that is silent. */
+  /** The status of each machine; undefined if it did not respond. */
   readonly machines: Readonly<Record<string, typeof Status.Type | undefined>>
 }
 
-/** The next plan, or the same one where nothing is to change. The first rule that applies decides; the next look sees to the rest. */
+/** Returns the next plan, or the same object if nothing changes. Only the first matching rule applies in each round. */
 export const replan = (plan: Plan, { declared, load, machines }: Seen, { design, parameters }: NodeSelf): Plan => {
   const { next, stable, isTrusted } = plan
   const ids = Object.keys(plan.orders)
@@ -98,7 +104,7 @@ export const replan = (plan: Plan, { declared, load, machines }: Seen, { design,
     return { ...plan, orders: { ...plan.orders, ...Object.fromEntries(changed) } }
   }
 
-  // Who fails its health check is replaced within a budget. What was ordered and is not done counts for it; a canary does not.
+  // Replace unhealthy servers within a disruption budget. Pending orders count against it; a canary does not.
   const kept = (isTrusted ? running : old).length
   const budget = Math.min(Math.ceil(kept / 4), kept - 1) - (ids.length - done.length)
   const replaced = design.heal === "unlimited" ? ill : ill.slice(0, Math.max(0, budget))
@@ -107,12 +113,13 @@ export const replan = (plan: Plan, { declared, load, machines }: Seen, { design,
   if (next === null && declared.number > plan.newest)
     return { ...plan, next: declared, newest: declared.number, isTrusted: design.rollout === "everywhere" }
 
-  // A release stays at one server until that has answered enough requests, and is taken back if too many of them failed.
+  // A release stays on the canary until that has handled enough requests, and is rolled back if too many of them
+  // failed.
   const extra = next !== null && design.surge === "one-extra" ? 1 : 0
   if (next !== null && !isTrusted && canary !== undefined && up.includes(canary)) {
     const { requests = 0, failures = 0 } = machines[canary] ?? {}
     if (requests >= 100 && failures >= 0.02 * requests) {
-      // The last one that is up stays, however bad it is, until another one has taken its place.
+      // Keep the last running server, even a bad one, until its replacement is up.
       if (extra > 0 && up.length - ill.length <= 1) return plan
       return { ...order("rollback", [canary], () => (extra ? null : stable)), next: null }
     }
@@ -120,7 +127,7 @@ export const replan = (plan: Plan, { declared, load, machines }: Seen, { design,
   }
   if (next !== null && isTrusted && old.length === 0) return { ...plan, stable: next, next: null }
 
-  // Servers are started at once, and stopped one by one: nothing is taken out while anything else is on its way.
+  // Start servers all at once, but stop them one at a time, and only while no other order is pending.
   const why = next === null ? "scale" : "release"
   const counted = design.autoscale === "count-booting" ? running : up
   const missing = serversFor(load, parameters) + extra - counted.length

@@ -1,14 +1,14 @@
-/** What a fleet is asked, what its nodes ask each other, and what they keep and tell. */
+/** The RPCs, facts and durable state of the fleet system. */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { Cohort, durable, Served } from "#kit"
 import { first, Order, Plan, Release, Status } from "./plan.ts"
 
-/** For how many milliseconds a customer waits for an answer. */
+/** The customer's timeout, in milliseconds. */
 export const customerTimeout = 5000
 
-/** For how many milliseconds a machine may keep an image. */
+/** The duration of a machine's lease on an image, in milliseconds. */
 export const imageLease = 60_000
 
 export class NotServing extends Schema.TaggedError<NotServing>()("NotServing", {}) {}
@@ -20,14 +20,14 @@ const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.is
 const demand = Rpc.make("demand", { payload: { percent: between(10, 90) } })
 /** Returns the backlog, which includes the new images. */
 const upload = Rpc.make("upload", { payload: { images: between(1, 200) }, success: Schema.Int })
-/** What people do: they write a release, ask more or less, and upload images that wait for somebody to convert them. */
+/** The client API: publish a release, change the request rate, or upload images for conversion. */
 export const Fleet = RpcGroup.make(release, demand, upload)
 export const Orchestrator = RpcGroup.make(release)
 export const Users = RpcGroup.make(demand, Rpc.make("measure", { success: Schema.Finite }))
 export const Queue = RpcGroup.make(
   upload,
   Rpc.make("length", { success: Schema.Int }),
-  /** A server takes an image, and says whether it is done with the one that it had. */
+  /** Leases the next image. `isDone` acknowledges the previous one. */
   Rpc.make("take", { payload: { isDone: Schema.Boolean }, success: Schema.Boolean }),
 )
 export const Machine = RpcGroup.make(
@@ -45,10 +45,10 @@ export const Database = RpcGroup.make(
 )
 
 export const Serving = Schema.TaggedStruct("Serving", { release: Release })
-/** A server stops, though not by a loss of power. */
+/** A server stops on an order, not by a crash. */
 export const Stopped = Schema.TaggedStruct("Stopped", {
   why: Order.fields.why,
-  /** How many requests a second there were when that was decided. */
+  /** The request rate when the order was issued, in requests per second. */
   demand: Schema.Finite,
   unanswered: Schema.Int,
 })

@@ -1,14 +1,17 @@
 /**
- * A list that buffers events, and jobs that store what is in it every so often: the stopgap of article 001 (lines 92 to 98).
+ * A list that buffers events, and jobs that periodically flush it to a table: the stopgap of article 001 (lines 92 to
+ * 98).
  *
- * The article reads a range from the head, stores it, and trims as many from the head: whatever was pushed meanwhile is trimmed
- * unread, and one of what it keeps was stored already. The sound way moves events, one by one and oldest first, to a list of the
- * job's own (redis.io, RPOPLPUSH, "reliable queue"), and removes them from there when they are stored.
+ * The article reads a range from the head, stores it, and trims that many events from the head. Events pushed in
+ * between are trimmed unread, and one event that remains is already stored. The correct design moves events, oldest
+ * first, to the job's own processing list (redis.io, RPOPLPUSH, "reliable queue"), and removes them once they are
+ * stored.
  *
- * Guarantees: what was pushed is in a list or has a row, and in the end it has one row and is in no list. A client that
+ * Guarantees: a pushed event is in a list or has a row, and eventually has one row and is in no list. A client that
  * reads the lists and then the table finds every acknowledged event.
- * Does not guarantee: that a push which got no answer has not happened. It has no id, and cannot be sent again without harm.
- * Breaks when: what was read is trimmed by its number (`flush=lrange-ltrim`), or what a crash has left behind is forgotten
+ * Does not guarantee: that a push without a response had no effect. A push has no idempotency key, so a retry is
+ * unsafe.
+ * Breaks when: the job trims by position (`flush=lrange-ltrim`), or ignores its processing list after a crash
  * (`flush=no-recovery`).
  */
 import * as Effect from "effect/Effect"
@@ -77,7 +80,7 @@ const server = serve(
   { concurrency: 1 },
 )
 
-/** A table whose rows have a key, or have none. */
+/** The table. With `isKeyed`, a unique key deduplicates events. */
 const database = (isKeyed: boolean) =>
   serve(
     Table,
@@ -99,7 +102,7 @@ const database = (isKeyed: boolean) =>
 type Fate = "pushed" | "stored" | "stored again" | "gone" | "lost"
 const became = (is: Fate) => (event: string) => ({ event, is })
 
-/** What becomes of events, by what the list and the table have on disk. One is gone or lost when no list has it any more. */
+/** What happens to each event, according to the durable state. An event is gone or lost once no list contains it. */
 const fates = merge(appended(Commands), appended(Rows)).mapAccum(
   () => ({ lists: new Map() as Lists, rows: new Set<string>() }),
   (known, told) => {
@@ -119,7 +122,7 @@ const fates = merge(appended(Commands), appended(Rows)).mapAccum(
 const those = (...of: readonly Fate[]) => fates.filter(({ is }) => of.includes(is)).map(({ event }) => event)
 const count = (...of: readonly Fate[]) => those(...of).map(() => 1)
 
-/** A job, not a client, requests a range. */
+/** The LRANGE requests of flush jobs, excluding those of clients. */
 const reads = deliveries.filter(
   ({ from, message }) => from.startsWith("f") && (message as { readonly payload?: Command }).payload?._tag === "LRANGE",
 )
@@ -196,14 +199,17 @@ export const list = defineSystem({
         const table = client(Table, "db", patience)
         const store = (events: readonly string[]) => Effect.andThen(Effect.sleep(insert), table.insert({ events }))
 
-        /** The stopgap, as it is printed. */
+        /** The stopgap, exactly as the article prints it. */
         const stopgap = Effect.gen(function* () {
           const events = yield* run({ _tag: "LRANGE", key, start: 0, stop: batch })
           if (events.length === 0) return
           yield* store(events)
           yield* run({ _tag: "LTRIM", key, start: batch, stop: -1 })
         })
-        /** What is in its own list is stored, however it came there, and only then removed. */
+        /**
+         * Stores every event in the job's processing list, including leftovers from a crash, and only then removes
+         * it.
+         */
         const drain = Effect.gen(function* () {
           const own = processing(id)
           const left =
@@ -219,7 +225,7 @@ export const list = defineSystem({
           return events.length
         }).pipe(Effect.repeat({ while: (stored) => stored >= batch }))
 
-        // Timers do not wait for each other: a flush that takes longer than the pause meets the next one.
+        // The stopgap's timer does not wait for the previous flush, so a slow flush overlaps with the next one.
         const turn = design.flush === "lrange-ltrim" ? Effect.forkChild(Effect.ignore(stopgap)) : Effect.ignore(drain)
         return Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(flush), turn)))
       },
@@ -233,7 +239,7 @@ export const list = defineSystem({
     const { select } = client(Table, "db", patience)
     return {
       push: ({ count }, id) => run({ _tag: "LPUSH", key, values: eventsOf(id, count) }),
-      // It reads in the direction in which events move, so an event that moves meanwhile is not missed.
+      // Read in the direction in which events move, so that an event that moves meanwhile is not missed.
       read: Effect.fnUntraced(function* () {
         const keys = [key, ...nodes.f.map(processing)]
         const lists = yield* Effect.forEach(keys, (key) => run({ _tag: "LRANGE", key, start: 0, stop: -1 }))
@@ -292,6 +298,6 @@ export const list = defineSystem({
     labels(Buffer, {}, { read: ({ queued, stored }) => `${queued.length} queued, ${stored.length} stored` }),
     labels(List, { run: sayThing }),
   ],
-  // One of them may be away; each has the only copy of what it keeps.
+  // One node may be down at a time. No data is replicated, so disk damage is not tolerated.
   tolerates: { absent: 1, drift: 200_000, jump: 10_000_000 },
 })

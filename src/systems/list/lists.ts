@@ -1,6 +1,6 @@
 /**
- * Lists as Redis has them: pushed at the head, index 0 the newest, ranges inclusive at both ends, negative indexes from the tail.
- * A list that has become empty is gone. Sources: redis.io/docs, commands LPUSH, LRANGE, LTRIM, RPOPLPUSH, LREM.
+ * Redis lists: pushes go to the head, index 0 is the newest, ranges are inclusive, and negative indexes count from
+ * the tail. An empty list is deleted. Sources: redis.io/docs, commands LPUSH, LRANGE, LTRIM, RPOPLPUSH, LREM.
  */
 import * as Schema from "effect/Schema"
 
@@ -13,21 +13,21 @@ export const Command = Schema.Union([
   Schema.TaggedStruct("LPUSH", { key: Schema.String, values: Values }),
   Schema.TaggedStruct("LRANGE", range),
   Schema.TaggedStruct("LTRIM", range),
-  /** The oldest of a list becomes the newest of another. */
+  /** Moves the tail of one list to the head of another. */
   Schema.TaggedStruct("RPOPLPUSH", { key: Schema.String, to: Schema.String }),
-  /** All that equal a value go: that is what a count of 0 says. */
+  /** Removes all elements equal to `value`, which is the meaning of count 0. */
   Schema.TaggedStruct("LREM", { key: Schema.String, count: Schema.Literal(0), value: Schema.String }),
 ])
 export type Command = typeof Command.Type
 
-/** Each list from its head. */
+/** The lists by key, head first. */
 export type Lists = Map<string, Values>
 
-/** Whether a command would change a list: what would not needs no record. */
+/** Whether a command may change a list. Other commands need not be logged. */
 export const changes = (lists: Lists, { _tag: tag, key }: Command): boolean =>
   tag === "LPUSH" || (tag !== "LRANGE" && lists.has(key))
 
-/** Carries out a command: what it answers, and what it has thrown away. */
+/** Executes a command. Returns its reply and the elements that it discarded. */
 export const run = (lists: Lists, command: Command): { readonly answer: Values; readonly gone: Values } => {
   const of = (key: string): Values => lists.get(key) ?? []
   const keep = (key: string, values: Values) => (values.length === 0 ? lists.delete(key) : lists.set(key, values))

@@ -1,4 +1,4 @@
-/** What runs on every server beside its program: it writes a log, measures how long requests take, and tells the collector. */
+/** The monitoring agent on each server. It writes log lines, measures latencies, and reports to the collector. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -11,22 +11,22 @@ import { Collector, type LogLine, nameOf } from "./protocol.ts"
 const isServed = Schema.is(Served)
 const isCohort = Schema.is(Cohort)
 
-/** What a server does on account of one message. */
+/** A span: a server's work on one incoming message. */
 interface Work {
   readonly tag: string
   readonly payload: unknown
   readonly begun: number
   readonly request: string
-  /** What comes next follows from this line. */
+  /** The span's latest log line, which is the cause of its next one. */
   line: LogLine | undefined
   readonly isKept: boolean
-  /** Others that have yet to answer, since when it waits for any, and for how long it has waited before. */
+  /** The number of pending downstream calls, the start of the current wait, and the total of earlier waits. */
   asked: number
   since: number
   waited: number
 }
 
-/** Follows the messages of a server. */
+/** Traces the messages that a server receives and sends. */
 class Recorder implements Tracer {
   readonly process: string
   readonly lines: LogLine[] = []
@@ -83,7 +83,7 @@ class Recorder implements Tracer {
     this.#write(work, `${tag} is done`, millis - waited)
   }
 
-  /** Only what is done for somebody's request is worth a line. */
+  /** Writes a log line, unless the work belongs to no client request. */
   #write(work: Work, says: string, own: number | null): void {
     const { request, line: before, isKept } = work
     if (request === "") return
@@ -94,23 +94,23 @@ class Recorder implements Tracer {
     const [number, time, clock] = [++this.#number, wall(), this.#clock]
     work.line = { process, number, cause, request, says, time, clock, isKept, own }
     this.lines.push(work.line)
-    // There is room for so many; then the oldest go.
+    // The buffer is bounded, and drops its oldest line.
     if (this.lines.length > keeps) this.lines.shift()
   }
 }
 
 interface RecorderOptions {
   readonly id: string
-  /** The steady clock and the time of day, in milliseconds. */
+  /** The monotonic clock and the wall clock, in milliseconds. */
   readonly now: () => number
   readonly wall: () => number
-  /** Whether the trace of a request is kept. */
+  /** Whether the trace of a request is sampled. */
   readonly isSampled: (request: string) => boolean
   readonly keeps: number
   readonly tookSo: (took: { readonly process: string; readonly millis: number }) => void
 }
 
-/** It never ends. `tookSo` is told how long each request took. */
+/** Runs the agent forever. It calls `tookSo` with the latency of each request. */
 export const agent = Effect.fnUntraced(function* (
   { id, nodes, design, parameters: { keeps, sample, interval } }: NodeSelf,
   tookSo: RecorderOptions["tookSo"] = () => {},

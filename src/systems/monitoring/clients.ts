@@ -13,7 +13,7 @@ interface Order {
   readonly path: readonly string[]
   readonly called: number
   returned?: number
-  /** Whether it succeeded, and no fault was in force meanwhile. */
+  /** Whether the order succeeded with no fault active. */
   isClean?: boolean
 }
 
@@ -75,7 +75,7 @@ const latencyOf = ({ called, returned = Number.POSITIVE_INFINITY }: Order): numb
 
 const sum = (all: readonly (number | null)[]): number => all.reduce<number>((total, each) => total + (each ?? 0), 0)
 
-/** The dashboard covers so many intervals. */
+/** The number of intervals that the dashboard covers. */
 const shown = 10
 
 export const clients = {
@@ -107,7 +107,7 @@ export const clients = {
     (watch) => {
       const { orders, calm, due, pause, servers } = ordersSent(watch)
       watch.on(answers(Monitoring, "servers"), ({ answer }, at) => {
-        // After a fault, an agent must report and the collector must look before a row is up to date.
+        // After a fault, a row is up to date only once the agent has reported and the collector has run a health check.
         const settling = 3 * pause
         if (calm() < settling) return
         const window = (shown + 3) * pause

@@ -1,27 +1,30 @@
-/** The collector hears of every server, looks at what it has heard once in a while, shows it, and wakes somebody. */
+/**
+ * The collector. It receives the agents' reports, checks each server's health periodically, updates the dashboard and
+ * fires alerts.
+ */
 import * as Effect from "effect/Effect"
 import { add, memory, monotonicClock, percentile, record, serve, since, total } from "#kit"
 import type { NodeSelf } from "./design.ts"
 import { Alerted, Collector, type LogLine, Looked, type Report, type ServerRow } from "./protocol.ts"
 
-/** Above so many per cent a processor is too busy. */
+/** The CPU usage, in percent, above which a server is unhealthy. */
 const limit = 90
-/** For how many looks in a row a server is ill before somebody is woken. */
+/** For how many check intervals a server must be unhealthy before an alert fires. */
 const patience = { "for-duration": 10, "each-sample": 0, daily: Number.POSITIVE_INFINITY }
-/** The dashboard shows what was counted during so many looks. */
+/** The number of check intervals that the dashboard covers. */
 const shownLooks = 10
 
 const nothing: Report = { process: "", lines: [], took: [], own: [], failed: 0, processor: 0 }
 
-/** What is known of a server. */
+/** The collector's state for one server. */
 class Known {
   readonly id: string
   lines: readonly LogLine[] = []
   last = nothing
   heardAt = Number.NEGATIVE_INFINITY
-  /** When its process was first heard of. */
+  /** When the first report of the current process arrived. */
   upSince = 0
-  /** What was known at the last looks, the oldest first. */
+  /** The latest report at each recent check, oldest first. */
   looks: Report[] = []
   lookedAt = 0
   illSince: number | undefined = undefined
@@ -43,7 +46,7 @@ class Known {
     return report.lines.at(-1)?.number ?? known
   }
 
-  /** How it is, where reports come every so many milliseconds, and not quite as regularly as looks. */
+  /** The server's health. `pause` is the reporting interval in milliseconds; a report may be half an interval late. */
   state(time: number, pause: number): ServerRow["is"] {
     if (time - this.heardAt > 1.5 * pause) return "silent"
     return this.last.processor > limit ? "busy" : "well"
@@ -73,7 +76,7 @@ export const sayRow = (row: ServerRow): string => `${row.server} ${told(row)}`
 
 export const Dashboard = memory<string, ServerRow, ServerRow>("servers")
 
-/** What is missing before the last line of each process. */
+/** The number of missing log lines before the last line of each process. */
 const missing = (lines: readonly LogLine[]): Readonly<Record<string, number>> =>
   Object.fromEntries(
     [...Map.groupBy(lines, ({ process }) => process)].map(([process, own]) => [
@@ -96,7 +99,7 @@ export const collector = ({ nodes, others, design, parameters: { interval } }: N
         const state = server.state(time, pause)
         const isWell = state === "well"
         yield* record(Looked, { server: server.id, isWell })
-        // Of the time in which nobody looked nobody knows anything.
+        // A gap between checks resets the unhealthy period, because the server's state during the gap is unknown.
         if (isWell || time - server.lookedAt > 2 * pause) server.illSince = undefined
         if (!isWell) server.illSince ??= time
         server.lookedAt = time

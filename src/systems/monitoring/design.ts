@@ -1,4 +1,4 @@
-/** How metrics, logs, alerts and traces can be kept, and what each way costs. */
+/** The design choices for metrics, logs, alerts and traces, and the invariants that each flawed value violates. */
 export const designs = {
   aggregate: {
     description: "How does the dashboard combine the latencies of many servers into one p99?",
@@ -56,7 +56,7 @@ export const designs = {
 
 type Designs = typeof designs
 
-/** What a node knows of itself. */
+/** The configuration that a node receives. */
 export interface NodeSelf {
   readonly id: string
   readonly index: number

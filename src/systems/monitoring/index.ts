@@ -1,10 +1,11 @@
 /**
- * Metrics, logs, alerts and traces of a few servers, and what a dashboard makes of them (004:657 to 850).
+ * Metrics, logs, alerts and traces of a few servers, and the dashboard that shows them (004:657 to 850).
  *
- * Guarantees: a percentile covers all requests; the log is in causal order and reports its gaps; an alert fires only for a lasting
- * problem, and for every such problem. Without faults, the log, the dashboard and the traces show the orders that clients sent.
+ * Guarantees: a percentile covers all requests; the log is in causal order and reports its gaps; an alert fires only
+ * for a lasting problem, and for every such problem. Without faults, the log, the dashboard and the traces show the
+ * orders that clients sent.
  * Does not guarantee: data for the time in which the collector was down, or that log lines survive a crash.
- * Breaks when: percentiles are averaged, lines are ordered by clocks that differ, or each sample wakes somebody.
+ * Breaks when: percentiles are averaged, log lines are ordered by skewed clocks, or a single sample fires an alert.
  */
 import {
   type At,
@@ -52,7 +53,7 @@ const healthChecks = (watch: Watch, see: (name: string, isWell: boolean, at: At)
   })
 }
 
-/** For how many looks a server has been ill, as far as there was no gap between them. */
+/** Tracks how long each server has been unhealthy, over consecutive checks without a gap. */
 const illness = (watch: Watch, see: Parameters<typeof healthChecks>[1]) => {
   const { on, parameters } = watch
   const pause = (parameters.interval ?? 0) * 1000
@@ -68,13 +69,13 @@ const illness = (watch: Watch, see: Parameters<typeof healthChecks>[1]) => {
   return (name: string, time: number) => (time - (looks.get(name)?.illSince ?? time)) / pause
 }
 
-/** Lines that stand before their cause. */
+/** The number of log lines that appear before their cause. */
 const early = (lines: readonly LogLine[]): number => {
   const places = new Map(lines.map((line, place) => [nameOf(line), place]))
   return lines.filter(({ cause }, place) => (places.get(cause ?? "") ?? -1) > place).length
 }
 
-/** Traces of which anything is kept, and those that are whole. */
+/** Counts the traces with at least one sampled line, and those that are complete. */
 const traces = (lines: readonly LogLine[]): { readonly kept: number; readonly whole: number } => {
   const all = [...Map.groupBy(lines, ({ request }) => request).values()]
   const kept = all.filter((own) => own.some(({ isKept }) => isKept))
@@ -88,7 +89,7 @@ const sumOf = (all: readonly number[]): number => all.reduce((sum, each) => sum 
 
 const logs = answers(Monitoring, "log").map(({ answer }) => answer)
 
-/** When somebody asked for something last. */
+/** Returns a function that gives the time of the last call with this tag. */
 const lastCall = (on: Watch["on"], tag: "order" | "log" | "p99"): (() => At | undefined) => {
   let last: At | undefined
   on(calls(Monitoring, tag), (_, at) => {

@@ -1,11 +1,11 @@
-/** The dashboard as the screen shows it. */
+/** The dashboard's state for the terminal UI. */
 import { held, listen, type NodePicture, type Picture, type PictureContext, pictureOf } from "#kit"
 import type { Entry } from "#world"
 import { Dashboard, told } from "./collector.ts"
 import type { ServerRow } from "./protocol.ts"
 
 const urgency = { silent: 2, busy: 1, well: 0 }
-/** Who needs somebody most. */
+/** Sorts servers by urgency, the worst first. */
 const worstFirst = (one: ServerRow, other: ServerRow): number =>
   urgency[other.is] - urgency[one.is] || other.processor - one.processor || other.own - one.own
 

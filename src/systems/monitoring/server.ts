@@ -1,4 +1,4 @@
-/** A server that writes orders down, and has the next ones do the rest. */
+/** A monitored server. It logs each order to disk and forwards it to the next server. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
@@ -14,7 +14,7 @@ export const Server = RpcGroup.make(Rpc.make("handle", { payload: { hops: Schema
 
 const Orders = journal("/orders", Schema.String)
 
-/** How much of a processor is in use changes all the time: nothing is wrong, and nobody is to be woken. */
+/** CPU usage fluctuates within this range during normal operation, which must not fire an alert. */
 const [least, most] = [0.6, 0.935]
 
 export const server = (self: NodeSelf) =>

@@ -1,6 +1,6 @@
 /**
- * A broker: partitions on a replicated log. The one that leads hands out batches, keeps idle readers waiting, and gives up whoever has
- * been silent for too long. Who reads what is in the log; who was heard when is not.
+ * A broker, which keeps the partitions on a replicated log. The leader serves batches, long-polls idle consumers, and
+ * expires consumers whose session times out. Group membership is replicated; heartbeat times are not.
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
@@ -11,10 +11,10 @@ import type { Place } from "./design.ts"
 import { type Command, Partitions } from "./partitions.ts"
 import { type Batch, Broker, IllegalGeneration } from "./protocol.ts"
 
-/** A reader waits so long for entries, in milliseconds, and is given up when it was silent for so long. */
+/** The long-poll duration and the session timeout of a consumer, in milliseconds. */
 const hold = 500
 const session = 900
-/** Between two looks at who is silent. */
+/** The interval between checks for expired sessions, in milliseconds. */
 const look = 100
 
 type Answer = Effect.Effect<Batch | null, IllegalGeneration>
@@ -30,12 +30,15 @@ export const broker = ({ id, nodes, parameters, design, bootstrap, replaced }: P
       Broker,
       (log: Commands<Command>): Service<RpcGroup.Rpcs<typeof Broker>, Command> => {
         let partitions = found()
-        /** When each reader was last heard, in the epoch of this leader: under another one everybody gets time to be heard. */
+        /**
+         * The time of each consumer's last request in this epoch. A new leader gives every consumer a full session
+         * timeout.
+         */
         const heard = new Map<string, number>()
         let epoch = 0
         const waiting = new Map<string, (answer: Answer) => void>()
 
-        /** Answers whoever waits for what has just been appended; all of them once the partitions are shared out anew. */
+        /** Responds to the long polls that have new entries. After a rebalance (`isOver`), it fails all of them. */
         const answer = (isOver: boolean) => {
           for (const [reader, resume] of waiting) {
             const batch = partitions.next(reader)

@@ -1,4 +1,4 @@
-/** The choices of those who write and read a log in partitions. */
+/** The parameters and design choices of the partitioned log. */
 import type { Self } from "#kit"
 
 export const parameters = {

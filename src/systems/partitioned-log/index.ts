@@ -1,12 +1,13 @@
 /**
- * A log in partitions (Kreps, Narkhede and Rao, 2011, "Kafka"): entries of one key are read in the order in which they were written, by
- * whichever reader has the partition just then.
+ * A partitioned log (Kreps, Narkhede and Rao, 2011, "Kafka"). The consumer that currently owns a partition reads the
+ * entries of each key in the order in which they were written.
  *
- * Guarantees: an acknowledged entry survives the loss of any broker, and is read; a partition is read without a gap; what consumers
- * have processed of a partition, followed by its backlog, is a linearizable list.
- * Does not guarantee: that an entry is read only once, or an order among partitions.
- * Breaks when: the leader answers from memory (`acks=leader`), an offset is committed before its effect (`offsets=before-effect`), readers
- * begin at the end (`reset=latest`), or an old reader is not stopped (`fence=none`).
+ * Guarantees: an acknowledged entry survives the loss of any broker, and is read; a partition is read without a gap;
+ * what consumers have processed of a partition, followed by its backlog, is a linearizable list.
+ * Does not guarantee: exactly-once delivery, or an order across partitions.
+ * Breaks when: the leader acknowledges from memory (`acks=leader`), an offset is committed before its effect
+ * (`offsets=before-effect`), consumers start at the end (`reset=latest`), or an old consumer is not fenced
+ * (`fence=none`).
  */
 import * as Effect from "effect/Effect"
 import { LinearizabilityMonitor, listAppend } from "#consistency"
@@ -36,7 +37,7 @@ import { database, reader } from "./readers.ts"
 interface Position {
   readonly generation: number
   readonly next: number
-  /** The furthest that anybody has come. */
+  /** The highest offset that any consumer has reached. */
   readonly furthest: number
   readonly at: At
 }
@@ -107,7 +108,7 @@ export const partitionedLog = defineSystem({
       "Each partition is consumed in order without gaps, and never by an older group generation after a newer one.",
       ({ on, check }) => {
         const positions = new Map<number, Position>()
-        /** What each generation has read of each partition last. */
+        /** The last read of each partition by each generation. */
         const latest = new Map<string, Step>()
         on(effects, ({ entry, partition, offset, generation }, at) => {
           const before = positions.get(partition) ?? { generation: 0, next: 0, furthest: 0, at }
@@ -125,7 +126,7 @@ export const partitionedLog = defineSystem({
             ],
           }))
           latest.set(`${partition} ${generation}`, [at, who])
-          // Whoever takes over begins at the last commit, which may lie before what was done, but never behind it.
+          // A new owner resumes at the last commit, so it may repeat entries but must not skip any.
           const fits = offset === next || (generation > before.generation && offset <= furthest)
           check(fits, () => `${who}, but offset ${next} was next`, before.at)
         })
@@ -167,6 +168,6 @@ export const partitionedLog = defineSystem({
     ),
   },
   quorum: "broker",
-  // One node of all may be away: a majority of brokers is left, and whoever stands alone comes back.
+  // One node may be down at a time: a majority of brokers remains, and unreplicated nodes restart.
   tolerates: { absent: 1, damaged: 1, drift: 200_000, jump: 10_000_000 },
 })

@@ -1,7 +1,7 @@
 /**
- * A log in partitions, and the readers who share them: entries of one key are in one partition, in the order in which they
- * were appended. Whenever a reader comes or goes, partitions are shared out anew and the generation counts one more, so
- * that a reader which has not heard of it can be told from whoever reads on. Every broker holds the same.
+ * The brokers' replicated state machine: the partitions and their consumer group. All entries of a key are in one
+ * partition, in append order. When a consumer joins or leaves, the group rebalances and its generation increases,
+ * which makes stale consumers detectable.
  */
 import type * as Effect from "effect/Effect"
 import type { recorder } from "#kit"
@@ -15,13 +15,13 @@ export type Command =
 
 type Design = Pick<Place["design"], "fence" | "reset">
 
-/** Entries of a partition in one batch. */
+/** The maximum number of entries in a batch. */
 const batch = 3
 
 export class Partitions {
   readonly #record: Effect.Success<typeof recorder>
   readonly #design: Design
-  /** The entries of each partition, and up to which offset they are done. */
+  /** The entries and the committed offset of each partition. */
   readonly #logs: string[][]
   readonly #committed: number[]
   readonly #known = new Set<string>()
@@ -69,7 +69,7 @@ export class Partitions {
     return this.#logs[partition]?.slice(this.#committed[partition]) ?? []
   }
 
-  /** What a reader should read next, of the first of its partitions that has something. */
+  /** The next batch for a consumer, from the first of its partitions that has a backlog. */
   next(reader: string): Batch | undefined {
     const place = [...this.readers].indexOf(reader)
     if (place < 0) return undefined

@@ -1,4 +1,4 @@
-/** What brokers and the database are asked, and what they have done. */
+/** The RPCs and facts of the brokers and the database. */
 
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
@@ -11,15 +11,15 @@ const partition = Schema.Int
 const offset = Schema.Int
 const generation = Schema.Int
 
-/** The partitions have been shared out anew: whoever hears this joins again. */
+/** The group has rebalanced, so the consumer must rejoin. */
 export class IllegalGeneration extends Schema.TaggedError<IllegalGeneration>()("IllegalGeneration", {}) {}
 const errors = Schema.Union([NotLeader, IllegalGeneration])
 
-/** What a reader gets: entries of a partition, the first of them at this offset. */
+/** Consecutive entries of a partition, starting at `offset`. */
 export const Batch = Schema.Struct({ partition, offset, entries: Schema.Array(Schema.String) })
 export type Batch = typeof Batch.Type
 
-/** Where the brokers' log holds what a producer wrote. */
+/** The position of an appended entry in the brokers' replicated log. */
 const Appended = Schema.Struct({ wrote: Schema.Struct({ epoch: Schema.Int, lsn: Schema.Int }) })
 
 const key = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 4 }))
@@ -33,23 +33,23 @@ export const Producer = RpcGroup.make(
 )
 
 export const Broker = RpcGroup.make(
-  /** `id` names the entry: appended again, it is there once. */
+  /** Appends an entry. `id` is its idempotency key. */
   Rpc.make("append", { payload: { id: Schema.String, key: Schema.Int }, success: Appended, error: NotLeader }),
-  /** A reader joins those who share the partitions. */
+  /** Adds the caller to the consumer group, and returns the generation. */
   Rpc.make("join", { success: generation, error: NotLeader }),
-  /** Waits a moment for entries, and answers null where none came. */
+  /** Long-polls for entries. Returns null if none arrive in time. */
   Rpc.make("fetch", { payload: { generation }, success: Schema.NullOr(Batch), error: errors }),
-  /** Everything before this offset is done. */
+  /** Marks all entries before `offset` as processed. */
   Rpc.make("commit", { payload: { generation, partition, offset }, error: errors }),
   /** Returns the entries from the committed offset on. */
   Rpc.make("backlog", { payload: { partition }, success: Entries, error: NotLeader }),
 )
 
-/** The effect of an entry, and the generation of whoever has read it. */
+/** The effect of an entry, with the generation of the consumer that processed it. */
 const Effect = Schema.Struct({ entry: Schema.String, partition, offset, generation })
 export const Effects = journal("/effects", Effect)
 
-/** A later generation has written in that partition. */
+/** The write is rejected because a later generation has written to the partition. */
 export class Fenced extends Schema.TaggedError<Fenced>()("Fenced", {}) {}
 
 export const Database = RpcGroup.make(
@@ -60,7 +60,7 @@ export const Database = RpcGroup.make(
 
 /** A broker has put an entry into a partition. */
 export const Placed = Schema.TaggedStruct("Placed", { entry: Schema.String, partition, offset })
-/** The partitions were shared out among these readers. */
+/** The partitions were reassigned among these consumers. */
 export const Rebalanced = Schema.TaggedStruct("Rebalanced", { generation, readers: Schema.Array(Schema.String) })
 export const Committed = Schema.TaggedStruct("Committed", { partition, offset })
 

@@ -1,15 +1,15 @@
-/** Who reads the partitions, and the database that the effects go to. */
+/** The consumers, and the database that stores their effects. */
 import * as Effect from "effect/Effect"
 import { client, serve } from "#kit"
 import type { Place } from "./design.ts"
 import { type Batch, Broker, Database, Effects, Fenced } from "./protocol.ts"
 
-/** A reader waits so long for an answer, in milliseconds: brokers keep it waiting a little less. */
+/** The consumer's timeout, in milliseconds. It is slightly longer than the broker's long poll. */
 const timeout = 700
 
 /**
- * Takes a batch, makes its effects durable, and commits the offset behind it. Whoever takes the partition over begins at the last
- * commit, so what was done and not committed is done again, in the same order.
+ * A consumer. It fetches a batch, makes its effects durable, and then commits the offset. The next owner of the
+ * partition resumes at the last commit, so it repeats uncommitted entries in the same order.
  */
 export const reader = ({ nodes, design, parameters }: Place) => {
   const broker = client(Broker, nodes.broker, { timeout })
@@ -21,7 +21,7 @@ export const reader = ({ nodes, design, parameters }: Place) => {
       yield* database.write({ entry, partition, offset: offset + nth, generation })
     }
   })
-  /** Reads until the partitions are no longer its own. */
+  /** Joins the group and consumes until the next rebalance or error. */
   const join = Effect.fnUntraced(function* () {
     const generation = yield* broker.join()
     for (;;) {
@@ -37,7 +37,7 @@ export const reader = ({ nodes, design, parameters }: Place) => {
   return Effect.forkScoped(Effect.forever(Effect.ignore(Effect.suspend(join))))
 }
 
-/** Takes an effect once for each generation, and none of a generation that a later one has followed. */
+/** The database. It stores an effect at most once per generation, and can fence off older generations. */
 export const database = ({ design, parameters }: Place) =>
   serve(
     Database,

@@ -1,13 +1,14 @@
 /**
- * A shop that has grown up: its customers find it by a name that leads to the nearest region, and a server there carries each
- * order through a sharded store, a queue and a log of events, and shows the page that a view has made of it. Pictures come from the
- * nearest edge, and stocks through a cache. It keeps nothing itself: it uses the other systems of its run.
+ * A web shop composed of other systems. GeoDNS routes each customer to the nearest region. A server there writes each
+ * order to a sharded store, a queue and an event log, and returns the page from a projection. Images come from a CDN,
+ * and stock levels from a cache. The shop itself is stateless.
  *
- * Guarantees: an order that was confirmed is in the store, in the queue and in the log; and the page that confirms it shows it,
- * with the total of all orders for the same payment. Customers get the region, picture and stock that the other systems returned.
- * Does not guarantee: that an order which got no answer has not been placed, or that half of one is undone.
- * Breaks when: a customer is told before the other systems were asked (`confirm=at-once`), or the page comes through a session
- * that has not seen the order (`page=other-session`).
+ * Guarantees: a confirmed order is in the store, the queue and the log. The confirmation page shows it, with the
+ * total of all orders for the same payment. Customers get the region, image and stock that the other systems
+ * returned.
+ * Does not guarantee: that an order without a response was not placed, or that a partial order is rolled back.
+ * Breaks when: the server confirms before calling the other systems (`confirm=at-once`), or reads the page through a
+ * session that has not seen the order (`page=other-session`).
  */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
@@ -41,7 +42,7 @@ import {
 import { everyRegion } from "#systems/geodns"
 import { counterexamples } from "./counterexamples.ts"
 
-/** What is asked of the other systems. */
+/** The RPCs that the shop uses from the other systems. */
 const Names = RpcGroup.make(Rpc.make("visit", { success: Schema.Struct({ region: Schema.String }) }))
 const Store = RpcGroup.make(Rpc.make("put", { payload: { key: Schema.Int } }))
 const Orders = RpcGroup.make(Rpc.make("order", { payload: { declines: Schema.String } }))
@@ -70,12 +71,12 @@ const Pictures = RpcGroup.make(
 const Stocks = RpcGroup.make(
   Rpc.make("read", { payload: { player: Schema.Int }, success: Schema.Struct({ cache, score: Schema.Int }) }),
 )
-/** In the order in which an order comes to them. */
+/** The systems that store an order, in the order in which they are called. */
 const stages = ["store", "orders", "events"]
 
 /** The position of an order's event, the position of the view, and the page that the view returned; 0 and "" before the requests. */
 const sightings = { position: Schema.Int, shown: Schema.Int, page: Schema.String }
-/** Whether something was cached, and how many milliseconds it took. */
+/** Whether a load was a cache hit, and its latency in milliseconds. */
 const Loaded = Schema.Struct({ cache, millis: Schema.Int })
 const Stock = Schema.Struct({ ...Loaded.fields, count: Schema.Int })
 const Server = RpcGroup.make(
@@ -84,11 +85,11 @@ const Server = RpcGroup.make(
 )
 const Shop = RpcGroup.make(
   Rpc.make("order", { success: Schema.Struct({ region: Schema.String, ...sightings }) }),
-  /** A customer looks at a product. */
+  /** Loads a product's image and stock level. */
   Rpc.make("browse", { success: Schema.Struct({ picture: Loaded, stock: Stock }) }),
 )
 
-/** Which in a row an operation is: that decides what it is about. A few of everything, so that customers meet. */
+/** The sequence number of an operation, which selects its item. There are few items, so that customers contend. */
 const nthOf = (id: string): number => Number(/\d+/.exec(id)?.[0] ?? 0)
 
 /** What an operation orders or looks at. Clients of the event log use payments 0 to 3, so only the shop writes to these. */
@@ -97,7 +98,7 @@ const itemOf = (id: string) => {
   return { key: nth % 8, payment: 4 + (nth % 4), product: nth % 3, euros: 5 + (nth % 1000) }
 }
 
-/** Says how many milliseconds something took. */
+/** Adds the duration of `effect`, in milliseconds, to its result. */
 const timed = Effect.fnUntraced(function* <A, E, R>(effect: Effect.Effect<A, E, R>) {
   const now = yield* monotonicClock
   const began = now()
@@ -105,7 +106,7 @@ const timed = Effect.fnUntraced(function* <A, E, R>(effect: Effect.Effect<A, E, 
   return { ...result, millis: Math.round(now() - began) }
 })
 
-/** How much sooner customers have what was cached than what was not, in milliseconds on average. */
+/** The mean latency that a cache hit saves compared with a miss, in milliseconds. */
 const saved = (what: "picture" | "stock") =>
   latest(
     answers(Shop, "browse").mapAccum(
@@ -124,11 +125,11 @@ const saved = (what: "picture" | "stock") =>
     "ms",
   )
 
-/** How long a server waits for another system, which has deadlines of its own; and a customer for a server. */
+/** The server's timeout for other systems, which have their own deadlines, and the customer's timeout for a server. */
 const patience = { timeout: "6 seconds" } as const
 const customers = { timeout: "20 seconds" } as const
 
-/** A system that has just taken an order, and which. */
+/** Each successful response from another system: the request id and the system's name. */
 const taken = deliveries.map(({ from, message }) => {
   if ((message as Forwarded | undefined)?._tag !== "Forwarded") return undefined
   const { id, outcome } = message as Forwarded & { readonly outcome: { readonly _tag: string } }
@@ -225,7 +226,7 @@ export const shop = defineSystem({
         const page = neighbour(Events, through("events", design.page === "same-session" ? index : index + 1), patience)
         const stocks = neighbour(Stocks, through("cache"), patience)
 
-        /** Hands an order to the queue and to the log of events, and shows it. */
+        /** Writes an order to the queue and the event log, then reads its page. */
         const complete = Effect.fnUntraced(function* (id: string) {
           const { payment, product, euros } = itemOf(id)
           yield* orders.order({ declines: "" }, id)
@@ -309,7 +310,7 @@ export const shop = defineSystem({
     "confirmed-orders-are-shown": always(
       "The confirmation page for an order includes that order.",
       ({ on, check }) => {
-        /** Where servers were told that the log has an event, and what the view shows. */
+        /** When the event log acknowledged each order. */
         const told = new Map<string, At>()
         on(taken, ({ id, stage }, at) => void (stage === "events" && told.set(id, at)))
         on(answers(Shop, "order"), ({ id, answer: { position, shown } }, at) => {
@@ -432,6 +433,6 @@ export const shop = defineSystem({
         `picture ${picture.cache} ${picture.millis} ms, stock ${stock.cache} ${stock.millis} ms`,
     },
   ),
-  // A server keeps nothing: all may be away for a while.
+  // Servers are stateless, so all of them may be down or lose their disks.
   tolerates: { damaged: 4, damages: ["wipe", "rot", "misdirect", "lie"], drift: 100_000, jump: 3_600_000_000 },
 })

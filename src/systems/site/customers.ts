@@ -1,4 +1,4 @@
-/** Everybody who visits the site, and the pictures that are kept in their cities. */
+/** The load generator for all visitors of the site, and the CDN caches in their cities. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import { client, monotonicClock, record, wholeOf } from "#kit"
@@ -8,15 +8,15 @@ import { type Design, planOf } from "./plan.ts"
 import { Asked, type Crowd, Region, Unserved } from "./protocol.ts"
 import { slice } from "./work.ts"
 
-/** How long a browser waits before it tries the site's other address, in milliseconds. */
+/** How long a browser waits before it fails over to the site's other address, in milliseconds. */
 const secondAddress = 250
 const cities = 4
 
-/** The pictures that each city has: for a day after somebody there has wanted them. */
+/** The CDN cache of each city. It keeps an image for 24 hours after its last request. */
 class Nearby {
   readonly #wanted = new Int32Array(cities * products).fill(Number.NEGATIVE_INFINITY)
 
-  /** Whether a city has a picture that somebody wants at an hour (since the first day's midnight); from then on it does. */
+  /** Requests an image and returns whether it was cached. `hour` counts from the start of the model's calendar. */
   want(hash: number, hour: number): boolean {
     const place = (hash % cities) * products + productOf(hash)
     const isThere = hour - (this.#wanted[place] as number) <= 24
@@ -34,7 +34,7 @@ export const customers = Effect.fnUntraced(function* (design: Design, firstDay: 
   const whole = (average: number) => wholeOf(average, join(seed, drawn++))
   const isNearby = (hour: number) => nearby.want(join(~seed, wanted++) >>> 0, hour)
 
-  /** What people ask of a region within a slice, whole requests that are as many as they should be on average. */
+  /** The requests to one region in one slice. Counts are rounded to integers in a way that preserves the mean rate. */
   const crowdOf = (day: number, at: number): Crowd & { readonly nearby: number } => {
     const hour = Math.floor(at / hourMillis)
     const wishes = wishesOf(day, hour)
@@ -48,7 +48,7 @@ export const customers = Effect.fnUntraced(function* (design: Design, firstDay: 
     return { day, hour, at, pictures: pictures - near, pages, searches, orders, late: 0, nearby: near }
   }
 
-  /** Their browsers try one region after the other. */
+  /** Sends a batch to its home region, and fails over to the other regions in turn. */
   const send = Effect.fnUntraced(function* ({ nearby: near, ...crowd }: ReturnType<typeof crowdOf>, home: number) {
     const { day, hour, pictures, pages, searches, orders } = crowd
     const requests = pictures + pages + searches + orders
@@ -65,7 +65,7 @@ export const customers = Effect.fnUntraced(function* (design: Design, firstDay: 
   })
 
   const dayAt = (time: number) => firstDay + Math.floor(time / dayMillis)
-  // What people wanted the day before is in their cities.
+  // Pre-warm the CDN with the previous day's requests.
   const before = Array.from({ length: 24 }, (_, hour) => wishesOf(dayAt(now()) - 1, hour).pictures)
   const latest = 24 * firstDay + Math.floor(now() / hourMillis) - 1
   if (design.cdn === "yes")

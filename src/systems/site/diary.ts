@@ -1,4 +1,4 @@
-/** What became of each day: a run of the site, read off its trace. */
+/** Daily and hourly statistics of a run of the site, derived from its trace. */
 import { facts, listen, merge } from "#kit"
 import type { Entry } from "#world"
 import { type Cause, causes, type Place, places } from "./growth.ts"
@@ -8,23 +8,23 @@ import { Asked, Worked } from "./protocol.ts"
 export interface HourTold {
   readonly requests: number
   readonly orders: number
-  /** How many were slow or failed, by cause. */
+  /** The number of slow or failed requests, by cause. */
   readonly lost: Readonly<Partial<Record<Cause, number>>>
-  /** The busy share of each place; of the busiest one, where there are several. */
+  /** The utilization of each resource, from 0 to 1. With several regions, it is the maximum. */
   readonly busy: Readonly<Record<Place, number>>
 }
 
 export interface DayTold {
   readonly day: number
   readonly hours: readonly HourTold[]
-  /** The worst cause: how many requests it cost, and the hour in which that was plain to see. */
+  /** The cause that lost the most requests, their number, and the hour in which the problem became evident. */
   readonly worst: { readonly cause: Cause; readonly lost: number; readonly hour: number }
-  /** Whether the site has failed: no fault of the world counts. */
+  /** Whether the site failed on this day. Losses from injected faults do not count. */
   readonly isFailed: boolean
-  /** Mean milliseconds that a server works on a page, and the database on a search. */
+  /** The mean service time of a page on a server, and of a search in the database, in milliseconds. */
   readonly page: number
   readonly search: number
-  /** The share of pages that were in the cache, and of pictures that were in the customer's city. */
+  /** The hit rates of the page cache and of the CDN, from 0 to 1. */
   readonly cached: number
   readonly nearby: number
 }
@@ -33,7 +33,7 @@ const idle = Object.fromEntries(places.map((place) => [place, 0])) as Readonly<R
 const nobody: HourTold = { requests: 0, orders: 0, lost: {}, busy: idle }
 const nothing = { pages: 0, cached: 0, making: 0, searches: 0, searching: 0, pictures: 0, nearby: 0 }
 
-/** A day that goes on. */
+/** The running totals of one day. */
 interface Page {
   readonly hours: HourTold[]
   sums: Readonly<typeof nothing>
@@ -41,7 +41,7 @@ interface Page {
 
 const told = merge(facts(Asked, Worked), losses)
 
-/** The sums with more of some of them. */
+/** Adds `more` to the totals. */
 const plus = (sums: Page["sums"], more: Partial<Page["sums"]>): Page["sums"] => {
   const all = { ...sums }
   for (const name of Object.keys(sums) as (keyof typeof sums)[]) all[name] += more[name] ?? 0
@@ -49,11 +49,11 @@ const plus = (sums: Page["sums"], more: Partial<Page["sums"]>): Page["sums"] => 
 }
 
 export class Diary {
-  /** Shows it an entry of the trace. */
+  /** Processes one trace entry. */
   readonly see: (entry: Entry) => void
   readonly #pages = new Map<number, Page>()
 
-  /** `name` tells the nodes by their numbers. */
+  /** `name` maps a node's number to its name. */
   constructor(name: (node: number) => string) {
     this.see = listen(told, name, (each) => {
       const page = this.#pageOf(each.day)
@@ -83,7 +83,7 @@ export class Diary {
     return page
   }
 
-  /** A day as it was up to now. */
+  /** The statistics of a day so far. */
   day(day: number): DayTold {
     const { hours, sums } = this.#pageOf(day)
     const own = causes.filter((cause) => cause !== "faults")

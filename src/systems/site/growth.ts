@@ -1,24 +1,24 @@
 /**
- * How a site grows: twice as many requests every day. One second of each hour is played, at its true rate, so that a day takes 24
- * seconds.
+ * The site's traffic model: requests double every day. Each hour is simulated as 1 s at its true request rate, so a
+ * day takes 24 s.
  */
 
 export const lastDay = 12
-/** Requests a second, on average over a day. */
+/** The mean request rate of a day, in requests per second. */
 export const rateOf = (day: number): number => 25 * 2 ** (day - 1)
 
-/** How busy each hour is; the mean is 1. */
+/** The relative traffic of each hour; the mean is 1. */
 export const busyness: readonly number[] = [
   4, 3, 2, 2, 2, 3, 5, 7, 9, 10, 10, 11, 12, 11, 10, 10, 11, 13, 16, 18, 19, 17, 12, 7,
 ].map((each) => (each * 24) / 222)
 
-/** Milliseconds that an hour takes, and a day. */
+/** The simulated length of an hour and of a day, in milliseconds. */
 export const hourMillis = 1000
 export const dayMillis = 24 * hourMillis
 /** A new release starts at 15:00. */
 export const releaseHour = 15
 
-/** What people ask for. */
+/** The request rate of each kind, per second. */
 export interface Wishes {
   readonly pictures: number
   readonly pages: number
@@ -26,7 +26,10 @@ export interface Wishes {
   readonly orders: number
 }
 
-/** Requests a second in an hour of a day. A newsletter at eight brings pictures, and lunch brings orders. */
+/**
+ * The request rates in an hour of a day. A newsletter at 8:00 causes a peak of images, and lunchtime a peak of
+ * orders.
+ */
 export const wishesOf = (day: number, hour: number): Wishes => {
   const rate = rateOf(day) * (busyness[hour] as number)
   return {
@@ -37,10 +40,12 @@ export const wishesOf = (day: number, hour: number): Wishes => {
   }
 }
 
-/** How many products the shop sells. Their pictures and pages are looked at as Zipf has it: the second half as often as the first. */
+/**
+ * The number of products. Popularity follows Zipf's law: the second product gets half as many requests as the first.
+ */
 export const products = 1000
 
-/** What people look at, for 14 random bits. */
+/** A lookup table from 14 random bits to a Zipf-distributed product. */
 const popular = (() => {
   let total = 0
   for (let each = 1; each <= products; each++) total += 1 / each
@@ -52,10 +57,10 @@ const popular = (() => {
   })
 })()
 
-/** The product that somebody looks at, by a hash. */
+/** Picks a Zipf-distributed product from a 32-bit hash. */
 export const productOf = (hash: number): number => popular[hash >>> 18] as number
 
-/** What a request can lose its time to, or fail for; `faults` are those of the world, which no remedy of the site ends. */
+/** The causes of slow or failed requests. `faults` stands for injected faults, which no design choice fixes. */
 export const causes = [
   "pictures",
   "pages",
@@ -70,6 +75,6 @@ export const causes = [
 ] as const
 export type Cause = (typeof causes)[number]
 
-/** Where the site can be full. */
+/** The resources that can saturate. */
 export const places = ["line", "servers", "database", "disk", "mail"] as const
 export type Place = (typeof places)[number]

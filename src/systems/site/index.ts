@@ -1,10 +1,11 @@
 /**
- * A shop that grows: twice as many requests every day, from one server to many regions (000:14–116, 004:20–60).
+ * A shop whose traffic doubles every day, and which grows from one server to two regions (000:14–116, 004:20–60).
  *
- * Guarantees: whatever is full, or away, costs fewer than a hundred requests a day. Every request is served or counted as lost, and
- * the orders of recorded customers are durable and numbered in order in each region.
- * Does not guarantee: that nobody waits while machines are slower than they should be.
- * Breaks when: a remedy is missing on the day on which it is needed. Each breaks one invariant, which names the symptom.
+ * Guarantees: each bottleneck or outage costs fewer than 100 requests a day. Every request is served or counted as
+ * lost, and the orders of recorded customers are durable and numbered in order in each region.
+ * Does not guarantee: low latency while a fault slows machines down.
+ * Breaks when: a scaling technique is missing on the day when it is needed. Each violates one invariant, which names
+ * the symptom.
  */
 import { client, defineSystem, facts } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
@@ -123,7 +124,7 @@ export const site = defineSystem({
     east: ({ design }) => region("east", design, design.regions === "yes" ? ["west"] : []),
     west: ({ design }) => region("west", design, ["east"]),
     mail: { count: 1, region: () => "north", program: mailCompany },
-    // Everywhere but in a region of the site.
+    // The customers are outside the site's regions.
     customers: {
       count: 1,
       region: () => "north",

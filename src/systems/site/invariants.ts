@@ -1,4 +1,4 @@
-/** What must hold of a growing site: one invariant for each of nine bottlenecks, and checks that requests are really served. */
+/** The invariants of the site: one for each of nine bottlenecks, and checks that requests are really served. */
 import {
   always,
   answers,
@@ -18,7 +18,7 @@ import { type Cause, hourMillis } from "./growth.ts"
 import { regionNames } from "./plan.ts"
 import { Asked, Lost, Shop, Unserved, Worked } from "./protocol.ts"
 
-/** The site has failed when one cause made so many requests of a day slow, or fail. */
+/** The site has failed when one cause makes this many requests slow or fail in a day. */
 export const limit = 100
 
 interface Loss {
@@ -28,13 +28,16 @@ interface Loss {
   readonly requests: number
 }
 
-/** A region goes dark, or comes back. */
+/** A region goes down or restarts. */
 const power: Events<{ readonly region: string; readonly isDark: boolean }> = merge(
   ends.map((_, { node }) => ({ region: node, isDark: true })),
   starts.map((_, { node }) => ({ region: node, isDark: false })),
 ).filter(({ region }) => regionNames.some((each) => each === region))
 
-/** The requests that were slow or failed, and why. Whoever reached no region did so for its lack of power, if another one has some. */
+/**
+ * The slow or failed requests, by cause. An unserved request is attributed to `power` if every region that it tried
+ * is down, but another one is up.
+ */
 export const losses: Events<Loss> = merge(facts(Lost, Unserved), power).mapAccum(
   () => new Set<string>(),
   (dark, told): readonly [Set<string>, readonly Loss[]] => {
@@ -49,7 +52,7 @@ export const losses: Events<Loss> = merge(facts(Lost, Unserved), power).mapAccum
   },
 )
 
-/** Few requests of a day are lost to a cause; `tested` are the events that put it to the test. */
+/** The invariant that `cause` loses fewer than `limit` requests a day. `tested` are the events that exercise it. */
 const withstands = (cause: Cause, because: string, tested: Events<unknown> = facts(Worked)): Unnamed =>
   always(`Fewer than ${limit} requests a day are slow or fail because ${because}.`, ({ on, check }) => {
     const days = new Map<number, number>()

@@ -1,9 +1,9 @@
-/** What the remedies come to: how many machines there are, and how large they are. */
+/** The capacity plan of a design: the number and size of its machines. */
 import { busyness, lastDay, rateOf } from "./growth.ts"
 
 type Answer = "yes" | "no"
 
-/** Every remedy, and whether it is there. */
+/** The scaling techniques, and whether each is in use. */
 export interface Design {
   readonly index: Answer
   readonly cores: "4" | "8" | "16" | "32"
@@ -18,13 +18,13 @@ export interface Design {
   readonly regions: Answer
 }
 
-/** Milliseconds that a server's core works on a page. */
+/** The CPU time to render a page, in milliseconds. */
 export const pageTime = 35
-/** Servers are bought until they are busy for this share of an hour. */
+/** The target utilization, which determines the number of servers. */
 const wanted = 0.6
 /** How many connections a database accepts. */
 const maxConnections = 500
-/** Each server opens so many of them, and a pooler so many for all servers. */
+/** The number of connections that each server opens, and that a pooler opens for all servers together. */
 const connectionsOfServer = 10
 const pooled = 100
 
@@ -32,16 +32,16 @@ export const regionNames = ["east", "west"] as const
 
 export interface Plan {
   readonly regions: readonly string[]
-  /** Of each machine. */
+  /** The number of cores per machine. */
   readonly cores: number
-  /** How many copies of each database a region has, and among how many its data is shared out. */
+  /** The number of replicas of each shard in a region, and the number of shards. */
   readonly copies: number
   readonly shards: number
   /** Whether databases have machines of their own. */
   readonly isApart: boolean
   /** How many servers a region has in an hour. */
   readonly serversAt: (day: number, hour: number) => number
-  /** How many connections a database accepts, and how many it would have to. */
+  /** The database's connection limit, and the number of connections that `servers` servers need. */
   readonly maxConnections: number
   readonly connectionsOf: (servers: number) => number
 }
@@ -57,7 +57,7 @@ export const planOf = (design: Design): Plan => {
     isApart: has("servers") || has("replicas") || has("shards"),
     serversAt: (day, hour) => {
       if (!has("servers")) return 1
-      // Each region can serve everybody.
+      // Each region is sized for the whole load.
       const making = rateOf(Math.min(day, lastDay)) * (busyness[hour] as number) * 0.4 * pageTime
       return Math.max(2, Math.ceil(making / (1000 * cores * wanted)))
     },
@@ -67,7 +67,7 @@ export const planOf = (design: Design): Plan => {
   }
 }
 
-/** How many servers, databases and machines there are on a day, at its busiest. */
+/** The number of servers, databases and machines at the peak of a day. */
 export const machinesOf = (plan: Plan, day: number) => {
   const { copies, isApart, regions, serversAt, shards } = plan
   const servers = regions.length * Math.max(...busyness.map((_, hour) => serversAt(day, hour)))

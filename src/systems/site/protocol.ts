@@ -1,4 +1,4 @@
-/** What is asked of a growing site, and what its nodes tell of each day. */
+/** The RPCs and facts of the site system. */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
@@ -8,7 +8,7 @@ import { causes, places } from "./growth.ts"
 
 const hour = { day: Schema.Int, hour: Schema.Int }
 
-/** All requests that a region is sent within a slice of time. */
+/** A batch of all requests to a region in one time slice. */
 export const Crowd = Schema.Struct({
   ...hour,
   /** When the slice begins, in milliseconds after midnight. */
@@ -17,43 +17,43 @@ export const Crowd = Schema.Struct({
   pages: Schema.Int,
   searches: Schema.Int,
   orders: Schema.Int,
-  /** For how many milliseconds they have tried to reach another region before. */
+  /** The time already spent on trying another region, in milliseconds. */
   late: Schema.Int,
 })
 export type Crowd = typeof Crowd.Type
 
-/** What a recorded customer asks. */
+/** The calls of recorded customers. */
 export const Shop = RpcGroup.make(Rpc.make("buy", { success: Receipt, error: Refused }))
 
 export const Region = RpcGroup.make(
-  /** Is anybody there? */
+  /** Checks that the region is reachable. */
   Rpc.make("connect"),
   Rpc.make("serve", { payload: Crowd }),
-  /** Another region has taken so many orders, within a slice. */
+  /** Replicates the orders that another region accepted in one slice. */
   Rpc.make("copy", { payload: { orders: Schema.Int } }),
 ).merge(Shop)
 
 export const Mail = RpcGroup.make(
-  /** A region says how many mails it is sending, and is told how fast each of them is: 1 is full speed. */
+  /** Reports how many emails a region is sending, and returns the speed of each, where 1 is full speed. */
   Rpc.make("speed", { payload: { mails: Schema.Int }, success: Schema.Finite }),
 )
 
-/** So many requests of an hour were slow, or failed, and why. */
+/** The number of slow or failed requests in an hour, for one cause. */
 export const Lost = Schema.TaggedStruct("Lost", { ...hour, cause: Schema.Literals(causes), requests: Schema.Int })
 
-/** So many requests of an hour reached none of these regions. */
+/** The number of requests in an hour that reached none of the regions in `tried`. */
 export const Unserved = Schema.TaggedStruct("Unserved", {
   ...hour,
   requests: Schema.Int,
   tried: Schema.Array(Schema.String),
 })
 
-/** What people asked for in an hour. */
+/** The requests that customers sent in one slice of an hour. */
 export const Asked = Schema.TaggedStruct("Asked", {
   ...hour,
   requests: Schema.Int,
   pictures: Schema.Int,
-  /** How many of the pictures came from the customer's own city. */
+  /** The number of images that the CDN served. */
   nearby: Schema.Int,
   orders: Schema.Int,
 })
@@ -61,13 +61,13 @@ export const Asked = Schema.TaggedStruct("Asked", {
 /** What a region did in an hour. */
 export const Worked = Schema.TaggedStruct("Worked", {
   ...hour,
-  /** The busy share of each place. */
+  /** The utilization of each resource, from 0 to 1. */
   busy: Schema.Record(Schema.Literals(places), Schema.Finite),
   pages: Schema.Int,
   /** How many of the pages were in the cache. */
   cached: Schema.Int,
   searches: Schema.Int,
-  /** For how many milliseconds servers worked on pages, and the database on searches. */
+  /** The total service time of pages on servers, and of searches in the database, in milliseconds. */
   making: Schema.Finite,
   searching: Schema.Finite,
 })
@@ -83,7 +83,7 @@ const [isLost, isUnserved, isAsked, isWorked] = [
   Schema.is(Worked),
 ] as const
 
-/** What nodes ask each other and tell, in a few words. */
+/** Formats the site's messages and facts for traces. */
 export const say: Labels = (thing, call) => {
   if (isLost(thing)) return `${thing.requests} requests slow or failed: ${thing.cause}`
   if (isUnserved(thing)) return `${thing.requests} requests reach nobody`

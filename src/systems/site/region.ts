@@ -1,4 +1,4 @@
-/** A region: its line to the internet, its servers, their databases and disks; and the company that sends its mails. */
+/** A region, with its network link, servers, databases and disks; and the external email provider. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Random from "effect/Random"
@@ -10,10 +10,10 @@ import { type Design, pageTime, planOf } from "./plan.ts"
 import { Lost, Mail, Region, Worked } from "./protocol.ts"
 import { slow, times, workOf } from "./work.ts"
 
-/** Whoever has waited for a server's process for so long has left, in milliseconds. */
+/** How long a request waits for a server process before it times out, in milliseconds. */
 const patience = 2 * slow
 const lines = 10
-/** Every so many milliseconds a region writes down what was lost, and hears how fast mails are sent. */
+/** The interval at which a region records its losses and polls the email provider's speed, in milliseconds. */
 const beat = 250
 
 export const region = (name: string, design: Design, others: readonly string[]) =>
@@ -28,7 +28,7 @@ export const region = (name: string, design: Design, others: readonly string[]) 
 
       let mailSpeed = 1
       let [looked, held, copied] = [now(), Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY]
-      /** Remembers until when a fault has held requests up, or the queue that it has left behind. */
+      /** Returns the CPU speed, and records until when a fault or its backlog has delayed requests. */
       const watched = () => {
         const [at, fast] = [now(), speed()]
         const isHeld = fast < 1 || at - looked > beat
@@ -73,7 +73,7 @@ export const region = (name: string, design: Design, others: readonly string[]) 
         copy: ({ orders }) =>
           Effect.sync(() => {
             const at = now()
-            // Those that come at once have waited for a fault to end, and keep the disks busy for a while.
+            // Batches that arrive in a burst were delayed by a fault, and keep the disks busy for a while.
             if (at - copied < beat / 2) held = Math.max(held, at) + (orders * times.commit) / shards
             copied = at
             working.copy(orders, at)
@@ -87,7 +87,7 @@ export const region = (name: string, design: Design, others: readonly string[]) 
     }),
   )
 
-/** It has so many lines for everybody. */
+/** The email provider. All regions share its fixed number of connections. */
 export const mailCompany = serve(
   Mail,
   Effect.gen(function* () {

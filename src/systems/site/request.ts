@@ -1,12 +1,12 @@
-/** Requests on their way from stop to stop. Each remembers what it has lost most time to. */
+/** Requests that move through the queues of a region. Each tracks the cause of its longest delay. */
 import type { Station, Visit } from "#kit"
 import { causes, hourMillis } from "./growth.ts"
 
-/** What nobody waits for is done in pieces of at least so many milliseconds, and so many of them at a time. */
+/** Background work is split into pieces of at least `piece` milliseconds, up to a maximum number at a time. */
 const piece = 5
 const mostPieces = 8
 
-/** A station, and what its workers have spent their time on lately: that is what those wait for who wait here. */
+/** A queueing station and its recent work by cause. Waiting time here is blamed on the cause with the most work. */
 export class Stop {
   readonly station: Station
   readonly #lately = new Float64Array(causes.length)
@@ -22,7 +22,7 @@ export class Stop {
     this.#busy += millis
   }
 
-  /** Has it work for nobody who waits. */
+  /** Adds background work, which no request waits for. */
   owe(at: number, millis: number, cause: number): void {
     this.#owed += millis
     const pieces = Math.min(mostPieces, Math.floor(this.#owed / piece))
@@ -38,7 +38,7 @@ export class Stop {
     return most
   }
 
-  /** The busy share of the hour that ends. */
+  /** Ends the hour and returns its utilization, from 0 to 1. */
   endHour(): number {
     const share = Math.min(1, this.#busy / (hourMillis * this.station.workers))
     this.#busy = 0
@@ -47,25 +47,25 @@ export class Stop {
   }
 }
 
-/** An hour as it is counted. */
+/** The counters of one hour. */
 export interface Hour {
   readonly day: number
   readonly hour: number
-  /** The crowds that have come: networks double messages. */
+  /** The batches received so far, to detect duplicated messages. */
   readonly seen: Set<string>
-  /** How many of its requests were slow or failed since that was written down last, by cause. */
+  /** The number of slow or failed requests that are not recorded yet, by cause. */
   lost: number[]
 }
 
 export type Then = (request: Request, at: number) => void
 
-/** A request on its way from stop to stop. It remembers what it has lost most time to. */
+/** A request that moves from station to station, and tracks the cause of its longest delay. */
 export class Request implements Visit {
   readonly came: number
   readonly hour: Hour
-  /** Drawn for it alone: 32 bits. */
+  /** 32 random bits for this request. */
   readonly chance: number
-  /** When a server's process has begun with it. */
+  /** When a server process started on the request. */
   begun = 0
   at = 0
   work: number | undefined = undefined
@@ -82,7 +82,10 @@ export class Request implements Visit {
     this.chance = chance
   }
 
-  /** Waits for a worker, who is at it for so many milliseconds; without them, until somebody calls `leave`. It may wait for too long. */
+  /**
+   * Queues for a worker and holds it for `work` milliseconds, or until `leave` if `work` is undefined. Calls `fails`
+   * on a timeout.
+   */
   pass(
     stop: Stop,
     at: number,
@@ -123,7 +126,7 @@ export class Request implements Visit {
   }
 }
 
-/** A request for a picture. Where there is no CDN a million of them may wait, so each remembers as little as it can. */
+/** A request for an image. Without a CDN, a million of them may be queued, so it has as few fields as possible. */
 export class Picture implements Visit {
   readonly at: number
   readonly late: number

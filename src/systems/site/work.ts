@@ -1,4 +1,4 @@
-/** What the machines of a region do for each request: what a page, a search and an order need, and what remedies spare them. */
+/** The cost model of a region: the work for each page, search and order, and how each scaling technique reduces it. */
 import { chanceOf, type Station } from "#kit"
 import { join } from "#world"
 import { type Cause, causes, hourMillis, type Place, productOf, products, rateOf, releaseHour } from "./growth.ts"
@@ -6,27 +6,27 @@ import { type Design, pageTime, planOf } from "./plan.ts"
 import type { Crowd, Lost, Worked } from "./protocol.ts"
 import { type Hour, Picture, Request, Stop, type Then } from "./request.ts"
 
-/** All requests of so many milliseconds are sent as one message. */
+/** The requests of this many milliseconds are batched into one message. */
 export const slice = 250
-/** A request is slow that takes longer, in milliseconds. */
+/** The latency above which a request counts as slow, in milliseconds. */
 export const slow = 1000
 
-/** Milliseconds that a part of the site works on a request. */
+/** Service times, in milliseconds. */
 export const times = {
-  /** 150 kB on one of ten lines of 100 Mbit/s. */
+  /** 150 kB on one of 10 links of 100 Mbit/s. */
   picture: 12,
   read: 3,
-  /** All products that there are on the first day; they double too. */
+  /** A full scan of the products on day 1. Their number doubles every day too. */
   scan: 100,
   indexed: 0.5,
   change: 0.5,
   commit: 0.7,
-  /** One mail, or a hundred at once. */
+  /** One email, or a batch of 100. */
   mail: 70,
 }
 const mailsAtOnce = 100
 const restartTime = 300
-/** Servers that restart in turn do so in so many groups. */
+/** The number of groups in a rolling restart. */
 const groups = 4
 const keptInCache = 2000
 
@@ -36,7 +36,7 @@ interface Region {
   readonly design: Design
   readonly seed: number
   readonly stations: Readonly<Record<"line" | "processes" | "cores" | "database" | "disk" | "mail", Station>>
-  /** Until when a fault has held requests up: what was lost to that is lost to no cause of the site's own. */
+  /** Until when a fault has delayed requests. Losses until then are attributed to `faults`. */
   readonly heldUntil: () => number
 }
 
@@ -44,19 +44,19 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
   const plan = planOf(design)
   const { cores, copies, isApart, shards } = plan
   const line = new Stop(stations.line)
-  /** A server's process is at one request until that is answered. */
+  /** A server process is occupied by one request until it responds. */
   const processes = new Stop(stations.processes)
   const servers = new Stop(stations.cores)
   const database = isApart ? new Stop(stations.database) : servers
   const disk = new Stop(stations.disk)
   const mail = new Stop(stations.mail)
 
-  /** Until when the cache has a product's page. */
+  /** When each product's cached page expires. */
   const cache = new Float64Array(products)
   const unwritten = new Set<Hour>()
   let now: Hour = { day: 0, hour: 0, seen: new Set(), lost: [] }
   let [turn, unsent, serving] = [0, 0, 1]
-  /** Each kind of request has dice of its own: fewer pictures change nothing else. */
+  /** Each kind of request has its own PRNG stream, so that fewer image requests do not affect the other kinds. */
   const drawn = [0, 0, 0, 0, 0]
   const die = (of: number) => {
     const nth = drawn[of] as number
@@ -65,9 +65,9 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
   }
   const nothing = { pages: 0, cached: 0, making: 0, searches: 0, searching: 0 }
   let told = { ...nothing }
-  /** Whether anybody has come in this hour. */
+  /** Whether any request has arrived in this hour. */
   let isOpen = false
-  /** For how many milliseconds of the hour the database has worked. */
+  /** The database's busy time in this hour, in milliseconds. */
   let asked = 0
 
   const fail = ({ came, hour }: Pick<Request, "came" | "hour">, cause: number) => {
@@ -78,7 +78,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
   const finish: Then = (request, at) => {
     if (at - request.came > slow) fail(request, request.blamed)
   }
-  /** Only the line sends pictures, and it does nothing else. */
+  /** Images use only the network link, and nothing else uses it. */
   const sent = (picture: Picture, at: number) => {
     line.spend(times.picture, id.pictures)
     if (at - picture.came > slow) fail(picture, id.pictures)
@@ -93,7 +93,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
     answer(request, at)
   }
 
-  /** Makes a page with the database's help. On one machine they share the cores, and it is one piece of work. */
+  /** Renders a page and queries the database. On a single machine, both share the cores and form one job. */
   const make = (request: Request, at: number, asking: number, cause: number, then: Then) => {
     const making = makingOf(request)
     asked += asking
@@ -110,7 +110,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
     request.pass(servers, at, makingOf(request), id.pages, answer)
   }
   const search: Then = (request, at) => {
-    // Each shard looks through its own products.
+    // Each shard scans its own products.
     const scanning = ((times.scan * rateOf(request.hour.day)) / rateOf(1) / shards) * around(join(request.chance, 1))
     const looking = design.index === "yes" ? times.indexed : scanning
     told.searches++
@@ -127,7 +127,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
     answer(request, at)
   }
   const order: Then = (request, at) => {
-    // Each copy makes the change too.
+    // Each replica applies the write too.
     database.owe(at, (copies - 1) * times.change, id.queries)
     make(request, at, times.change, id.queries, (_, changed) =>
       request.pass(disk, changed, times.commit, id.commits, send),
@@ -143,9 +143,9 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
 
   const isInTurn = design.rolling === "yes" && design.servers === "yes"
   const release = releaseHour * hourMillis
-  /** Whether a new release starts, and nobody serves meanwhile. */
+  /** Whether all servers are restarting for a release. */
   const isReleased = (timeOfDay: number) => !isInTurn && timeOfDay >= release && timeOfDay < release + restartTime
-  /** Has as many servers as the hour needs, but for those that restart. */
+  /** Sets the number of servers to what the hour needs, minus those that are restarting. */
   const staff = ({ day, hour, at }: Crowd) => {
     serving = plan.serversAt(day, hour)
     const isRestarting = isInTurn && at >= release && at < release + groups * restartTime
@@ -155,7 +155,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
   }
 
   return {
-    /** Sends each request of a crowd on its way; they come from an instant on. */
+    /** Starts the requests of a batch, spread evenly over the slice that begins at `from`. */
     serve: (crowd: Crowd, from: number): void => {
       const { day, hour, at: timeOfDay, late, pictures, pages, searches, orders } = crowd
       if (now.day !== day || now.hour !== hour) now = { day, hour, seen: new Set(), lost: [] }
@@ -168,7 +168,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
       for (let nth = 0; nth < size; nth++) {
         const at = from + ((nth + 0.5) * slice) / size
         let kind = 0
-        // One of those that are left.
+        // Pick the kind at random from the remaining requests.
         for (let among = chanceOf(die(4)) * (size - nth); among >= (left[kind] as number); kind++)
           among -= left[kind] as number
         left[kind] = (left[kind] as number) - 1
@@ -180,12 +180,12 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
         else request.pass(processes, at, undefined, id.pages, kinds[kind - 1] as Then, fail)
       }
     },
-    /** Has every copy take over so many orders from another region. */
+    /** Applies orders from another region to every replica. */
     copy: (orders: number, at: number): void => {
       database.owe(at, orders * copies * times.change, id.queries)
       disk.owe(at, orders * times.commit, id.commits)
     },
-    /** What was lost since this was asked last. */
+    /** Returns and clears the losses since the last call. */
     takeLost: (): readonly Omit<typeof Lost.Type, "_tag">[] => {
       const all = [...unwritten].flatMap(({ day, hour, lost }) =>
         causes.map((cause, nth) => ({ day, hour, cause, requests: lost[nth] ?? 0 })),
@@ -194,7 +194,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
       unwritten.clear()
       return all.filter(({ requests }) => requests > 0)
     },
-    /** What was done in the hour that ends, if anybody came. */
+    /** Ends the hour and returns its statistics, or undefined if no request arrived. */
     endHour: (): Omit<typeof Worked.Type, "_tag"> | undefined => {
       processes.endHour()
       const together = servers.endHour()
@@ -215,6 +215,6 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
   }
 }
 
-/** From a half to one and a half. */
+/** Maps a hash to a factor from 0.5 to 1.5. */
 const around = (hash: number): number => 0.5 + (hash & 0xffff) / 0x1_0000
 const makingOf = ({ chance }: Request): number => pageTime * around(chance)

@@ -1,11 +1,11 @@
 /**
- * A table that people write rows to and look them up in, with more or fewer indexes than it needs (001:36 to 47, 002:35, 003:31 to 36).
+ * A database table with too few, too many or the right indexes (001:36 to 47, 002:35, 003:31 to 36).
  *
- * Guarantees: a lookup returns the user's acknowledged actions and no action of another user, within a few milliseconds, however many
- * rows there are; and an action writes only a few pages.
- * Does not guarantee: that the database answers while it is down, or that a question about another column is quick.
- * Breaks when: the column that is searched has no index, every column has one, or one is brought up to date later (`index=…`); or
- * an action is counted in eight tables at once (`action=eight-counters`).
+ * Guarantees: a lookup returns the user's acknowledged actions and no action of another user, within a few
+ * milliseconds at any table size; and an action writes only a few pages.
+ * Does not guarantee: availability while the database is down, or fast queries on other columns.
+ * Breaks when: the searched column has no index, every column has one, or the index is updated asynchronously
+ * (`index=…`); or an action updates counters in eight tables (`action=eight-counters`).
  */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
@@ -38,10 +38,10 @@ import { scan, search, write } from "./pages.ts"
 const person = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 99 }))
 const Found = Schema.Array(Schema.String)
 
-/** What people ask of the application. */
+/** The client API. */
 const People = RpcGroup.make(
   Rpc.make("act", { payload: { person } }),
-  /** What has somebody done? */
+  /** Returns a user's actions. */
   Rpc.make("find", { payload: { person }, success: Found }),
 )
 
@@ -52,17 +52,17 @@ const Table = RpcGroup.make(
 )
 const Actions = journal("/actions", Action)
 
-/** It has read, or written, so many pages. */
+/** The number of pages that the database read or wrote for one request. */
 const Read = Schema.TaggedStruct("Read", { pages: Schema.Int })
 const Wrote = Schema.TaggedStruct("Wrote", { id: Schema.String, pages: Schema.Int })
 
-/** Columns of the table besides its key, and counters that an action could be counted in. */
+/** The number of non-key columns, and the number of counters that `action=eight-counters` updates. */
 const columns = 6
 const counters = 8
-/** An index that is brought up to date later is so many milliseconds behind. */
+/** The lag of an asynchronous index, in milliseconds. */
 const behind = 400
 
-/** How long somebody looks for something before it is slow, in milliseconds, and how many pages an action may write. */
+/** The maximum latency of a lookup in milliseconds, and the maximum number of pages that an action may write. */
 const quick = 50
 const few = 4
 
@@ -114,7 +114,7 @@ const database = (design: Design, known: number) =>
         },
       }
     }),
-    // One disk, which does one thing at a time.
+    // There is one disk, which handles one request at a time.
     { concurrency: 1 },
   )
 
@@ -179,7 +179,10 @@ export const table = defineSystem({
       watch.on(read, (many) => {
         pages = many
       })
-      /** When that was asked which was answered last. After a fault the database may be starting, or still at a slow write, until it answers. */
+      /**
+       * The start time of the latest call that completed. After a fault, the database may be starting or finishing a
+       * slow write until it responds again.
+       */
       let answered = 0
       for (const call of ["act", "find"] as const) {
         watch.on(calls(People, call), ({ id }, at) => void asked.set(id, { since: at, answered }))

@@ -1,12 +1,12 @@
 /**
- * A web server and its database, and more requests than they can answer (001:57–73, 003:92, 000:79–87).
+ * A web server and its database under overload (001:57–73, 003:92, 000:79–87).
  *
- * Guarantees: a page that needs no database is fast, whatever the database does; once the faults are over, requests are answered in
- * time again. Orders are durable and numbered in order, and every response belongs to its request.
- * Does not guarantee: that a request is answered. Whoever could not be answered in time is refused at once.
- * Breaks when: anybody waits without a limit, for a worker (`overload=queue`) or a connection (`pool=no-timeout`); everybody
- * who fails asks again (`retry=…`); those who take long use what others need (`reports=shared`); or nothing is given up for what
- * matters more (`analytics=always`).
+ * Guarantees: a static page is fast, whatever the database does; after the faults, requests succeed in time again.
+ * Orders are durable and numbered in order, and every response belongs to its request.
+ * Does not guarantee: that a request succeeds. The server sheds requests that it cannot serve in time.
+ * Breaks when: the wait for a worker (`overload=queue`) or a connection (`pool=no-timeout`) is unbounded; every
+ * failed request is retried (`retry=…`); slow reports share the workers of other requests (`reports=shared`); or
+ * optional work is never dropped (`analytics=always`).
  */
 import {
   type At,
@@ -36,10 +36,10 @@ import { Begun, Came, CheckedOut, Connected, Returned, Server, Site, Waited } fr
 
 export { openOrders, ordersAreNumbered, Receipt } from "./orders.ts"
 
-/** How long a page that needs no database may wait for a worker, in milliseconds. */
+/** How long a static page may wait for a worker, in milliseconds. */
 const fast = 200
 
-/** The longest that somebody has waited for a worker who asked for a page that needs no database. */
+/** The longest time that a static page has waited for a worker so far, in milliseconds. */
 const longest = facts(Waited).mapAccum(
   () => 0,
   (most, { for: what, millis }) => {
@@ -130,7 +130,7 @@ export const web = defineSystem({
       },
     },
   },
-  // Retries fill a queue without a limit, and then every request in it is late.
+  // Retries fill an unbounded queue, and then every request in it times out.
   pairs: [
     { values: { retry: "immediate", overload: "queue" }, breaks: ["recovers-after-faults"] },
     { values: { retry: "backoff", overload: "queue" }, breaks: ["recovers-after-faults"] },
@@ -159,7 +159,7 @@ export const web = defineSystem({
     "static-pages-stay-fast": always(
       "A static page waits at most 200 ms for a worker, unless requests arrive faster than workers can take them or the server is paused.",
       ({ on, check }) => {
-        // A worker is back after little more than a checkout timeout, whatever the database does.
+        // A worker is free again shortly after the checkout timeout, whatever the database does.
         const taken = (millis: number) => (workers * millis) / (1.2 * checkoutTimeout)
         let [ahead, before] = [0, 0]
         on(facts(Came), ({ requests }, { time }) => {

@@ -1,11 +1,11 @@
-/** A web server with its workers and its pool of connections, and the database that these lead to. */
+/** A web server with a worker pool and a connection pool, and its database. */
 import * as Effect from "effect/Effect"
 import { client, crowd, enter, leave, monotonicClock, record, serve, stations } from "#kit"
 import { Processor } from "#world"
 import { openOrders } from "./orders.ts"
 import { Begun, Came, CheckedOut, Connected, Database, Returned, Server, Waited } from "./protocol.ts"
 
-/** Milliseconds that a query takes of one core at full speed: 1,600 queries a second. */
+/** The CPU time of a query at full speed, in milliseconds. The database serves 1,600 queries per second. */
 const queryTime = 5
 const cores = 8
 export const capacity = (cores * 1000) / queryTime
@@ -13,11 +13,14 @@ export const capacity = (cores * 1000) / queryTime
 export const workers = 500
 export const poolSize = 20
 const reporters = 4
-/** For how many milliseconds a client waits for an answer. */
+/** The client's timeout, in milliseconds. */
 export const clientTimeout = 1000
-/** For how many milliseconds a request waits for a connection. Fewer requests must arrive in that time than there are workers. */
+/**
+ * How long a request waits for a connection, in milliseconds. Fewer requests must arrive in that time than there are
+ * workers.
+ */
 export const checkoutTimeout = 250
-/** Every so many milliseconds a server and its database tell each other how they fare. */
+/** The interval at which the server and the database exchange load and speed, in milliseconds. */
 const beat = 50
 
 export const database = serve(
@@ -26,7 +29,7 @@ export const database = serve(
     const processor = yield* Processor
     const insert = yield* openOrders("db")
     let atWork = 0
-    // Connections share the cores, and each beyond them makes all slower by a quarter of a per cent.
+    // Connections share the cores. Each connection beyond the number of cores slows all queries by a further 0.25 %.
     processor.usage.push(() => Math.min(1, atWork / cores))
     const speed = () => (processor.speed() * Math.min(1, cores / atWork)) / (1 + Math.max(0, atWork - cores) / 400)
     return {
@@ -47,14 +50,14 @@ export interface Design {
   readonly overload: "shed" | "queue"
 }
 
-/** Live analytics make a query so many times longer. */
+/** The web server. `longer` is the extra query time for live analytics, as a fraction of a query. */
 export const server = ({ pool, reports, analytics, overload }: Design, longer: number) =>
   serve(
     Server,
     Effect.gen(function* () {
       const now = yield* monotonicClock
       const db = client(Database, "db")
-      /** Only the database knows how fast queries are. If it does not say so, they stand still. */
+      /** The query speed that the database last reported. If it does not respond, queries make no progress. */
       let speed = 1
       let atReports = 0
       const open = yield* stations({
@@ -74,7 +77,7 @@ export const server = ({ pool, reports, analytics, overload }: Design, longer: n
       })
       yield* Effect.forkScoped(Effect.forever(beats))
 
-      /** A customer waits for a worker, who is at it as long as it takes. */
+      /** Waits for a worker, and holds it while `task` runs. */
       const attend = Effect.fnUntraced(function* <A, E, R>(what: string, task: Effect.Effect<A, E, R>) {
         const came = now()
         const told = Effect.suspend(() => record(Waited, { for: what, millis: now() - came, reports: atReports }))

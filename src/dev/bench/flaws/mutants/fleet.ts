@@ -1,3 +1,4 @@
+/** Mutants of the `fleet` system: small bugs that its invariants must catch. */
 import type { Mutant } from "../mutant.ts"
 
 export const mutants: readonly Mutant[] = [

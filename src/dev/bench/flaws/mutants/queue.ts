@@ -1,3 +1,4 @@
+/** Mutants of the `queue` system: small bugs that its invariants must catch. */
 import type { Mutant } from "../mutant.ts"
 
 export const mutants: readonly Mutant[] = [
