@@ -35,7 +35,7 @@ describe("a mechanism that guards against a fault right after one step", () => {
     const { scenario: name, every, after, without, breaks } = instant
     const batch = { seed: 1, every, after }
     const lacking = { ...batch, design: Object.fromEntries([without]) }
-    // The first runs pass, so the violation needs a fault at the right step.
+    // The first run has no injected fault and must pass, so the violation must come in a later run.
     expect(broken(named(name), lacking, isThorough ? 1000 : 40, (each) => each === breaks)).toBeGreaterThan(0)
     expect(broken(named(name), batch, isThorough ? 1000 : 6)).toBeUndefined()
   })
@@ -59,7 +59,7 @@ describe("the maximum number of tolerated faults, right after a step", () => {
       })),
   )
 
-  it.each(sample(sound, 24))("break nothing of $name", ({ storm, design, holds }) => {
+  it.each(sample(sound, 24))("violate no invariant of $name", ({ storm, design, holds }) => {
     expect(broken(storm, { seed: 1, every: "burst", design }, isThorough ? 100 : 3, holds)).toBeUndefined()
   })
 })

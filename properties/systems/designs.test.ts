@@ -61,7 +61,7 @@ describe.each(systems)("$name", ({ system, storm }) => {
   })
 
   it.each(sample(others, isLong(storm.name) ? 40 : 14))(
-    "breaks what it declares, and nothing else, with $design",
+    "violates exactly the declared invariants with $design",
     { tags: "slow" },
     (variant) => {
       // The search for a declared violation stops when it is found. Any other design needs all of its runs.

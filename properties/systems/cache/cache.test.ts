@@ -9,11 +9,11 @@ withoutStacks()
 
 describe("a fill and a write", () => {
   it.each([
-    ["one of six interleavings leaves a stale entry for ever", {}, 1],
-    ["four of six, if the entry is deleted first", { update: "delete-before" }, 4],
+    ["1 of 6 interleavings leaves a permanently stale entry", {}, 1],
+    ["4 of 6, if the entry is deleted first", { update: "delete-before" }, 4],
     ["none, if versions are compared", { fill: "versioned" }, 0],
     [
-      "none, if the cache asks what has changed and versions are compared",
+      "none, if the cache follows the change feed and versions are compared",
       { fill: "versioned", update: "change-feed" },
       0,
     ],

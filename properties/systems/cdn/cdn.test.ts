@@ -9,7 +9,7 @@ withoutStacks()
 
 describe("the designs", () => {
   it.each(["purge-race", "stale-origin", "leaked-page", "outage"])(
-    "break in a story what that is about, and nothing where they are sound: %s",
+    "violate a scenario's target invariants when flawed, and none when correct: %s",
     (name) => {
       const [choice = ""] = Object.keys(scenario(name).parts[""]?.design ?? {})
       expect(violated(play(name))).toEqual(scenario(name).about)

@@ -41,7 +41,7 @@ describe("an autoscaler", () => {
   it.each([
     ["running-only", 19],
     ["count-booting", 1],
-  ])("that needs one more server starts, with %s, %i", (autoscale, started) => {
+  ])("that needs one more server, with autoscale=%s, starts %i", (autoscale, started) => {
     expect(figure(play("autoscaler-overshoot", { design: { autoscale } }), "started for the load")).toBe(started)
   })
 

@@ -48,7 +48,7 @@ it.each([
   ["shop/end-to-end", "slow:events.store=50x@3s+60s"],
   ["shop/end-to-end", "pause:names.resolver3@3s+60s"],
   ["shop/end-to-end", "crash:cdn.origin1@3s+60s"],
-])("two looks at the dashboard of %s tell who suffers from %s", (name, fault) => {
+])("the dashboard of %s, compared with a fault-free run, identifies the target of %s", (name, fault) => {
   const guilty = /:([^=@]+)/.exec(fault)?.[1]
   // Use the second-to-last query, because the last may come after recovery.
   expect(suspect(looksAt(name, fault).at(-2) ?? [], looksAt(name, "").at(-2) ?? [])).toBe(guilty)

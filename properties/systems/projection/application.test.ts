@@ -81,13 +81,13 @@ const appended = 7
 
 describe("a command", () => {
   it.each<readonly [string, object, Script, Outcome["_tag"]]>([
-    ["is taken", add, [loaded(), appended], "ok"],
-    ["is none", { ...add, euros: 0 }, [loaded(), appended], "refused"],
-    ["comes too late", add, [loaded({ state: { ...paid, closed: true } })], "refused"],
-    ["has no answer", settle, [loaded({ state: paid }), "silence"], "unknown"],
-    ["never got through", settle, ["silence", "silence"], "unknown"],
+    ["is accepted", add, [loaded(), appended], "ok"],
+    ["is invalid", { ...add, euros: 0 }, [loaded(), appended], "refused"],
+    ["targets a closed payment", add, [loaded({ state: { ...paid, closed: true } })], "refused"],
+    ["gets no response", settle, [loaded({ state: paid }), "silence"], "unknown"],
+    ["never reaches the store", settle, ["silence", "silence"], "unknown"],
     [
-      "had no answer, and is in the log",
+      "gets no response, but is in the log",
       settle,
       [loaded({ state: paid }), "silence", loaded({ state: { ...paid, closed: true }, known: 7 })],
       "ok",

@@ -14,7 +14,7 @@ const broken = flawedDesigns.map((design) => {
 })
 
 describe("the steps of a violation", () => {
-  it.each(broken)("lie in its trace, in order, and end with it at the latest: %s", (_, { result, violation }) => {
+  it.each(broken)("appear in the trace in order, no later than the violation: %s", (_, { result, violation }) => {
     const { steps = [], evidence, entry } = violation
     expect(steps.length).toBeGreaterThan(0)
     const entries = steps.map((step) => step.entry)
@@ -28,7 +28,7 @@ describe("the steps of a violation", () => {
   })
 
   it.each(broken)(
-    "begin with who did it: the node or client of their entry, or its disk: %s",
+    "start with their actor, which is the node, client or disk of their trace entry: %s",
     (_, { result, violation }) => {
       for (const { entry, what } of violation.steps ?? []) {
         const { node } = result.trace.entry(entry)

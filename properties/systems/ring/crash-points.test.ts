@@ -74,7 +74,7 @@ describe("a crash of any node at any point", () => {
   it.each([
     ["a reshard", 60, inputOf(30, [{ _tag: "resize", shards: 3 }, transfer])],
     ["a migration", 12, inputOf(12, [{ _tag: "migrate" }])],
-  ] as const)("%s comes to its end", { tags: "slow" }, (_, least, baseline) => {
+  ] as const)("%s completes", { tags: "slow" }, (_, least, baseline) => {
     const crashes = points(baseline)
     expect(crashes.length).toBeGreaterThan(least)
     for (const [nth, { at, node }] of crashes.entries()) {

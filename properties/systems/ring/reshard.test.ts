@@ -26,7 +26,7 @@ const played = (more: Partial<Input>) => {
 }
 
 describe("while a reshard is announced", () => {
-  it("no response reveals a write to a moving key before its new owner has it, and other keys are served", () => {
+  it("a moving key is not served while its new owner is unreachable, but other keys are", () => {
     // s1 cannot reach the shard that joins.
     const { result, all } = played({ faults: faults("partition:s1|s5@1300+1500") })
     const moves = (key: string) => placementOf("ring", 5).owner(key) === "s5"
@@ -43,7 +43,7 @@ describe("while a reshard is announced", () => {
     const { all } = played({})
     const compared = all(requests(Shard, "compare")).map(({ value }) => value.from)
     expect([...new Set(compared)].sort()).toEqual(["s1", "s2", "s3", "s4"])
-    // Each key is copied to the shard that joins once, and once more for each write.
+    // Each key is copied to the joining shard once, apart from the dual writes.
     const copied = all(facts(Moved)).flatMap(({ value: { by, keys } }) => (by === "copy" ? keys : []))
     expect(new Set(copied).size).toBe(copied.length)
   })

@@ -31,7 +31,7 @@ describe("resharding from 4 shards", () => {
 })
 
 describe("a reshard without faults", () => {
-  it.each(["join-under-load", "four-to-eight"])("refuses nobody: %s", (name) => {
+  it.each(["join-under-load", "four-to-eight"])("rejects no request: %s", (name) => {
     const result = play(name, { faults: [] })
     const refused = result.figures.filter(({ name }) => /refused|unknown/.test(name))
     expect(refused.map(({ value }) => value)).toEqual(refused.map(() => 0))
@@ -177,7 +177,7 @@ describe("a scenario with a flawed design", () => {
     "transfer",
     "celebrity",
     "scatter-gather",
-  ])("breaks what it is about, and holds under the sound design: %s", (name) => {
+  ])("violates its target invariants, and passes with the correct design: %s", (name) => {
     const scenario = named(name)
     expect(violated(play(name)).filter((each) => scenario.about.includes(each))).not.toEqual([])
     const [part] = Object.values(scenario.parts)

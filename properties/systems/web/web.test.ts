@@ -49,7 +49,7 @@ describe("retries", () => {
   })
 
   it.each([{ retry: "budget" }, { retry: "circuit-breaker" }, { overload: "shed" }])(
-    "are over within two seconds with %j",
+    "subside within 2 s with %j",
     (design) => {
       expect(afterwards(design)).toBeLessThan(2)
     },

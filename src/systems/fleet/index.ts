@@ -249,7 +249,7 @@ export const fleet = defineSystem({
         let most = 0
         const course = new Course<number>((running) => `${running} servers are running or starting`)
         on(orders, ({ machine: id, order: { release }, running, plan }, at) => {
-          // Some orders may date from a different load.
+          // Some orders may have been issued under a higher load than the current one.
           most = Math.max(most, ...Object.values(plan.orders).map(({ load }) => serversFor(load, size)))
           course.add(running, at)
           const steps = [
