@@ -218,7 +218,7 @@ describe("the progress line", () => {
       ...emptyTally,
       runs: 120,
       verdicts: { holds: 118, violated: 0, unknown: 2 },
-      exercised: { a: 90, b: 3 },
+      exercised: { a: 90, b: 3, c: 0 },
     }
     const goal = { about: ["a", "b"], runs: 1000, millis: undefined }
     const progress = { tally, findings: 0, shrinks: 0 }

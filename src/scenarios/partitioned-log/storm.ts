@@ -14,7 +14,7 @@ export const partitionedLogStorm = defineStory(
   {
     lines: [
       every(80, 35, (at, nth) => ({ at, client: 1 + (nth % 2), call: { _tag: "append", key: nth % 5 } }), 60),
-      every(850, 4, (at, nth) => ({ at, client: 2, call: { _tag: "read", key: nth } }), 650),
+      every(850, 4, (at, nth) => ({ at, client: 2, call: { _tag: "read", key: nth % 4 } }), 650),
     ],
     faults: "crash:broker1=torn@800+300,loss:*->*=10%@1500+600,pause:reader2@1800+500,crash:database@2500+300",
     calmAt: 3300,

@@ -6,7 +6,7 @@
  * always corresponds to an input that produces the same trace when run headless.
  */
 
-import type { Design } from "#kit"
+import { type Design, declarationOf } from "#kit"
 import type { Finding } from "#report"
 import {
   endedInError,
@@ -324,10 +324,20 @@ export class Session {
     this.playing = false
   }
 
+  /** Whether an invariant is one that the design can break in passing, while the scenario is about another flaw of that design. */
+  #isSideEffect(name: string): boolean {
+    return this.#run.parts.some(({ as, system, design }) => {
+      const { breaks, canBreak } = declarationOf(system, design)
+      const isAboutFlaw = breaks.some((each) => this.scenario.about.includes(inPart(as, each)))
+      return isAboutFlaw && Object.keys(canBreak).some((each) => inPart(as, each) === name)
+    })
+  }
+
   /** Whether a violation should pause the session. An unchanged scenario ignores system invariants that it is not about. */
   #shouldPause({ name, entry }: ViolationInfo): boolean {
     const { about, parts } = this.scenario
     if (about.includes(name)) return true
+    if (this.#isSideEffect(name)) return false
     // One failure often violates several invariants in turn. Only the first one after each action of the user pauses the run.
     const previous = this.violations.findLast((each) => each.entry < entry)
     if (
