@@ -8,9 +8,16 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { join } from "#world"
-import { chanceOf } from "./chance.ts"
 import { count, Histogram } from "./histogram.ts"
 import type { Station } from "./station.ts"
+import { below } from "#world"
+
+/** A number from 0 to 1. */
+export const chanceOf = (hash: number): number => (hash >>> 0) / 2 ** 32
+
+/** A whole number that is this on average. */
+export const wholeOf = (average: number, hash: number): number =>
+  Math.floor(average + below(hash, 1_000_000) / 1_000_000)
 
 export const Cohort = Schema.Struct({
   /** How many requests they are. */
@@ -61,3 +68,4 @@ export const crowd = Effect.fnUntraced(function* (
   advance()
   return { inTime, took }
 })
+

@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Facts, Processor } from "#world"
 import { monotonicClock } from "../clock.ts"
-import { Refused } from "../errors.ts"
-import { holdsListener } from "../state.ts"
+import { Refused } from "../rpc/errors.ts"
+import { holdsListener } from "../view/state.ts"
 import { type Group, Station, type StationOptions } from "./station.ts"
 
 /** Time passes at stations at least so often, in milliseconds, whether anybody comes or not, unless they say otherwise. */

@@ -7,9 +7,9 @@ import type * as FileSystem from "effect/FileSystem"
 import type * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { Kind } from "#world"
-import { type Events, events } from "../events.ts"
-import { isHolds, nameOf } from "../state.ts"
-import { type Wire, wireOf } from "../wire.ts"
+import { type Events, events } from "../invariants/events.ts"
+import { isHolds, nameOf } from "../view/state.ts"
+import { type Wire, wireOf } from "../rpc/wire.ts"
 
 /** What opens a file of a node: `yield*` it there. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {

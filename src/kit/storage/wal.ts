@@ -17,8 +17,29 @@ import * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
 import * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
-import { makeDirectory, syncDirectory } from "./directory.ts"
-import { guessRecord, type LogEntry, readRecord, writeRecord } from "./record.ts"
+import { guessRecord, type LogEntry, readRecord, writeRecord } from "./frame.ts"
+
+/** Makes the names of a directory durable. */
+export const syncDirectory = (fs: FileSystem.FileSystem, path: string): Effect.Effect<void, PlatformError> =>
+  Effect.scoped(Effect.flatMap(fs.open(path, { flag: "r" }), (directory) => directory.sync))
+
+/** The directory that a path lies in. */
+const parentOf = (path: string): string => {
+  const slash = path.lastIndexOf("/")
+  return slash < 0 ? "." : path.slice(0, slash) || "/"
+}
+
+/** Makes a directory, and those above it, and their names durable. */
+export const makeDirectory: (fs: FileSystem.FileSystem, path: string) => Effect.Effect<void, PlatformError> =
+  Effect.fnUntraced(function* (fs, path) {
+    const parent = parentOf(path)
+    if (!(yield* fs.exists(path))) {
+      if (parent !== path) yield* makeDirectory(fs, parent)
+      yield* fs.makeDirectory(path, { recursive: true })
+    }
+    // Also when it was there: it may have been made in a life that ended before this.
+    if (parent !== path) yield* syncDirectory(fs, parent)
+  })
 
 /** Whether recovery believes checksums, or the length that stands before each record. */
 export type Recovery = "checksum" | "trust-length"
@@ -327,3 +348,4 @@ export const openWal: (options: {
   yield* wal.settle(log.tail)
   return { wal, recovered: { entries: log.entries, tail: log.tail } }
 })
+

@@ -1,0 +1,76 @@
+/** Copies that may be old: what a node holds in memory is an event, and so is how old a read was; figures tell sums and shares. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { describe, expect, it } from "vitest"
+import { answers, client, defineSystem, type Events, held, memory, serve, share, sometimes, staleness } from "#kit"
+import { play } from "../helpers.ts"
+
+const version = Schema.Int
+/** Clients say themselves which version they are told. */
+const Copies = RpcGroup.make(
+  Rpc.make("write", { payload: { version }, success: Schema.Struct({ wrote: version }) }),
+  Rpc.make("read", { payload: { version }, success: Schema.Struct({ read: version }) }),
+  Rpc.make("drop"),
+)
+const Held = memory<string, number, string | undefined>("rows", (row) => (row === 0 ? undefined : `v${row}`))
+
+const reads = staleness(
+  Copies,
+  answers(Copies, "write", "read").map(({ answer }) => ({ key: "row", ...answer })),
+)
+
+const seen: unknown[] = []
+const seeing = (events: Events<unknown>) =>
+  sometimes("It is seen.", ({ on }) => on(events, (value, { node }) => void seen.push([node, value])))
+
+const copies = defineSystem({
+  name: "copies",
+  description: "Answers what it is told to.",
+  nodes: {
+    copy: serve(
+      Copies,
+      Effect.map(Held, (rows) => ({
+        write: ({ version }) => Effect.sync(() => void rows.set("row", version)).pipe(Effect.as({ wrote: version })),
+        read: ({ version }) => Effect.succeed({ read: version }),
+        drop: () => Effect.sync(() => void rows.delete("row")),
+      })),
+    ),
+  },
+  calls: Copies,
+  client: client(Copies, "copy"),
+  invariants: { held: seeing(held(Held)) },
+  figures: {
+    ages: reads.map(({ age }) => Math.round(age / 100)),
+    old: share(reads.map(({ age }) => [age > 0 ? 1 : 0, 1])),
+  },
+})
+
+const write = (version: number) => ({ _tag: "write", version })
+const read = (version: number) => ({ _tag: "read", version })
+const played = play(copies, {
+  calls: [
+    [100, read(0)],
+    [200, write(1)],
+    [300, write(2)],
+    [400, read(2)],
+    [500, read(1), "c2"],
+    [600, read(0), "c2"],
+    [700, write(0)],
+    [800, write(3)],
+    [900, { _tag: "drop" }],
+  ],
+})
+
+describe("copies that may be old", () => {
+  it("are events of their node: what is shown of a row, or nothing where it is gone", () => {
+    const row = (value: string | undefined) => ["copy", { key: "row", value }]
+    expect(seen).toEqual([row("v1"), row("v2"), row(undefined), row("v3"), row(undefined)])
+  })
+
+  it("are as old as the first newer version is that had been acknowledged", () => {
+    const figure = (name: string) => played.figures.find((each) => each.name === name)
+    // 200 ms since version 2, and 400 since version 1.
+    expect(figure("ages")).toEqual({ name: "ages", value: 6, unit: "" })
+    expect(figure("old")).toEqual({ name: "old", value: 50, unit: "%" })
+  })
+})

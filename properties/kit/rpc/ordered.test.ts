@@ -1,0 +1,104 @@
+/** A connection that keeps order, as TCP does, under everything that can happen to a network; and plain messages, which do not. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { describe, expect, it } from "vitest"
+import { always, client, defineSystem, everything, record, serve } from "#kit"
+import { matrix } from "#testing"
+import { Kind } from "#world"
+import { type Played, play } from "../helpers.ts"
+
+const Ear = RpcGroup.make(Rpc.make("say", { payload: { n: Schema.Int } }))
+const Mouth = RpcGroup.make(
+  Rpc.make("count", { payload: { to: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 8 })) } }),
+)
+
+const Heard = Schema.TaggedStruct("Heard", { n: Schema.Int })
+const Unheard = Schema.TaggedStruct("Unheard", { n: Schema.Int })
+
+/** One counts aloud, all numbers at a time, and knows which were never answered. */
+const mouth = (ordered: boolean) => {
+  const { say } = client(Ear, "ear", { ordered })
+  const tell = (n: number) => Effect.catchTag(say({ n }), "CallTimeout", () => record(Unheard, { n }))
+  return serve(Mouth, {
+    count: ({ to }) =>
+      Effect.forEach(
+        Array.from({ length: to }, (_, nth) => nth + 1),
+        tell,
+        { concurrency: "unbounded", discard: true },
+      ),
+  })
+}
+
+const talk = defineSystem({
+  name: "talk",
+  description: "One counts aloud, another listens.",
+  designs: {
+    connection: { values: { ordered: "keeps order", plain: { description: "does not", breaks: ["in-order"] } } },
+  },
+  nodes: {
+    mouth: ({ design }) => mouth(design.connection === "ordered"),
+    ear: serve(Ear, { say: (heard) => record(Heard, heard) }, { concurrency: 1 }),
+  },
+  calls: Mouth,
+  client: ({ design }) => client(Mouth, "mouth", { timeout: "1 second", ordered: design.connection === "ordered" }),
+  invariants: {
+    "in-order": always("What one says to the other arrives in the order in which it was said.", ({ on, check }) => {
+      const lives = new Map<number, number>()
+      const senders = new Map<number, string>()
+      const latest = new Map<string, number>()
+      on(everything(Kind.boot, Kind.send, Kind.deliver), ({ kind, node, n }) => {
+        if (kind === Kind.boot) lives.set(node, n)
+        else if (kind === Kind.send) senders.set(n, `${node} in life ${lives.get(node)}`)
+        else {
+          const way = `${senders.get(n)} to ${node}`
+          check(n > (latest.get(way) ?? 0), () => `from ${way} a message overtakes another`)
+          latest.set(way, n)
+        }
+      })
+    }),
+  },
+})
+
+/** What was heard and what was given up, with its milliseconds. */
+const told = (played: Played): readonly string[] =>
+  [...play(talk, played).trace].flatMap(({ kind, at, value }) => {
+    if (kind !== Kind.fact) return []
+    const { _tag, n } = value as typeof Heard.Type | typeof Unheard.Type
+    return [`${Math.floor(at / 1000)} ${_tag} ${n}`]
+  })
+
+const counts = (to: number) => ({ _tag: "count", to })
+
+describe("a connection that keeps order", () => {
+  it("does so in every storm, and plain messages do not", { tags: "slow" }, () => matrix(talk))
+
+  it("sends again what was lost, and lets what comes after it wait", () => {
+    const heard = told({ calls: [[100, counts(3)]], faults: "cut:mouth->ear@50+100" })
+    expect(heard).toEqual([
+      "300 Unheard 1",
+      "300 Unheard 2",
+      "300 Unheard 3",
+      "302 Heard 1",
+      "302 Heard 2",
+      "302 Heard 3",
+    ])
+  })
+
+  it("ends with a crash, and is made anew once all who asked over it know", () => {
+    const calls = [
+      [100, counts(2)],
+      [150, counts(2), "c2"],
+      [400, counts(2)],
+    ] as const
+    const heard = told({ calls, faults: "crash:ear@101+20" })
+    expect(heard).toEqual([
+      "300 Unheard 1",
+      "300 Unheard 2",
+      // The node was up again by then, but a gap would go unnoticed.
+      "351 Unheard 1",
+      "351 Unheard 2",
+      "402 Heard 1",
+      "402 Heard 2",
+    ])
+  })
+})

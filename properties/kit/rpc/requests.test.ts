@@ -1,0 +1,381 @@
+/** Requests: what is asked arrives as it was sent, whoever answers, and an operation ends as its requests did. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import {
+  answers,
+  calls,
+  client,
+  defineSystem,
+  facts,
+  NotLeader,
+  never,
+  notify,
+  record,
+  requests,
+  serve,
+  serveOthers,
+  sometimes,
+} from "#kit"
+import { Network } from "#world"
+import { flawOf, outcomes, play, verdictOf } from "../helpers.ts"
+
+const nothing = { asked: sometimes("Somebody asks.", () => {}) }
+
+class Money extends Schema.Class<Money>("Money")({ cents: Schema.BigInt, since: Schema.Date }) {}
+
+describe("a request", () => {
+  it("brings classes, dates and bigints there and back, and plain data as it is", () => {
+    const Bank = RpcGroup.make(
+      Rpc.make("double", { payload: { money: Money, note: Schema.String }, success: Money }),
+      Rpc.make("ping"),
+    )
+    const seen: unknown[] = []
+    const bank = defineSystem({
+      name: "bank",
+      description: "Doubles money.",
+      nodes: {
+        bank: serve(Bank, {
+          double: ({ money, note }) => {
+            seen.push(money, note)
+            return Effect.succeed(new Money({ cents: money.cents * 2n, since: money.since }))
+          },
+          ping: () => Effect.void,
+        }),
+      },
+      calls: Bank,
+      client: client(Bank, "bank"),
+      invariants: {
+        ...nothing,
+        doubled: never("Money stays as it is.", answers(Bank, "double"), () => false),
+        read: sometimes("An answer is money.", ({ on, check }) =>
+          on(answers(Bank, "double"), ({ answer, call }) =>
+            check(answer instanceof Money && call.money instanceof Money && answer.cents === 2n * call.money.cents),
+          ),
+        ),
+      },
+    })
+    const money = { cents: "21", since: "2026-01-01T00:00:00.000Z" }
+    const result = play(bank, {
+      calls: [
+        [10, { _tag: "double", money, note: "x" }],
+        [20, { _tag: "ping" }],
+      ],
+    })
+    expect(seen).toEqual([new Money({ cents: 21n, since: new Date("2026-01-01") }), "x"])
+    expect(outcomes(result)).toMatchObject({ o1: { _tag: "ok", value: { cents: "42" } }, o2: { _tag: "ok" } })
+    expect(verdictOf(result, "read")).toBe("holds")
+  })
+
+  const Store = RpcGroup.make(Rpc.make("put", { payload: { by: Schema.String }, error: Schema.Literal("full") }))
+  const Front = RpcGroup.make(Rpc.make("put", { success: Schema.String, error: Schema.Literal("full") }))
+  const Put = Schema.TaggedStruct("Put", { by: Schema.String })
+
+  /** A front that hands on what it is asked to one store of three, or to whoever leads. */
+  const store = (isFull: boolean) =>
+    defineSystem({
+      name: "store",
+      description: "Three stores behind a front.",
+      nodes: {
+        front: serve(Front, {
+          put: (_, { id, from }) => Effect.as(client(Store, "store").put({ by: id }), `${from} ${id}`),
+        }),
+        store: serve(
+          Store,
+          { put: ({ by }) => (isFull ? Effect.fail("full" as const) : record(Put, { by })) },
+          { concurrency: 1 },
+        ),
+      },
+      calls: Front,
+      client: client(Front, "front", { timeout: "500 millis" }),
+      invariants: {
+        known: never("A fact knows for whom it was done.", facts(Put), () => false),
+        itself: sometimes("It was done for the operation that it names.", ({ on, check }) =>
+          on(facts(Put), ({ by }, { operation }) => check(by === operation && by !== "")),
+        ),
+      },
+    })
+
+  it("carries the id of its operation to whoever works for it, and says who asks", () => {
+    const result = play(store(false), { calls: [[10, { _tag: "put" }]] })
+    expect(outcomes(result)).toEqual({ o1: { _tag: "ok", value: "c1 o1" } })
+    expect(verdictOf(result, "itself")).toBe("holds")
+  })
+
+  it("that is answered by a typed error was refused; without an answer nobody can say", () => {
+    expect(outcomes(play(store(true), { calls: [[10, { _tag: "put" }]] }))).toEqual({
+      o1: { _tag: "refused", reason: "full" },
+    })
+    const silent = play(store(false), { calls: [[10, { _tag: "put" }]], faults: "cut:front->store@0+1s" })
+    expect(outcomes(silent)).toEqual({ o1: { _tag: "unknown", reason: "no answer in time" } })
+  })
+
+  it("finds whoever leads among several, and asks again until its deadline", () => {
+    const Log = RpcGroup.make(Rpc.make("append", { success: Schema.String, error: NotLeader }))
+    const log = defineSystem({
+      name: "log",
+      description: "One of three leads.",
+      nodes: {
+        n: {
+          count: 3,
+          program: ({ id, nodes: { n } }) =>
+            serve(Log, {
+              append: () =>
+                id === n[2] ? Effect.succeed(id) : Effect.fail(new NotLeader({ leader: id === n[0] ? null : "n3" })),
+            }),
+        },
+      },
+      calls: Log,
+      client: ({ nodes }) => client(Log, nodes.n, { deadline: "1 second" }),
+      invariants: nothing,
+    })
+    const asked = { calls: [[10, { _tag: "append" }]] } as const
+    expect(outcomes(play(log, asked))).toEqual({ o1: { _tag: "ok", value: "n3" } })
+    // It may have been carried out by whoever did not answer: but this one leads, and did.
+    expect(outcomes(play(log, { ...asked, faults: "crash:n1@5+1s" }))).toEqual({ o1: { _tag: "ok", value: "n3" } })
+    expect(outcomes(play(log, { ...asked, faults: "crash:n3@5+3s", calmAt: 4000 }))).toMatchObject({
+      o1: { _tag: "unknown" },
+    })
+  })
+
+  it("turns from a node that is silent once, however many requests fail there", () => {
+    const Log = RpcGroup.make(Rpc.make("append", { success: Schema.String }))
+    const log = defineSystem({
+      name: "log",
+      description: "A front asks two nodes, and the first of them is down.",
+      nodes: {
+        n: { count: 2, program: ({ id }) => serve(Log, { append: () => Effect.succeed(id) }) },
+        front: ({ nodes }) => {
+          const { append } = client(Log, nodes.n, { timeout: 50, deadline: 400 })
+          return serve(Log, { append: () => append() })
+        },
+      },
+      calls: Log,
+      client: client(Log, "front", { timeout: 1000 }),
+      invariants: nothing,
+    })
+    const calls = ["c1", "c2"].map((client) => [10, { _tag: "append" }, client] as const)
+    const answer = { _tag: "ok", value: "n2" }
+    expect(outcomes(play(log, { calls, faults: "crash:n1@5+1s" }))).toEqual({ o1: answer, o2: answer })
+  })
+
+  it("is what it was when it was sent, whatever becomes of it afterwards", () => {
+    const List = RpcGroup.make(Rpc.make("list", { success: Schema.Array(Schema.Struct({ n: Schema.Int })) }))
+    const list = defineSystem({
+      name: "list",
+      description: "Goes on changing what it has answered.",
+      nodes: {
+        server: serve(List, {
+          list: () =>
+            Effect.sync(() => {
+              const rows = [{ n: 1 }]
+              setTimeout(() => {
+                rows[0] = { n: 2 }
+                rows.push({ n: 3 })
+              })
+              return rows
+            }),
+        }),
+      },
+      calls: List,
+      client: client(List, "server"),
+      invariants: nothing,
+    })
+    expect(outcomes(play(list, { calls: [[10, { _tag: "list" }]] }))).toEqual({ o1: { _tag: "ok", value: [{ n: 1 }] } })
+  })
+
+  it("is the same in every run, though its client was made once for all", () => {
+    const Log = RpcGroup.make(Rpc.make("append", { success: Schema.String, error: NotLeader }))
+    const log = defineSystem({
+      name: "log",
+      description: "The last of three leads.",
+      nodes: {
+        n: {
+          count: 3,
+          program: ({ id, index }) =>
+            serve(Log, {
+              append: () => (index === 2 ? Effect.succeed(id) : Effect.fail(new NotLeader({ leader: "n3" }))),
+            }),
+        },
+      },
+      calls: Log,
+      client: client(Log, ["n1", "n2", "n3"]),
+      invariants: nothing,
+    })
+    const asked = {
+      calls: [
+        [10, { _tag: "append" }],
+        [20, { _tag: "append" }, "c2"],
+      ],
+    } as const
+    const first = play(log, asked)
+    expect(outcomes(first)).toMatchObject({ o1: { value: "n3" }, o2: { value: "n3" } })
+    expect(play(log, asked).digest).toBe(first.digest)
+  })
+
+  it("to a node that is not there is a mistake that names those that are", () => {
+    const lost = defineSystem({
+      name: "lost",
+      description: "Asks nobody.",
+      nodes: { front: serve(Front, { put: () => Effect.succeed("") }) },
+      calls: Front,
+      client: client(Front, "frnt"),
+      invariants: nothing,
+    })
+    expect(flawOf(play(lost, { calls: [[10, { _tag: "put" }]] }))).toMatch(/no node "frnt", only front/)
+  })
+})
+
+describe("a node", () => {
+  const A = RpcGroup.make(Rpc.make("a", { success: Schema.Int }))
+  const B = RpcGroup.make(Rpc.make("b", { success: Schema.Int }))
+
+  it("answers every group that it serves", () => {
+    const both = defineSystem({
+      name: "both",
+      description: "Two groups on one node.",
+      nodes: {
+        server: Effect.all([serve(A, { a: () => Effect.succeed(1) }), serve(B, { b: () => Effect.succeed(2) })], {
+          concurrency: "unbounded",
+        }),
+      },
+      calls: A.merge(B),
+      client: client(A.merge(B), "server"),
+      invariants: nothing,
+    })
+    expect(
+      outcomes(
+        play(both, {
+          calls: [
+            [10, { _tag: "a" }],
+            [20, { _tag: "b" }],
+          ],
+        }),
+      ),
+    ).toMatchObject({
+      o1: { value: 1 },
+      o2: { value: 2 },
+    })
+  })
+
+  it("handles so many requests at a time, in the order in which they came", async () => {
+    const busy = (concurrency: number) => {
+      let [now, most] = [0, 0]
+      const order: string[] = []
+      const system = defineSystem({
+        name: "busy",
+        description: "Takes its time.",
+        clients: 6,
+        nodes: {
+          server: serve(
+            A,
+            {
+              a: (_, { id }) =>
+                Effect.gen(function* () {
+                  order.push(id)
+                  most = Math.max(most, ++now)
+                  yield* Effect.sleep(20)
+                  now--
+                  return most
+                }),
+            },
+            { concurrency },
+          ),
+        },
+        calls: A,
+        client: client(A, "server", { timeout: "1 second" }),
+        invariants: nothing,
+      })
+      const calls = Array.from({ length: 6 }, (_, nth) => [10 + 2 * nth, { _tag: "a" }, `c${nth + 1}`] as const)
+      expect(Object.keys(outcomes(play(system, { calls })))).toHaveLength(6)
+      expect(order).toEqual(["o1", "o2", "o3", "o4", "o5", "o6"])
+      return most
+    }
+    await fc.assert(
+      fc.property(fc.integer({ min: 1, max: 6 }), (permits) => {
+        expect(busy(permits)).toBe(permits)
+      }),
+      { numRuns: 6 },
+    )
+  })
+
+  it("may serve by hand, and answers when its program has returned", () => {
+    const plain = defineSystem({
+      name: "plain",
+      description: "Uses the network as it is.",
+      nodes: { server: Effect.flatMap(Network, ({ serve }) => serve(() => Effect.succeed(1))) },
+      calls: A,
+      client: client(A, "server"),
+      invariants: nothing,
+    })
+    expect(outcomes(play(plain, { calls: [[10, { _tag: "a" }]] }))).toEqual({ o1: { _tag: "ok", value: 1 } })
+  })
+
+  it("lets clients begin once it serves", () => {
+    const late = defineSystem({
+      name: "late",
+      description: "Takes a while to start.",
+      nodes: { server: Effect.andThen(Effect.sleep(50), serve(A, { a: () => Effect.succeed(1) })) },
+      calls: A,
+      client: client(A, "server"),
+      invariants: { prompt: never("Nobody is early.", calls(A), () => false), ...nothing },
+    })
+    const result = play(late, { calls: [[0, { _tag: "a" }]] })
+    expect(outcomes(result)).toEqual({ o1: { _tag: "ok", value: 1 } })
+  })
+})
+
+describe("a node that is told something", () => {
+  const Bell = RpcGroup.make(Rpc.make("ring", { payload: { times: Schema.Int } }))
+  const Ask = RpcGroup.make(
+    Rpc.make("ring", { payload: { times: Schema.Int } }),
+    Rpc.make("count", { success: Schema.Int }),
+  )
+
+  it("answers nobody, and handles by hand what none of its groups has; there are as many as parameters say", () => {
+    const house = defineSystem({
+      name: "house",
+      description: "Bells that ring.",
+      parameters: { floors: { min: 1, max: 3, default: 2 } },
+      nodes: {
+        bell: {
+          names: ({ floors }) => ["low", "middle", "high"].slice(0, floors),
+          program: Effect.suspend(() => {
+            let rung = 0
+            const ring = ({ times }: { readonly times: number }) => {
+              rung += times
+              return Effect.void
+            }
+            const byHand = serveOthers((message) => Effect.succeed(message === "by hand" ? rung : undefined))
+            return Effect.andThen(byHand, serve(Bell, { ring }))
+          }),
+        },
+      },
+      calls: Ask,
+      client: ({ nodes }) => ({
+        ring: (bells) => Effect.forEach(nodes.bell, (node) => notify(Bell, node).ring(bells), { discard: true }),
+        count: () =>
+          Effect.flatMap(Network, (network) =>
+            Effect.map(
+              Effect.forEach(nodes.bell, (node) => network.call(node, "by hand", { timeout: 100 })),
+              (all) => all.reduce<number>((sum, each) => sum + Number(each), 0),
+            ),
+          ),
+      }),
+      invariants: {
+        rung: sometimes("A bell is told how often to ring.", ({ on, check }) =>
+          on(requests(Bell, "ring"), ({ from, request }) => check(from === "c1" && request.times === 3)),
+        ),
+      },
+    })
+    const result = play(house, {
+      calls: [
+        [10, { _tag: "ring", times: 3 }],
+        [100, { _tag: "count" }],
+      ],
+    })
+    expect(outcomes(result)).toMatchObject({ o1: { _tag: "ok" }, o2: { _tag: "ok", value: 6 } })
+    expect(verdictOf(result, "rung")).toBe("holds")
+  })
+})

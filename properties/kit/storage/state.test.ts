@@ -1,0 +1,160 @@
+/** State: what was durable is there after a loss of power, and what is stored is an event, whatever comes after it. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { describe, expect, it } from "vitest"
+import {
+  always,
+  answers,
+  atEnd,
+  client,
+  defineSystem,
+  durable,
+  type Events,
+  journal,
+  never,
+  serve,
+  sometimes,
+  stored,
+  table,
+} from "#kit"
+import { outcomes, play, verdictOf } from "../helpers.ts"
+
+const Keeper = RpcGroup.make(
+  Rpc.make("put", { payload: { key: Schema.String, value: Schema.Int } }),
+  Rpc.make("all", { success: Schema.Json }),
+)
+
+const Value = durable("/value", Schema.NullOr(Schema.Int), null)
+const Log = journal("/log", Schema.Int)
+const Rows = table("/rows", Schema.Int, Schema.String)
+
+/** Keeps the same thing thrice; what it has stored it never says itself. */
+const keeper = (sync: boolean) => {
+  const seen: unknown[] = []
+  const seeing = (events: Events<unknown>) =>
+    always("It is seen.", ({ on }) => on(events, (value) => void seen.push(value)))
+  const system = defineSystem({
+    name: "keeper",
+    description: "Keeps what it is given.",
+    nodes: {
+      keeper: serve(
+        Keeper,
+        Effect.gen(function* () {
+          const [value, log, rows] = [yield* Value, yield* Log, yield* Rows]
+          return {
+            put: Effect.fn(function* (given) {
+              yield* value.set(given.value, { sync })
+              yield* log.append(given.value)
+              yield* rows.set(given.key, given.value)
+            }),
+            all: () =>
+              Effect.sync(() => [value.value, [...log.restored], Object.fromEntries(rows.entries()), log.isDamaged]),
+          }
+        }),
+        { concurrency: 1 },
+      ),
+    },
+    calls: Keeper,
+    client: client(Keeper, "keeper", { timeout: "1 second" }),
+    invariants: { value: seeing(stored(Value)), log: seeing(stored(Log)), rows: seeing(stored(Rows)) },
+    tolerates: { damages: ["rot"] },
+  })
+  return { system, seen }
+}
+
+const put = (key: string, value: number) => ({ _tag: "put", key, value }) as const
+
+describe("what a node stores", () => {
+  const told = {
+    calls: [
+      [50, put("a", 1)],
+      [200, put("b", 2)],
+      [700, { _tag: "all" }],
+    ],
+    faults: "crash:keeper@500+50",
+  } as const
+
+  it("is there after a loss of power, and an event when it is durable and when it is found", () => {
+    const { system, seen } = keeper(true)
+    const rows = { a: 1, b: 2 }
+    expect(outcomes(play(system, told)).o3).toEqual({ _tag: "ok", value: [2, [1, 2], rows, false] })
+    const now = { restored: false }
+    const found = { restored: true }
+    expect(seen).toEqual([
+      { key: "value", value: 1, ...now },
+      { key: 1, value: 1, ...now },
+      { key: "a", value: 1, ...now },
+      { key: "value", value: 2, ...now },
+      { key: 2, value: 2, ...now },
+      { key: "b", value: 2, ...now },
+      { key: "value", value: 2, ...found },
+      { key: 1, value: 1, ...found },
+      { key: 2, value: 2, ...found },
+      { key: "a", value: 1, ...found },
+      { key: "b", value: 2, ...found },
+    ])
+  })
+
+  it("is gone with the power where it was not synced, and no event", () => {
+    const { system, seen } = keeper(false)
+    expect(outcomes(play(system, told)).o3).toMatchObject({ value: [null, [1, 2], { a: 1, b: 2 }, false] })
+    expect(seen.filter((each) => (each as { readonly key: unknown }).key === "value")).toEqual([])
+  })
+
+  it("says when the disk has damaged it", () => {
+    const { system } = keeper(true)
+    const faults = [...Array.from({ length: 12 }, (_, nth) => `rot:keeper@${300 + nth}`), "crash:keeper@500+50"].join(
+      ",",
+    )
+    const { value } = outcomes(play(system, { ...told, faults })).o3 as { readonly value: readonly unknown[] }
+    expect(value.at(-1)).toBe(true)
+  })
+})
+
+describe("what a client checks at the end", () => {
+  const checking = (most: number) =>
+    defineSystem({
+      ...keeperOutline,
+      invariants: {
+        "few-rows": atEnd(
+          Keeper,
+          "There are few rows.",
+          Effect.fnUntraced(function* (client, history) {
+            const rows = yield* client.all()
+            if (history.length > most)
+              return yield* Effect.fail(`${history.length} operations, and ${JSON.stringify(rows)}`)
+          }),
+        ),
+        answered: sometimes("It answers.", ({ on, check }) => on(answers(Keeper), () => check(true))),
+        silent: never("It says nothing.", answers(Keeper), () => false),
+      },
+    })
+  const rows = new Map<string, number>()
+  const keeperOutline = {
+    name: "keeper",
+    description: "Keeps rows in memory.",
+    nodes: {
+      keeper: serve(Keeper, {
+        put: ({ key, value }) => Effect.sync(() => void rows.set(key, value)),
+        all: () => Effect.sync(() => Object.fromEntries(rows)),
+      }),
+    },
+    calls: Keeper,
+    client: client(Keeper, "keeper"),
+  }
+  const calls = [
+    [50, put("a", 1)],
+    [200, put("b", 2), "c2"],
+  ] as const
+
+  it("knows how every operation has ended, and breaks with a sentence", () => {
+    expect(verdictOf(play(checking(2), { calls }), "few-rows")).toBe("holds")
+    const broken = play(checking(1), { calls }).invariants.find(({ name }) => name === "few-rows")
+    expect(broken).toMatchObject({ verdict: "violated", violation: { because: '2 operations, and {"a":1,"b":2}' } })
+  })
+
+  it("is tried again while nobody answers", () => {
+    const late = play(checking(2), { calls, faults: "isolate:keeper@900+50", calmAt: 950 })
+    expect(verdictOf(late, "few-rows")).toBe("holds")
+  })
+})

@@ -1,0 +1,131 @@
+/** A client of a system: what it asks with is made once, and an operation ends `ok`, `refused` or `unknown`. */
+import * as Cause from "effect/Cause"
+import type * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import * as Scope from "effect/Scope"
+import { type Outcome, ok, type Returned, refused, unknown } from "#consistency"
+import { CurrentCause, withCausePerFiber } from "#world"
+import { endedAs } from "../invariants/events.ts"
+import type { Broken, Unnamed } from "../invariants/invariant.ts"
+import { expectEffect, handlerOf } from "./errors.ts"
+import type { Machine } from "./system.ts"
+import type { Wires } from "../rpc/wire.ts"
+import { sayThing } from "../view/labels.ts"
+
+type Handler = (payload: unknown, id: string) => Effect.Effect<unknown, unknown, Machine>
+export type AnyHandlers = Readonly<Record<string, Handler>>
+
+interface Built {
+  readonly handlers: AnyHandlers
+  /** Services that it uses besides its machine, where there are any. */
+  readonly services: Context.Context<never> | undefined
+}
+
+export interface Session {
+  readonly wires: ReadonlyMap<string, Wires>
+  /** Builds it at the first call. */
+  readonly build: Effect.Effect<Built, never, Machine>
+  built: Built | undefined
+}
+
+/** What fails while a client is made is tried again, as somebody would who starts it. */
+const patiently = Schedule.spaced("1 second")
+
+export const sessionOf = (
+  wires: ReadonlyMap<string, Wires>,
+  program: () => AnyHandlers | Effect.Effect<AnyHandlers, unknown, Machine | Scope.Scope>,
+  layer: Layer.Layer<never, unknown, Machine> | undefined,
+): Session => {
+  const build = Effect.gen(function* () {
+    const services = layer === undefined ? undefined : yield* withCausePerFiber(Layer.build(Layer.fresh(layer)))
+    const made = program()
+    if (!Effect.isEffect(made)) return { services, handlers: made }
+    return { services, handlers: yield* services === undefined ? made : Effect.provideContext(made, services) }
+  })
+  const session: Session = {
+    wires,
+    built: undefined,
+    build: build.pipe(
+      Effect.provideService(Scope.Scope, Scope.makeUnsafe()),
+      Effect.retry(patiently),
+      Effect.orDie,
+      Effect.tap((built) =>
+        Effect.sync(() => {
+          session.built = built
+        }),
+      ),
+    ),
+  }
+  return session
+}
+
+const asking = ({ services }: Built, effect: Effect.Effect<unknown, unknown, Machine>) =>
+  services === undefined ? effect : withCausePerFiber(Effect.provideContext(effect, services))
+
+/** Errors after which nobody can say whether it happened. */
+const uncertain = new Set([
+  "Unknown",
+  "CallTimeout",
+  "TimeoutError",
+  "HttpClientError",
+  "RpcClientError",
+  "SocketError",
+  "SqlError",
+])
+
+/** How an operation ended that failed: it was refused, unless a request of it was never answered. */
+const failedAs = (error: unknown): Effect.Effect<Outcome> =>
+  Effect.withFiber((fiber) => {
+    const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
+    const told = typeof reason === "string" ? reason : tag === "" ? sayThing(error) : tag
+    const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || uncertain.has(tag)
+    return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : told) : refused(told))
+  })
+
+/** Carries out one call. */
+export const perform = (
+  call: { readonly _tag: string },
+  session: Session,
+  id: string,
+): Effect.Effect<Outcome, never, Machine> => {
+  const { _tag: tag, ...payload } = call
+  const wires = session.wires.get(tag) as Wires
+  const ask = (built: Built) =>
+    asking(built, expectEffect(handlerOf(built.handlers, tag)(wires.payload.in(payload), id), tag))
+  return Effect.matchEffect(
+    Effect.suspend(() => (session.built === undefined ? Effect.flatMap(session.build, ask) : ask(session.built))),
+    {
+      onSuccess: (answer) => Effect.succeed(ok(wires.success.out(answer))),
+      onFailure: failedAs,
+    },
+  )
+}
+
+/** What fails with a sentence is broken; what fails otherwise, such as a lost connection, is tried again for a minute. */
+const retrying = { while: (error: unknown) => typeof error !== "string", schedule: patiently, times: 60 }
+
+/** Carries out the checks that are asked for at the end, and answers with what is broken. */
+export const checkAtEnd =
+  (invariants: readonly Unnamed[]) =>
+  (session: Session, history: readonly Returned[]): Effect.Effect<Outcome, never, Machine> =>
+    Effect.gen(function* () {
+      const built = session.built ?? (yield* session.build)
+      const client = Object.fromEntries(
+        Object.entries(built.handlers).map(([tag, handler]) => [tag, (payload: unknown) => handler(payload, "check")]),
+      )
+      const known = history.map(({ id, call, outcome }) => {
+        const { _tag: tag, ...payload } = call as { readonly _tag: string }
+        const { payload: read, success } = session.wires.get(tag) as Wires
+        return { id, call: { _tag: tag, ...(read.in(payload) as object) }, outcome: endedAs(outcome, success) }
+      })
+      const broken: Record<string, string> = {}
+      for (const { description, atEnd } of invariants) {
+        if (atEnd === undefined) continue
+        const exit = yield* Effect.exit(Effect.retry(asking(built, atEnd(client, known)), retrying))
+        if (Exit.isFailure(exit)) broken[description] = sayThing(Cause.squash(exit.cause))
+      }
+      return ok(broken satisfies Broken)
+    })

@@ -1,0 +1,251 @@
+/** A system from its outline. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type * as Rpc from "effect/rpc/Rpc"
+import * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+import * as SchemaGetter from "effect/SchemaGetter"
+import * as fc from "fast-check"
+import { callingFile, Kind, withCausePerFiber } from "#world"
+import { arbitraryOf, parametersIn } from "./arbitrary.ts"
+import { designsOf, parametersOf } from "./designs.ts"
+import { type Events, listen } from "../invariants/events.ts"
+import type { Unnamed } from "../invariants/invariant.ts"
+import { type Expect, expectIn, expectKnown } from "./errors.ts"
+import type { Chosen, Designs, Given, NodeProgram, Outline } from "./spec.ts"
+import { pictureOf } from "../view/view-model.ts"
+import { type AnyAgent, type AnyNodes, given, Places } from "./roles.ts"
+import { serve } from "../rpc/serve.ts"
+import { type AnyHandlers, checkAtEnd, perform, type Session, sessionOf } from "./client-session.ts"
+import type { Machine, ParameterValues, System } from "./system.ts"
+import { type ClientCall, callOf, type Wires, wiresOf } from "../rpc/wire.ts"
+import { meterOf } from "../view/metrics.ts"
+import { ownWordsOf, sayIn } from "../view/labels.ts"
+
+/** A system that remembers which designs and parameters it has. */
+export type DefinedSystem<D extends Designs, Parameters extends string> = System & {
+  /** Never there: it carries the types. */
+  readonly "~of"?: { readonly design: Partial<Chosen<D>>; readonly parameters: Parameters }
+}
+
+/** Anything, copied: in check mode no two nodes share an object. */
+const copied = Schema.Unknown.pipe(
+  Schema.decodeTo(Schema.Unknown, {
+    decode: SchemaGetter.transform((value: unknown) => structuredClone(value)),
+    encode: SchemaGetter.passthrough(),
+  }),
+)
+
+/** A node that asks others and answers nobody is ready once its program has returned. */
+const ready = serve(RpcGroup.make(), {})
+
+/** A program as a node runs it: it goes on until somebody stops it, or it fails. */
+const lifeOf = (program: NodeProgram): Effect.Effect<void, unknown, Machine> =>
+  Layer.isLayer(program)
+    ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, Machine>)))
+    : Effect.scoped(Effect.andThen(program as Effect.Effect<unknown, unknown, Machine>, ready))
+
+/** Every set with a majority. */
+const majorities = (nodes: readonly string[]): readonly (readonly string[])[] =>
+  Array.from({ length: 1 << nodes.length }, (_, bits) => nodes.filter((_, nth) => (bits & (1 << nth)) !== 0)).filter(
+    (set) => set.length > nodes.length / 2,
+  )
+
+/** Calls as inputs hold them, from what a client's function is given. What cannot be kept, and read again, is no call. */
+const keeperOf = (wires: ReadonlyMap<string, Wires>, expect: Expect) => {
+  const isKept = Schema.is(callOf(wires))
+  return (call: ClientCall): ClientCall => {
+    const { _tag: tag, ...payload } = call
+    expectKnown(expect, "a call", tag, [...wires.keys()])
+    try {
+      return { _tag: tag, ...(wires.get(tag)?.payload.keep(payload) as object) }
+    } catch (error) {
+      expect(isKept(call), (error as Error).message)
+      return call
+    }
+  }
+}
+
+type Drawn = (parameters: ParameterValues) => fc.Arbitrary<object>
+
+/** What draws the calls of clients; payloads must be records, and may name parameters. */
+const drawerOf = (
+  wires: ReadonlyMap<string, Wires>,
+  own: Readonly<Record<string, Drawn | undefined>>,
+  weights: Given<ParameterValues, Readonly<Record<string, number | undefined>>>,
+  parameters: readonly string[],
+  expect: Expect,
+): ((parameters: ParameterValues) => fc.Arbitrary<ClientCall>) => {
+  expect(wires.size > 0, "calls is empty; add at least one Rpc")
+  const keep = keeperOf(wires, expect)
+  const drawers = [...wires].map(([tag, { request, payload }]) => {
+    const { ast } = request.payloadSchema
+    for (const each of parametersIn(ast)) expectKnown(expect, `calls.${tag}`, each, parameters)
+    const usual: Drawn = (size) =>
+      ast._tag === "Void" ? fc.constant({}) : (arbitraryOf(ast, size) as fc.Arbitrary<object>)
+    const drawn = own[tag] ?? usual
+    const kept = drawn === usual && payload.isPlain ? (call: ClientCall) => call : keep
+    // With a way back, so that one can be made simpler that nobody has drawn.
+    return (size: ParameterValues) => {
+      const weight = given(weights, size)[tag] ?? 1
+      const arbitrary = drawn(size).map(
+        (given) => kept({ _tag: tag, ...given }),
+        (call) => {
+          const { _tag, ...given } = call as ClientCall
+          if (_tag !== tag) throw new TypeError(`expected a ${tag} call, but got ${_tag}`)
+          return (payload.in(given) ?? {}) as object
+        },
+      )
+      return { weight, arbitrary }
+    }
+  })
+  const [only, ...others] = drawers
+  return (size) =>
+    only !== undefined && others.length === 0 ? only(size).arbitrary : fc.oneof(...drawers.map((draw) => draw(size)))
+}
+
+/** Whether a fact is among some events. */
+const tellerOf = (events: Events<unknown>): ((fact: unknown) => boolean) => {
+  let isTold = false
+  const entry = { index: 0, at: 0, kind: Kind.fact, detail: 0, node: -1, peer: -1, n: 0, cause: -1 }
+  const see = listen(events, String, () => {
+    isTold = true
+  })
+  return (value) => {
+    isTold = false
+    see({ ...entry, value })
+    return isTold
+  }
+}
+
+/** What an outline says, and what of that must not be left out. */
+const fields: Readonly<Record<keyof Outline<string, Designs, string, Rpc.Any, never>, "needed" | "optional">> = {
+  name: "needed",
+  description: "needed",
+  nodes: "needed",
+  calls: "needed",
+  client: "needed",
+  invariants: "needed",
+  parameters: "optional",
+  designs: "optional",
+  pairs: "optional",
+  counterexamples: "optional",
+  agent: "optional",
+  quorum: "optional",
+  tolerates: "optional",
+  clients: "optional",
+  clientLayer: "optional",
+  arbitraries: "optional",
+  weights: "optional",
+  hasWork: "optional",
+  state: "optional",
+  leads: "optional",
+  turningPoints: "optional",
+  labels: "optional",
+  figures: "optional",
+  measure: "optional",
+  picture: "optional",
+}
+
+/** Expects of an outline what types see to, where there are any. */
+const expectFields = (outline: object, expect: Expect): void => {
+  const given = Object.entries(outline).flatMap(([field, value]) => (value === undefined ? [] : field))
+  const missing = Object.entries(fields).flatMap(([field, is]) =>
+    is === "needed" && !given.includes(field) ? field : [],
+  )
+  const unknown = given.find((field) => !Object.hasOwn(fields, field))
+  const meant = missing[0] ?? Object.keys(fields).join(", ")
+  expect(unknown === undefined, `unknown field "${unknown}"; expected ${meant}`)
+  expect(missing.length === 0, `the definition must include ${missing.join(" and ")}`)
+}
+
+type AnyDesigns = Parameters<typeof designsOf>[0]
+
+const kebabCase = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/
+
+export const defineSystem = <
+  Roles extends string,
+  Calls extends Rpc.Any,
+  Parameters extends string = never,
+  const D extends Designs = Readonly<Record<never, never>>,
+  Services = never,
+>(
+  outline: Outline<Parameters, D, Roles, Calls, Services>,
+): DefinedSystem<D, Parameters> => {
+  const { name, description, agent, quorum, clients = 2, labels, leads, figures = {}, tolerates = {} } = outline
+  const { turningPoints = leads } = outline
+  const expect = expectIn(name ?? "defineSystem")
+  expectFields(outline, expect)
+  expect(kebabCase.test(name), "the name must be in kebab case, such as my-counter")
+  const invariants: Readonly<Record<string, Unnamed>> = outline.invariants
+  const names = Object.keys(invariants)
+  const parameters = parametersOf(outline.parameters ?? {}, expect)
+  const { designs, pairs } = designsOf(outline as AnyDesigns, names, expect)
+  const places = new Places(outline.nodes as unknown as AnyNodes, parameters, expect)
+  const wires = wiresOf(outline.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
+  const draw = drawerOf(
+    wires,
+    (outline.arbitraries ?? {}) as Readonly<Record<string, Drawn>>,
+    (outline.weights ?? {}) as Given<ParameterValues, Readonly<Record<string, number>>>,
+    Object.keys(parameters),
+    expect,
+  )
+  const idsOf = (size: ParameterValues) => places.nodes(size).map(({ id }) => id)
+  const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : places.idsOf(quorum, size))
+  const isChecked = Object.values(invariants).some(({ atEnd }) => atEnd !== undefined)
+
+  const ownWords = ownWordsOf([labels ?? []].flat())
+  const state = pictureOf(ownWords, outline.state ?? {}, leads, Object.values(invariants))
+  const system: System<ClientCall, Session> = {
+    name,
+    description,
+    file: callingFile(),
+    designs,
+    pairs,
+    parameters: parameters,
+    nodes: (size) => places.nodes(size),
+    clients: (size) => places.numberOf(clients, size),
+    boot: (boot) =>
+      Effect.suspend(() => {
+        const role = places.nodes(boot.parameters)[boot.peers.indexOf(boot.id)]?.role as string
+        return lifeOf(given(places.group(role).program, places.selfOf(boot)))
+      }),
+    ...(agent !== undefined && {
+      agent: (boot) => Effect.scoped(Effect.suspend(() => given(agent as unknown as AnyAgent, places.selfOf(boot)))),
+    }),
+    message: copied,
+    call: callOf(wires),
+    calls: (size) => draw(places.parameters(size)),
+    keep: keeperOf(wires, expect),
+    session: (spec) =>
+      sessionOf(
+        wires,
+        () => given(outline.client as unknown as AnyHandlers, places.selfOf(spec)),
+        outline.clientLayer as Layer.Layer<never, unknown, Machine> | undefined,
+      ),
+    perform,
+    isAwaited: true,
+    hasWork: outline.hasWork === true,
+    ...(isChecked && { check: checkAtEnd(Object.values(invariants)) }),
+    invariants: Object.entries(invariants).map(([invariant, each]) => ({ ...each, name: invariant })),
+    tolerates: (size) => {
+      const absent = quorum === undefined ? idsOf(size).length : Math.ceil(voters(size).length / 2) - 1
+      const { damages: usual = [] } = tolerates
+      const damages = places.damages(size, Array.isArray(usual) ? usual : []) ?? usual
+      // Whoever withstands damage withstands it wherever a node may be away, if nothing else is said.
+      const damaged = Object.values(damages).length === 0 ? 0 : absent
+      return { absent, damaged, drift: 0, jump: 0, ...tolerates, damages }
+    },
+    cores: (size) => {
+      const others = idsOf(size).filter((id) => !voters(size).includes(id))
+      return quorum === undefined ? [idsOf(size)] : majorities(voters(size)).map((set) => [...set, ...others])
+    },
+    measure: meterOf(figures, outline.measure),
+    state,
+    picture: outline.picture ?? state,
+    say: sayIn(ownWords),
+    ...(turningPoints && { isTurningPoint: tellerOf(turningPoints) }),
+  }
+  // The shape of a system is existential over its calls and sessions.
+  return system as unknown as System
+}

@@ -1,0 +1,130 @@
+/** Converts the designs and parameters of a system's definition, and validates the names in them. */
+import { type Expect, expectKnown } from "./errors.ts"
+import type { Counterexamples, Designs, PairOutline, Parameter, ValueOutline } from "./spec.ts"
+import type { Choice, Declaration, Design, DesignValue, Pair, ParameterRange, System } from "./system.ts"
+
+/** Every invariant that a design is known to violate. */
+export const violatedBy = ({ breaks, canBreak }: Declaration): readonly string[] => [
+  ...breaks,
+  ...Object.keys(canBreak),
+]
+
+/** A design is correct if it is not known to violate any invariant that it promises. */
+export const isCorrect = (declaration: Declaration): boolean => violatedBy(declaration).length === 0
+
+/** Whether a design has all of these values. */
+const includes = (design: Design, values: Design): boolean =>
+  Object.entries(values).every(([choice, value]) => design[choice] === value)
+
+/** Merges declarations. An invariant that does not apply is not violated, and `breaks` takes precedence over `canBreak`. */
+const merged = (all: readonly Declaration[]): Declaration => {
+  const unspecified: Declaration["unspecified"] = Object.assign({}, ...all.map((each) => each.unspecified))
+  const breaks = [...new Set(all.flatMap((each) => each.breaks))].filter((name) => !Object.hasOwn(unspecified, name))
+  const tokens = all.flatMap((each) => Object.entries(each.canBreak))
+  const canBreak = tokens.filter(([name]) => !Object.hasOwn(unspecified, name) && !breaks.includes(name))
+  return { breaks, canBreak: Object.fromEntries(canBreak), unspecified }
+}
+
+/**
+ * What the values of a design declare together, including the pairs among them.
+ *
+ * @param design The chosen values. Choices that it leaves out have their default.
+ */
+export const declarationOf = (
+  { designs, pairs = [] }: Pick<System, "designs" | "pairs">,
+  design: Design,
+): Declaration => {
+  const chosen = Object.entries(designs).map(([name, choice]) => [name, design[name] ?? choice.default] as const)
+  const whole = Object.fromEntries(chosen)
+  return merged([
+    ...chosen.flatMap(([name, value]) => designs[name]?.values[value] ?? []),
+    ...pairs.filter(({ values }) => includes(whole, values)),
+  ])
+}
+
+/** A design as the command line takes it, such as `ack=local read=any`. */
+export const spellDesign = (design: Design): string =>
+  Object.entries(design)
+    .map(([choice, value]) => `${choice}=${value}`)
+    .join(" ")
+
+/** The inverse of `spellDesign`. */
+export const parseDesign = (spelled: string): Design =>
+  Object.fromEntries(spelled.split(" ").map((each) => [each.split("=")[0] as string, each.split("=")[1] ?? ""]))
+
+/** The choices and pairs of a system. A counterexample whose design has several values adds a pair. */
+export const designsOf = (
+  outline: {
+    readonly designs?: Designs
+    readonly pairs?: readonly PairOutline<Designs>[]
+    readonly counterexamples?: Counterexamples
+  },
+  invariants: readonly string[],
+  expect: Expect,
+): Required<Pick<System, "designs" | "pairs">> => {
+  const { designs = {}, pairs = [], counterexamples = {} } = outline
+  const expectValues = (where: string, values: Design): void => {
+    for (const [name, value] of Object.entries(values)) {
+      expectKnown(expect, where, name, Object.keys(designs))
+      expectKnown(expect, `${where}.values.${name}`, value, Object.keys(designs[name]?.values ?? {}))
+    }
+  }
+  const found = Object.entries(counterexamples).map(([spelled, tokens]) => {
+    const values = parseDesign(spelled)
+    expectValues(`counterexamples["${spelled}"]`, values)
+    for (const name of Object.keys(tokens)) expectKnown(expect, `counterexamples["${spelled}"]`, name, invariants)
+    return { values, tokens }
+  })
+  const isSame = (one: Design, other: Design) => includes(one, other) && includes(other, one)
+  const declared = (where: string, values: Design, own: Pick<ValueOutline, "breaks" | "unspecified">): Declaration => {
+    const { breaks = [], unspecified = {} } = own
+    expect(
+      !Array.isArray(unspecified) && Object.values(unspecified).every((reason) => reason !== ""),
+      `${where}.unspecified must give a reason for each invariant, as in { linearizable: "Reads may be stale." }`,
+    )
+    for (const name of [...breaks, ...Object.keys(unspecified)]) expectKnown(expect, where, name, invariants)
+    const canBreak = found.find((each) => isSame(each.values, values))?.tokens ?? {}
+    for (const name of [...breaks, ...Object.keys(canBreak)])
+      expect(!Object.hasOwn(unspecified, name), `${where} violates ${name}, so it cannot leave ${name} unspecified`)
+    return merged([{ breaks, canBreak, unspecified }])
+  }
+
+  const choices = Object.entries(designs).map(([name, choice]): [string, Choice] => {
+    const { description = `${name}?`, default: usual = Object.keys(choice.values)[0] as string } = choice
+    expectKnown(expect, `designs.${name}.default`, usual, Object.keys(choice.values))
+    const values = Object.entries(choice.values).map(([value, given]): [string, DesignValue] => {
+      const own: ValueOutline = typeof given === "string" ? { description: given } : given
+      const declaration = declared(`designs.${name}.${value}`, { [name]: value }, own)
+      expect(
+        value !== usual || isCorrect(declaration),
+        `designs.${name}.default is ${usual}, which violates ${violatedBy(declaration).join(", ")}; the default must be a correct design`,
+      )
+      return [value, { description: own.description, ...declaration, ...(own.aliases && { aliases: own.aliases }) }]
+    })
+    return [name, { description, default: usual, values: Object.fromEntries(values) }]
+  })
+
+  const listed = pairs as readonly (PairOutline<Designs> & { readonly values: Design })[]
+  const added = found
+    .filter(({ values }) => Object.keys(values).length > 1 && !listed.some((pair) => isSame(pair.values, values)))
+    .map(({ values }): (typeof listed)[number] => ({ values }))
+  return {
+    designs: Object.fromEntries(choices),
+    pairs: [...listed, ...added].map((pair, nth): Pair => {
+      expectValues(`pairs[${nth}]`, pair.values)
+      return { values: pair.values, ...declared(`pairs[${nth}]`, pair.values, pair) }
+    }),
+  }
+}
+
+export const parametersOf = (
+  parameters: Readonly<Record<string, Parameter>>,
+  expect: Expect,
+): Readonly<Record<string, ParameterRange>> =>
+  Object.fromEntries(
+    Object.entries(parameters).map(([name, { description = name, min, max, default: usual = min }]) => {
+      expect(min <= max, `parameters.${name} has min ${min} above max ${max}`)
+      expect(min <= usual && usual <= max, `parameters.${name}.default is ${usual}, not between ${min} and ${max}`)
+      return [name, { description, min, max, default: usual }]
+    }),
+  )

@@ -1,0 +1,131 @@
+/** Which nodes an outline asks for: their names, their roles and where they stand. */
+
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type * as Scope from "effect/Scope"
+import type { FaultKind } from "#world"
+import type { Expect } from "./errors.ts"
+import type { Given, Group, NodeProgram, Self } from "./spec.ts"
+import type { Boot, ClientSpec, Machine, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
+
+// What is typed where a system is written is not known here any more.
+export type AnySelf = Self<string, Readonly<Record<never, never>>, string>
+type AnyGroup = Group<AnySelf, number | string>
+export type AnyNodes = Readonly<Record<string, Given<AnySelf, NodeProgram> | AnyGroup>>
+export type AnyAgent = Given<AnySelf, Effect.Effect<void, unknown, Machine | Scope.Scope>>
+
+const regions = ["east", "west", "north"] as const
+
+const isGroup = (outlined: AnyNodes[string]): outlined is AnyGroup =>
+  typeof outlined === "object" && !Effect.isEffect(outlined) && !Layer.isLayer(outlined)
+
+/** What stands for a node, or what makes it for this one. */
+export const given = <Self, A>(value: Given<Self, A>, self: Self): A =>
+  typeof value === "function" ? (value as (self: Self) => A)(self) : value
+
+export class Places {
+  readonly roles: readonly string[]
+  readonly #groups: Readonly<Record<string, AnyGroup>>
+  readonly #defaults: ParameterValues
+  /** By the size that was asked for: every node and client of a run asks for the same. */
+  readonly #parameters = new WeakMap<ParameterValues, ParameterValues>()
+  readonly #nodes = new WeakMap<ParameterValues, readonly NodeSpec[]>()
+
+  constructor(nodes: AnyNodes, parameters: Readonly<Record<string, ParameterRange>>, expect: Expect) {
+    this.roles = Object.keys(nodes)
+    this.#groups = Object.fromEntries(
+      Object.entries(nodes).map(([role, outlined]) => [
+        role,
+        isGroup(outlined) ? outlined : { count: 1, program: outlined },
+      ]),
+    )
+    this.#defaults = Object.fromEntries(
+      Object.entries(parameters).map(([parameter, { default: usual }]) => [parameter, usual]),
+    )
+    const ids = this.nodes(
+      Object.fromEntries(Object.entries(parameters).map(([parameter, { max }]) => [parameter, max])),
+    ).map(({ id }) => id)
+    expect(ids.length > 0, "nodes is empty; define at least one node")
+    const twice = ids.find((id, nth) => ids.indexOf(id) !== nth)
+    expect(twice === undefined, `two nodes are named "${twice}"; node names must be unique`)
+  }
+
+  /** A number, or what a parameter is. */
+  numberOf(many: number | string, size: ParameterValues): number {
+    return typeof many === "number" ? many : (this.parameters(size)[many] ?? 0)
+  }
+
+  parameters(size: ParameterValues): ParameterValues {
+    const known = this.#parameters.get(size) ?? { ...this.#defaults, ...size }
+    this.#parameters.set(size, known)
+    return known
+  }
+
+  group(role: string): AnyGroup {
+    return this.#groups[role] as AnyGroup
+  }
+
+  /** The names of the nodes of a role. One that is always alone has its role for a name. */
+  idsOf(role: string, size: ParameterValues): readonly string[] {
+    const { count = 0, names } = this.group(role)
+    if (names !== undefined) return given(names, this.parameters(size))
+    return count === 1 ? [role] : Array.from({ length: this.numberOf(count, size) }, (_, nth) => `${role}${nth + 1}`)
+  }
+
+  nodes(size: ParameterValues): readonly NodeSpec[] {
+    const known = this.#nodes.get(size) ?? this.#placed(size)
+    this.#nodes.set(size, known)
+    return known
+  }
+
+  #placed(size: ParameterValues): readonly NodeSpec[] {
+    return this.roles
+      .flatMap((role) => {
+        const { region, restart = false } = this.group(role)
+        return this.idsOf(role, size).map((id, nth) => ({ id, role, region: region?.(nth), survivesDefects: restart }))
+      })
+      .map((node, nth) => ({ ...node, region: node.region ?? (regions[nth % regions.length] as string) }))
+  }
+
+  /** The kinds of damage that each node withstands, where groups say so. */
+  damages(
+    size: ParameterValues,
+    usual: readonly FaultKind[],
+  ): Readonly<Record<string, readonly FaultKind[]>> | undefined {
+    if (this.roles.every((role) => this.group(role).damages === undefined)) return undefined
+    return Object.fromEntries(
+      this.roles.flatMap((role) =>
+        this.idsOf(role, size).map((id) => [id, given(this.group(role).damages ?? usual, this.parameters(size))]),
+      ),
+    )
+  }
+
+  /** What a node or a client knows of itself. */
+  selfOf(spec: ClientSpec & Partial<Boot>): AnySelf {
+    const {
+      id,
+      peers,
+      parameters: size,
+      design,
+      neighbours = {},
+      others = [],
+      bootstrap = false,
+      replaced = false,
+    } = spec
+    const placed = this.nodes(size).map(({ role }, nth) => ({ role, id: peers[nth] as string }))
+    const ofRole = (role: string) => placed.flatMap((each) => (each.role === role ? [each.id] : []))
+    const own = placed.find((each) => each.id === id)
+    return {
+      id,
+      // Clients are numbered from 1.
+      index: own === undefined ? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1 : ofRole(own.role).indexOf(id),
+      nodes: Object.fromEntries(this.roles.map((role) => [role, ofRole(role)])),
+      parameters: this.parameters(size),
+      design: design as AnySelf["design"],
+      bootstrap: bootstrap,
+      replaced,
+      neighbours,
+      others,
+    }
+  }
+}

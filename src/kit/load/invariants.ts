@@ -1,0 +1,87 @@
+/** What must hold of a system under load, and what is measured of it. */
+import type { At, Events } from "../invariants/events.ts"
+import { recovers } from "../invariants/library.ts"
+import { always, type Unnamed } from "../invariants/invariant.ts"
+import { type Figures, latest } from "../view/metrics.ts"
+import { add, percentile } from "./histogram.ts"
+import { answered, attempts } from "./users.ts"
+
+/** Events as what they add up to within so many milliseconds. */
+const rolling = <Name extends string>(
+  events: Events<Readonly<Record<Name, number>>>,
+  names: readonly Name[],
+  millis: number,
+): Events<Readonly<Record<Name, number>>> =>
+  events.mapAccum(
+    () => ({ seen: [] as (readonly [at: number, value: Readonly<Record<Name, number>>])[], sums: zero(names) }),
+    (state, value, { time }: At) => {
+      const { seen, sums } = state
+      seen.push([time, value])
+      for (const name of names) sums[name] += value[name]
+      while ((seen[0]?.[0] ?? time) <= time - millis) {
+        const [, old] = seen.shift() as (typeof seen)[number]
+        for (const name of names) sums[name] -= old[name]
+      }
+      return [state, [{ ...sums }]]
+    },
+  )
+
+const zero = <Name extends string>(names: readonly Name[]) =>
+  Object.fromEntries(names.map((name) => [name, 0])) as Record<Name, number>
+
+/** From this share of answers in time on, a second is a good one. */
+const well = 0.9
+
+const lately = rolling(answered, ["first", "inTime"], 1000)
+
+export const recoversUnderLoad: Unnamed = recovers(
+  "Within 20 s after the faults end, at least 90 % of requests succeed in time again.",
+  lately.map(
+    ({ first, inTime }) =>
+      inTime < well * first && `${inTime} of ${first} requests in the last second succeeded in time`,
+  ),
+  { within: "20 seconds" },
+)
+
+export const retriesStayWithinBudget: Unnamed = always(
+  "In any 10 s, retries are at most 20 % of first attempts.",
+  ({ on, check }) =>
+    on(rolling(attempts, ["first", "again"], 10_000), ({ first, again }) =>
+      check(again <= first / 5, () => `${again} retries for ${first} first attempts`),
+    ),
+)
+
+/** All answers so far. */
+const total = answered.mapAccum(
+  () => ({ first: 0, inTime: 0, took: [] as number[] }),
+  (all, { first, inTime, took }) => {
+    all.first += first
+    all.inTime += inTime
+    add(all.took, took)
+    return [all, [all]]
+  },
+)
+/** The most attempts in any second so far. */
+const rush = rolling(attempts, ["first", "again"], 1000).mapAccum(
+  () => 0,
+  (most, { first, again }) => {
+    const now = Math.max(most, first + again)
+    return [now, [now]]
+  },
+)
+const inSeconds = (millis: number): number => Math.round(millis / 100) / 10
+
+/** Figures of users that ask in cohorts. */
+export const loadFigures: Figures = {
+  requests: attempts.map(({ first }) => first),
+  retries: attempts.map(({ again }) => again),
+  "most attempts": latest(rush, (most) => most, "/s"),
+  "answered in time": latest(total, ({ first, inTime }) => Math.round((1000 * inTime) / Math.max(1, first)) / 10, "%"),
+  "response p50": latest(total, ({ took }) => percentile(took, 50), "ms"),
+  "response p99": latest(total, ({ took }) => percentile(took, 99), "ms"),
+  "late until": latest(
+    lately.map(({ first, inTime }, { time }) => (inTime < well * first ? time : undefined)),
+    inSeconds,
+    "s",
+  ),
+}

@@ -1,0 +1,58 @@
+/** How a system asks another one of its run: through a client of that system, which asks on its behalf. */
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type { Outcome } from "#consistency"
+import { Network } from "#world"
+import type { ClientOptions } from "./client.ts"
+import { Refused, Unknown } from "./errors.ts"
+import { wiresOf } from "./wire.ts"
+import * as Schema from "effect/Schema"
+
+/** The proxies of the other parts of a run, by the name of the part. */
+export type Neighbours = Readonly<Record<string, readonly string[]>>
+
+/** A node asks a proxy to make a call under an id. Asked again under the same id, the proxy gives the answer that it got. */
+export const Forward = Schema.TaggedStruct("Forward", { id: Schema.String, call: Schema.Json })
+export type Forward = typeof Forward.Type
+
+/** How the call ended. */
+export const Forwarded = Schema.TaggedStruct("Forwarded", { id: Schema.String, outcome: Schema.Json })
+export type Forwarded = typeof Forwarded.Type
+
+/** Another system of the run, by what its clients may ask. `id` names the operation there; asked again, it is not done again. */
+export type Neighbour<R extends Rpc.Any> = {
+  readonly [Request in R as Request["_tag"]]: (
+    payload: Rpc.PayloadConstructor<Request>,
+    id: string,
+  ) => Effect.Effect<Rpc.Success<Request>, Refused | Unknown, Network>
+}
+
+/** Asks another system of the run through one of its clients, which `neighbours` names. */
+export const neighbour = <R extends Rpc.Any>(
+  group: RpcGroup.RpcGroup<R>,
+  through: string | undefined,
+  { timeout = "1 second" }: Pick<ClientOptions, "timeout"> = {},
+): Neighbour<R> => {
+  const options = { timeout: Duration.toMillis(timeout) }
+  const ask = (call: object, id: string): Effect.Effect<unknown, Refused | Unknown, Network> =>
+    through === undefined
+      ? Effect.fail(new Refused({ reason: "there is no such system" }))
+      : Effect.flatMap(Network, (network) => network.call(through, { _tag: "Forward", id, call }, options)).pipe(
+          Effect.mapError(() => new Unknown({ reason: `${through} did not answer in time` })),
+        )
+  return Object.fromEntries(
+    [...wiresOf(group)].map(([tag, { payload, success }]) => [
+      tag,
+      (given: object | undefined, id: string) =>
+        Effect.flatMap(ask({ _tag: tag, ...(given && (payload.out(given) as object)) }, id), (answer) => {
+          const outcome = (answer as Forwarded).outcome as unknown as Outcome
+          if (outcome._tag === "ok") return Effect.succeed(success.in(outcome.value))
+          const { reason } = outcome
+          return Effect.fail(outcome._tag === "refused" ? new Refused({ reason }) : new Unknown({ reason }))
+        }),
+    ]),
+  ) as unknown as Neighbour<R>
+}
+

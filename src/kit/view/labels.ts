@@ -1,0 +1,101 @@
+/** How a system speaks, and what is measured of it, that says nothing of its own. */
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+import { sayExchange } from "../rpc/http.ts"
+import { isCheck } from "../invariants/invariant.ts"
+import { sayLoad } from "../load/users.ts"
+import { type Holds, isHolds } from "./state.ts"
+import type { ParameterValues } from "../define/system.ts"
+import { isFailed, type RequestMessage, wiresOf } from "../rpc/wire.ts"
+
+/** What a node holds that has said so: `days: 3 = trip1 promised`. */
+const sayHolds = ({ name, of, things }: Holds, say: (thing: unknown) => string): string => {
+  const words = things.map(([key, thing]) => {
+    if (thing === undefined) return `${key} is gone`
+    return of === "value" ? say(thing) : `${key} = ${say(thing)}`
+  })
+  return `${name}: ${words.length === 0 ? "empty" : words.join(", ")}`
+}
+
+/** A tag as words: `NotLeader` is `not leader`. */
+const sayTag = (tag: string): string =>
+  /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
+
+/** A message, call, answer or fact: its tag, and what it holds. */
+export const sayThing = (thing: unknown): string => {
+  if (thing === undefined) return "ok"
+  if (thing === null) return "nothing"
+  if (thing instanceof Error) return thing.message === "" ? thing.name : thing.message
+  if (Array.isArray(thing)) return thing.length === 0 ? "nothing" : thing.map(sayThing).join(" ")
+  if (typeof thing !== "object") return Object.is(thing, -0) ? "-0" : String(thing)
+  const known = sayLoad(thing) ?? sayExchange(thing, sayThing)
+  if (known !== undefined) return known
+  const { _tag: tag = "", ...rest } = thing as Readonly<Record<string, unknown>> & { readonly _tag?: string }
+  if (tag === "ok") return sayThing(rest.value)
+  const fields = Object.entries(rest)
+  // One field is plain from the tag; of several, each is named.
+  const held =
+    fields.length < 2
+      ? fields.map(([, value]) => sayThing(value))
+      : [fields.map(([name, value]) => `${name} ${sayThing(value)}`).join(", ")]
+  return [isFailed(thing) ? "error:" : sayTag(tag), ...held].filter((each) => each !== "").join(" ")
+}
+
+/**
+ * Says a message in a few words: "" where it is not worth seeing, undefined where it has no words of its own. An outcome comes with
+ * the call that it ends. `size` is that of the run.
+ */
+export type Labels = (message: unknown, call?: unknown, size?: ParameterValues) => string | undefined
+
+/** The words that a system has of its own for a message, an outcome, a fact, or what its nodes store. */
+export const ownWordsOf =
+  (labels: readonly Labels[]): Labels =>
+  (thing, call, size) => {
+    const told = isFailed(thing) ? thing.error : thing
+    for (const words of labels) {
+      const said = words(told, call, size)
+      if (said) return said
+    }
+    return undefined
+  }
+
+/** How a system says things: in its own words, where it has some. */
+export const sayIn = (ownWords: Labels) => {
+  const say = (thing: unknown, call?: unknown, size?: ParameterValues): string =>
+    ownWords(thing, call, size) ??
+    (isCheck(thing) ? "the faults are over" : isHolds(thing) ? sayHolds(thing, say) : sayThing(thing))
+  return say
+}
+
+type Requests<R extends Rpc.Any> = {
+  readonly [Request in R as Request["_tag"]]: (payload: Rpc.Payload<Request>, size: ParameterValues) => string
+}
+type Answers<R extends Rpc.Any> = {
+  readonly [Request in R as Request["_tag"]]: (answer: Rpc.Success<Request>, size: ParameterValues) => string
+}
+type Words = Readonly<Record<string, ((value: unknown, size: ParameterValues) => string) | undefined>>
+
+/** Words for the requests of a group, read off their payloads, and for what clients are answered. */
+export const labels = <R extends Rpc.Any>(
+  group: RpcGroup.RpcGroup<R>,
+  requests: NoInfer<Partial<Requests<R>>>,
+  answers: NoInfer<Partial<Answers<R>>> = {},
+): Labels => {
+  const wires = wiresOf(group)
+  return (message, call, size = {}) => {
+    // A client's call holds the fields of its payload beside the tag.
+    const { _tag: tag = "", payload, ...fields } = (message ?? {}) as Partial<RequestMessage>
+    if (call === undefined) return (requests as Words)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
+    const { _tag: asked } = call as RequestMessage
+    const { value } = fields as { readonly value?: unknown }
+    return (answers as Words)[asked]?.(wires.get(asked)?.success.read(value), size)
+  }
+}
+
+/** Words for whatever fits a Schema: what nodes record and store, and answers, which do not say what they answer. */
+export const says = <A>(schema: Schema.Schema<A>, format: (thing: A) => string): Labels => {
+  const fits = Schema.is(schema)
+  return (thing, call) => (call === undefined && fits(thing) ? format(thing) : undefined)
+}
+
