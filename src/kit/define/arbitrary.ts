@@ -17,11 +17,11 @@ export const below = (parameter: string): Schema.Int =>
   Schema.Int.annotate({ [annotation]: parameter }) as unknown as Schema.Int
 
 /** The parameter that a Schema draws its ordinals below, if it names one. */
-const namedBy = (ast: SchemaAST.AST): string | undefined => SchemaAST.resolve(ast)?.[annotation] as string | undefined
+const parameterOf = (ast: SchemaAST.AST): string | undefined => SchemaAST.resolve(ast)?.[annotation] as string | undefined
 
 /** Every parameter that a Schema names. */
 export const parametersIn = (ast: SchemaAST.AST): readonly string[] => {
-  const own = namedBy(ast)
+  const own = parameterOf(ast)
   if (own !== undefined) return [own]
   if (SchemaAST.isObjects(ast)) return ast.propertySignatures.flatMap(({ type }) => parametersIn(type))
   if (SchemaAST.isUnion(ast)) return ast.types.flatMap(parametersIn)
@@ -52,7 +52,7 @@ const boundsOf = (ast: SchemaAST.AST): Bounds | undefined => {
 }
 
 /** Whatever Effect draws, named by a number that does not shrink. */
-const byEffect = (ast: SchemaAST.AST): fc.Arbitrary<unknown> => {
+const effectArbitrary = (ast: SchemaAST.AST): fc.Arbitrary<unknown> => {
   const drawn = Arbitrary.schema(Schema.make(ast) as Schema.Top)
   return fc
     .noShrink(fc.nat())
@@ -60,21 +60,21 @@ const byEffect = (ast: SchemaAST.AST): fc.Arbitrary<unknown> => {
 }
 
 /** Leaves out what is not given: fast-check takes undefined for a value. */
-const given = <A extends object>(options: A) =>
+const omitUndefined = <A extends object>(options: A) =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as {
     readonly [K in keyof A]: Exclude<A[K], undefined>
   }
 
 /** Whole numbers without bounds are labels and amounts: small ones are easier to read. */
-const largestLabel = 999
+const defaultMaxInt = 999
 
 const numbers = ({ minimum, maximum, exclusiveMinimum, exclusiveMaximum, number }: Bounds): fc.Arbitrary<number> => {
   if (number !== "integer")
-    return fc.double({ noNaN: true, noDefaultInfinity: true, ...given({ min: minimum, max: maximum }) })
-  if (minimum === undefined && maximum === undefined) return fc.nat({ max: largestLabel })
+    return fc.double({ noNaN: true, noDefaultInfinity: true, ...omitUndefined({ min: minimum, max: maximum }) })
+  if (minimum === undefined && maximum === undefined) return fc.nat({ max: defaultMaxInt })
   const min = minimum === undefined ? undefined : minimum + (exclusiveMinimum === true ? 1 : 0)
   const max = maximum === undefined ? undefined : maximum - (exclusiveMaximum === true ? 1 : 0)
-  return fc.integer(given({ min, max }))
+  return fc.integer(omitUndefined({ min, max }))
 }
 
 const records = (ast: SchemaAST.Objects, inner: (ast: SchemaAST.AST) => fc.Arbitrary<unknown>) => {
@@ -85,12 +85,12 @@ const records = (ast: SchemaAST.Objects, inner: (ast: SchemaAST.AST) => fc.Arbit
 
 /** Values of a Schema, in a system with these parameters. */
 export const arbitraryOf = (ast: SchemaAST.AST, parameters: Parameters): fc.Arbitrary<unknown> => {
-  const parameter = namedBy(ast)
+  const parameter = parameterOf(ast)
   if (parameter !== undefined) return fc.nat({ max: Math.max(0, (parameters[parameter] ?? 1) - 1) })
   const bounds = boundsOf(ast)
-  if (bounds === undefined || ast.encoding !== undefined) return byEffect(ast)
+  if (bounds === undefined || ast.encoding !== undefined) return effectArbitrary(ast)
   const inner = (each: SchemaAST.AST) => arbitraryOf(each, parameters)
-  const lengths = given({ minLength: bounds.minLength, maxLength: bounds.maxLength })
+  const lengths = omitUndefined({ minLength: bounds.minLength, maxLength: bounds.maxLength })
   switch (ast._tag) {
     case "Literal":
       return fc.constant(ast.literal)
@@ -105,13 +105,13 @@ export const arbitraryOf = (ast: SchemaAST.AST, parameters: Parameters): fc.Arbi
     case "Union":
       return fc.oneof(...ast.types.map(inner))
     case "Objects":
-      return ast.indexSignatures.length === 0 ? records(ast, inner) : byEffect(ast)
+      return ast.indexSignatures.length === 0 ? records(ast, inner) : effectArbitrary(ast)
     case "Arrays": {
       const [rest] = ast.rest
       if (rest === undefined) return fc.tuple(...ast.elements.map(inner))
-      return ast.elements.length === 0 && ast.rest.length === 1 ? fc.array(inner(rest), lengths) : byEffect(ast)
+      return ast.elements.length === 0 && ast.rest.length === 1 ? fc.array(inner(rest), lengths) : effectArbitrary(ast)
     }
     default:
-      return byEffect(ast)
+      return effectArbitrary(ast)
   }
 }

@@ -8,11 +8,11 @@ import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
 import { type Outcome, ok, type Returned, refused, unknown } from "#consistency"
 import { CurrentCause, withCausePerFiber } from "#world"
-import { endedAs } from "../invariants/events.ts"
-import type { Broken, Unnamed } from "../invariants/invariant.ts"
+import { decodeOutcome } from "../invariants/events.ts"
+import type { FinalViolations, Unnamed } from "../invariants/invariant.ts"
 import { expectEffect, handlerOf } from "./errors.ts"
 import type { Machine } from "./system.ts"
-import type { Wires } from "../rpc/wire.ts"
+import type { RpcCodecs } from "../rpc/wire.ts"
 import { sayThing } from "../view/labels.ts"
 
 type Handler = (payload: unknown, id: string) => Effect.Effect<unknown, unknown, Machine>
@@ -25,17 +25,17 @@ interface Built {
 }
 
 export interface Session {
-  readonly wires: ReadonlyMap<string, Wires>
+  readonly wires: ReadonlyMap<string, RpcCodecs>
   /** Builds it at the first call. */
   readonly build: Effect.Effect<Built, never, Machine>
   built: Built | undefined
 }
 
 /** What fails while a client is made is tried again, as somebody would who starts it. */
-const patiently = Schedule.spaced("1 second")
+const retrySchedule = Schedule.spaced("1 second")
 
 export const sessionOf = (
-  wires: ReadonlyMap<string, Wires>,
+  wires: ReadonlyMap<string, RpcCodecs>,
   program: () => AnyHandlers | Effect.Effect<AnyHandlers, unknown, Machine | Scope.Scope>,
   layer: Layer.Layer<never, unknown, Machine> | undefined,
 ): Session => {
@@ -50,7 +50,7 @@ export const sessionOf = (
     built: undefined,
     build: build.pipe(
       Effect.provideService(Scope.Scope, Scope.makeUnsafe()),
-      Effect.retry(patiently),
+      Effect.retry(retrySchedule),
       Effect.orDie,
       Effect.tap((built) =>
         Effect.sync(() => {
@@ -62,11 +62,11 @@ export const sessionOf = (
   return session
 }
 
-const asking = ({ services }: Built, effect: Effect.Effect<unknown, unknown, Machine>) =>
+const withServices = ({ services }: Built, effect: Effect.Effect<unknown, unknown, Machine>) =>
   services === undefined ? effect : withCausePerFiber(Effect.provideContext(effect, services))
 
 /** Errors after which nobody can say whether it happened. */
-const uncertain = new Set([
+const indeterminateErrors = new Set([
   "Unknown",
   "CallTimeout",
   "TimeoutError",
@@ -77,11 +77,11 @@ const uncertain = new Set([
 ])
 
 /** How an operation ended that failed: it was refused, unless a request of it was never answered. */
-const failedAs = (error: unknown): Effect.Effect<Outcome> =>
+const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
   Effect.withFiber((fiber) => {
     const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
     const told = typeof reason === "string" ? reason : tag === "" ? sayThing(error) : tag
-    const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || uncertain.has(tag)
+    const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || indeterminateErrors.has(tag)
     return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : told) : refused(told))
   })
 
@@ -92,20 +92,20 @@ export const perform = (
   id: string,
 ): Effect.Effect<Outcome, never, Machine> => {
   const { _tag: tag, ...payload } = call
-  const wires = session.wires.get(tag) as Wires
+  const wires = session.wires.get(tag) as RpcCodecs
   const ask = (built: Built) =>
-    asking(built, expectEffect(handlerOf(built.handlers, tag)(wires.payload.in(payload), id), tag))
+    withServices(built, expectEffect(handlerOf(built.handlers, tag)(wires.payload.in(payload), id), tag))
   return Effect.matchEffect(
     Effect.suspend(() => (session.built === undefined ? Effect.flatMap(session.build, ask) : ask(session.built))),
     {
       onSuccess: (answer) => Effect.succeed(ok(wires.success.out(answer))),
-      onFailure: failedAs,
+      onFailure: failureOutcome,
     },
   )
 }
 
 /** What fails with a sentence is broken; what fails otherwise, such as a lost connection, is tried again for a minute. */
-const retrying = { while: (error: unknown) => typeof error !== "string", schedule: patiently, times: 60 }
+const retrying = { while: (error: unknown) => typeof error !== "string", schedule: retrySchedule, times: 60 }
 
 /** Carries out the checks that are asked for at the end, and answers with what is broken. */
 export const checkAtEnd =
@@ -118,14 +118,14 @@ export const checkAtEnd =
       )
       const known = history.map(({ id, call, outcome }) => {
         const { _tag: tag, ...payload } = call as { readonly _tag: string }
-        const { payload: read, success } = session.wires.get(tag) as Wires
-        return { id, call: { _tag: tag, ...(read.in(payload) as object) }, outcome: endedAs(outcome, success) }
+        const { payload: read, success } = session.wires.get(tag) as RpcCodecs
+        return { id, call: { _tag: tag, ...(read.in(payload) as object) }, outcome: decodeOutcome(outcome, success) }
       })
       const broken: Record<string, string> = {}
       for (const { description, atEnd } of invariants) {
         if (atEnd === undefined) continue
-        const exit = yield* Effect.exit(Effect.retry(asking(built, atEnd(client, known)), retrying))
+        const exit = yield* Effect.exit(Effect.retry(withServices(built, atEnd(client, known)), retrying))
         if (Exit.isFailure(exit)) broken[description] = sayThing(Cause.squash(exit.cause))
       }
-      return ok(broken satisfies Broken)
+      return ok(broken satisfies FinalViolations)
     })

@@ -12,20 +12,20 @@ import { designsOf, parametersOf } from "./designs.ts"
 import { type Events, listen } from "../invariants/events.ts"
 import type { Unnamed } from "../invariants/invariant.ts"
 import { type Expect, expectIn, expectKnown } from "./errors.ts"
-import type { Chosen, Designs, Given, NodeProgram, Outline } from "./spec.ts"
+import type { ChosenDesign, Designs, ValueOrFactory, NodeProgram, Outline } from "./spec.ts"
 import { pictureOf } from "../view/view-model.ts"
-import { type AnyAgent, type AnyNodes, given, Places } from "./roles.ts"
+import { type AnyAgent, type AnyNodes, resolve, Roles } from "./roles.ts"
 import { serve } from "../rpc/serve.ts"
 import { type AnyHandlers, checkAtEnd, perform, type Session, sessionOf } from "./client-session.ts"
 import type { Machine, ParameterValues, System } from "./system.ts"
-import { type ClientCall, callOf, type Wires, wiresOf } from "../rpc/wire.ts"
+import { type ClientCall, callOf, type RpcCodecs, rpcCodecsOf } from "../rpc/wire.ts"
 import { meterOf } from "../view/metrics.ts"
-import { ownWordsOf, sayIn } from "../view/labels.ts"
+import { combineLabels, formatterOf } from "../view/labels.ts"
 
 /** A system that remembers which designs and parameters it has. */
 export type DefinedSystem<D extends Designs, Parameters extends string> = System & {
   /** Never there: it carries the types. */
-  readonly "~of"?: { readonly design: Partial<Chosen<D>>; readonly parameters: Parameters }
+  readonly "~of"?: { readonly design: Partial<ChosenDesign<D>>; readonly parameters: Parameters }
 }
 
 /** Anything, copied: in check mode no two nodes share an object. */
@@ -40,7 +40,7 @@ const copied = Schema.Unknown.pipe(
 const ready = serve(RpcGroup.make(), {})
 
 /** A program as a node runs it: it goes on until somebody stops it, or it fails. */
-const lifeOf = (program: NodeProgram): Effect.Effect<void, unknown, Machine> =>
+const launch = (program: NodeProgram): Effect.Effect<void, unknown, Machine> =>
   Layer.isLayer(program)
     ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, Machine>)))
     : Effect.scoped(Effect.andThen(program as Effect.Effect<unknown, unknown, Machine>, ready))
@@ -52,7 +52,7 @@ const majorities = (nodes: readonly string[]): readonly (readonly string[])[] =>
   )
 
 /** Calls as inputs hold them, from what a client's function is given. What cannot be kept, and read again, is no call. */
-const keeperOf = (wires: ReadonlyMap<string, Wires>, expect: Expect) => {
+const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: Expect) => {
   const isKept = Schema.is(callOf(wires))
   return (call: ClientCall): ClientCall => {
     const { _tag: tag, ...payload } = call
@@ -66,28 +66,28 @@ const keeperOf = (wires: ReadonlyMap<string, Wires>, expect: Expect) => {
   }
 }
 
-type Drawn = (parameters: ParameterValues) => fc.Arbitrary<object>
+type PayloadArbitrary = (parameters: ParameterValues) => fc.Arbitrary<object>
 
 /** What draws the calls of clients; payloads must be records, and may name parameters. */
-const drawerOf = (
-  wires: ReadonlyMap<string, Wires>,
-  own: Readonly<Record<string, Drawn | undefined>>,
-  weights: Given<ParameterValues, Readonly<Record<string, number | undefined>>>,
+const callArbitrary = (
+  wires: ReadonlyMap<string, RpcCodecs>,
+  own: Readonly<Record<string, PayloadArbitrary | undefined>>,
+  weights: ValueOrFactory<ParameterValues, Readonly<Record<string, number | undefined>>>,
   parameters: readonly string[],
   expect: Expect,
 ): ((parameters: ParameterValues) => fc.Arbitrary<ClientCall>) => {
   expect(wires.size > 0, "calls is empty; add at least one Rpc")
-  const keep = keeperOf(wires, expect)
+  const keep = callEncoder(wires, expect)
   const drawers = [...wires].map(([tag, { request, payload }]) => {
     const { ast } = request.payloadSchema
     for (const each of parametersIn(ast)) expectKnown(expect, `calls.${tag}`, each, parameters)
-    const usual: Drawn = (size) =>
+    const usual: PayloadArbitrary = (size) =>
       ast._tag === "Void" ? fc.constant({}) : (arbitraryOf(ast, size) as fc.Arbitrary<object>)
     const drawn = own[tag] ?? usual
     const kept = drawn === usual && payload.isPlain ? (call: ClientCall) => call : keep
     // With a way back, so that one can be made simpler that nobody has drawn.
     return (size: ParameterValues) => {
-      const weight = given(weights, size)[tag] ?? 1
+      const weight = resolve(weights, size)[tag] ?? 1
       const arbitrary = drawn(size).map(
         (given) => kept({ _tag: tag, ...given }),
         (call) => {
@@ -105,7 +105,7 @@ const drawerOf = (
 }
 
 /** Whether a fact is among some events. */
-const tellerOf = (events: Events<unknown>): ((fact: unknown) => boolean) => {
+const factMatcher = (events: Events<unknown>): ((fact: unknown) => boolean) => {
   let isTold = false
   const entry = { index: 0, at: 0, kind: Kind.fact, detail: 0, node: -1, peer: -1, n: 0, cause: -1 }
   const see = listen(events, String, () => {
@@ -181,12 +181,12 @@ export const defineSystem = <
   const names = Object.keys(invariants)
   const parameters = parametersOf(outline.parameters ?? {}, expect)
   const { designs, pairs } = designsOf(outline as AnyDesigns, names, expect)
-  const places = new Places(outline.nodes as unknown as AnyNodes, parameters, expect)
-  const wires = wiresOf(outline.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
-  const draw = drawerOf(
+  const places = new Roles(outline.nodes as unknown as AnyNodes, parameters, expect)
+  const wires = rpcCodecsOf(outline.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
+  const draw = callArbitrary(
     wires,
-    (outline.arbitraries ?? {}) as Readonly<Record<string, Drawn>>,
-    (outline.weights ?? {}) as Given<ParameterValues, Readonly<Record<string, number>>>,
+    (outline.arbitraries ?? {}) as Readonly<Record<string, PayloadArbitrary>>,
+    (outline.weights ?? {}) as ValueOrFactory<ParameterValues, Readonly<Record<string, number>>>,
     Object.keys(parameters),
     expect,
   )
@@ -194,7 +194,7 @@ export const defineSystem = <
   const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : places.idsOf(quorum, size))
   const isChecked = Object.values(invariants).some(({ atEnd }) => atEnd !== undefined)
 
-  const ownWords = ownWordsOf([labels ?? []].flat())
+  const ownWords = combineLabels([labels ?? []].flat())
   const state = pictureOf(ownWords, outline.state ?? {}, leads, Object.values(invariants))
   const system: System<ClientCall, Session> = {
     name,
@@ -208,19 +208,19 @@ export const defineSystem = <
     boot: (boot) =>
       Effect.suspend(() => {
         const role = places.nodes(boot.parameters)[boot.peers.indexOf(boot.id)]?.role as string
-        return lifeOf(given(places.group(role).program, places.selfOf(boot)))
+        return launch(resolve(places.group(role).program, places.selfOf(boot)))
       }),
     ...(agent !== undefined && {
-      agent: (boot) => Effect.scoped(Effect.suspend(() => given(agent as unknown as AnyAgent, places.selfOf(boot)))),
+      agent: (boot) => Effect.scoped(Effect.suspend(() => resolve(agent as unknown as AnyAgent, places.selfOf(boot)))),
     }),
     message: copied,
     call: callOf(wires),
     calls: (size) => draw(places.parameters(size)),
-    keep: keeperOf(wires, expect),
+    keep: callEncoder(wires, expect),
     session: (spec) =>
       sessionOf(
         wires,
-        () => given(outline.client as unknown as AnyHandlers, places.selfOf(spec)),
+        () => resolve(outline.client as unknown as AnyHandlers, places.selfOf(spec)),
         outline.clientLayer as Layer.Layer<never, unknown, Machine> | undefined,
       ),
     perform,
@@ -243,8 +243,8 @@ export const defineSystem = <
     measure: meterOf(figures, outline.measure),
     state,
     picture: outline.picture ?? state,
-    say: sayIn(ownWords),
-    ...(turningPoints && { isTurningPoint: tellerOf(turningPoints) }),
+    say: formatterOf(ownWords),
+    ...(turningPoints && { isTurningPoint: factMatcher(turningPoints) }),
   }
   // The shape of a system is existential over its calls and sessions.
   return system as unknown as System

@@ -1,6 +1,6 @@
 /** Converts the designs and parameters of a system's definition, and validates the names in them. */
 import { type Expect, expectKnown } from "./errors.ts"
-import type { Counterexamples, Designs, PairOutline, Parameter, ValueOutline } from "./spec.ts"
+import type { Counterexamples, Designs, PairSpec, Parameter, DesignValueSpec } from "./spec.ts"
 import type { Choice, Declaration, Design, DesignValue, Pair, ParameterRange, System } from "./system.ts"
 
 /** Every invariant that a design is known to violate. */
@@ -56,7 +56,7 @@ export const parseDesign = (spelled: string): Design =>
 export const designsOf = (
   outline: {
     readonly designs?: Designs
-    readonly pairs?: readonly PairOutline<Designs>[]
+    readonly pairs?: readonly PairSpec<Designs>[]
     readonly counterexamples?: Counterexamples
   },
   invariants: readonly string[],
@@ -76,7 +76,7 @@ export const designsOf = (
     return { values, tokens }
   })
   const isSame = (one: Design, other: Design) => includes(one, other) && includes(other, one)
-  const declared = (where: string, values: Design, own: Pick<ValueOutline, "breaks" | "unspecified">): Declaration => {
+  const declared = (where: string, values: Design, own: Pick<DesignValueSpec, "breaks" | "unspecified">): Declaration => {
     const { breaks = [], unspecified = {} } = own
     expect(
       !Array.isArray(unspecified) && Object.values(unspecified).every((reason) => reason !== ""),
@@ -93,7 +93,7 @@ export const designsOf = (
     const { description = `${name}?`, default: usual = Object.keys(choice.values)[0] as string } = choice
     expectKnown(expect, `designs.${name}.default`, usual, Object.keys(choice.values))
     const values = Object.entries(choice.values).map(([value, given]): [string, DesignValue] => {
-      const own: ValueOutline = typeof given === "string" ? { description: given } : given
+      const own: DesignValueSpec = typeof given === "string" ? { description: given } : given
       const declaration = declared(`designs.${name}.${value}`, { [name]: value }, own)
       expect(
         value !== usual || isCorrect(declaration),
@@ -104,7 +104,7 @@ export const designsOf = (
     return [name, { description, default: usual, values: Object.fromEntries(values) }]
   })
 
-  const listed = pairs as readonly (PairOutline<Designs> & { readonly values: Design })[]
+  const listed = pairs as readonly (PairSpec<Designs> & { readonly values: Design })[]
   const added = found
     .filter(({ values }) => Object.keys(values).length > 1 && !listed.some((pair) => isSame(pair.values, values)))
     .map(({ values }): (typeof listed)[number] => ({ values }))

@@ -35,7 +35,7 @@ export const handlerOf = <Handler>(handlers: Readonly<Record<string, Handler>>, 
   throw new Error(`no handler for "${tag}" (handlers: ${there}); add a function "${tag}"`)
 }
 
-const sayReturned = (returned: unknown): string => {
+const describeReturned = (returned: unknown): string => {
   if (returned instanceof Promise) return "a promise: write it with Effect.fn(function* () { … }), without async"
   if (typeof returned === "function") return "a function: call it"
   return returned === undefined ? "nothing: return Effect.void" : "a plain value: wrap it in Effect.succeed"
@@ -44,11 +44,11 @@ const sayReturned = (returned: unknown): string => {
 /** What a function has returned that handles a request, if it is an Effect. */
 export const expectEffect = <Returned>(returned: Returned, tag: string): Returned => {
   if (Effect.isEffect(returned)) return returned
-  throw new Error(`the handler for "${tag}" must return an Effect, but it returned ${sayReturned(returned)}`)
+  throw new Error(`the handler for "${tag}" must return an Effect, but it returned ${describeReturned(returned)}`)
 }
 
 /** An error that a request does not know is a mistake, at the line where that error was made. */
-export const undeclared = (tag: string, error: unknown): Error => {
+export const undeclaredError = (tag: string, error: unknown): Error => {
   const { _tag: name, stack = "" } = Object(error) as { readonly _tag?: string; readonly stack?: string }
   if (name === undefined) refuseCycle(`the error of "${tag}"`, error)
   const what = name ?? JSON.stringify(error) ?? "nothing"

@@ -5,14 +5,14 @@ import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import type { FaultKind } from "#world"
 import type { Expect } from "./errors.ts"
-import type { Given, Group, NodeProgram, Self } from "./spec.ts"
+import type { ValueOrFactory, NodeGroup, NodeProgram, Self } from "./spec.ts"
 import type { Boot, ClientSpec, Machine, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
 
 // What is typed where a system is written is not known here any more.
-export type AnySelf = Self<string, Readonly<Record<never, never>>, string>
-type AnyGroup = Group<AnySelf, number | string>
-export type AnyNodes = Readonly<Record<string, Given<AnySelf, NodeProgram> | AnyGroup>>
-export type AnyAgent = Given<AnySelf, Effect.Effect<void, unknown, Machine | Scope.Scope>>
+export type AnyNodeContext = Self<string, Readonly<Record<never, never>>, string>
+type AnyGroup = NodeGroup<AnyNodeContext, number | string>
+export type AnyNodes = Readonly<Record<string, ValueOrFactory<AnyNodeContext, NodeProgram> | AnyGroup>>
+export type AnyAgent = ValueOrFactory<AnyNodeContext, Effect.Effect<void, unknown, Machine | Scope.Scope>>
 
 const regions = ["east", "west", "north"] as const
 
@@ -20,10 +20,10 @@ const isGroup = (outlined: AnyNodes[string]): outlined is AnyGroup =>
   typeof outlined === "object" && !Effect.isEffect(outlined) && !Layer.isLayer(outlined)
 
 /** What stands for a node, or what makes it for this one. */
-export const given = <Self, A>(value: Given<Self, A>, self: Self): A =>
+export const resolve = <Self, A>(value: ValueOrFactory<Self, A>, self: Self): A =>
   typeof value === "function" ? (value as (self: Self) => A)(self) : value
 
-export class Places {
+export class Roles {
   readonly roles: readonly string[]
   readonly #groups: Readonly<Record<string, AnyGroup>>
   readonly #defaults: ParameterValues
@@ -68,7 +68,7 @@ export class Places {
   /** The names of the nodes of a role. One that is always alone has its role for a name. */
   idsOf(role: string, size: ParameterValues): readonly string[] {
     const { count = 0, names } = this.group(role)
-    if (names !== undefined) return given(names, this.parameters(size))
+    if (names !== undefined) return resolve(names, this.parameters(size))
     return count === 1 ? [role] : Array.from({ length: this.numberOf(count, size) }, (_, nth) => `${role}${nth + 1}`)
   }
 
@@ -95,13 +95,13 @@ export class Places {
     if (this.roles.every((role) => this.group(role).damages === undefined)) return undefined
     return Object.fromEntries(
       this.roles.flatMap((role) =>
-        this.idsOf(role, size).map((id) => [id, given(this.group(role).damages ?? usual, this.parameters(size))]),
+        this.idsOf(role, size).map((id) => [id, resolve(this.group(role).damages ?? usual, this.parameters(size))]),
       ),
     )
   }
 
   /** What a node or a client knows of itself. */
-  selfOf(spec: ClientSpec & Partial<Boot>): AnySelf {
+  selfOf(spec: ClientSpec & Partial<Boot>): AnyNodeContext {
     const {
       id,
       peers,
@@ -121,7 +121,7 @@ export class Places {
       index: own === undefined ? Number(/\d+$/.exec(id)?.[0] ?? 1) - 1 : ofRole(own.role).indexOf(id),
       nodes: Object.fromEntries(this.roles.map((role) => [role, ofRole(role)])),
       parameters: this.parameters(size),
-      design: design as AnySelf["design"],
+      design: design as AnyNodeContext["design"],
       bootstrap: bootstrap,
       replaced,
       neighbours,

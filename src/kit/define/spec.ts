@@ -24,16 +24,16 @@ export interface Parameter {
 }
 
 /** A choice between ways to build the system, one of them sound. */
-export interface DesignOutline {
+export interface ChoiceSpec {
   /** The question that it answers. */
   readonly description?: string
   /** Without it, the first value. */
   readonly default?: string
   /** By name: what it does, and what it breaks if it is unsound. */
-  readonly values: Readonly<Record<string, string | ValueOutline>>
+  readonly values: Readonly<Record<string, string | DesignValueSpec>>
 }
 
-export interface ValueOutline {
+export interface DesignValueSpec {
   readonly description: string
   /** The invariants that this flawed design is known for violating. `matrix` expects a random search to find each violation. */
   readonly breaks?: readonly string[]
@@ -48,10 +48,10 @@ export interface ValueOutline {
   readonly aliases?: readonly string[]
 }
 
-export type Designs = Readonly<Record<string, DesignOutline>>
+export type Designs = Readonly<Record<string, ChoiceSpec>>
 
 /** The value that was chosen for each design. */
-export type Chosen<D extends Designs> = { readonly [Name in keyof D]: keyof D[Name]["values"] & string }
+export type ChosenDesign<D extends Designs> = { readonly [Name in keyof D]: keyof D[Name]["values"] & string }
 
 /** Designs whose defaults are among their values. */
 export type WithDefaults<D extends Designs> = {
@@ -59,13 +59,13 @@ export type WithDefaults<D extends Designs> = {
 }
 
 /** The invariants that designs name: there must be such invariants. */
-type Named<D extends Designs> = {
+type ReferencedInvariants<D extends Designs> = {
   readonly [Name in keyof D]: {
-    readonly [Each in keyof D[Name]["values"]]: BrokenBy<D[Name]["values"][Each]> | LeftOutBy<D[Name]["values"][Each]>
+    readonly [Each in keyof D[Name]["values"]]: ViolatedBy<D[Name]["values"][Each]> | UnspecifiedBy<D[Name]["values"][Each]>
   }[keyof D[Name]["values"]]
 }[keyof D]
-type BrokenBy<Value> = Value extends { readonly breaks: readonly (infer Name extends string)[] } ? Name : never
-type LeftOutBy<Value> = Value extends { readonly unspecified: infer Reasons } ? keyof Reasons & string : never
+type ViolatedBy<Value> = Value extends { readonly breaks: readonly (infer Name extends string)[] } ? Name : never
+type UnspecifiedBy<Value> = Value extends { readonly unspecified: infer Reasons } ? keyof Reasons & string : never
 
 /**
  * Tokens of runs that violate more invariants than their design lists in `breaks`: by design, then by invariant. A design is spelled
@@ -77,8 +77,8 @@ type LeftOutBy<Value> = Value extends { readonly unspecified: infer Reasons } ? 
 export type Counterexamples = Readonly<Record<string, Readonly<Record<string, string>>>>
 
 /** Values of several designs that break together what none of them breaks by itself. What they break alone need not be said again. */
-export interface PairOutline<D extends Designs> extends Omit<ValueOutline, "description" | "aliases"> {
-  readonly values: Partial<Chosen<D>>
+export interface PairSpec<D extends Designs> extends Omit<DesignValueSpec, "description" | "aliases"> {
+  readonly values: Partial<ChosenDesign<D>>
 }
 
 /** What a node or a client knows of itself. */
@@ -89,7 +89,7 @@ export interface Self<Parameters extends string, D extends Designs, Roles extend
   /** The ids of all nodes, by role. */
   readonly nodes: Readonly<Record<Roles, readonly string[]>>
   readonly parameters: Readonly<Record<Parameters, number>>
-  readonly design: Chosen<D>
+  readonly design: ChosenDesign<D>
   /** Whether the system starts for the first time: disks are empty, and none was lost. */
   readonly bootstrap: boolean
   /** Whether its disk was ever replaced by an empty one. */
@@ -101,23 +101,23 @@ export interface Self<Parameters extends string, D extends Designs, Roles extend
 }
 
 /** Something, or what makes it for a node or a client. */
-export type Given<Self, A> = A | ((self: Self) => A)
+export type ValueOrFactory<Self, A> = A | ((self: Self) => A)
 
 /** A node's program. One that fails, as an unreachable database makes it, is started again after a second. */
 export type NodeProgram = Effect.Effect<unknown, unknown, Machine | Scope.Scope> | Layer.Layer<never, unknown, Machine>
 
 /** Nodes alike: so many, or those of these names, which may depend on the parameters. */
-export type Group<Self extends { readonly parameters: Readonly<Record<string, number>> }, Count> = (
+export type NodeGroup<Self extends { readonly parameters: Readonly<Record<string, number>> }, Count> = (
   | { readonly count: Count; readonly names?: never }
-  | { readonly names: Given<Self["parameters"], readonly string[]>; readonly count?: never }
+  | { readonly names: ValueOrFactory<Self["parameters"], readonly string[]>; readonly count?: never }
 ) & {
   /** Where each of them stands. */
   readonly region?: (index: number) => string
-  readonly program: Given<Self, NodeProgram>
+  readonly program: ValueOrFactory<Self, NodeProgram>
   /** Whether it is started again after a defect as well: an `orDie`, a bug. Without it, a defect ends the run. */
   readonly restart?: boolean
   /** The kinds of damage to these disks that the system withstands. Without it, those of `tolerates`. */
-  readonly damages?: Given<Self["parameters"], readonly FaultKind[]>
+  readonly damages?: ValueOrFactory<Self["parameters"], readonly FaultKind[]>
 }
 
 /** How a client asks for what the group names. `id` names the operation, and stays the same however often it is tried. */
@@ -151,17 +151,17 @@ export interface Outline<
   readonly description: string
   readonly parameters?: Readonly<Record<Parameters, Parameter>>
   readonly designs?: D & WithDefaults<NoInfer<D>>
-  readonly pairs?: readonly PairOutline<NoInfer<D>>[]
+  readonly pairs?: readonly PairSpec<NoInfer<D>>[]
   /** Further violations that were found in flawed designs. `list` shows them as "can break", and `matrix` replays them. */
   readonly counterexamples?: Counterexamples
   /** By role. A node that is always alone has its role for a name; others are numbered from 1. */
   readonly nodes: {
     readonly [Role in Roles]:
-      | Given<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, NodeProgram>
-      | Group<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, number | NoInfer<Parameters>>
+      | ValueOrFactory<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, NodeProgram>
+      | NodeGroup<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, number | NoInfer<Parameters>>
   }
   /** What runs on each node of the run's other systems as well, beside its own program: how one system monitors others. */
-  readonly agent?: Given<
+  readonly agent?: ValueOrFactory<
     Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>,
     Effect.Effect<unknown, unknown, Machine | Scope.Scope>
   >
@@ -171,7 +171,7 @@ export interface Outline<
    * How they ask it. A function with a body takes its argument, as in `({ nodes }) => { … }`: without one TypeScript does
    * not know the types of what its handlers are given.
    */
-  readonly client: NoInfer<Given<Self<Parameters, D, Roles>, ClientProgram<Calls, Services>>>
+  readonly client: NoInfer<ValueOrFactory<Self<Parameters, D, Roles>, ClientProgram<Calls, Services>>>
   /** Services that clients use besides their machine: what your own callers are given in production. */
   readonly clientLayer?: Layer.Layer<Services, unknown, Machine>
   /** How many clients there are. Without it, two. */
@@ -179,12 +179,12 @@ export interface Outline<
   /** Payloads that are not drawn from their Schema alone. */
   readonly arbitraries?: Partial<Arbitraries<Calls, NoInfer<Parameters>>>
   /** How often storms ask for each request, against once for the others. */
-  readonly weights?: Given<
+  readonly weights?: ValueOrFactory<
     Readonly<Record<NoInfer<Parameters>, number>>,
     Readonly<Partial<Record<NoInfer<Calls["_tag"]>, number>>>
   >
   /** By name, in kebab case. */
-  readonly invariants: Readonly<Record<string, Unnamed>> & Readonly<Record<NoInfer<Named<D>>, Unnamed>>
+  readonly invariants: Readonly<Record<string, Unnamed>> & Readonly<Record<NoInfer<ReferencedInvariants<D>>, Unnamed>>
   /** The role of which a majority is needed to make progress. Without it, every node is. */
   readonly quorum?: NoInfer<Roles>
   /** What differs from that: how many disks may be damaged and how, how wrong clocks may be. */

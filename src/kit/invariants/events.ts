@@ -9,7 +9,7 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { Called, JudgeContext, Outcome, Returned } from "#consistency"
 import { type Entry, Facts, type Fault, Kind } from "#world"
-import { type RequestMessage, type Wire, wireOf, wiresOf } from "../rpc/wire.ts"
+import { type RequestMessage, type WireCodec, wireCodecOf, rpcCodecsOf } from "../rpc/wire.ts"
 import { MessageKind } from "#world"
 import { isFailed } from "../rpc/wire.ts"
 
@@ -29,7 +29,7 @@ export interface At {
  * The trace as the judges of a part follow it together, or one reader alone, entry by entry. Entries are reused, so that what is kept of
  * one is copied.
  */
-export class Reading {
+export class TraceCursor {
   readonly context: JudgeContext
   entry: Entry | undefined = undefined
   #index = -1
@@ -48,23 +48,23 @@ export class Reading {
 
   /** The entry's place; made when somebody asks, and then the same for all. */
   get at(): At {
-    this.#at ??= placeOf(this.entry as Entry, this.context)
+    this.#at ??= locate(this.entry as Entry, this.context)
     return this.#at
   }
 }
 
-let latest: Reading | undefined
+let latest: TraceCursor | undefined
 
 /**
  * How the judges of a part read, who are made one after the other: what one has asked of an entry, the others need not. (A `WeakMap`
  * would keep whole runs from quick collection.)
  */
-export const readingOf = (context: JudgeContext): Reading => {
-  if (latest?.context !== context) latest = new Reading(context)
+export const sharedCursor = (context: JudgeContext): TraceCursor => {
+  if (latest?.context !== context) latest = new TraceCursor(context)
   return latest
 }
 
-const placeOf = ({ at, index, kind, node, value }: Entry, { name, operation }: JudgeContext): At => ({
+const locate = ({ at, index, kind, node, value }: Entry, { name, operation }: JudgeContext): At => ({
   node: node < 0 ? "" : name(node),
   time: at / 1000,
   entry: index,
@@ -77,7 +77,7 @@ export const listen = <A>(
   name: (node: number) => string,
   tell: (value: A, at: At) => void,
 ): ((entry: Entry) => void) => {
-  const reading = new Reading({
+  const reading = new TraceCursor({
     name,
     core: [],
     parameters: {},
@@ -92,8 +92,8 @@ export const listen = <A>(
   }
 }
 
-type Tell<A> = (value: A, reading: Reading) => void
-type See = (entry: Entry, reading: Reading) => void
+type Emit<A> = (value: A, reading: TraceCursor) => void
+type EntryHandler = (entry: Entry, reading: TraceCursor) => void
 
 /** Events of one sort, each read as a value. */
 export interface Events<out A> {
@@ -101,7 +101,7 @@ export interface Events<out A> {
   /** The facts that they are read off, by their tags; without it, any may be. */
   readonly facts?: readonly string[] | undefined
   /** What reads entries of these kinds and tells their values, one after the other. */
-  readonly to: (tell: Tell<A>) => See
+  readonly to: (tell: Emit<A>) => EntryHandler
   /** Each as another value; undefined leaves it out. */
   readonly map: <B>(read: (value: A, at: At) => B | undefined) => Events<B>
   readonly filter: (keep: (value: A, at: At) => boolean) => Events<A>
@@ -166,7 +166,7 @@ export const merge = <const E extends readonly Events<unknown>[]>(
   return events(
     [...new Set(all.flatMap(({ kinds }) => kinds))],
     (tell) => {
-      const readers = all.map(({ kinds, to }) => ({ kinds, see: to(tell as Tell<unknown>) }))
+      const readers = all.map(({ kinds, to }) => ({ kinds, see: to(tell as Emit<unknown>) }))
       return (entry, reading) => {
         for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, reading)
       }
@@ -188,11 +188,11 @@ export const isOneOf = <const F extends readonly Fact[]>(...sorts: F) => {
   return (thing: unknown): thing is F[number]["Type"] => Predicate.hasProperty(thing, "_tag") && tags.has(thing._tag)
 }
 
-const recorded = new WeakMap<Fact, Wire>()
+const recorded = new WeakMap<Fact, WireCodec>()
 
 /** How facts of a sort stand in the trace: as messages do. */
-const wireOfFact = (fact: Fact): Wire => {
-  const wire = recorded.get(fact) ?? wireOf(fact, `the fact "${tagOf(fact)}"`)
+const wireOfFact = (fact: Fact): WireCodec => {
+  const wire = recorded.get(fact) ?? wireCodecOf(fact, `the fact "${tagOf(fact)}"`)
   recorded.set(fact, wire)
   return wire
 }
@@ -249,8 +249,8 @@ type Requested<R extends Rpc.Any> = R extends Rpc.Any
 type Answered<R extends Rpc.Any> = R extends Rpc.Any ? Operation<R, { readonly answer: Rpc.Success<R> }> : never
 
 /** Reads what a client asked: payload and answer as the group's Schemas have them. */
-const readerOf = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) => {
-  const wires = wiresOf(group as unknown as RpcGroup.RpcGroup<Rpc.Any>)
+const callDecoder = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) => {
+  const wires = rpcCodecsOf(group as unknown as RpcGroup.RpcGroup<Rpc.Any>)
   const wanted = new Map([...wires].filter(([tag]) => tags.length === 0 || tags.includes(tag)))
   return (call: unknown) => {
     const { _tag: tag, ...payload } = call as { readonly _tag: string }
@@ -260,7 +260,7 @@ const readerOf = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) => {
 }
 
 /** How an operation ended, its answer as its Schema has it. */
-export const endedAs = (outcome: Outcome, success: Wire): Outcome =>
+export const decodeOutcome = (outcome: Outcome, success: WireCodec): Outcome =>
   outcome._tag === "ok" ? { _tag: "ok", value: success.read(outcome.value) } : outcome
 
 /** What clients began to ask: everything, or the requests that are named. */
@@ -268,7 +268,7 @@ export const calls = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
 ): Events<Operation<Tagged<R, Tag>>> => {
-  const read = readerOf(group as never, tags)
+  const read = callDecoder(group as never, tags)
   return events([Kind.call], (tell) => ({ value }, reading) => {
     const { id, call } = value as Called
     const known = read(call)
@@ -281,11 +281,11 @@ export const returns = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
 ): Events<Ended<Tagged<R, Tag>>> => {
-  const read = readerOf(group as never, tags)
+  const read = callDecoder(group as never, tags)
   return events([Kind.return], (tell) => ({ value }, reading) => {
     const { id, call, outcome } = value as Returned
     const known = read(call)
-    if (known) tell({ id, call: known.call, outcome: endedAs(outcome, known.wire.success) } as never, reading)
+    if (known) tell({ id, call: known.call, outcome: decodeOutcome(outcome, known.wire.success) } as never, reading)
   })
 }
 
@@ -327,7 +327,7 @@ export const requests = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
 ): Events<Requested<Tagged<R, Tag>>> => {
-  const wires = wiresOf(group)
+  const wires = rpcCodecsOf(group)
   const wanted = new Set<string>(tags.length === 0 ? wires.keys() : tags)
   return events([Kind.deliver], (tell) => ({ peer, value }, reading) => {
     const { _tag: tag, payload } = (value ?? {}) as Partial<RequestMessage>
@@ -360,7 +360,7 @@ export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
 ): Events<Responded<Extract<R, { readonly _tag: Tag }>>> => {
-  const wanted = new Map([...wiresOf(group)].filter(([tag]) => tags.includes(tag as Tag)))
+  const wanted = new Map([...rpcCodecsOf(group)].filter(([tag]) => tags.includes(tag as Tag)))
   return events([Kind.deliver, Kind.send], (tell) => {
     /** By the entry of its delivery, which is the cause of every message that its handler sends. */
     const open = new Map<number, { readonly message: RequestMessage; readonly peer: number; readonly arrived: At }>()

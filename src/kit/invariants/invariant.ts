@@ -10,13 +10,13 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Invariant, InvariantKind, Judge, JudgeContext, Margin, Proof, Returned, Violation } from "#consistency"
 import { type Entry, type Fault, faultShape, Kind } from "#world"
 import type { Client } from "../rpc/client.ts"
-import { type At, type Ended, type Events, everything, type Reading, readingOf } from "./events.ts"
+import { type At, type Ended, type Events, everything, type TraceCursor, sharedCursor } from "./events.ts"
 import type { Machine } from "../define/system.ts"
 
 /** An invariant that has yet to be named by its system. */
 export interface Unnamed extends Omit<Invariant, "name"> {
   /** What a client does to put it to the test, once all is over. */
-  readonly atEnd?: LastCheck
+  readonly atEnd?: FinalCheck
   /** The sum that it keeps, which pictures show. */
   readonly sum?: Events<number>
 }
@@ -72,7 +72,7 @@ export interface EventuallyOptions extends InvariantOptions {
   readonly within?: Duration.Input
 }
 
-const proofOf = (explained: string | Explanation, evidence: readonly At[]): Violation => {
+const violationOf = (explained: string | Explanation, evidence: readonly At[]): Violation => {
   const { because, steps = [], since, ...more } = typeof explained === "string" ? { because: explained } : explained
   const told = steps.flatMap(([at, what]) => (at === undefined ? [] : [{ entry: at.entry, what }]))
   const entries = [...told.map(({ entry }) => entry), ...evidence.map(({ entry }) => entry)]
@@ -92,15 +92,15 @@ class Watcher {
   /** The facts that it watches by their tags; undefined for all. */
   facts: readonly string[] | undefined = []
   readonly #kind: InvariantKind
-  readonly #reading: Reading
-  readonly #handlers: ((entry: Entry, reading: Reading) => void)[][] = []
+  readonly #reading: TraceCursor
+  readonly #handlers: ((entry: Entry, reading: TraceCursor) => void)[][] = []
   #broken: Violation | undefined = undefined
   tests = 0
   nearest: Margin | undefined = undefined
 
   constructor(kind: InvariantKind, context: JudgeContext) {
     this.#kind = kind
-    this.#reading = readingOf(context)
+    this.#reading = sharedCursor(context)
   }
 
   get watch(): Watch {
@@ -136,7 +136,7 @@ class Watcher {
   ): void {
     if (this.#kind === "sometimes" && !holds) return
     this.tests++
-    if (!holds) this.#broken ??= proofOf(explain(), [...evidence, this.#reading.at])
+    if (!holds) this.#broken ??= violationOf(explain(), [...evidence, this.#reading.at])
   }
 
   see(entry: Entry): Violation | undefined {
@@ -149,7 +149,7 @@ class Watcher {
 }
 
 /** The judge of a run, from what watches it. For `eventually`, `watch` returns what says what is still missing. */
-const judged =
+const makeChecker =
   (kind: InvariantKind, watch: (watch: Watch) => unknown, about?: Events<unknown>) =>
   (context: JudgeContext): Judge => {
     const watcher = new Watcher(kind, context)
@@ -170,7 +170,7 @@ const judged =
           return typeof what === "object" ? what.because : what
         },
         pending: (): Proof => {
-          const { because: _, ...proof } = proofOf(missing() ?? "", [])
+          const { because: _, ...proof } = violationOf(missing() ?? "", [])
           return proof
         },
       }),
@@ -182,14 +182,14 @@ export const always = (
   description: string,
   watch: (watch: Watch) => void,
   { assumes = ["damage", "time"] }: InvariantOptions = {},
-): Unnamed => ({ kind: "always", description, assumes, judge: judged("always", watch) })
+): Unnamed => ({ kind: "always", description, assumes, judge: makeChecker("always", watch) })
 
 /** Happens at least once in most runs: what never happens is not put to the test. */
 export const sometimes = (description: string, watch: (watch: Watch) => void): Unnamed => ({
   kind: "sometimes",
   description,
   assumes: [],
-  judge: judged("sometimes", watch),
+  judge: makeChecker("sometimes", watch),
 })
 
 /**
@@ -206,7 +206,7 @@ export const eventually = (
   description,
   assumes,
   ...(within !== undefined && { within: Duration.toMillis(within) * 1000 }),
-  judge: judged("eventually", watch, about),
+  judge: makeChecker("eventually", watch, about),
 })
 
 /** For how many milliseconds nothing has been wrong: no fault was in force, or none that matters. */
@@ -232,13 +232,13 @@ export const undisturbed = (
 // At the end
 
 /** What a client does once the faults are over and everybody has been answered. */
-type LastCheck = (
+type FinalCheck = (
   client: Readonly<Record<string, unknown>>,
   history: readonly Returned[],
 ) => Effect.Effect<unknown, unknown, Machine>
 
 /** What a check at the end answers: why it failed, by the sentences of the invariants that are broken. */
-export type Broken = Readonly<Record<string, string>>
+export type FinalViolations = Readonly<Record<string, string>>
 
 /**
  * Asked by a client once the faults are over and every operation has ended. It is broken if the program fails with a sentence;
@@ -255,12 +255,12 @@ export const atEnd = <R extends Rpc.Any>(
       watch.on(everything(Kind.return), ({ value }) => {
         const { call, outcome } = value as Returned
         if (!isCheck(call) || outcome._tag !== "ok") return
-        const because = (outcome.value as Broken)[description]
+        const because = (outcome.value as FinalViolations)[description]
         watch.check(because === undefined, () => because ?? "")
       }),
     { assumes: [] },
   ),
-  atEnd: check as unknown as LastCheck,
+  atEnd: check as unknown as FinalCheck,
 })
 
 /** Whether a call is the one with which a client checks what can only be asked in the end. */

@@ -18,7 +18,7 @@ export interface Access {
   readonly read?: Position | undefined
 }
 
-interface Known {
+interface VersionAt {
   readonly version: Position
   readonly at: At
 }
@@ -33,9 +33,9 @@ const isOlder = (a: Position, b: Position): boolean => {
 const formatVersion = (version: Position): string => [version].flat().join("/")
 
 /** A client never reads a key older than what it remembers of it. */
-const session = (description: string, accesses: Events<Access>, remembers: "wrote" | "read"): Unnamed =>
+const sessionGuarantee = (description: string, accesses: Events<Access>, remembers: "wrote" | "read"): Unnamed =>
   always(description, ({ on, check }) => {
-    const latest = new Map<string, Known>()
+    const latest = new Map<string, VersionAt>()
     const asked = new Map<string, At>()
     on(everything(Kind.call), (_, at) => void asked.set(at.node, at))
     const learnt = remembers === "wrote" ? "writes" : "reads"
@@ -63,10 +63,10 @@ const session = (description: string, accesses: Events<Access>, remembers: "wrot
   })
 
 export const readYourWrites = (accesses: Events<Access>): Unnamed =>
-  session("A client never reads a version of a key older than its own acknowledged write.", accesses, "wrote")
+  sessionGuarantee("A client never reads a version of a key older than its own acknowledged write.", accesses, "wrote")
 
 export const monotonicReads = (accesses: Events<Access>): Unnamed =>
-  session("A client never reads a version of a key older than one that it has already read.", accesses, "read")
+  sessionGuarantee("A client never reads a version of a key older than one that it has already read.", accesses, "read")
 
 /** What a client has read, and how long it had been out of date. */
 export interface Staleness {
@@ -76,13 +76,13 @@ export interface Staleness {
   readonly age: number
   readonly asked: At
   /** The first of those. */
-  readonly missed: Known | undefined
+  readonly missed: VersionAt | undefined
 }
 
 /** When each client last asked, and the writes of each key that were acknowledged. */
 interface Acknowledged {
   readonly asked: Map<string, At>
-  readonly writes: Map<Access["key"], readonly Known[]>
+  readonly writes: Map<Access["key"], readonly VersionAt[]>
 }
 
 /** Each read, and how long it had been out of date. */

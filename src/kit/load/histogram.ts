@@ -20,7 +20,7 @@ export const bucketOf = (millis: number): number => {
 }
 
 /** The least time of a bucket, in milliseconds. */
-const leastOf = (bucket: number): number =>
+const lowerBound = (bucket: number): number =>
   bucket < exact ? bucket : (exact + (bucket % exact)) * 2 ** (Math.floor(bucket / exact) - 1)
 
 /** Counts a time in milliseconds. */
@@ -45,7 +45,7 @@ export const total = (histogram: Histogram): number => histogram.reduce((sum, ma
 /** Each bucket that has any, by a time in the middle of it, in milliseconds. */
 export const middles = (histogram: Histogram): readonly (readonly [millis: number, many: number])[] =>
   histogram.flatMap((many, bucket) =>
-    many === 0 ? [] : [[(leastOf(bucket) + leastOf(bucket + 1)) / 2, many] as const],
+    many === 0 ? [] : [[(lowerBound(bucket) + lowerBound(bucket + 1)) / 2, many] as const],
   )
 
 /** What so many per cent stay below, in milliseconds: the middle of its bucket. 0 where nothing was counted. */
@@ -55,5 +55,5 @@ export const percentile = (histogram: Histogram, percent: number): number => {
     left -= each
     return each > 0 && left <= 0
   })
-  return bucket < 0 ? 0 : (leastOf(bucket) + leastOf(bucket + 1)) / 2
+  return bucket < 0 ? 0 : (lowerBound(bucket) + lowerBound(bucket + 1)) / 2
 }

@@ -30,15 +30,15 @@ const zero = <Name extends string>(names: readonly Name[]) =>
   Object.fromEntries(names.map((name) => [name, 0])) as Record<Name, number>
 
 /** From this share of answers in time on, a second is a good one. */
-const well = 0.9
+const minSuccessRatio = 0.9
 
-const lately = rolling(answered, ["first", "inTime"], 1000)
+const lastSecond = rolling(answered, ["first", "inTime"], 1000)
 
 export const recoversUnderLoad: Unnamed = recovers(
   "Within 20 s after the faults end, at least 90 % of requests succeed in time again.",
-  lately.map(
+  lastSecond.map(
     ({ first, inTime }) =>
-      inTime < well * first && `${inTime} of ${first} requests in the last second succeeded in time`,
+      inTime < minSuccessRatio * first && `${inTime} of ${first} requests in the last second succeeded in time`,
   ),
   { within: "20 seconds" },
 )
@@ -62,7 +62,7 @@ const total = answered.mapAccum(
   },
 )
 /** The most attempts in any second so far. */
-const rush = rolling(attempts, ["first", "again"], 1000).mapAccum(
+const peakAttempts = rolling(attempts, ["first", "again"], 1000).mapAccum(
   () => 0,
   (most, { first, again }) => {
     const now = Math.max(most, first + again)
@@ -75,12 +75,12 @@ const inSeconds = (millis: number): number => Math.round(millis / 100) / 10
 export const loadFigures: Figures = {
   requests: attempts.map(({ first }) => first),
   retries: attempts.map(({ again }) => again),
-  "most attempts": latest(rush, (most) => most, "/s"),
+  "most attempts": latest(peakAttempts, (most) => most, "/s"),
   "answered in time": latest(total, ({ first, inTime }) => Math.round((1000 * inTime) / Math.max(1, first)) / 10, "%"),
   "response p50": latest(total, ({ took }) => percentile(took, 50), "ms"),
   "response p99": latest(total, ({ took }) => percentile(took, 99), "ms"),
   "late until": latest(
-    lately.map(({ first, inTime }, { time }) => (inTime < well * first ? time : undefined)),
+    lastSecond.map(({ first, inTime }, { time }) => (inTime < minSuccessRatio * first ? time : undefined)),
     inSeconds,
     "s",
   ),

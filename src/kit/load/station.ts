@@ -28,13 +28,13 @@ export interface Visit {
 }
 
 /** Nobody is called when work ends: the station looks. */
-const atWork: Callback = { run: () => {} }
+const noCallback: Callback = { run: () => {} }
 
 /** So many served requests stay in front of the queue before it is made anew. */
-const mostServed = 1000
+const compactionThreshold = 1000
 
 /** Stations that a request may pass through: time passes for all of them together. */
-export interface Group {
+export interface StationGroup {
   /** Milliseconds since whenever. */
   readonly now: () => number
   /** Up to when all has happened. */
@@ -48,7 +48,7 @@ export interface Group {
 export class Station {
   /** It may change: whoever is at a request then serves it to its end. */
   workers: number
-  readonly group: Group
+  readonly group: StationGroup
   busy = 0
   readonly #patience: number
   readonly #speedNow: () => number
@@ -71,7 +71,7 @@ export class Station {
   /** When something happens next, if nobody joins or leaves. */
   next = 0
 
-  constructor({ workers, patience = Number.POSITIVE_INFINITY, speed = () => 1 }: StationOptions, group: Group) {
+  constructor({ workers, patience = Number.POSITIVE_INFINITY, speed = () => 1 }: StationOptions, group: StationGroup) {
     this.workers = workers
     this.group = group
     this.#patience = patience
@@ -134,13 +134,13 @@ export class Station {
 
   /** Frees a worker who was at a request without an end of its own. */
   leave(at: number): void {
-    this.pass(at)
+    this.advanceTo(at)
     this.busy--
     this.plan()
   }
 
   /** Lets time pass in which nothing begins or ends. */
-  pass(until: number): void {
+  advanceTo(until: number): void {
     if (until <= this.#now) return
     this.#clock += (until - this.#now) * this.#speed
     this.#worked += (until - this.#now) * this.#jobs.size
@@ -153,7 +153,7 @@ export class Station {
   }
 
   /** Looks how fast workers are from now on. */
-  look(): void {
+  updateSpeed(): void {
     this.#speed = this.#speedNow()
     this.plan()
   }
@@ -179,7 +179,7 @@ export class Station {
   }
 
   #end(at: number): void {
-    this.pass(at)
+    this.advanceTo(at)
     this.busy--
     const job = this.#jobs.pop()
     const visit = job.payload as Visit
@@ -188,9 +188,9 @@ export class Station {
   }
 
   #begin(at: number): void {
-    this.pass(at)
+    this.advanceTo(at)
     const visit = this.#queue[this.#first++] as Visit
-    if (this.#first > mostServed && this.#first > this.#queue.length / 2) {
+    if (this.#first > compactionThreshold && this.#first > this.#queue.length / 2) {
       this.#queue = this.#queue.slice(this.#first)
       this.#first = 0
     }
@@ -200,11 +200,11 @@ export class Station {
   }
 
   #serve(visit: Visit, at: number): void {
-    this.pass(at)
+    this.advanceTo(at)
     this.busy++
     this.#most = Math.max(this.#most, this.busy)
     this.#waited = Math.max(this.#waited, at - visit.at)
-    if (visit.work !== undefined) this.#jobs.set(this.#clock + visit.work, undefined, atWork, visit)
+    if (visit.work !== undefined) this.#jobs.set(this.#clock + visit.work, undefined, noCallback, visit)
     visit.begins?.(at)
   }
 }

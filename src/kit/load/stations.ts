@@ -4,19 +4,19 @@ import type * as Scope from "effect/Scope"
 import { type Facts, Processor } from "#world"
 import { monotonicClock } from "../clock.ts"
 import { Refused } from "../rpc/errors.ts"
-import { holdsListener } from "../view/state.ts"
-import { type Group, Station, type StationOptions } from "./station.ts"
+import { stateEmitter } from "../view/state.ts"
+import { type StationGroup, Station, type StationOptions } from "./station.ts"
 
 /** Time passes at stations at least so often, in milliseconds, whether anybody comes or not, unless they say otherwise. */
-const usualBeat = 50
+const defaultBeat = 50
 /** How often a traced request looks whether a worker is free whom somebody else keeps, in milliseconds. */
-const tick = 10
+const pollInterval = 10
 
 /** Stations for which time passes together, by a clock in milliseconds. */
 export const grouped = (
   now: () => number,
   options: readonly StationOptions[],
-  beat = usualBeat,
+  beat = defaultBeat,
 ): readonly Station[] => {
   let before = now()
   const advance = () => {
@@ -24,7 +24,7 @@ export const grouped = (
     for (const station of stations) {
       // A node that was paused has done nothing meanwhile.
       if (until - before > 2 * beat) station.freeze(until)
-      station.look()
+      station.updateSpeed()
     }
     before = until
     for (;;) {
@@ -40,15 +40,15 @@ export const grouped = (
       first.step(at)
     }
     group.at = until
-    for (const station of stations) station.pass(until)
+    for (const station of stations) station.advanceTo(until)
   }
-  const group: Group = { now, advance, at: before, beat }
+  const group: StationGroup = { now, advance, at: before, beat }
   const stations = options.map((each) => new Station(each, group))
   return stations
 }
 
 /** How busy stations are, in words. */
-const told = (stations: Readonly<Record<string, Station>>): Readonly<Record<string, string>> =>
+const formatUsage = (stations: Readonly<Record<string, Station>>): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(stations).map(([name, { busy, workers, waiting }]) => [
       name,
@@ -62,11 +62,11 @@ const told = (stations: Readonly<Record<string, Station>>): Readonly<Record<stri
  */
 export const stations = Effect.fnUntraced(function* <const Options extends Readonly<Record<string, StationOptions>>>(
   options: Options,
-  beat = usualBeat,
+  beat = defaultBeat,
 ): Effect.fn.Return<{ readonly [Name in keyof Options]: Station }, never, Scope.Scope | Processor | Facts> {
   const now = yield* monotonicClock
   const { speed, usage } = yield* Processor
-  const tell = yield* holdsListener
+  const tell = yield* stateEmitter
   const names = Object.keys(options)
   const all = grouped(
     now,
@@ -79,7 +79,7 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
   let before = ""
   const pass = Effect.sync(() => {
     all[0]?.group.advance()
-    const busy = told(byName)
+    const busy = formatUsage(byName)
     const words = Object.values(busy).join()
     if (words !== before) tell({ name: "busy", of: "value", things: [["busy", busy]] })
     before = words
@@ -105,7 +105,7 @@ const visit = Effect.fnUntraced(function* (station: Station, work: number | unde
   for (advance(); state === "waits"; advance()) {
     // When a worker is done is known in advance, unless he becomes slower or faster.
     const next = Math.min(beat, Math.ceil(station.next - now()))
-    yield* Effect.sleep(work === undefined ? tick : next)
+    yield* Effect.sleep(work === undefined ? pollInterval : next)
   }
   if (state === "gave up") return yield* new Refused({ reason: "busy" })
 })

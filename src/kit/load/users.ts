@@ -34,7 +34,7 @@ export const answered: Events<Answered> = facts(Answered)
 export const isAnswered = Schema.is(Answered)
 
 /** What users recorded, in words; undefined for all else. */
-export const sayLoad = (fact: unknown): string | undefined => {
+export const formatLoadFact = (fact: unknown): string | undefined => {
   if (isAnswered(fact)) return `${fact.inTime} of ${fact.first + fact.again} answered in time`
   return isAttempts(fact) ? `${fact.first} requests, ${fact.again} retries` : undefined
 }
@@ -51,14 +51,14 @@ export interface UsersOptions<R> {
   readonly timeout?: number
 }
 
-const mostRetries = 3
+const maxRetries = 3
 const budgetShare = 0.1
 /** After so many failures in a row a circuit breaker opens, and so many milliseconds later it is half-open: a single request may go. */
-const breaksAfter = 20
-const opensFor = 1000
+const breakerThreshold = 20
+const breakerOpenMillis = 1000
 
 /** Retries that wait for their slice: how many of each slice have so many attempts behind them. */
-class Planned {
+class RetrySchedule {
   readonly #due = new Map<number, number[]>()
 
   add(slice: number, tried: number, many: number): void {
@@ -85,7 +85,7 @@ export const users = Effect.fnUntraced(function* <R>({
 }: UsersOptions<R>) {
   const now = yield* monotonicClock
   const seed = yield* Random.nextInt
-  const planned = new Planned()
+  const planned = new RetrySchedule()
   let [nth, drawn, budget, failures] = [0, 0, 0, 0]
   /** When an open circuit breaker lets a request go; 0 while it is closed. */
   let probesAt = 0
@@ -116,12 +116,12 @@ export const users = Effect.fnUntraced(function* <R>({
       size === 0 ? nobody : yield* Effect.orElseSucceed(ask({ size, slice, timeout }), () => nobody)
     yield* record(Answered, { first, again, inTime, took })
     failures = inTime > 0 ? 0 : failures + size
-    const opens = retry === "circuit-breaker" && probesAt === 0 && failures >= breaksAfter
+    const opens = retry === "circuit-breaker" && probesAt === 0 && failures >= breakerThreshold
     if (isProbe && inTime > 0) probesAt = 0
-    else if (isProbe || opens) probesAt = now() + opensFor
+    else if (isProbe || opens) probesAt = now() + breakerOpenMillis
     if (retry === "never") return
     // Those that failed are a fair sample of those that were sent.
-    for (const [tried, each = 0] of asked.slice(0, mostRetries).entries()) {
+    for (const [tried, each = 0] of asked.slice(0, maxRetries).entries()) {
       if (each > 0) plan(whole((each * (size - inTime)) / size), tried)
     }
   })

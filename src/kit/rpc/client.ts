@@ -9,7 +9,7 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { CallTimeout, Network } from "#world"
 import { monotonicClock } from "../clock.ts"
 import { NotLeader } from "./errors.ts"
-import { isFailed, type RequestMessage, type Wires, wiresOf } from "./wire.ts"
+import { isFailed, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
 /** Another node, by what it answers. */
 export type Client<R extends Rpc.Any, Handled = never> = {
@@ -38,7 +38,7 @@ export interface ClientOptions {
 }
 
 /** Between two attempts, in milliseconds. */
-const pause = 25
+const retryDelay = 25
 
 /** The nodes that may answer, and for each who asks, the one that it last heard to lead. */
 class Targets {
@@ -58,7 +58,7 @@ class Targets {
   }
 
   /** Turns to another one after an attempt that failed. Says whether that, or the same one again, may help. */
-  turn(network: Network["Service"], asked: string, error: unknown): boolean {
+  failOver(network: Network["Service"], asked: string, error: unknown): boolean {
     if (!this.areSeveral) return error instanceof CallTimeout
     if (!(error instanceof CallTimeout || error instanceof NotLeader)) return false
     const leader = error instanceof NotLeader && error.leader !== asked ? error.leader : null
@@ -72,7 +72,7 @@ class Targets {
   }
 }
 
-interface Patience {
+interface CallPolicy {
   /** How long one attempt waits, in milliseconds. */
   readonly timeout: number
   /** For how long it is tried again; 0 for once. */
@@ -83,11 +83,11 @@ interface Patience {
 /** Asks for one request of a group. Nothing but the effect itself is made for a request that is answered. */
 class Request {
   readonly #tag: string
-  readonly #wires: Wires
+  readonly #wires: RpcCodecs
   readonly #targets: Targets
-  readonly #patience: Patience
+  readonly #patience: CallPolicy
 
-  constructor(tag: string, wires: Wires, targets: Targets, patience: Patience) {
+  constructor(tag: string, wires: RpcCodecs, targets: Targets, patience: CallPolicy) {
     this.#tag = tag
     this.#wires = wires
     this.#targets = targets
@@ -126,12 +126,12 @@ class Request {
     until: number | undefined,
   ): Effect.Effect<unknown, unknown, Network> {
     const error = ended.cause.reasons.find((reason) => reason._tag === "Fail")?.error
-    if (!this.#targets.turn(network, to, error)) return ended
+    if (!this.#targets.failOver(network, to, error)) return ended
     const { lasts, timeout } = this.#patience
     return Effect.flatMap(monotonicClock, (clock) => {
       const end = until ?? clock() + lasts - (error instanceof CallTimeout ? timeout : 0)
-      if (clock() + pause >= end) return Effect.fail(new CallTimeout({ to, millis: lasts }))
-      return Effect.andThen(Effect.sleep(pause), this.ask(payload, end))
+      if (clock() + retryDelay >= end) return Effect.fail(new CallTimeout({ to, millis: lasts }))
+      return Effect.andThen(Effect.sleep(retryDelay), this.ask(payload, end))
     })
   }
 }
@@ -139,7 +139,7 @@ class Request {
 /** Tells a node what a group defines, and waits for no answer: whether it arrives, nobody says. */
 export const notify = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>, node: string): Notifier<R> =>
   Object.fromEntries(
-    [...wiresOf(group)].map(([tag, { payload: wire }]) => [
+    [...rpcCodecsOf(group)].map(([tag, { payload: wire }]) => [
       tag,
       (payload: unknown) =>
         Effect.flatMap(Network, (network) =>
@@ -170,7 +170,7 @@ export const client: {
   const twiceEach = targets.areSeveral ? 2 * nodes.length * timeout : 0
   const patience = { timeout, lasts: deadline === undefined ? twiceEach : Duration.toMillis(deadline), ordered }
   return Object.fromEntries(
-    [...wiresOf(group)].map(([tag, wires]) => {
+    [...rpcCodecsOf(group)].map(([tag, wires]) => {
       const request = new Request(tag, wires, targets, patience)
       return [tag, (payload: unknown) => request.ask(payload)]
     }),

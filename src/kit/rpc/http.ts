@@ -48,20 +48,20 @@ export type Segment = {
 )
 
 /** Words for anything. */
-type Say = (thing: unknown) => string
+type Format = (thing: unknown) => string
 
 /** A request or an answer of Effect's Rpc. Its cluster packs one into the other. */
-interface Told {
+interface RpcEnvelope {
   readonly tag?: string
-  readonly payload?: Told | null
-  readonly request?: Told
-  readonly exit?: { readonly value?: Told; readonly cause?: unknown }
+  readonly payload?: RpcEnvelope | null
+  readonly request?: RpcEnvelope
+  readonly exit?: { readonly value?: RpcEnvelope; readonly cause?: unknown }
 }
 
-const sayTold = (told: Told | null | undefined, say: Say): string => {
+const formatEnvelope = (told: RpcEnvelope | null | undefined, say: Format): string => {
   const { tag, payload, request = payload?.request, exit } = told ?? {}
-  if (request !== undefined) return sayTold(request, say)
-  if (exit !== undefined) return exit.cause === undefined ? sayTold(exit.value, say) : say(exit.cause)
+  if (request !== undefined) return formatEnvelope(request, say)
+  if (exit !== undefined) return exit.cause === undefined ? formatEnvelope(exit.value, say) : say(exit.cause)
   return tag === undefined ? say(told) : `${tag} ${say(payload)}`
 }
 
@@ -73,7 +73,7 @@ interface Query {
 }
 
 /** A line of JSON as whoever speaks it means it; any other as it is. */
-const sayLine = (line: string, say: Say): string => {
+const formatLine = (line: string, say: Format): string => {
   try {
     const {
       _tag: kind,
@@ -81,29 +81,29 @@ const sayLine = (line: string, say: Say): string => {
       params = [],
       rows,
       ...told
-    } = JSON.parse(line) as Told & Query & { readonly _tag?: string }
+    } = JSON.parse(line) as RpcEnvelope & Query & { readonly _tag?: string }
     const values = params.values()
     if (sql !== undefined) return sql.replaceAll("?", () => JSON.stringify(values.next().value) ?? "?")
     if (rows !== undefined) return rows.length === 1 ? "1 row" : `${rows.length} rows`
     if (kind === undefined) return line
-    return kind === "Request" || kind === "Exit" ? sayTold(told, say) : say({ _tag: kind })
+    return kind === "Request" || kind === "Exit" ? formatEnvelope(told, say) : say({ _tag: kind })
   } catch {
     return line
   }
 }
 
 /** Bytes in words: text as one line. */
-const sayBody = (body: Body, say: Say): string => {
+const formatBody = (body: Body, say: Format): string => {
   if (typeof body !== "string") return `${Buffer.byteLength(body.base64, "base64")} bytes`
   const lines = body.trim().split("\n")
   return lines
-    .map((line) => sayLine(line, say))
+    .map((line) => formatLine(line, say))
     .join(", ")
     .replace(/\s+/g, " ")
 }
 
 /** A message in words; undefined where it is none of HTTP or TCP. */
-export const sayExchange = (thing: object, say: Say): string | undefined => {
+export const formatHttpOrTcp = (thing: object, say: Format): string | undefined => {
   const message = thing as HttpRequest | HttpResponse | HttpNotice | Segment
   switch (message._tag) {
     case "~request":
@@ -120,7 +120,7 @@ export const sayExchange = (thing: object, say: Say): string | undefined => {
     case "~connect":
       return `connects to port ${message.port}`
     case "~bytes":
-      return sayBody(message.body, say)
+      return formatBody(message.body, say)
     case "~read":
       return `has read ${message.bytes} bytes`
     case "~end":

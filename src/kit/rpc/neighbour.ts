@@ -7,7 +7,7 @@ import type { Outcome } from "#consistency"
 import { Network } from "#world"
 import type { ClientOptions } from "./client.ts"
 import { Refused, Unknown } from "./errors.ts"
-import { wiresOf } from "./wire.ts"
+import { rpcCodecsOf } from "./wire.ts"
 import * as Schema from "effect/Schema"
 
 /** The proxies of the other parts of a run, by the name of the part. */
@@ -43,7 +43,7 @@ export const neighbour = <R extends Rpc.Any>(
           Effect.mapError(() => new Unknown({ reason: `${through} did not answer in time` })),
         )
   return Object.fromEntries(
-    [...wiresOf(group)].map(([tag, { payload, success }]) => [
+    [...rpcCodecsOf(group)].map(([tag, { payload, success }]) => [
       tag,
       (given: object | undefined, id: string) =>
         Effect.flatMap(ask({ _tag: tag, ...(given && (payload.out(given) as object)) }, id), (answer) => {

@@ -4,7 +4,7 @@ import type * as Schema from "effect/Schema"
 import { cycleIn, refuseCycle, suspiciousDepth } from "#world"
 
 /** Whether a copy has met something that JSON cannot say. */
-let isForeign = false
+let sawNonJson = false
 
 /** Numbers, texts and the like as they are, lists and records deep down. */
 const copyOf = (value: unknown, depth = 0): unknown => {
@@ -13,7 +13,7 @@ const copyOf = (value: unknown, depth = 0): unknown => {
     case "boolean":
       return value
     case "number":
-      if (!Number.isFinite(value)) isForeign = true
+      if (!Number.isFinite(value)) sawNonJson = true
       return value
     case "object": {
       if (value === null) return null
@@ -26,11 +26,11 @@ const copyOf = (value: unknown, depth = 0): unknown => {
         isEmpty = false
       }
       // A Map, a Date or an Error keeps to itself what it holds.
-      if (isEmpty && value.constructor !== Object) isForeign = true
+      if (isEmpty && value.constructor !== Object) sawNonJson = true
       return copy
     }
     default:
-      isForeign = true
+      sawNonJson = true
       return value
   }
 }
@@ -44,23 +44,23 @@ export const copied = (value: unknown): unknown => (copying.isOn ? copyOf(value)
 /** A copy, or something else where there is more in it than plain data. */
 export const copiedOr = (value: unknown, otherwise: (value: unknown) => unknown): unknown => {
   if (!copying.isOn) return value
-  isForeign = false
+  sawNonJson = false
   const copy = copyOf(value)
-  return isForeign ? otherwise(value) : copy
+  return sawNonJson ? otherwise(value) : copy
 }
 
 export const isPlainData = (value: unknown): boolean =>
   cycleIn(value) === undefined && copiedOr(value, () => undefined) !== undefined
 
 /** Deeper than this nothing is worth seeing, and what holds itself has no end. */
-const deepest = 4
+const maxSnapshotDepth = 4
 
 /** What there is to see of any value, in plain data: of what it can do, nothing. */
-export const imageOf = (value: unknown, depth = 0): unknown => {
-  if (typeof value === "function" || depth > deepest) return null
+export const snapshotOf = (value: unknown, depth = 0): unknown => {
+  if (typeof value === "function" || depth > maxSnapshotDepth) return null
   if (typeof value === "bigint" || typeof value === "symbol") return String(value)
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value
-  const inner = (each: unknown) => imageOf(each, depth + 1)
+  const inner = (each: unknown) => snapshotOf(each, depth + 1)
   if (value instanceof Error) return value.name
   if (value instanceof Date) return String(value)
   if (value instanceof Map) return Object.fromEntries([...value].map(([key, each]) => [String(key), inner(each)]))
@@ -106,7 +106,7 @@ const kindOf = (value: unknown): Kind | undefined => {
 }
 
 /** The first of a value's things that JSON cannot say. */
-const strangerIn = (
+const findNonJson = (
   value: unknown,
   path: readonly PropertyKey[],
 ): readonly [readonly PropertyKey[], Kind] | undefined => {
@@ -114,17 +114,17 @@ const strangerIn = (
   if (kind !== undefined) return [path, kind]
   if (typeof value !== "object" || value === null) return undefined
   for (const [key, each] of Object.entries(value)) {
-    const found = strangerIn(each, [...path, key])
+    const found = findNonJson(each, [...path, key])
     if (found !== undefined) return found
   }
   return undefined
 }
 
 /** Why a Schema does not take a value, in one line that says what would. Some take anything, but JSON does not. */
-export const misfit = (error: Schema.SchemaError | undefined, value: unknown): string => {
+export const formatMismatch = (error: Schema.SchemaError | undefined, value: unknown): string => {
   const path = error === undefined ? [] : pathOf(error.issue as Issue)
   const found = path.reduce<unknown>((each, key) => (each as Record<PropertyKey, unknown> | null)?.[key], value)
-  const [where, [what, schema]] = strangerIn(found, path) ?? [path, [JSON.stringify(found), ""]]
+  const [where, [what, schema]] = findNonJson(found, path) ?? [path, [JSON.stringify(found), ""]]
   const expected = error?.message.split("\n", 1)[0]?.replace(/^E/, "e") ?? "expected plain data"
   const place = where.length === 0 ? "" : ` at ${where.map(String).join(".")}`
   return `${expected}${place}, not ${what}${schema === "" ? "" : `; use ${schema}`}`

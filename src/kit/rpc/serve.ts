@@ -5,9 +5,9 @@ import * as Exit from "effect/Exit"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { type Handler as ByHand, CallTimeout, Network } from "#world"
-import { expectEffect, handlerOf, undeclared } from "../define/errors.ts"
+import { expectEffect, handlerOf, undeclaredError } from "../define/errors.ts"
 import type { Machine } from "../define/system.ts"
-import { failedWith, type RequestMessage, type Wires, wiresOf } from "./wire.ts"
+import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
 /** Who asks, and for whom. */
 export interface Asker {
@@ -61,7 +61,7 @@ class Gate {
 }
 
 interface Route {
-  readonly wires: Wires
+  readonly wires: RpcCodecs
   readonly handler: Handler
   readonly gate: Gate | undefined
   readonly refuses: () => unknown
@@ -70,16 +70,16 @@ interface Route {
 const errorIn = (cause: Cause.Cause<unknown>) => cause.reasons.find((reason) => reason._tag === "Fail")
 
 /** Turns how a handler ended into what is sent back. */
-const answerOf = (
+const responseOf = (
   tag: string,
-  { success, error, fails }: Wires,
+  { success, error, fails }: RpcCodecs,
   ended: Exit.Exit<unknown, unknown>,
 ): Exit.Exit<unknown> => {
   if (Exit.isSuccess(ended)) return Exit.succeed(success.out(ended.value))
   const failed = errorIn(ended.cause)
   if (failed === undefined) return ended as Exit.Exit<never>
   if (failed.error instanceof CallTimeout) return Exit.void
-  if (!fails) return Exit.die(undeclared(tag, failed.error))
+  if (!fails) return Exit.die(undeclaredError(tag, failed.error))
   return Exit.succeed(failedWith(error.out(failed.error)))
 }
 
@@ -96,7 +96,7 @@ class Routes {
   }
 
   add(
-    wires: ReadonlyMap<string, Wires>,
+    wires: ReadonlyMap<string, RpcCodecs>,
     handlers: Readonly<Record<string, Handler>>,
     how: Pick<Route, "gate" | "refuses">,
   ): void {
@@ -128,7 +128,7 @@ class Routes {
     if (route === undefined) return this.#byHand(tag) === undefined ? Exit.void : (ended as Exit.Exit<unknown>)
     route.gate?.leave()
     try {
-      return answerOf(tag, route.wires, ended)
+      return responseOf(tag, route.wires, ended)
     } catch (error) {
       return Exit.die(error)
     }
@@ -136,7 +136,7 @@ class Routes {
 }
 
 /** Changes what a node answers, which begins to serve with the first change. */
-const answering = (network: Network["Service"], change: (routes: Routes) => void): Effect.Effect<void> => {
+const updateRoutes = (network: Network["Service"], change: (routes: Routes) => void): Effect.Effect<void> => {
   const before = network.memory.get(Routes) as Routes | undefined
   const routes = before ?? new Routes()
   change(routes)
@@ -148,7 +148,7 @@ const answering = (network: Network["Service"], change: (routes: Routes) => void
 /** Handles by hand from now on what no group has that this node serves: messages of these tags, or all others. */
 export const serveOthers = (handler: ByHand, tags: readonly string[] = [others]): Effect.Effect<void, never, Network> =>
   Effect.flatMap(Network, (network) =>
-    answering(network, (routes) => {
+    updateRoutes(network, (routes) => {
       for (const tag of tags) routes.byHand.set(tag, handler)
     }),
   )
@@ -175,7 +175,7 @@ export const serve = <R extends Rpc.Any, E = never, Services = never>(
     // Whoever serves by hand is not replaced by nobody.
     if (group.requests.size > 0 || !network.isServing()) {
       const gate = concurrency === "unbounded" ? undefined : new Gate(concurrency)
-      yield* answering(network, (routes) => routes.add(wiresOf(group), made, { gate, refuses }))
+      yield* updateRoutes(network, (routes) => routes.add(rpcCodecsOf(group), made, { gate, refuses }))
     }
     return yield* Effect.never
   })

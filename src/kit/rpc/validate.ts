@@ -4,46 +4,46 @@
  */
 import * as SchemaAST from "effect/SchemaAST"
 
-type Fits = (value: unknown) => boolean
+type Validator = (value: unknown) => boolean
 
-const never: Fits = () => false
-const isText: Fits = (value) => typeof value === "string"
-const isNumber: Fits = (value) => typeof value === "number"
+const never: Validator = () => false
+const isString: Validator = (value) => typeof value === "string"
+const isNumber: Validator = (value) => typeof value === "number"
 /** Nothing but a number is. */
-const isWhole: Fits = (value) => Number.isSafeInteger(value)
+const isInteger: Validator = (value) => Number.isSafeInteger(value)
 
 const isInt = (check: SchemaAST.Check<unknown>): boolean =>
   (check.annotations?.representation as { readonly id?: string } | undefined)?.id === "effect/schema/isInt"
 
-const passes = (check: SchemaAST.Check<unknown>, ast: SchemaAST.AST): Fits => {
-  if (isInt(check)) return isWhole
+const passes = (check: SchemaAST.Check<unknown>, ast: SchemaAST.AST): Validator => {
+  if (isInt(check)) return isInteger
   if (check._tag === "Filter") return (value) => check.run(value, ast, {}) === undefined
   return all(check.checks.map((each) => passes(each, ast)))
 }
 
 /** Whether a value passes one after the other. */
-const all = (checks: readonly Fits[]): Fits =>
+const all = (checks: readonly Validator[]): Validator =>
   checks.reduce((first, second) =>
-    first === isNumber && second === isWhole ? isWhole : (value) => first(value) && second(value),
+    first === isNumber && second === isInteger ? isInteger : (value) => first(value) && second(value),
   )
 
-const isList = ({ elements, rest }: SchemaAST.Arrays): Fits => {
-  const [every, ...last] = rest.map(fitsOf)
+const isList = ({ elements, rest }: SchemaAST.Arrays): Validator => {
+  const [every, ...last] = rest.map(validatorOf)
   if (elements.length === 0 && every !== undefined && last.length === 0) {
     return (value) => Array.isArray(value) && value.every(every)
   }
   if (rest.length > 0 || elements.some(SchemaAST.isOptional)) return never
-  const each = elements.map(fitsOf)
+  const each = elements.map(validatorOf)
   return (value) => Array.isArray(value) && value.length === each.length && each.every((fits, nth) => fits(value[nth]))
 }
 
-const isObject: Fits = (value) => typeof value === "object" && value !== null && !Array.isArray(value)
+const isObject: Validator = (value) => typeof value === "object" && value !== null && !Array.isArray(value)
 
-const isRecord = ({ propertySignatures, indexSignatures }: SchemaAST.Objects): Fits => {
+const isRecord = ({ propertySignatures, indexSignatures }: SchemaAST.Objects): Validator => {
   const [index, ...more] = indexSignatures
   if (index === undefined) {
-    return propertySignatures.reduce<Fits>((others, { name, type }) => {
-      const fits = fitsOf(type)
+    return propertySignatures.reduce<Validator>((others, { name, type }) => {
+      const fits = validatorOf(type)
       const isOptional = SchemaAST.isOptional(type)
       return (value) => {
         if (!others(value)) return false
@@ -54,16 +54,16 @@ const isRecord = ({ propertySignatures, indexSignatures }: SchemaAST.Objects): F
   }
   const { parameter, type } = index
   if (more.length + propertySignatures.length > 0 || parameter._tag !== "String" || parameter.checks) return never
-  const fits = fitsOf(type)
+  const fits = validatorOf(type)
   return (value) => isObject(value) && Object.values(value as object).every(fits)
 }
 
-const kindOf = (ast: SchemaAST.AST): Fits => {
+const kindOf = (ast: SchemaAST.AST): Validator => {
   switch (ast._tag) {
     case "Null":
       return (value) => value === null
     case "String":
-      return isText
+      return isString
     case "Boolean":
       return (value) => typeof value === "boolean"
     case "Number":
@@ -71,7 +71,7 @@ const kindOf = (ast: SchemaAST.AST): Fits => {
     case "Literal":
       return (value) => value === ast.literal
     case "Union": {
-      const types = ast.types.map(fitsOf)
+      const types = ast.types.map(validatorOf)
       return ast.options?.mode === "oneOf" ? never : (value) => types.some((fits) => fits(value))
     }
     case "Arrays":
@@ -83,10 +83,10 @@ const kindOf = (ast: SchemaAST.AST): Fits => {
   }
 }
 
-const known = new WeakMap<SchemaAST.AST, Fits>()
+const known = new WeakMap<SchemaAST.AST, Validator>()
 
 /** Says of plain data whether it fits a Schema of plain data. */
-export const fitsOf = (ast: SchemaAST.AST): Fits => {
+export const validatorOf = (ast: SchemaAST.AST): Validator => {
   const before = known.get(ast)
   if (before !== undefined) return before
   const fits =

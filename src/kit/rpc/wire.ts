@@ -9,11 +9,11 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
 import { refuseCycle } from "#world"
-import { copied, copiedOr, isPlainData, misfit } from "./plain-data.ts"
-import { fitsOf } from "./validate.ts"
+import { copied, copiedOr, isPlainData, formatMismatch } from "./plain-data.ts"
+import { validatorOf } from "./validate.ts"
 
 /** A way for values of one Schema, there and back. */
-export interface Wire {
+export interface WireCodec {
   /** Whether values are plain data already. */
   readonly isPlain: boolean
   readonly out: (value: unknown) => unknown
@@ -27,7 +27,7 @@ export interface Wire {
 
 /** What is sent where nothing is said: a word, for nothing at all would be no answer. */
 const done = "ok"
-const nothing: Wire = {
+const nothing: WireCodec = {
   isPlain: true,
   out: () => done,
   in: () => undefined,
@@ -75,11 +75,11 @@ const lazily = <A>(make: () => A): (() => A) => {
 }
 
 /** How values of a Schema are sent and stored; `what` names them where one does not fit. */
-export const wireOf = (schema: Schema.Top, what: string): Wire => {
+export const wireCodecOf = (schema: Schema.Top, what: string): WireCodec => {
   if (schema.ast._tag === "Void") return nothing
   const codec = lazily(() => codecOf(schema))
   const refuse = (value: unknown, error?: Schema.SchemaError): never => {
-    throw new Error(`${what} does not match its Schema: ${misfit(error, value)}`)
+    throw new Error(`${what} does not match its Schema: ${formatMismatch(error, value)}`)
   }
   const encode = (value: unknown): unknown => {
     try {
@@ -94,7 +94,7 @@ export const wireOf = (schema: Schema.Top, what: string): Wire => {
   if (!isPlain(schema.ast)) {
     return { isPlain: false, out: encode, in: (value) => read(copied(value)), read, keep: encode }
   }
-  const fits = fitsOf(schema.ast)
+  const fits = validatorOf(schema.ast)
   const copyOf = (value: unknown): unknown => {
     try {
       return copiedOr(value, encode)
@@ -137,11 +137,11 @@ const failure = "~failure"
 export const failedWith = (error: unknown): ErrorMessage => ({ _tag: failure, error })
 export const isFailed = (answer: unknown): answer is ErrorMessage => (answer as ErrorMessage | null)?._tag === failure
 
-export interface Wires {
+export interface RpcCodecs {
   readonly request: Rpc.AnyWithProps
-  readonly payload: Wire
-  readonly success: Wire
-  readonly error: Wire
+  readonly payload: WireCodec
+  readonly success: WireCodec
+  readonly error: WireCodec
   /** Whether it can be answered by a typed error at all. */
   readonly fails: boolean
 }
@@ -152,7 +152,7 @@ export interface ClientCall {
 }
 
 /** The calls of a group. What comes from outside is held against the payload's Schema. */
-export const callOf = (wires: ReadonlyMap<string, Wires>): Schema.Codec<ClientCall, unknown> =>
+export const callOf = (wires: ReadonlyMap<string, RpcCodecs>): Schema.Codec<ClientCall, unknown> =>
   Schema.declare((call: unknown): call is ClientCall => {
     const { _tag: tag = "", ...payload } = (call ?? {}) as Partial<ClientCall>
     const schema = wires.get(tag)?.request.payloadSchema
@@ -161,21 +161,21 @@ export const callOf = (wires: ReadonlyMap<string, Wires>): Schema.Codec<ClientCa
     return isPlainData(payload) && Option.isSome(Schema.decodeOption(codec)(payload))
   })
 
-const known = new WeakMap<object, ReadonlyMap<string, Wires>>()
+const known = new WeakMap<object, ReadonlyMap<string, RpcCodecs>>()
 
 /** The ways of a group's requests, by name. */
-export const wiresOf = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>): ReadonlyMap<string, Wires> => {
+export const rpcCodecsOf = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>): ReadonlyMap<string, RpcCodecs> => {
   const before = known.get(group)
   if (before !== undefined) return before
   const wires = new Map(
     [...(group.requests as ReadonlyMap<string, unknown> as ReadonlyMap<string, Rpc.AnyWithProps>)].map(
-      ([tag, request]): readonly [string, Wires] => [
+      ([tag, request]): readonly [string, RpcCodecs] => [
         tag,
         {
           request,
-          payload: wireOf(request.payloadSchema, `the payload of "${tag}"`),
-          success: wireOf(request.successSchema, `the response to "${tag}"`),
-          error: wireOf(request.errorSchema, `the error of "${tag}"`),
+          payload: wireCodecOf(request.payloadSchema, `the payload of "${tag}"`),
+          success: wireCodecOf(request.successSchema, `the response to "${tag}"`),
+          error: wireCodecOf(request.errorSchema, `the error of "${tag}"`),
           fails: request.errorSchema.ast._tag !== "Never",
         },
       ],

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { type Holds, holdsListener, nameOf } from "../view/state.ts"
+import { type StateFact, stateEmitter, nameOf } from "../view/state.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
 
@@ -24,10 +24,10 @@ export const durable = <A>(
   storage(path, schema, (wire) =>
     Effect.gen(function* () {
       const log = yield* openJournal<unknown>(path)
-      const listener = yield* holdsListener
+      const listener = yield* stateEmitter
       const one = yield* Semaphore.make(1)
       const name = nameOf(path)
-      const tell = (thing: unknown, more: Pick<Holds, "durable" | "isAtRisk">) =>
+      const tell = (thing: unknown, more: Pick<StateFact, "durable" | "isAtRisk">) =>
         listener({ name, of: "value", things: [[name, thing]], ...more })
       const [last] = log.restored.slice(-1)
       let value = last === undefined ? initial : (wire.in(last) as A)

@@ -6,14 +6,14 @@ import type * as Scope from "effect/Scope"
 import { openWal, type Wal } from "./wal.ts"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { holdsListener, nameOf } from "../view/state.ts"
+import { stateEmitter, nameOf } from "../view/state.ts"
 import { type Storage, storage } from "./stored.ts"
 
 /** Between two tries of a disk that refuses, in milliseconds. */
 const diskRetry = 50
 
-const patiently = <A, R>(attempt: Effect.Effect<A, PlatformError, R>): Effect.Effect<A, never, R> =>
-  Effect.catch(attempt, () => Effect.andThen(Effect.sleep(diskRetry), patiently(attempt)))
+const retryForever = <A, R>(attempt: Effect.Effect<A, PlatformError, R>): Effect.Effect<A, never, R> =>
+  Effect.catch(attempt, () => Effect.andThen(Effect.sleep(diskRetry), retryForever(attempt)))
 
 /** What a service keeps: plain data, in the order in which it was written. */
 export interface Journal<A> {
@@ -30,7 +30,7 @@ export interface Journal<A> {
 export const openJournal = <A>(
   directory: string,
 ): Effect.Effect<Journal<A>, never, FileSystem.FileSystem | Scope.Scope> =>
-  Effect.map(patiently(openWal({ directory, recover: "checksum" })), ({ wal, recovered }) => ({
+  Effect.map(retryForever(openWal({ directory, recover: "checksum" })), ({ wal, recovered }) => ({
     restored: recovered.entries.map(({ value }) => JSON.parse(value) as A),
     isDamaged: recovered.tail === "damaged",
     write: (record) => store(wal, [record]),
@@ -43,7 +43,7 @@ const store = (wal: Wal, records: readonly unknown[]): Effect.Effect<void> =>
       const lsn = wal.last() + 1 + nth
       return { lsn, epoch: 1, author: "", request: String(lsn), key: "", value: JSON.stringify(record) }
     })
-    return patiently(wal.write(entries))
+    return retryForever(wal.write(entries))
   })
 
 export interface Entries<A> {
@@ -60,7 +60,7 @@ export const journal = <A>(path: string, schema: Schema.Codec<A, unknown>): Stor
   storage(path, schema, (wire) =>
     Effect.gen(function* () {
       const log = yield* openJournal<unknown>(path)
-      const tell = yield* holdsListener
+      const tell = yield* stateEmitter
       const one = yield* Semaphore.make(1)
       const [name, of] = [nameOf(path), "entries"] as const
       let last = 0

@@ -8,14 +8,14 @@ import type * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { Kind } from "#world"
 import { type Events, events } from "../invariants/events.ts"
-import { isHolds, nameOf } from "../view/state.ts"
-import { type Wire, wireOf } from "../rpc/wire.ts"
+import { isStateFact, nameOf } from "../view/state.ts"
+import { type WireCodec, wireCodecOf } from "../rpc/wire.ts"
 
 /** What opens a file of a node: `yield*` it there. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
   readonly file: {
     readonly path: string
-    readonly wire: Wire
+    readonly wire: WireCodec
     /** Never there: they carry the types. */
     readonly key?: Key
     readonly value?: Value
@@ -25,9 +25,9 @@ export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never
 export const storage = <Opened, Key, Value>(
   path: string,
   schema: Schema.Codec<Value, unknown>,
-  open: (wire: Wire) => Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope>,
+  open: (wire: WireCodec) => Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope>,
 ): Storage<Opened, Key, Value> => {
-  const wire = wireOf(schema, `what is written to ${path}`)
+  const wire = wireCodecOf(schema, `what is written to ${path}`)
   return Object.assign(
     Effect.suspend(() => open(wire)),
     { file: { path, wire } },
@@ -48,7 +48,7 @@ export const stored = <Key, Value>({
 }: Storage<unknown, Key, Value>): Events<Stored<Key, Value>> => {
   const name = nameOf(path)
   return events([Kind.fact], (tell) => ({ value: fact }, reading) => {
-    if (!isHolds(fact) || fact.name !== name || fact.durable === undefined) return
+    if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined) return
     const restored = fact.durable === "found"
     for (const [key, thing] of fact.things)
       tell({ key: key as Key, value: wire.read(thing) as Value, restored }, reading)

@@ -4,8 +4,8 @@ import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import { Kind } from "#world"
 import { type Events, events } from "../invariants/events.ts"
-import { imageOf } from "../rpc/plain-data.ts"
-import { holdsListener, isHolds, nameOf, type TellHolds } from "../view/state.ts"
+import { snapshotOf } from "../rpc/plain-data.ts"
+import { stateEmitter, isStateFact, nameOf, type EmitState } from "../view/state.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
 
@@ -28,7 +28,7 @@ export const table = <Row, Key extends string | number = string | number>(
   storage(path, row, (wire) =>
     Effect.gen(function* () {
       const log = yield* openJournal<readonly [Key, unknown]>(path)
-      const tell = yield* holdsListener
+      const tell = yield* stateEmitter
       const one = yield* Semaphore.make(1)
       const [name, of] = [nameOf(path), "rows"] as const
       const restored = new Map(log.restored)
@@ -74,7 +74,7 @@ export const memory = <Key extends string | number, Row, Shown = unknown>(
   shown: (row: Row) => Shown = (row) => row as unknown as Shown,
 ): Memory<Key, Row, Shown> =>
   Object.assign(
-    Effect.map(holdsListener, (tell) => new Rows<Key, Row>(tell, name, shown)),
+    Effect.map(stateEmitter, (tell) => new Rows<Key, Row>(tell, name, shown)),
     { shows: { name } },
   )
 
@@ -83,7 +83,7 @@ export const held = <Key extends string | number, Shown>({
   shows: { name },
 }: Pick<Memory<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>
   events([Kind.fact], (tell) => ({ value: fact }, reading) => {
-    if (!isHolds(fact) || fact.name !== name || fact.durable !== undefined) return
+    if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
     for (const [key, thing] of fact.things) tell({ key: key as Key, value: thing as Shown | undefined }, reading)
   })
 
@@ -91,14 +91,14 @@ class Rows<Key extends string | number, Row> extends Map<Key, Row> {
   readonly #tell: (key: Key, thing: unknown) => void
   readonly #shown: (row: Row) => unknown
 
-  constructor(tell: TellHolds, name: string, shown: (row: Row) => unknown) {
+  constructor(tell: EmitState, name: string, shown: (row: Row) => unknown) {
     super()
     this.#shown = shown
     this.#tell = (key, thing) => tell({ name, of: "rows", things: [[key, thing]] })
   }
 
   override set(key: Key, row: Row): this {
-    this.#tell(key, imageOf(this.#shown(row)))
+    this.#tell(key, snapshotOf(this.#shown(row)))
     return super.set(key, row)
   }
 

@@ -2,15 +2,15 @@
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { sayExchange } from "../rpc/http.ts"
+import { formatHttpOrTcp } from "../rpc/http.ts"
 import { isCheck } from "../invariants/invariant.ts"
-import { sayLoad } from "../load/users.ts"
-import { type Holds, isHolds } from "./state.ts"
+import { formatLoadFact } from "../load/users.ts"
+import { type StateFact, isStateFact } from "./state.ts"
 import type { ParameterValues } from "../define/system.ts"
-import { isFailed, type RequestMessage, wiresOf } from "../rpc/wire.ts"
+import { isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/wire.ts"
 
 /** What a node holds that has said so: `days: 3 = trip1 promised`. */
-const sayHolds = ({ name, of, things }: Holds, say: (thing: unknown) => string): string => {
+const formatStateFact = ({ name, of, things }: StateFact, say: (thing: unknown) => string): string => {
   const words = things.map(([key, thing]) => {
     if (thing === undefined) return `${key} is gone`
     return of === "value" ? say(thing) : `${key} = ${say(thing)}`
@@ -19,7 +19,7 @@ const sayHolds = ({ name, of, things }: Holds, say: (thing: unknown) => string):
 }
 
 /** A tag as words: `NotLeader` is `not leader`. */
-const sayTag = (tag: string): string =>
+const formatTag = (tag: string): string =>
   /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
 
 /** A message, call, answer or fact: its tag, and what it holds. */
@@ -29,7 +29,7 @@ export const sayThing = (thing: unknown): string => {
   if (thing instanceof Error) return thing.message === "" ? thing.name : thing.message
   if (Array.isArray(thing)) return thing.length === 0 ? "nothing" : thing.map(sayThing).join(" ")
   if (typeof thing !== "object") return Object.is(thing, -0) ? "-0" : String(thing)
-  const known = sayLoad(thing) ?? sayExchange(thing, sayThing)
+  const known = formatLoadFact(thing) ?? formatHttpOrTcp(thing, sayThing)
   if (known !== undefined) return known
   const { _tag: tag = "", ...rest } = thing as Readonly<Record<string, unknown>> & { readonly _tag?: string }
   if (tag === "ok") return sayThing(rest.value)
@@ -39,7 +39,7 @@ export const sayThing = (thing: unknown): string => {
     fields.length < 2
       ? fields.map(([, value]) => sayThing(value))
       : [fields.map(([name, value]) => `${name} ${sayThing(value)}`).join(", ")]
-  return [isFailed(thing) ? "error:" : sayTag(tag), ...held].filter((each) => each !== "").join(" ")
+  return [isFailed(thing) ? "error:" : formatTag(tag), ...held].filter((each) => each !== "").join(" ")
 }
 
 /**
@@ -49,7 +49,7 @@ export const sayThing = (thing: unknown): string => {
 export type Labels = (message: unknown, call?: unknown, size?: ParameterValues) => string | undefined
 
 /** The words that a system has of its own for a message, an outcome, a fact, or what its nodes store. */
-export const ownWordsOf =
+export const combineLabels =
   (labels: readonly Labels[]): Labels =>
   (thing, call, size) => {
     const told = isFailed(thing) ? thing.error : thing
@@ -61,10 +61,10 @@ export const ownWordsOf =
   }
 
 /** How a system says things: in its own words, where it has some. */
-export const sayIn = (ownWords: Labels) => {
+export const formatterOf = (ownWords: Labels) => {
   const say = (thing: unknown, call?: unknown, size?: ParameterValues): string =>
     ownWords(thing, call, size) ??
-    (isCheck(thing) ? "the faults are over" : isHolds(thing) ? sayHolds(thing, say) : sayThing(thing))
+    (isCheck(thing) ? "the faults are over" : isStateFact(thing) ? formatStateFact(thing, say) : sayThing(thing))
   return say
 }
 
@@ -74,7 +74,7 @@ type Requests<R extends Rpc.Any> = {
 type Answers<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (answer: Rpc.Success<Request>, size: ParameterValues) => string
 }
-type Words = Readonly<Record<string, ((value: unknown, size: ParameterValues) => string) | undefined>>
+type Formatters = Readonly<Record<string, ((value: unknown, size: ParameterValues) => string) | undefined>>
 
 /** Words for the requests of a group, read off their payloads, and for what clients are answered. */
 export const labels = <R extends Rpc.Any>(
@@ -82,14 +82,14 @@ export const labels = <R extends Rpc.Any>(
   requests: NoInfer<Partial<Requests<R>>>,
   answers: NoInfer<Partial<Answers<R>>> = {},
 ): Labels => {
-  const wires = wiresOf(group)
+  const wires = rpcCodecsOf(group)
   return (message, call, size = {}) => {
     // A client's call holds the fields of its payload beside the tag.
     const { _tag: tag = "", payload, ...fields } = (message ?? {}) as Partial<RequestMessage>
-    if (call === undefined) return (requests as Words)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
+    if (call === undefined) return (requests as Formatters)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
     const { _tag: asked } = call as RequestMessage
     const { value } = fields as { readonly value?: unknown }
-    return (answers as Words)[asked]?.(wires.get(asked)?.success.read(value), size)
+    return (answers as Formatters)[asked]?.(wires.get(asked)?.success.read(value), size)
   }
 }
 

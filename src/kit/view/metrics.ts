@@ -1,7 +1,7 @@
 /** What the measures of all systems have in common: how calls ended, and how long things took. */
 import type { Called, JudgeContext, Outcome, Returned } from "#consistency"
 import { Kind } from "#world"
-import { type Events, Reading } from "../invariants/events.ts"
+import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isCheck, type Watch } from "../invariants/invariant.ts"
 import type { Figure, Meter, ParameterValues } from "../define/system.ts"
 
@@ -101,7 +101,7 @@ export const meterOf =
     const outcomes = new Outcomes()
     const called = new Map<string, number>()
     const took = new Map<string, number[]>()
-    const reading = new Reading({ ...context, core: [], now: () => reading.at.time * 1000, operation: () => "" })
+    const reading = new TraceCursor({ ...context, core: [], now: () => reading.at.time * 1000, operation: () => "" })
     const gauges = Object.entries(figures).map(([name, figure]) => gauge(name, figure))
     const readers: Pick<ReturnType<typeof gauge>, "kinds" | "see">[] = [...gauges]
     const own = measure(({ kinds, to }, handle) => {

@@ -5,18 +5,18 @@
 
 import type { Entry } from "#world"
 import { Kind } from "#world"
-import { type Events, Reading } from "../invariants/events.ts"
+import { type Events, TraceCursor } from "../invariants/events.ts"
 import type { Unnamed } from "../invariants/invariant.ts"
-import { type Change, type Holds, isHolds, type Shape, type StateView, type StateViews } from "./state.ts"
+import { type Change, type StateFact, isStateFact, type Shape, type StateView, type StateViews } from "./state.ts"
 import type { NodePicture, Picture, PictureContext, ShownState, ShownThing } from "../define/system.ts"
 import { isFailed } from "../rpc/wire.ts"
 import { type Labels, sayThing } from "./labels.ts"
 
 /** Of what comes in order, only the latest are shown. */
-const mostCells = 200
+const maxCells = 200
 
 /** What a node holds under one name. */
-class Holding {
+class Collection {
   readonly name: string
   readonly as: Shape
   /** Whether it is on the disk, where the power does not take it. */
@@ -33,7 +33,7 @@ class Holding {
 
   set(thing: ShownThing): void {
     this.#things.set(thing.key, thing)
-    if (this.as === "cells" && this.#things.size > mostCells)
+    if (this.as === "cells" && this.#things.size > maxCells)
       this.#things.delete(this.#things.keys().next().value as string)
     this.#shown = undefined
   }
@@ -64,8 +64,8 @@ class Holding {
     return this.#shown
   }
 
-  copy(): Holding {
-    const copy = new Holding(this.name, this.as)
+  copy(): Collection {
+    const copy = new Collection(this.name, this.as)
     copy.isDurable = this.isDurable
     copy.isTold = this.isTold
     copy.#things = new Map(this.#things)
@@ -83,9 +83,9 @@ const partsOf = (name: string, value: unknown): readonly (readonly [key: string,
 const shapes = { value: "list", entries: "cells", rows: "list" } as const
 
 /** Takes over what files and memory say by themselves. */
-const tell = (
-  holding: Holding,
-  { things, of, name, isAtRisk, durable }: Holds,
+const applyFact = (
+  holding: Collection,
+  { things, of, name, isAtRisk, durable }: StateFact,
   since: number,
   ownWords: Labels,
 ): void => {
@@ -105,7 +105,7 @@ const tell = (
 }
 
 /** A thing as events tell it. */
-const thingOf = (as: Shape, key: string, thing: unknown, since: number): ShownThing => {
+const itemOf = (as: Shape, key: string, thing: unknown, since: number): ShownThing => {
   const usual = { key, words: "", is: "kept", since } as const
   if (as === "bars") return { ...usual, words: `${Math.round(100 * (thing as number))} %`, share: thing as number }
   if (typeof thing === "number" && as === "pile") return { ...usual, version: thing }
@@ -117,11 +117,11 @@ const thingOf = (as: Shape, key: string, thing: unknown, since: number): ShownTh
 }
 
 /** Takes over what events tell. */
-const read = (holding: Holding, change: Change, since: number): void => {
+const applyChange = (holding: Collection, change: Change, since: number): void => {
   const { as } = holding
   if (Array.isArray(change)) {
     holding.clear()
-    for (const [nth, thing] of change.entries()) holding.set(thingOf(as, String(nth + 1), thing, since))
+    for (const [nth, thing] of change.entries()) holding.set(itemOf(as, String(nth + 1), thing, since))
   } else if (as === "cells" && "synced" in change) {
     const synced = Number(change.synced)
     holding.isDurable = true
@@ -133,7 +133,7 @@ const read = (holding: Holding, change: Change, since: number): void => {
   } else {
     for (const [key, thing] of Object.entries(change)) {
       if (thing !== null) {
-        const next = thingOf(as, key, thing, since)
+        const next = itemOf(as, key, thing, since)
         holding.set(as === "cells" && holding.isDurable && next.is === "kept" ? { ...next, is: "new" } : next)
       } else if (as !== "cells") holding.delete(key)
       // What lies behind a cut is gone as well.
@@ -142,25 +142,25 @@ const read = (holding: Holding, change: Change, since: number): void => {
   }
 }
 
-class HeldPicture implements Picture {
+class StatePicture implements Picture {
   readonly #context: PictureContext
-  readonly #says: Says
-  readonly #reading: Reading
+  readonly #says: PictureSpec
+  readonly #reading: TraceCursor
   readonly #readers: readonly {
     readonly kinds: readonly Kind[]
-    readonly see: (entry: Entry, reading: Reading) => void
+    readonly see: (entry: Entry, reading: TraceCursor) => void
   }[]
   /** By node, and by name. */
-  readonly #held = new Map<number, Map<string, Holding>>()
+  readonly #held = new Map<number, Map<string, Collection>>()
   /** What is said of whoever leads, by node. */
   readonly #leaders = new Map<number, string>()
   readonly #ids = new Map<string, number>()
   #sum: number | undefined
 
-  constructor(says: Says, context: PictureContext) {
+  constructor(says: PictureSpec, context: PictureContext) {
     this.#says = says
     this.#context = context
-    this.#reading = new Reading({
+    this.#reading = new TraceCursor({
       name: context.name,
       core: [],
       parameters: context.parameters,
@@ -173,7 +173,7 @@ class HeldPicture implements Picture {
     })
     this.#readers = [
       ...Object.entries(says.views).flatMap(([name, { as, changes }]: [string, StateView]) =>
-        changes.map((some) => reader(some, (change, { node, at }) => read(this.#holding(node, name, as), change, at))),
+        changes.map((some) => reader(some, (change, { node, at }) => applyChange(this.#holding(node, name, as), change, at))),
       ),
       ...(says.leads === undefined ? [] : [reader(says.leads, (term, { node }) => this.#lead(node, term))]),
       ...says.sums.map((sums) =>
@@ -184,7 +184,7 @@ class HeldPicture implements Picture {
     ]
   }
 
-  #holding(node: number, name: string, as: Shape): Holding {
+  #holding(node: number, name: string, as: Shape): Collection {
     let held = this.#held.get(node)
     if (held === undefined) {
       held = new Map()
@@ -192,7 +192,7 @@ class HeldPicture implements Picture {
     }
     let holding = held.get(name)
     if (holding === undefined) {
-      holding = new Holding(name, as)
+      holding = new Collection(name, as)
       held.set(name, holding)
     }
     return holding
@@ -204,15 +204,15 @@ class HeldPicture implements Picture {
   }
 
   /** Leaves a node with what is on its disk, or with nothing that it will say again. */
-  #keep(node: number, isKept: (holding: Holding) => boolean): void {
+  #keep(node: number, isKept: (holding: Collection) => boolean): void {
     const held = this.#held.get(node)
     for (const [name, holding] of held ?? []) if (!isKept(holding)) held?.delete(name)
   }
 
   see(entry: Entry): void {
     const { kind, node, value, at } = entry
-    if (kind === Kind.fact && isHolds(value))
-      tell(this.#holding(node, value.name, shapes[value.of]), value, at, this.#says.ownWords)
+    if (kind === Kind.fact && isStateFact(value))
+      applyFact(this.#holding(node, value.name, shapes[value.of]), value, at, this.#says.ownWords)
     if (kind === Kind.crash || kind === Kind.stopped) {
       this.#leaders.delete(node)
       this.#keep(node, ({ isDurable }) => isDurable)
@@ -268,7 +268,7 @@ class HeldPicture implements Picture {
   }
 
   copy(): Picture {
-    const copy = new HeldPicture(this.#says, this.#context)
+    const copy = new StatePicture(this.#says, this.#context)
     for (const [node, held] of this.#held)
       copy.#held.set(node, new Map([...held].map(([name, holding]) => [name, holding.copy()])))
     for (const [node, term] of this.#leaders) copy.#leaders.set(node, term)
@@ -279,7 +279,7 @@ class HeldPicture implements Picture {
 }
 
 /** What a system says of itself for its picture. */
-interface Says {
+interface PictureSpec {
   readonly ownWords: Labels
   readonly views: StateViews
   readonly leads: Events<string | null> | undefined
@@ -289,4 +289,4 @@ interface Says {
 export const pictureOf =
   (ownWords: Labels, views: StateViews, leads: Events<string | null> | undefined, invariants: readonly Unnamed[]) =>
   (context: PictureContext): Picture =>
-    new HeldPicture({ ownWords, views, leads, sums: invariants.flatMap(({ sum }) => sum ?? []) }, context)
+    new StatePicture({ ownWords, views, leads, sums: invariants.flatMap(({ sum }) => sum ?? []) }, context)
