@@ -1,11 +1,11 @@
-/** Runs of small systems, written out: what clients ask, what goes wrong, and when it is over. */
+/** Test helpers that run a small system with scripted calls and faults. */
 
 import type * as Schema from "effect/Schema"
 import type { System } from "#kit"
 import { type Input, parseFaults, type RunResult, run, scenarioOf } from "#run"
 
 export interface Played {
-  /** Calls at milliseconds, by clients in turn: the first is c1. */
+  /** The calls, each with its time in milliseconds and its client (default: c1). */
   readonly calls?: readonly (readonly [
     at: number,
     call: { readonly _tag: string; readonly [field: string]: Schema.Json },
@@ -13,7 +13,7 @@ export interface Played {
   ])[]
   readonly faults?: string
   readonly design?: Readonly<Record<string, string>>
-  /** When all faults are over, in milliseconds, and how long it may take from there. */
+  /** When the faults stop, and how long the run may continue after that, in milliseconds. */
   readonly calmAt?: number
   readonly settles?: number
 }
@@ -36,7 +36,7 @@ export const play = (
   return run(scenario, input)
 }
 
-/** How operations ended, by their ids. */
+/** The outcome of each operation, by id. */
 export const outcomes = ({ trace }: RunResult): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     [...trace].flatMap(({ value }) => {
@@ -48,6 +48,6 @@ export const outcomes = ({ trace }: RunResult): Readonly<Record<string, unknown>
 export const verdictOf = ({ invariants }: RunResult, name: string): string | undefined =>
   invariants.find((each) => each.name === name)?.verdict
 
-/** The mistake in a program that ended a run. */
+/** The message of the defect that ended a run, if any. */
 export const flawOf = ({ invariants }: RunResult): string | undefined =>
   invariants.find(({ name }) => name === "no-defects")?.violation?.because

@@ -1,6 +1,9 @@
-/** A node's own monotonic clock, in milliseconds: unlike the time of day it never jumps, so it is what a cache may age by. */
+/** The monotonic clock of a node. */
 import * as Effect from "effect/Effect"
 
+/**
+ * Provides a function that reads the node's monotonic clock, in milliseconds. Unlike wall-clock time, it never jumps.
+ */
 export const monotonicClock: Effect.Effect<() => number> = Effect.clockWith((clock) =>
   Effect.succeed(() => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000),
 )

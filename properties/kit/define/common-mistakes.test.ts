@@ -1,4 +1,4 @@
-/** What ordinary Effect programs do works in a node, the same in every run, or is refused with its line. */
+/** Tests that common Effect features run deterministically in a node, or are rejected with the source line. */
 import {
   Cache,
   Clock,
@@ -32,7 +32,7 @@ import { flawOf, outcomes, play } from "../helpers.ts"
 
 const Ask = RpcGroup.make(Rpc.make("ask", { success: Schema.Json }))
 
-/** A node that answers with what a program comes to. */
+/** Runs a node that responds with the result of `program`. */
 const answering = (program: Effect.Effect<unknown, unknown, Machine>): RunResult =>
   play(
     defineSystem({
@@ -51,7 +51,7 @@ const counted = (use: (count: Effect.Effect<number>) => Effect.Effect<unknown, u
     let n = 0
     return use(Effect.sync(() => ++n))
   })
-/** How many whole seconds something takes. */
+/** The duration of a program, rounded to seconds. */
 const seconds = (program: Effect.Effect<unknown, unknown>) =>
   Effect.gen(function* () {
     const before = yield* Clock.currentTimeMillis
@@ -202,7 +202,7 @@ describe("a program in a node", () => {
       kind === Kind.log ? (value as { readonly words: readonly string[] }).words.join(" ") : [],
     )
 
-  it("may log anything, by any logger, and is told what its fibers died of", () => {
+  it("can log any value with any logger, and logs the defects of its fibers", () => {
     // The host has used Effect's Console before any node does.
     Effect.runSync(Console.consoleWith(Effect.succeed))
     const things = [{ a: 1n }, new Map([["a", Number.NaN]]), undefined]
@@ -228,7 +228,7 @@ describe("a program in a node", () => {
     expect(logs(Effect.exit(dies))).toEqual([])
   })
 
-  it("leaves behind a console that prints when no run goes on", () => {
+  it("restores console output after the run", () => {
     const kept: Console.Console[] = []
     answering(Effect.sync(() => void kept.push(console)))
     const written = vi.spyOn(process.stdout, "write").mockReturnValue(true)
@@ -237,7 +237,7 @@ describe("a program in a node", () => {
     written.mockRestore()
   })
 
-  it("is told the whole mistake in one line", () => {
+  it("reports a configuration error or a missing service in one line", () => {
     expect(flawOf(answering(Config.String("PORT")))).toMatch(/^server: ConfigError: .*Expected string at \["PORT"\]/)
     expect(
       flawOf(answering(Effect.flatMap(KeyValueStore.KeyValueStore, Effect.succeed) as Effect.Effect<unknown>)),

@@ -1,4 +1,4 @@
-/** Mistakes in an outline: each is an error where it is made, that names the place and what there is instead. */
+/** Tests `defineSystem`, including its errors, which name the location and the valid alternatives. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
@@ -26,7 +26,7 @@ type Loose = Outline<string, Readonly<Record<string, never>>, string, Rpc.Any, n
 
 const defining = (more: object) => () => defineSystem({ ...whole, ...more } as unknown as Loose)
 
-describe("an outline", () => {
+describe("a system definition", () => {
   const refused: readonly (readonly [more: object, line: string])[] = [
     [
       { designs: { how: { default: "nevr", values: whole.designs.how.values } } },
@@ -71,11 +71,11 @@ describe("an outline", () => {
     expect(defining(more)).toThrow(line)
   })
 
-  it("is checked by types as well", () => {
+  it("is also checked by the compiler", () => {
     const attempts = () => [
-      // @ts-expect-error: no invariant is called that.
+      // @ts-expect-error: the design refers to an undefined invariant.
       defineSystem({ ...whole, invariants: { frsh: whole.invariants.fresh } }),
-      // @ts-expect-error: it is no value.
+      // @ts-expect-error: the default is not one of the values.
       defineSystem({ ...whole, designs: { how: { default: "nevr", values: { well: "well" } } } }),
       // @ts-expect-error: a handler is missing.
       serve(Group, {}),
@@ -85,7 +85,7 @@ describe("an outline", () => {
     expect(attempts).toBeTypeOf("function")
   })
 
-  it("has pairs break what their values break, and what they say", () => {
+  it("gives a pair its own violations and those of its values", () => {
     const values = { description: "", breaks: ["fresh"] }
     const system = defineSystem({
       ...whole,
@@ -96,7 +96,7 @@ describe("an outline", () => {
     expect(variantsOf(system).at(-1)?.declared).toEqual({ fresh: "violated", safe: "violated" })
   })
 
-  it("draws payloads and says messages as its author does, who need not name their types", () => {
+  it("uses custom arbitraries and labels, with inferred types", () => {
     const Answer = RpcGroup.make(Rpc.make("ask", { payload: { key: Schema.Int }, success: Schema.Int }))
     const system = defineSystem({
       ...whole,
@@ -112,7 +112,7 @@ describe("an outline", () => {
     expect(system.say({ _tag: "ok", value: 7 }, call)).toBe("it is 7")
   })
 
-  it("asks, measures and tells in short what its author says", () => {
+  it("uses custom weights, metrics and turning points", () => {
     const Asked = RpcGroup.make(Rpc.make("often"), Rpc.make("rarely"))
     const Slept = Schema.TaggedStruct("Slept", {})
     const system = defineSystem({
@@ -138,7 +138,7 @@ describe("an outline", () => {
     expect(meter.figures().at(-1)).toEqual({ name: "slept", value: 3, unit: "times" })
   })
 
-  it("withstands damage where it says so, node by node", () => {
+  it("tolerates disk damage only on the nodes that declare it", () => {
     const group = { program: server, damages: ["wipe", "rot"] } as const
     const system = defineSystem({ ...whole, nodes: { server, copy: { count: 2, ...group } } })
     const scenario = scenarioOf(system)
@@ -150,7 +150,7 @@ describe("an outline", () => {
     expect([judged("wipe", "copy1"), judged("wipe", "server"), judged("lie", "copy2")]).toEqual([true, false, false])
   })
 
-  it("reads the calls that come from outside, and no others", () => {
+  it("accepts only external calls that match their Schema", () => {
     const read = Schema.is(defineSystem(whole).call)
     expect(
       [{ _tag: "ask", key: 1 }, { _tag: "ask", key: "1" }, { _tag: "ask" }, { _tag: "tell", key: 1 }, null].map(
@@ -159,7 +159,7 @@ describe("an outline", () => {
     ).toEqual([true, false, false, false, false])
   })
 
-  it("labels what clients ask as it labels what nodes are sent", () => {
+  it("uses the same labels for client calls and for requests between nodes", () => {
     const { say } = defineSystem({ ...whole, labels: labels(Group, { ask: ({ key }) => `who is ${key}?` }) })
     expect([say({ _tag: "ask", key: 3 }), say({ _tag: "ask", payload: { key: 3 } })]).toEqual([
       "who is 3?",
@@ -168,7 +168,7 @@ describe("an outline", () => {
     expect(say({ _tag: "told", key: 3 })).toBe("told 3")
   })
 
-  it("names a node by its role, or numbers it, or as it is told to", () => {
+  it("names nodes by role, by number or explicitly", () => {
     const system = defineSystem({
       ...whole,
       nodes: {

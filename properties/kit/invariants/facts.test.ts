@@ -1,4 +1,4 @@
-/** Facts: what a node records while several of its fibers run in turns. */
+/** Tests the order of facts that concurrent fibers record. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -8,7 +8,7 @@ import { run, scenarioOf } from "#run"
 const Counted = Schema.TaggedStruct("Counted", { count: Schema.Int })
 const Counter = RpcGroup.make(Rpc.make("count"))
 
-/** What a node counts and records, each time in a fiber of its own that may have to wait between any two effects. */
+/** The counter values in the order in which 50 fibers record them, under a scheduler that preempts between effects. */
 const countedBy = (how: "record" | "recorder"): readonly number[] => {
   const seen: number[] = []
   const system = defineSystem({
@@ -39,14 +39,14 @@ const countedBy = (how: "record" | "recorder"): readonly number[] => {
   return seen
 }
 
-describe("what a node records", () => {
+describe("recorded facts", () => {
   const inOrder = Array.from({ length: 50 }, (_, nth) => nth + 1)
 
-  it("stands in the order in which it was done, where it is recorded at once", () => {
+  it("are in execution order with the synchronous recorder", () => {
     expect(countedBy("recorder")).toEqual(inOrder)
   })
 
-  it("may stand in another one, where recording is an effect of its own", () => {
+  it("may be reordered when recording is a separate effect", () => {
     const counted = countedBy("record")
     expect(counted).not.toEqual(inOrder)
     expect(counted.toSorted((a, b) => a - b)).toEqual(inOrder)

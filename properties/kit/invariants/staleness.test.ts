@@ -1,4 +1,4 @@
-/** Copies that may be old: what a node holds in memory is an event, and so is how old a read was; figures tell sums and shares. */
+/** Tests the events of in-memory tables, the staleness of reads, and sum and ratio metrics. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -6,7 +6,7 @@ import { answers, client, defineSystem, type Events, held, memory, serve, share,
 import { play } from "../helpers.ts"
 
 const version = Schema.Int
-/** Clients say themselves which version they are told. */
+/** The server echoes the version that the client passes. */
 const Copies = RpcGroup.make(
   Rpc.make("write", { payload: { version }, success: Schema.Struct({ wrote: version }) }),
   Rpc.make("read", { payload: { version }, success: Schema.Struct({ read: version }) }),
@@ -61,13 +61,13 @@ const played = play(copies, {
   ],
 })
 
-describe("copies that may be old", () => {
-  it("are events of their node: what is shown of a row, or nothing where it is gone", () => {
+describe("cached copies", () => {
+  it("emit the shown value of each row, and undefined for a deleted row", () => {
     const row = (value: string | undefined) => ["copy", { key: "row", value }]
     expect(seen).toEqual([row("v1"), row("v2"), row(undefined), row("v3"), row(undefined)])
   })
 
-  it("are as old as the first newer version is that had been acknowledged", () => {
+  it("are stale since the first newer version was acknowledged", () => {
     const figure = (name: string) => played.figures.find((each) => each.name === name)
     // 200 ms since version 2, and 400 since version 1.
     expect(figure("ages")).toEqual({ name: "ages", value: 6, unit: "" })

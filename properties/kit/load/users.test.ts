@@ -1,4 +1,4 @@
-/** Users whose circuit breaker opens find out by a single request whether they are answered again. */
+/** Tests the circuit breaker of the load generator. */
 import * as Effect from "effect/Effect"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
@@ -6,7 +6,9 @@ import { expect, it } from "vitest"
 import { type Cohort, defineSystem, monotonicClock, recoversUnderLoad, users } from "#kit"
 import { defineScenario, run } from "#run"
 
-/** When 1,000 users a second ask in cohorts, and how many of them, where nobody is answered for so many seconds. */
+/**
+ * The time and size of each cohort at 1,000 requests per second, if all requests fail for the first `silent` seconds.
+ */
 const askedOf = (silent: number) => {
   const asked: (readonly [second: number, size: number])[] = []
   const program = Effect.gen(function* () {
@@ -33,9 +35,9 @@ const askedOf = (silent: number) => {
   return asked
 }
 
-it("a circuit breaker lets one request go ahead, and closes once that is answered", () => {
+it("a circuit breaker sends one probe, and closes when the probe succeeds", () => {
   const asked = askedOf(5)
-  // It opens after 1, 3 and 5 seconds, when it is known that nobody was answered.
+  // The breaker opens at 1, 3 and 5 s, when the requests time out.
   expect(asked.filter(([second]) => second >= 1 && second < 7)).toEqual([2, 4, 6].map((second) => [second, 1]))
   expect(asked.filter(([second]) => second >= 7)[0]).toEqual([7, 50])
 })

@@ -1,4 +1,4 @@
-/** Programs that let no time pass: a run of one would never end, and nobody would know why. */
+/** Tests the detection of busy loops, which never advance virtual time and would otherwise hang a run. */
 import { readFileSync } from "node:fs"
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
@@ -13,7 +13,7 @@ const Desk = RpcGroup.make(Rpc.make("ask", { payload: { n: Digit }, success: Sch
 const done: readonly string[] = []
 const isReady = Effect.sync(() => done.length > 0)
 
-/** Ways to wait for something without ever letting time pass. */
+/** Busy-waits that never advance virtual time. */
 const waiting = {
   "by yielding": Effect.forever(Effect.yieldNow),
   "by no delay": Effect.forever(Effect.sleep(0)),
@@ -28,7 +28,7 @@ const waiting = {
   }),
 }
 
-/** One number makes it wait. */
+/** A system that runs `wait` when it receives the number 42. */
 const waits = (wait: Effect.Effect<unknown, string>) =>
   defineSystem({
     name: "desk",
@@ -41,14 +41,14 @@ const waits = (wait: Effect.Effect<unknown, string>) =>
 
 const why = (result: RunResult | undefined) => result && firstViolated(result)?.violation?.because
 
-/** How a run ends in which it is asked for the number. */
+/** Runs the system with one request for 42. */
 const asked = (wait: Effect.Effect<unknown, string>): RunResult => {
   const scenario = scenarioOf(waits(wait))
   const operations = [{ id: "o1", client: "c1", at: 0, call: { _tag: "ask", n: 42 } }]
   return run(scenario, { ...scenario.story(1), operations })
 }
 
-describe("a node that lets no time pass", () => {
+describe("a node in a busy loop", () => {
   it.each(Object.entries(waiting))("%s is found and named", { tags: "slow" }, (_, wait) => {
     const result = asked(wait)
     expect(why(result)).toMatch(/^desk: lets no time pass, and is busy for ever/)
@@ -56,25 +56,25 @@ describe("a node that lets no time pass", () => {
     expect(result.events).toBeLessThan(200_000)
   })
 
-  it("is told with the line of its author", () => {
+  it("is reported with the source line", () => {
     const lines = readFileSync(import.meta.filename, "utf8").split("\n")
     const line = lines.findIndex((each) => each.includes("while (!(yield*")) + 1
     expect(why(asked(waiting["by asking"]))).toContain(`busy.test.ts:${line}:`)
   })
 
-  it("is left alone where it comes to an end", () => {
+  it("is not reported if the loop terminates", () => {
     const result = asked(Effect.repeat(Effect.yieldNow, { times: 80_000 }))
     expect(result.events).toBeGreaterThan(155_000)
     expect(why(result)).toBeUndefined()
   })
 
-  it("is shrunk to what it takes", { tags: "slow" }, () => {
+  it("shrinks to the one call that triggers it", { tags: "slow" }, () => {
     const { violation } = shake(scenarioOf(waits(waiting["by yielding"])), { seed: 1, runs: 30 })
     expect(violation).toMatchObject({ invariant: "no-busy-loops", input: { faults: [] } })
     expect(violation?.input.operations.map(({ call }) => call)).toEqual([{ _tag: "ask", n: 42 }])
   })
 
-  it("is told with whoever keeps it busy", { tags: "slow" }, () => {
+  it("is reported with the other node in the loop", { tags: "slow" }, () => {
     const passOn = (other: string) => serve(Desk, { ask: (payload) => Effect.orDie(client(Desk, other).ask(payload)) })
     const scenario = defineScenario({
       system: defineSystem({

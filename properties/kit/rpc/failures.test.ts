@@ -1,4 +1,4 @@
-/** Programs that fail, and invariants that wait: what ends a run, what does not, and what is told of it. */
+/** Tests how failing programs, handlers and invariants are reported, and which failures end a run. */
 import { Deferred, Effect, Fiber, FiberSet, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -29,7 +29,7 @@ import { flawOf, outcomes, play, verdictOf } from "../helpers.ts"
 
 const Service = RpcGroup.make(Rpc.make("ask", { success: Schema.Int }), Rpc.make("fail"))
 
-/** A service that counts its starts on disk, and fails when it is asked to. */
+/** A service that counts its starts on disk and fails on request. */
 const service = (how: "typed" | "defect", restart: boolean) =>
   defineSystem({
     name: "service",
@@ -82,12 +82,12 @@ describe("a program that fails", () => {
     expect(outcomes(result)).toMatchObject({ o1: { value: 1 }, o3: { value: 2 } })
   })
 
-  it("by a defect ends the run, unless its author says otherwise", () => {
+  it("with a defect ends the run unless restart is set", () => {
     expect(play(service("defect", false), { calls }).outcome).toBe("defect")
   })
 })
 
-describe("a fiber beside the handlers", () => {
+describe("a background fiber", () => {
   const Ask = RpcGroup.make(Rpc.make("ask"))
   const beside = (program: Effect.Effect<unknown, unknown, Scope.Scope>, restart = false) => {
     const { invariants, trace } = play(
@@ -191,13 +191,13 @@ describe("a fiber beside the handlers", () => {
     expect(starts).toHaveLength(3)
   })
 
-  it("that dies has its node started again, where its author says so", () => {
+  it("that dies restarts its node if restart is set", () => {
     const { flaw, starts } = beside(forkScoped(dies), true)
     expect(flaw).toBeUndefined()
     expect(starts.slice(3)).toEqual([2_300_000])
   })
 
-  it("that fails is told of, and no more", () => {
+  it("that fails with a typed error is only logged", () => {
     const { flaw, logs } = beside(forkScoped(later(Effect.suspend(() => Effect.fail(new Refused({ reason: "full" }))))))
     expect(flaw).toBeUndefined()
     expect(logs).toEqual([
@@ -206,7 +206,7 @@ describe("a fiber beside the handlers", () => {
   })
 })
 
-describe("a handler that is not as it should be", () => {
+describe("an invalid handler", () => {
   const Ask = RpcGroup.make(Rpc.make("ask", { success: Schema.Int }), Rpc.make("other"))
   const flawWith = (ask: unknown, by: "node" | "client" = "node") => {
     const right = { ask: () => Effect.succeed(1), other: () => Effect.void }
@@ -238,7 +238,7 @@ describe("a handler that is not as it should be", () => {
     expect(flawWith(ask, "client")).toContain(line)
   })
 
-  it("must fail with nothing but what its request declares", () => {
+  it("is reported if it fails with an undeclared error", () => {
     const fails = () => Effect.suspend(() => Effect.fail(new NotLeader({ leader: null })))
     expect(flawWith(fails)).toMatch(
       /^server: Error: "ask" fails with NotLeader, which its Rpc does not declare: add `error: NotLeader` at \S+failures\.test\.ts/,
@@ -271,7 +271,7 @@ describe("an invariant that throws", () => {
     expect(() => play(watched(wrong), { calls: [[10, { _tag: "ask", n: 1 }]] })).toThrow(line)
   })
 
-  it("fails a test, and ends a shake", async () => {
+  it("fails holds, and stops shake", async () => {
     const rarely = always("It holds.", ({ on, check }) =>
       on(answers(Ask), ({ answer }) => check(answer < 100 || answer > 1e6 || gone())),
     )
@@ -282,7 +282,7 @@ describe("an invariant that throws", () => {
   })
 })
 
-describe("what never comes true", () => {
+describe("a liveness condition that is never met", () => {
   const Began = Schema.TaggedStruct("Began", { id: Schema.String })
   const Done = Schema.TaggedStruct("Done", { id: Schema.String })
   const Job = RpcGroup.make(Rpc.make("run"))
@@ -303,14 +303,14 @@ describe("what never comes true", () => {
       },
     })
 
-  it("is a violation, also where nothing can happen any more", () => {
+  it("is a violation, even if the system is idle", () => {
     const result = play(job({}), { calls: [[10, { _tag: "run" }]] })
     expect(result).toMatchObject({ outcome: "done", verdict: "violated" })
     const { violation } = shake(scenarioOf(job({})), { seed: 1, runs: 20 })
     expect(violation?.invariant).toBe("ends")
   })
 
-  it("is one at its deadline", () => {
+  it("is violated at its deadline", () => {
     const [ends] = play(job({ within: "700 millis" }), { calls: [[10, { _tag: "run" }]], calmAt: 500 }).invariants
     expect(ends).toMatchObject({ verdict: "violated", violation: { at: 1_200_000 } })
   })
@@ -336,11 +336,11 @@ describe("a service that recovers", () => {
     },
   })
 
-  it("has been quiet for so long, by events from after the faults alone", () => {
+  it("is checked only on events after the faults stop", () => {
     const result = play(system, { calls: [[10, { _tag: "ask" }]], faults: "pause:site@100+600", calmAt: 800 })
     expect(verdictOf(result, "quiet")).toBe("holds")
     expect(result.virtualMicros).toBeGreaterThanOrEqual(1_800_000)
-    // Nothing starts after the calm: nobody can say whether it recovered.
+    // No node starts after the faults stop, so there is no evidence of recovery.
     expect(verdictOf(result, "recovers")).toBe("unknown")
   })
 })

@@ -1,4 +1,4 @@
-/** A connection that keeps order, as TCP does, under everything that can happen to a network; and plain messages, which do not. */
+/** Tests that ordered connections deliver in FIFO order under network faults, and that plain messages do not. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -15,7 +15,7 @@ const Mouth = RpcGroup.make(
 const Heard = Schema.TaggedStruct("Heard", { n: Schema.Int })
 const Unheard = Schema.TaggedStruct("Unheard", { n: Schema.Int })
 
-/** One counts aloud, all numbers at a time, and knows which were never answered. */
+/** A node that sends a sequence of numbers concurrently, and records those that time out. */
 const mouth = (ordered: boolean) => {
   const { say } = client(Ear, "ear", { ordered })
   const tell = (n: number) => Effect.catchTag(say({ n }), "CallTimeout", () => record(Unheard, { n }))
@@ -59,7 +59,7 @@ const talk = defineSystem({
   },
 })
 
-/** What was heard and what was given up, with its milliseconds. */
+/** The deliveries and timeouts, each with its time in milliseconds. */
 const told = (played: Played): readonly string[] =>
   [...play(talk, played).trace].flatMap(({ kind, at, value }) => {
     if (kind !== Kind.fact) return []
@@ -69,10 +69,10 @@ const told = (played: Played): readonly string[] =>
 
 const counts = (to: number) => ({ _tag: "count", to })
 
-describe("a connection that keeps order", () => {
-  it("does so in every storm, and plain messages do not", { tags: "slow" }, () => matrix(talk))
+describe("an ordered connection", () => {
+  it("keeps order under random faults, unlike plain messages", { tags: "slow" }, () => matrix(talk))
 
-  it("sends again what was lost, and lets what comes after it wait", () => {
+  it("retransmits a lost message and delays later ones", () => {
     const heard = told({ calls: [[100, counts(3)]], faults: "cut:mouth->ear@50+100" })
     expect(heard).toEqual([
       "300 Unheard 1",
@@ -84,7 +84,7 @@ describe("a connection that keeps order", () => {
     ])
   })
 
-  it("ends with a crash, and is made anew once all who asked over it know", () => {
+  it("breaks on a crash, and reconnects after all pending requests have timed out", () => {
     const calls = [
       [100, counts(2)],
       [150, counts(2), "c2"],
@@ -94,7 +94,7 @@ describe("a connection that keeps order", () => {
     expect(heard).toEqual([
       "300 Unheard 1",
       "300 Unheard 2",
-      // The node was up again by then, but a gap would go unnoticed.
+      // The node has restarted by now, but delivering these would hide the lost messages.
       "351 Unheard 1",
       "351 Unheard 2",
       "402 Heard 1",

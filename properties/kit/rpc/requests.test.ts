@@ -1,4 +1,4 @@
-/** Requests: what is asked arrives as it was sent, whoever answers, and an operation ends as its requests did. */
+/** Tests RPC: encoding, routing, retries, and the outcomes of operations. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
@@ -26,7 +26,7 @@ const nothing = { asked: sometimes("Somebody asks.", () => {}) }
 class Money extends Schema.Class<Money>("Money")({ cents: Schema.BigInt, since: Schema.Date }) {}
 
 describe("a request", () => {
-  it("brings classes, dates and bigints there and back, and plain data as it is", () => {
+  it("round-trips classes, dates, bigints and plain data", () => {
     const Bank = RpcGroup.make(
       Rpc.make("double", { payload: { money: Money, note: Schema.String }, success: Money }),
       Rpc.make("ping"),
@@ -72,7 +72,7 @@ describe("a request", () => {
   const Front = RpcGroup.make(Rpc.make("put", { success: Schema.String, error: Schema.Literal("full") }))
   const Put = Schema.TaggedStruct("Put", { by: Schema.String })
 
-  /** A front that hands on what it is asked to one store of three, or to whoever leads. */
+  /** A front end that forwards each request to a store. */
   const store = (isFull: boolean) =>
     defineSystem({
       name: "store",
@@ -97,13 +97,13 @@ describe("a request", () => {
       },
     })
 
-  it("carries the id of its operation to whoever works for it, and says who asks", () => {
+  it("carries its sender, and propagates the operation id", () => {
     const result = play(store(false), { calls: [[10, { _tag: "put" }]] })
     expect(outcomes(result)).toEqual({ o1: { _tag: "ok", value: "c1 o1" } })
     expect(verdictOf(result, "itself")).toBe("holds")
   })
 
-  it("that is answered by a typed error was refused; without an answer nobody can say", () => {
+  it("is refused after a typed error, and unknown without a response", () => {
     expect(outcomes(play(store(true), { calls: [[10, { _tag: "put" }]] }))).toEqual({
       o1: { _tag: "refused", reason: "full" },
     })
@@ -111,7 +111,7 @@ describe("a request", () => {
     expect(outcomes(silent)).toEqual({ o1: { _tag: "unknown", reason: "no answer in time" } })
   })
 
-  it("finds whoever leads among several, and asks again until its deadline", () => {
+  it("finds the leader and retries until its deadline", () => {
     const Log = RpcGroup.make(Rpc.make("append", { success: Schema.String, error: NotLeader }))
     const log = defineSystem({
       name: "log",
@@ -132,14 +132,14 @@ describe("a request", () => {
     })
     const asked = { calls: [[10, { _tag: "append" }]] } as const
     expect(outcomes(play(log, asked))).toEqual({ o1: { _tag: "ok", value: "n3" } })
-    // It may have been carried out by whoever did not answer: but this one leads, and did.
+    // The attempt on n1 times out, but the operation is ok because the leader then executes it.
     expect(outcomes(play(log, { ...asked, faults: "crash:n1@5+1s" }))).toEqual({ o1: { _tag: "ok", value: "n3" } })
     expect(outcomes(play(log, { ...asked, faults: "crash:n3@5+3s", calmAt: 4000 }))).toMatchObject({
       o1: { _tag: "unknown" },
     })
   })
 
-  it("turns from a node that is silent once, however many requests fail there", () => {
+  it("fails over only once when concurrent requests to a node time out", () => {
     const Log = RpcGroup.make(Rpc.make("append", { success: Schema.String }))
     const log = defineSystem({
       name: "log",
@@ -160,7 +160,7 @@ describe("a request", () => {
     expect(outcomes(play(log, { calls, faults: "crash:n1@5+1s" }))).toEqual({ o1: answer, o2: answer })
   })
 
-  it("is what it was when it was sent, whatever becomes of it afterwards", () => {
+  it("is unaffected by mutation after sending", () => {
     const List = RpcGroup.make(Rpc.make("list", { success: Schema.Array(Schema.Struct({ n: Schema.Int })) }))
     const list = defineSystem({
       name: "list",
@@ -185,7 +185,7 @@ describe("a request", () => {
     expect(outcomes(play(list, { calls: [[10, { _tag: "list" }]] }))).toEqual({ o1: { _tag: "ok", value: [{ n: 1 }] } })
   })
 
-  it("is the same in every run, though its client was made once for all", () => {
+  it("is deterministic when runs share a client object", () => {
     const Log = RpcGroup.make(Rpc.make("append", { success: Schema.String, error: NotLeader }))
     const log = defineSystem({
       name: "log",
@@ -214,7 +214,7 @@ describe("a request", () => {
     expect(play(log, asked).digest).toBe(first.digest)
   })
 
-  it("to a node that is not there is a mistake that names those that are", () => {
+  it("to an unknown node is a defect that lists the valid nodes", () => {
     const lost = defineSystem({
       name: "lost",
       description: "Asks nobody.",
@@ -231,7 +231,7 @@ describe("a node", () => {
   const A = RpcGroup.make(Rpc.make("a", { success: Schema.Int }))
   const B = RpcGroup.make(Rpc.make("b", { success: Schema.Int }))
 
-  it("answers every group that it serves", () => {
+  it("responds to every group that it serves", () => {
     const both = defineSystem({
       name: "both",
       description: "Two groups on one node.",
@@ -259,7 +259,7 @@ describe("a node", () => {
     })
   })
 
-  it("handles so many requests at a time, in the order in which they came", async () => {
+  it("limits concurrency and handles requests in FIFO order", async () => {
     const busy = (concurrency: number) => {
       let [now, most] = [0, 0]
       const order: string[] = []
@@ -300,7 +300,7 @@ describe("a node", () => {
     )
   })
 
-  it("may serve by hand, and answers when its program has returned", () => {
+  it("can use Network.serve directly, and keeps serving after its program returns", () => {
     const plain = defineSystem({
       name: "plain",
       description: "Uses the network as it is.",
@@ -312,7 +312,7 @@ describe("a node", () => {
     expect(outcomes(play(plain, { calls: [[10, { _tag: "a" }]] }))).toEqual({ o1: { _tag: "ok", value: 1 } })
   })
 
-  it("lets clients begin once it serves", () => {
+  it("delays clients until it is serving", () => {
     const late = defineSystem({
       name: "late",
       description: "Takes a while to start.",
@@ -326,14 +326,14 @@ describe("a node", () => {
   })
 })
 
-describe("a node that is told something", () => {
+describe("a node that receives one-way messages", () => {
   const Bell = RpcGroup.make(Rpc.make("ring", { payload: { times: Schema.Int } }))
   const Ask = RpcGroup.make(
     Rpc.make("ring", { payload: { times: Schema.Int } }),
     Rpc.make("count", { success: Schema.Int }),
   )
 
-  it("answers nobody, and handles by hand what none of its groups has; there are as many as parameters say", () => {
+  it("sends no response, passes other messages to a raw handler, and has a name that depends on the parameters", () => {
     const house = defineSystem({
       name: "house",
       description: "Bells that ring.",

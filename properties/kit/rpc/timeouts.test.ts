@@ -1,4 +1,4 @@
-/** How long somebody waits decides what is true: for an answer, and for what is to come true. None of it is hidden. */
+/** Tests that reports explain verdicts that depend on a timeout or a liveness deadline. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -10,7 +10,7 @@ const Numbers = RpcGroup.make(Rpc.make("keep", { payload: { n: Schema.Int, by: S
 const Others = RpcGroup.make(Rpc.make("tell", { payload: { all: Schema.Array(Schema.Int) } }))
 const Heard = Schema.TaggedStruct("Heard", { n: Schema.Int })
 
-/** What was answered is heard elsewhere, at last. */
+/** Liveness: every acknowledged number eventually reaches the other node. */
 const told = (heard: Events<typeof Heard.Type>, options?: Parameters<typeof eventually>[3]) =>
   eventually(
     "The other node hears of every number.",
@@ -24,7 +24,7 @@ const told = (heard: Events<typeof Heard.Type>, options?: Parameters<typeof even
     options,
   )
 
-/** Once a minute one node tells the other all that it knows: slow, and sound. */
+/** One node gossips its state to the other once a minute, which is slow but correct. */
 const gossip = (every: "1 minute" | "never", options?: Parameters<typeof eventually>[3]) =>
   defineSystem({
     name: "gossip",
@@ -59,20 +59,20 @@ const page = (result: RunResult): string => {
   return formatReport(reportOf({ scenario, input, result, invariant })).join(" ").replace(/\s+/g, " ")
 }
 
-describe("what has not come true by the end of a run", () => {
-  it("is told with how long it takes, and holds if it may take that long", () => {
+describe("a liveness condition that is unmet at the end of a run", () => {
+  it("is reported with the time that it needs, and holds with that deadline", () => {
     const report = page(storyOf(gossip("1 minute")))
     const needed = /It becomes true by [\d.]+ ms: set within: "(\d+ seconds)" to allow for that/.exec(report)?.[1]
     expect(needed).toBe("59 seconds")
     expect(storyOf(gossip("1 minute", { within: needed as "59 seconds" })).verdict).toBe("holds")
   })
 
-  it("is told to be so much later, too, where that is so", () => {
+  it("is reported as still false if more time does not help", () => {
     expect(page(storyOf(gossip("never")))).toMatch(/It is still false at \d+ ms; if it needs longer, set its within/)
     expect(page(storyOf(gossip("never", { within: "50 seconds" })))).toContain("checked at its deadline, 52000 ms")
   })
 
-  it("is unknown where the run ended before it had to", () => {
+  it("is unknown if the run ends before the deadline", () => {
     const scenario = scenarioOf(gossip("1 minute", { within: "59 seconds" }))
     const [heard] = run(scenario, { ...scenario.story(1), until: 30_000_000 }).invariants
     expect(heard).toMatchObject({
@@ -81,12 +81,12 @@ describe("what has not come true by the end of a run", () => {
     })
   })
 
-  it("is told with what clients asked, in the system's own words", () => {
+  it("is reported with the client calls, using the system's labels", () => {
     expect(page(storyOf(gossip("1 minute")))).toMatch(/c1 at \d+ ms: keep -?\d+ by -?\d+ → -?\d+/)
   })
 })
 
-it("answers that nobody waited for are no lost messages", () => {
+it("late responses are not counted as lost messages", () => {
   const slow = defineSystem({
     name: "slow",
     description: "Takes its time.",

@@ -1,4 +1,4 @@
-/** Values that JSON does not know: what is sent, stored and recorded arrives as it was, and what is drawn is what is replayed. */
+/** Tests that values that JSON cannot represent survive being sent, stored, recorded and replayed. */
 // @effect-diagnostics schemaNumber:off
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
@@ -14,7 +14,9 @@ class Failed extends Schema.TaggedError<Failed>()("Failed", { cause: Schema.Defe
 
 const crash = { id: "f1", kind: "crash", target: "server", at: 500_000, for: 50_000 } as const
 
-/** A node that is given values of a Schema, records, stores and returns them, and what a client and the invariants see. */
+/**
+ * A node that records, stores and echoes a value. `seen` collects each copy that the node and the invariants observe.
+ */
 const echo = (schema: Schema.Codec<unknown, unknown>, value: unknown) => {
   const Echo = RpcGroup.make(Rpc.make("echo", { payload: { value: schema }, success: schema }))
   const Kept = durable("/value", Schema.NullOr(schema), null)
@@ -75,7 +77,7 @@ describe("a value", () => {
       const story = scenario.story(1)
       const input: Input = { ...story, operations: story.operations.slice(0, 1), faults: [crash] }
       const { digest } = run(scenario, input)
-      // The node itself, the call, the answer, the fact, and the disk twice.
+      // The handler, the call, the response, the fact, the disk write and the recovery.
       expect(seen).toEqual(Array.from({ length: 6 }, () => value))
       const decoded = decodeToken(encodeToken(input, digest) ?? "")
       expect(decoded).toMatchObject({ success: { input } })
@@ -130,7 +132,7 @@ describe("a call with NaN in it", () => {
     },
   })
 
-  it("is found, shrunk, and broken again by whoever replays it", () => {
+  it("is found and shrunk, and its token reproduces the violation", () => {
     const scenario = scenarioOf(total)
     const { violation } = shake(scenario, { seed: 1, runs: 20 })
     if (violation === undefined) throw new Error("It held.")
@@ -142,7 +144,7 @@ describe("a call with NaN in it", () => {
   })
 })
 
-describe("what a node says that its Schema does not", () => {
+describe("a value that does not match its Schema", () => {
   const Ask = RpcGroup.make(
     Rpc.make("ask", { success: Schema.Struct({ n: Schema.Int }), error: Failed }),
     Rpc.make("fail", { error: Failed }),
@@ -159,13 +161,13 @@ describe("what a node says that its Schema does not", () => {
   const ask = (answer: Effect.Effect<{ readonly n: number }, Failed>) =>
     play(answering(answer), { calls: [[10, { _tag: "ask" }]] })
 
-  it("is a mistake, named with the request", () => {
+  it("is a defect that names the request", () => {
     expect(flawOf(ask(Effect.succeed({ n: 0 / 0 })))).toBe(
       'server: Error: the response to "ask" does not match its Schema: expected an integer at n, not NaN; use Schema.Number',
     )
   })
 
-  it("is one where it is plain data, too: an answer, a payload, what is stored, and an error", () => {
+  it("is also a defect for plain data in a response, a payload or storage", () => {
     const wrong = <A>(value: unknown) => value as A
     expect(flawOf(ask(Effect.succeed({ n: 1.5 })))).toMatch(
       /the response to "ask" .*expected an integer at n, not 1\.5$/,
@@ -215,7 +217,7 @@ describe("what a node says that its Schema does not", () => {
     }
   })
 
-  it("stays behind: what a row can do, and what it holds besides", () => {
+  it("is sent without its methods and undeclared fields", () => {
     const row = { n: 1, save: () => {}, cache: new Map(), since: new Date(0), big: 1n }
     expect(outcomes(ask(Effect.succeed(row)))).toEqual({ o1: { _tag: "ok", value: { n: 1 } } })
   })

@@ -1,4 +1,4 @@
-/** State: what was durable is there after a loss of power, and what is stored is an event, whatever comes after it. */
+/** Tests that durable state survives a power loss and emits events, and tests final checks. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -28,7 +28,7 @@ const Value = durable("/value", Schema.NullOr(Schema.Int), null)
 const Log = journal("/log", Schema.Int)
 const Rows = table("/rows", Schema.Int, Schema.String)
 
-/** Keeps the same thing thrice; what it has stored it never says itself. */
+/** Stores each value in a `durable`, a `journal` and a `table`, without recording any facts itself. */
 const keeper = (sync: boolean) => {
   const seen: unknown[] = []
   const seeing = (events: Events<unknown>) =>
@@ -64,7 +64,7 @@ const keeper = (sync: boolean) => {
 
 const put = (key: string, value: number) => ({ _tag: "put", key, value }) as const
 
-describe("what a node stores", () => {
+describe("stored state", () => {
   const told = {
     calls: [
       [50, put("a", 1)],
@@ -74,7 +74,7 @@ describe("what a node stores", () => {
     faults: "crash:keeper@500+50",
   } as const
 
-  it("is there after a loss of power, and an event when it is durable and when it is found", () => {
+  it("survives a power loss, and emits events when written and when recovered", () => {
     const { system, seen } = keeper(true)
     const rows = { a: 1, b: 2 }
     expect(outcomes(play(system, told)).o3).toEqual({ _tag: "ok", value: [2, [1, 2], rows, false] })
@@ -95,13 +95,13 @@ describe("what a node stores", () => {
     ])
   })
 
-  it("is gone with the power where it was not synced, and no event", () => {
+  it("is lost in a power loss if unsynced, and emits no event", () => {
     const { system, seen } = keeper(false)
     expect(outcomes(play(system, told)).o3).toMatchObject({ value: [null, [1, 2], { a: 1, b: 2 }, false] })
     expect(seen.filter((each) => (each as { readonly key: unknown }).key === "value")).toEqual([])
   })
 
-  it("says when the disk has damaged it", () => {
+  it("reports disk corruption", () => {
     const { system } = keeper(true)
     const faults = [...Array.from({ length: 12 }, (_, nth) => `rot:keeper@${300 + nth}`), "crash:keeper@500+50"].join(
       ",",
@@ -111,7 +111,7 @@ describe("what a node stores", () => {
   })
 })
 
-describe("what a client checks at the end", () => {
+describe("a final check", () => {
   const checking = (most: number) =>
     defineSystem({
       ...keeperOutline,
@@ -147,13 +147,13 @@ describe("what a client checks at the end", () => {
     [200, put("b", 2), "c2"],
   ] as const
 
-  it("knows how every operation has ended, and breaks with a sentence", () => {
+  it("receives the history, and is violated by failing with a string", () => {
     expect(verdictOf(play(checking(2), { calls }), "few-rows")).toBe("holds")
     const broken = play(checking(1), { calls }).invariants.find(({ name }) => name === "few-rows")
     expect(broken).toMatchObject({ verdict: "violated", violation: { because: '2 operations, and {"a":1,"b":2}' } })
   })
 
-  it("is tried again while nobody answers", () => {
+  it("is retried while the server is unreachable", () => {
     const late = play(checking(2), { calls, faults: "isolate:keeper@900+50", calmAt: 950 })
     expect(verdictOf(late, "few-rows")).toBe("holds")
   })

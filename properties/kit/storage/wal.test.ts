@@ -1,4 +1,4 @@
-/** The write-ahead log and the vote, on disks that lose power, rot, fill up and lie, and on a real one. */
+/** Tests the write-ahead log and the persisted vote under disk faults, and on a real disk. */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -45,7 +45,7 @@ const anyEntry: fc.Arbitrary<LogEntry> = fc.record({
   ),
 })
 
-/** The same thing with some of its members replaced. */
+/** A proxy that overrides some members of an object. */
 const but = <A extends object>(thing: A, changes: Partial<A>): A =>
   new Proxy(thing, {
     get: (target, name) => {
@@ -57,7 +57,7 @@ const but = <A extends object>(thing: A, changes: Partial<A>): A =>
 
 type Wrap = (fs: FileSystem.FileSystem) => FileSystem.FileSystem
 
-/** A file system whose open files (or directories) are changed. */
+/** Wraps a file system to override methods of its open files and directories. */
 const filesBut =
   (change: (file: FileSystem.File, flag: FileSystem.OpenFlag) => Partial<FileSystem.File>): Wrap =>
   (fs) =>
@@ -66,7 +66,7 @@ const filesBut =
         Effect.map(fs.open(path, options), (file) => but(file, change(file, options?.flag ?? "r"))),
     })
 
-/** A disk and the life it serves. After `fuse` uses of the device, the life ends in the middle of what it does. */
+/** A disk and a process that uses it. After `fuse` disk operations, the process crashes mid-operation. */
 class Machine {
   readonly disk = new Disk({ sync: [0, 0] })
   readonly #wrap: Wrap
@@ -108,14 +108,14 @@ class Machine {
     return exit.value
   }
 
-  /** What must succeed. */
+  /** Runs an effect, and throws unless it succeeds. */
   get<A>(effect: Effect.Effect<A, PlatformError, FileSystem.FileSystem | Scope.Scope>): A {
     const result = this.run(effect)
     if (result === "refused" || result === "dead") throw new Error(`expected to succeed, but ${result}`)
     return result
   }
 
-  /** A new life, after a power loss or, with "stop", a mere end of the program. */
+  /** Restarts the process after a power loss, or with "stop" after a plain exit. */
   restart(mode: PowerLoss | "stop", salt = 1): void {
     if (mode !== "stop") this.disk.powerLoss(mode, (n) => mix(salt * 31 + n))
     this.disk.full = false
@@ -128,7 +128,7 @@ class Machine {
     return openWal({ directory: "/wal", recover, segmentBytes })
   }
 
-  /** A durable log. */
+  /** Appends and syncs entries in batches. */
   grow(all: readonly LogEntry[], batch = 1, segmentBytes = 600): void {
     const { wal } = this.get(this.open("checksum", segmentBytes))
     for (let at = 0; at < all.length; at += batch) {
@@ -138,7 +138,7 @@ class Machine {
   }
 }
 
-/** Each segment is named by the entry that it begins with. */
+/** Asserts that each segment is named after its first LSN. */
 const expectNames = (machine: Machine): void => {
   for (const [path, bytes] of machine.disk.cached()) {
     if (bytes.length > 0) {
@@ -176,7 +176,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       do: fc.constant("end" as const),
       mode: anyEnd,
       salt: fc.nat(),
-      // Life ends at once, or in the middle of the n-th use of the device from here.
+      // -1 crashes immediately, and n crashes after n more disk operations.
       fuse: fc.oneof(fc.constant(-1), fc.nat({ max: 8 })),
     }),
   },
@@ -186,11 +186,14 @@ const script = fc.array(step, { maxLength: 30, size: "max" })
 
 const same = (a: LogEntry | undefined, b: LogEntry | undefined): boolean => JSON.stringify(a) === JSON.stringify(b)
 
-/** Lives a script and says what is wrong: after each power loss the log is a prefix of what was appended, with all that was synced. */
+/**
+ * Runs a script and returns the first violation. A recovered log must be a prefix of the appended entries with all
+ * synced ones.
+ */
 const complaint = (steps: readonly Step[], recover: Recovery = "checksum", wrap?: Wrap): string | undefined => {
   const machine = new Machine(wrap)
   let writes = 0
-  /** All that the log may hold, of which so many entries it must hold. */
+  /** The log must be a prefix of `most` with at least `least` entries. */
   let most: LogEntry[] = []
   let least = 0
   let end: { readonly mode: PowerLoss | "stop"; readonly salt: number } = { mode: "lost", salt: 0 }
@@ -249,7 +252,7 @@ const complaint = (steps: readonly Step[], recover: Recovery = "checksum", wrap?
   return opened.recovered.entries.length === most.length ? undefined : "the last life lost synced entries"
 }
 
-/** Whatever happened before, the log can be used, twice. */
+/** Final steps that check twice that the log is still usable. */
 const ending: readonly Step[] = [0, 1].flatMap(() => [
   { do: "free" },
   { do: "end", mode: "kept", salt: 0, fuse: -1 },
@@ -258,7 +261,7 @@ const ending: readonly Step[] = [0, 1].flatMap(() => [
   { do: "end", mode: "scattered", salt: 3, fuse: -1 },
 ])
 
-/** Whether the property above fails on a disk, or design, that is not sound. */
+/** Whether the recovery property detects a faulty file system or a flawed design. */
 const caught = async (recover: Recovery, wrap?: Wrap): Promise<boolean> =>
   (
     await checked(
@@ -274,11 +277,11 @@ const caught = async (recover: Recovery, wrap?: Wrap): Promise<boolean> =>
   ).failed
 
 describe("a record", () => {
-  it("has the checksum that IEEE 802.3 asks for", () => {
+  it("uses the CRC-32 of IEEE 802.3", () => {
     expect(crc32(new TextEncoder().encode("123456789"))).toBe(0xcbf43926)
   })
 
-  it("is read as it was written, wherever sectors cut it", async () => {
+  it("round-trips at any sector alignment", async () => {
     await fc.assert(
       fc.property(anyEntry, fc.nat(1000), fc.nat(600), (entry, synced, at) => {
         const record = writeRecord(entry, synced)
@@ -297,11 +300,11 @@ describe("a record", () => {
     entry(65_536, "long ".repeat(120)),
   ].map((entry) => writeRecord(entry, entry.lsn - 1))
 
-  // The last byte of its header is zero by right, also when it is all that a sector has of it.
+  // Add a record whose last header byte is legitimately zero, which may be alone in its sector.
   const zero = Array.from({ length: 2000 }, (_, i) => writeRecord(entry(1, `${i}`), 0)).find((bytes) => bytes[12] === 0)
   if (zero) records.push(zero)
 
-  it("with one flipped bit is damaged, wherever the bit and wherever sectors cut it", () => {
+  it("with one flipped bit is damaged, for any bit and sector alignment", () => {
     for (const record of records) {
       for (const at of [0, 500, 511]) {
         const file = new Uint8Array(at + record.length)
@@ -316,7 +319,7 @@ describe("a record", () => {
     }
   })
 
-  it("that ends too soon is torn", () => {
+  it("that is truncated is torn", () => {
     for (const record of records) {
       for (let length = 0; length < record.length; length++) {
         expect(readRecord(record.subarray(0, length), 0)).toEqual({ kind: "torn" })
@@ -340,7 +343,7 @@ describe("a record", () => {
 })
 
 describe("the log", () => {
-  it("is, after any lives with any power losses, a prefix of what was appended with all that was synced", {
+  it("recovers a prefix with all synced entries after any sequence of power losses", {
     tags: "slow",
   }, async () => {
     await fc.assert(
@@ -351,7 +354,7 @@ describe("the log", () => {
     )
   })
 
-  describe("would be caught", () => {
+  describe("fails the recovery property", () => {
     it("if syncing a file did nothing", async () => {
       expect(
         await caught(
@@ -370,7 +373,7 @@ describe("the log", () => {
       ).toBe(true)
     })
 
-    it("if a torn tail were not cut off", async () => {
+    it("if a torn tail were not truncated", async () => {
       expect(
         await caught(
           "checksum",
@@ -379,7 +382,7 @@ describe("the log", () => {
       ).toBe(true)
     })
 
-    it("if a cut were not synced", async () => {
+    it("if a truncation were not synced", async () => {
       const forgetful = filesBut((file) => {
         let cut = false
         return {
@@ -397,7 +400,7 @@ describe("the log", () => {
       expect(await caught("checksum", forgetful)).toBe(true)
     })
 
-    it("if writes went where the last one ended, whatever was cut off since", async () => {
+    it("if writes did not seek back after a truncation", async () => {
       expect(
         await caught(
           "checksum",
@@ -406,12 +409,12 @@ describe("the log", () => {
       ).toBe(true)
     })
 
-    it("if it trusted the lengths that stand before its records", async () => {
+    it("if recovery trusted length prefixes", async () => {
       expect(await caught("trust-length")).toBe(true)
     })
   })
 
-  it("holds its entries in segments named by the first of them", () => {
+  it("names each segment after its first LSN", () => {
     const machine = new Machine()
     machine.grow(entries(1, 20))
     const names = [...machine.disk.durable().keys()]
@@ -420,7 +423,7 @@ describe("the log", () => {
     expectNames(machine)
   })
 
-  it("drops nothing that it keeps, and keeps nothing that it drops, across segments", () => {
+  it("truncates at exactly the given LSN, across segments", () => {
     for (let lsn = 0; lsn <= 20; lsn++) {
       const machine = new Machine()
       machine.grow(entries(1, 20))
@@ -436,7 +439,7 @@ describe("the log", () => {
     }
   })
 
-  it("never gives a rotten entry, and says damaged", async () => {
+  it("reports bit rot as damage and never returns a corrupt entry", async () => {
     await fc.assert(
       fc.property(fc.integer({ min: 0, max: 24 }), fc.integer({ min: 1, max: 3 }), fc.nat(), (count, batch, salt) => {
         const machine = new Machine()
@@ -464,7 +467,7 @@ describe("the log", () => {
     )
   })
 
-  it("says damaged when rot took a synced entry, whatever a power loss does to the tail", async () => {
+  it("reports damage if bit rot hits a synced entry, even with a torn tail", async () => {
     await fc.assert(
       fc.property(fc.nat(12), fc.nat(12), anyMode, fc.nat(), (synced, more, mode, salt) => {
         const machine = new Machine()
@@ -481,7 +484,7 @@ describe("the log", () => {
     )
   })
 
-  it("calls a hole damage, not a torn tail, when an entry behind it was written after the hole had been synced", () => {
+  it("reports a hole as damage if a later entry shows that it had been synced", () => {
     for (const [count, batch, length] of [
       [12, 1, 120],
       [2, 1, 1200],
@@ -505,7 +508,7 @@ describe("the log", () => {
     }
   })
 
-  it("calls it damage when an entry landed behind its place, or on another", async () => {
+  it("reports a misdirected write as damage", async () => {
     const machine = new Machine()
     machine.grow(entries(1, 3))
     machine.get(
@@ -536,7 +539,7 @@ describe("the log", () => {
     )
   })
 
-  it("calls it damage when a segment that is not the last is missing, or ends too soon", () => {
+  it("reports damage if a segment before the last is missing or truncated", () => {
     for (const missing of [0, 1]) {
       for (const left of [undefined, 0, 70]) {
         const machine = new Machine()
@@ -559,7 +562,7 @@ describe("the log", () => {
     }
   })
 
-  it("has cut a torn tail off, durably, when it is open", () => {
+  it("durably truncates a torn tail when it is opened", () => {
     for (let salt = 0; salt < 30; salt++) {
       const machine = new Machine()
       machine.grow(entries(1, 2))
@@ -571,7 +574,7 @@ describe("the log", () => {
     }
   })
 
-  it("refuses on a full disk, loses nothing, and goes on when there is room again", async () => {
+  it("fails on a full disk, loses nothing, and continues when space is free", async () => {
     await fc.assert(
       fc.property(fc.nat(20), fc.nat(2000), anyMode, (count, length, mode) => {
         const machine = new Machine()
@@ -591,7 +594,7 @@ describe("the log", () => {
     )
   })
 
-  it("keeps nothing of a write that the disk took only half of, and goes on behind what it has", () => {
+  it("discards a partial write and continues after the last entry", () => {
     let room = Number.POSITIVE_INFINITY
     let stuck = false
     const cramped = filesBut((file) => ({
@@ -619,7 +622,7 @@ describe("the log", () => {
     }
   })
 
-  it("syncs once for many that append and sync at the same time", async () => {
+  it("batches the syncs of concurrent writers (group commit)", async () => {
     let syncs = 0
     const disk = new Disk({ sync: [0, 0] })
     const host = {
@@ -644,7 +647,7 @@ describe("the log", () => {
     expect(readRecord(disk.durable().get("/wal/00000001.seg") ?? new Uint8Array(), 0)).toMatchObject({ kind: "whole" })
   })
 
-  it("that trusts lengths agrees on a log that is intact", async () => {
+  it("with trust-length recovers an intact log correctly", async () => {
     await fc.assert(
       fc.property(fc.array(fc.array(text, { minLength: 1, maxLength: 4 }), { maxLength: 8 }), (batches) => {
         const machine = new Machine()
@@ -655,7 +658,7 @@ describe("the log", () => {
     )
   })
 
-  it("that trusts lengths takes a torn tail for an entry, and loses what it then writes behind it", () => {
+  it("with trust-length accepts a torn tail as an entry, and loses later writes", () => {
     let phantoms = 0
     let losses = 0
     for (let salt = 0; salt < 50; salt++) {
@@ -682,7 +685,7 @@ describe("the log", () => {
 describe("the vote", () => {
   const anyState: fc.Arbitrary<HardState> = fc.record({ epoch: fc.nat(), votedFor: text, rebuilding: fc.boolean() })
 
-  it("is missing at first, then what was saved", () => {
+  it("is initially absent, and then has the saved value", () => {
     const machine = new Machine()
     const first = machine.get(openHardState("/some/where/else"))
     expect(first).toMatchObject({ value: undefined, damaged: false })
@@ -692,7 +695,7 @@ describe("the vote", () => {
     expect(machine.get(openHardState("/some/where/else"))).toMatchObject({ value: state, damaged: false })
   })
 
-  /** Saves, loses power in the middle of the last save, and says what is wrong. */
+  /** Saves the states with a restart after each, crashes during the last save, and returns the first violation. */
   const complaint = (
     states: readonly HardState[],
     fuse: number,
@@ -721,7 +724,7 @@ describe("the vote", () => {
 
   const lives = [fc.array(anyState, { minLength: 1, maxLength: 4 }), fc.nat(3), anyEnd, fc.nat()] as const
 
-  it("is the old one or the new one after any power loss, and the new one once saved", async () => {
+  it("is replaced atomically under power loss, and is durable once saved", async () => {
     await fc.assert(
       fc.property(fc.tuple(...lives), (life) => {
         expect(complaint(...life)).toBe(undefined)
@@ -730,7 +733,7 @@ describe("the vote", () => {
     )
   })
 
-  it("would be caught if the file or the directory were not synced", async () => {
+  it("fails that property if the file or the directory is not synced", async () => {
     for (const deaf of [true, false]) {
       const wrap = filesBut((_, flag) => ((flag === "r") === deaf ? { sync: Effect.void } : {}))
       expect(
@@ -739,7 +742,7 @@ describe("the vote", () => {
     }
   })
 
-  it("is damaged by any flipped bit, or a byte too many", () => {
+  it("is damaged by any flipped bit or an extra byte", () => {
     const machine = new Machine()
     machine.get(machine.get(openHardState("/data")).save({ epoch: 300, votedFor: "n2", rebuilding: false }))
     const good = machine.disk.durable().get("/data/vote") ?? new Uint8Array()
@@ -753,7 +756,7 @@ describe("the vote", () => {
     expect(machine.get(openHardState("/data")).damaged).toBe(true)
   })
 
-  it("survives a save that the disk refuses", () => {
+  it("survives a failed save", () => {
     const machine = new Machine()
     const vote = machine.get(openHardState("/data"))
     const state = { epoch: 1, votedFor: "n1", rebuilding: false }
@@ -769,7 +772,7 @@ describe("the vote", () => {
 })
 
 describe("on a real disk", () => {
-  it("the same log and the same vote work", async () => {
+  it("the log and the vote work unchanged", async () => {
     const root = mkdtempSync(join(tmpdir(), "snowglobe-"))
     const directory = join(root, "node", "wal")
     const life = Effect.fnUntraced(function* () {

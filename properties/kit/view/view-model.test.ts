@@ -1,4 +1,4 @@
-/** The picture that a system has without a line of its own: what nodes hold and who leads, at every moment of a run. */
+/** Tests the default view model, which shows node state and the leader at any time in a run. */
 import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
@@ -66,7 +66,7 @@ const system = defineSystem({
 
 const put = (key: number) => ({ _tag: "put", key }) as const
 
-/** The picture at an instant, in milliseconds. */
+/** The view model at a time in milliseconds. */
 const at = ({ trace, world }: RunResult, millis: number): Picture => {
   const picture = system.picture?.({
     name: (node) => world.nodes[node]?.id ?? "",
@@ -77,7 +77,7 @@ const at = ({ trace, world }: RunResult, millis: number): Picture => {
   return picture
 }
 
-/** What a node holds, each thing as `key words`, with a mark where it would go with the power. */
+/** A node's items as `key label`, with `?` for those that are not durable. */
 const held = (picture: Picture, node: number) =>
   Object.fromEntries(
     (picture.node(node)?.holds ?? []).map(({ name, things }) => [
@@ -86,7 +86,7 @@ const held = (picture: Picture, node: number) =>
     ]),
   )
 
-describe("the picture of a system", () => {
+describe("the default view model", () => {
   const result = play(system, {
     calls: [
       [100, put(1)],
@@ -96,22 +96,22 @@ describe("the picture of a system", () => {
   })
   const full = { value: ["a 2?", "b 0?"], rows: ["1 2", "2 4"], cache: ["1 3", "2 6"] }
 
-  it("knows what nodes hold, what of it is at risk, who leads and what is conserved", () => {
+  it("shows node state, unsynced items, the leader and the conserved sum", () => {
     const picture = at(result, 400)
     expect(held(picture, 1)).toEqual(full)
-    // Where the system has a view of its own, nobody needs what the files tell.
+    // The system's own view replaces the automatic ones.
     expect(held(picture, 0)).toEqual({ away: ["1 k1"] })
     expect([picture.node(0)?.isLeader, picture.node(1)?.isLeader]).toEqual([false, true])
     expect(picture.headline()).toBe("keeper2 leads · total 7.")
     expect(picture.node(2)).toBeUndefined()
   })
 
-  it("leaves a node without power what is on its disk, and another start what it says then", () => {
+  it("keeps only durable state after a crash, and shows recovered state after a restart", () => {
     expect(held(at(result, 600), 1)).toEqual({ rows: full.rows })
     expect(held(at(result, 900), 1)).toEqual({ value: ["a 0", "b 0"], rows: full.rows })
   })
 
-  it("can be copied, so that a moment that is past stays as it was", () => {
+  it("can be copied as an independent snapshot", () => {
     const picture = at(result, 150)
     const copy = picture.copy()
     for (const entry of result.trace) if (entry.at > 150_000) picture.see(entry)

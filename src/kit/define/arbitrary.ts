@@ -1,6 +1,6 @@
 /**
- * What clients ask, drawn by fast-check from the Schema of the request. Numbers, texts, literals, lists, records and choices among
- * them are drawn and shrink; anything else is drawn by Effect's own `Arbitrary`, and stays as it is.
+ * Derives fast-check arbitraries from the Schemas of requests. Numbers, strings, literals, arrays, structs and unions
+ * shrink. Other types come from Effect's `Arbitrary` and do not shrink.
  */
 import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
@@ -12,14 +12,20 @@ type Parameters = Readonly<Record<string, number>>
 
 const annotation = "snowglobe/below"
 
-/** An ordinal below a parameter of the system: which key, which account. It shrinks towards 0. */
+/**
+ * A Schema for an integer from 0 to one less than a parameter of the system, such as a key. It shrinks towards 0.
+ * `defineSystem` throws a `DefinitionError` if there is no such parameter.
+ *
+ * @example
+ * Rpc.make("read", { payload: { key: below("keys") } })
+ */
 export const below = (parameter: string): Schema.Int =>
   Schema.Int.annotate({ [annotation]: parameter }) as unknown as Schema.Int
 
-/** The parameter that a Schema draws its ordinals below, if it names one. */
+/** The parameter that `below` attached to a Schema, if any. */
 const parameterOf = (ast: SchemaAST.AST): string | undefined => SchemaAST.resolve(ast)?.[annotation] as string | undefined
 
-/** Every parameter that a Schema names. */
+/** All parameters that a Schema refers to through `below`. */
 export const parametersIn = (ast: SchemaAST.AST): readonly string[] => {
   const own = parameterOf(ast)
   if (own !== undefined) return [own]
@@ -40,7 +46,7 @@ interface Bounds {
   readonly patterns?: unknown
 }
 
-/** What the checks of a Schema say of its values; undefined where one of them says more than bounds. */
+/** The bounds that a Schema's checks impose, or undefined if a check is more than a bound. */
 const boundsOf = (ast: SchemaAST.AST): Bounds | undefined => {
   let bounds: Bounds = {}
   for (const check of ast.checks ?? []) {
@@ -51,7 +57,7 @@ const boundsOf = (ast: SchemaAST.AST): Bounds | undefined => {
   return bounds
 }
 
-/** Whatever Effect draws, named by a number that does not shrink. */
+/** Samples Effect's `Arbitrary` with a seed that does not shrink. */
 const effectArbitrary = (ast: SchemaAST.AST): fc.Arbitrary<unknown> => {
   const drawn = Arbitrary.schema(Schema.make(ast) as Schema.Top)
   return fc
@@ -59,13 +65,13 @@ const effectArbitrary = (ast: SchemaAST.AST): fc.Arbitrary<unknown> => {
     .map((seed) => Effect.runSync(Arbitrary.sampleEffect(drawn, { count: 1, seed }))[0] as unknown)
 }
 
-/** Leaves out what is not given: fast-check takes undefined for a value. */
+/** Removes undefined options, which fast-check would treat as values. */
 const omitUndefined = <A extends object>(options: A) =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as {
     readonly [K in keyof A]: Exclude<A[K], undefined>
   }
 
-/** Whole numbers without bounds are labels and amounts: small ones are easier to read. */
+/** The maximum of integers without bounds. They are usually ids or amounts, and small ones are easier to read. */
 const defaultMaxInt = 999
 
 const numbers = ({ minimum, maximum, exclusiveMinimum, exclusiveMaximum, number }: Bounds): fc.Arbitrary<number> => {
@@ -83,7 +89,7 @@ const records = (ast: SchemaAST.Objects, inner: (ast: SchemaAST.AST) => fc.Arbit
   return fc.record(Object.fromEntries(fields), { requiredKeys: required as never })
 }
 
-/** Values of a Schema, in a system with these parameters. */
+/** An arbitrary for a Schema, given the values of the system's parameters. */
 export const arbitraryOf = (ast: SchemaAST.AST, parameters: Parameters): fc.Arbitrary<unknown> => {
   const parameter = parameterOf(ast)
   if (parameter !== undefined) return fc.nat({ max: Math.max(0, (parameters[parameter] ?? 1) - 1) })

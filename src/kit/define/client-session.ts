@@ -1,4 +1,7 @@
-/** A client of a system: what it asks with is made once, and an operation ends `ok`, `refused` or `unknown`. */
+/**
+ * A client's session: builds its handlers once, executes calls, and classifies each outcome as `ok`, `refused` or
+ * `unknown`.
+ */
 import * as Cause from "effect/Cause"
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -20,18 +23,18 @@ export type AnyHandlers = Readonly<Record<string, Handler>>
 
 interface Built {
   readonly handlers: AnyHandlers
-  /** Services that it uses besides its machine, where there are any. */
+  /** The services from `clientLayer`, if any. */
   readonly services: Context.Context<never> | undefined
 }
 
 export interface Session {
   readonly wires: ReadonlyMap<string, RpcCodecs>
-  /** Builds it at the first call. */
+  /** Builds the handlers. It runs at the first call. */
   readonly build: Effect.Effect<Built, never, Machine>
   built: Built | undefined
 }
 
-/** What fails while a client is made is tried again, as somebody would who starts it. */
+/** The retry interval for building a client and for final checks. */
 const retrySchedule = Schedule.spaced("1 second")
 
 export const sessionOf = (
@@ -65,7 +68,7 @@ export const sessionOf = (
 const withServices = ({ services }: Built, effect: Effect.Effect<unknown, unknown, Machine>) =>
   services === undefined ? effect : withCausePerFiber(Effect.provideContext(effect, services))
 
-/** Errors after which nobody can say whether it happened. */
+/** The tags of errors after which an operation may or may not have taken effect. */
 const indeterminateErrors = new Set([
   "Unknown",
   "CallTimeout",
@@ -76,7 +79,10 @@ const indeterminateErrors = new Set([
   "SqlError",
 ])
 
-/** How an operation ended that failed: it was refused, unless a request of it was never answered. */
+/**
+ * Classifies a failure as `unknown` if the error is indeterminate or a request got no response, and as `refused`
+ * otherwise.
+ */
 const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
   Effect.withFiber((fiber) => {
     const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
@@ -85,7 +91,7 @@ const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
     return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : told) : refused(told))
   })
 
-/** Carries out one call. */
+/** Executes one call. */
 export const perform = (
   call: { readonly _tag: string },
   session: Session,
@@ -104,10 +110,10 @@ export const perform = (
   )
 }
 
-/** What fails with a sentence is broken; what fails otherwise, such as a lost connection, is tried again for a minute. */
+/** A string error is a violation. Other errors, such as a lost connection, are retried for 1 minute. */
 const retrying = { while: (error: unknown) => typeof error !== "string", schedule: retrySchedule, times: 60 }
 
-/** Carries out the checks that are asked for at the end, and answers with what is broken. */
+/** Runs the `atEnd` checks and returns their violations. */
 export const checkAtEnd =
   (invariants: readonly Unnamed[]) =>
   (session: Session, history: readonly Returned[]): Effect.Effect<Outcome, never, Machine> =>

@@ -1,4 +1,4 @@
-/** A system from its outline. */
+/** `defineSystem`, which validates a `SystemSpec` and builds a `System` from it. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
@@ -22,13 +22,13 @@ import { type ClientCall, callOf, type RpcCodecs, rpcCodecsOf } from "../rpc/wir
 import { meterOf } from "../view/metrics.ts"
 import { combineLabels, formatterOf } from "../view/labels.ts"
 
-/** A system that remembers which designs and parameters it has. */
+/** A `System` whose type records its designs and parameters. */
 export type DefinedSystem<D extends Designs, Parameters extends string> = System & {
-  /** Never there: it carries the types. */
+  /** A phantom field: it exists only to carry the types. */
   readonly "~of"?: { readonly design: Partial<ChosenDesign<D>>; readonly parameters: Parameters }
 }
 
-/** Anything, copied: in check mode no two nodes share an object. */
+/** A codec that deep-copies any value, so that nodes share no objects in check mode. */
 const copied = Schema.Unknown.pipe(
   Schema.decodeTo(Schema.Unknown, {
     decode: SchemaGetter.transform((value: unknown) => structuredClone(value)),
@@ -36,22 +36,24 @@ const copied = Schema.Unknown.pipe(
   }),
 )
 
-/** A node that asks others and answers nobody is ready once its program has returned. */
+/** Serves an empty group, which marks a node as ready once its program has returned. */
 const ready = serve(RpcGroup.make(), {})
 
-/** A program as a node runs it: it goes on until somebody stops it, or it fails. */
+/** Runs a node's program and keeps the node alive until it is stopped or fails. */
 const launch = (program: NodeProgram): Effect.Effect<void, unknown, Machine> =>
   Layer.isLayer(program)
     ? withCausePerFiber(Layer.launch(Layer.fresh(program as Layer.Layer<never, unknown, Machine>)))
     : Effect.scoped(Effect.andThen(program as Effect.Effect<unknown, unknown, Machine>, ready))
 
-/** Every set with a majority. */
+/** All subsets that contain a majority of the nodes. */
 const majorities = (nodes: readonly string[]): readonly (readonly string[])[] =>
   Array.from({ length: 1 << nodes.length }, (_, bits) => nodes.filter((_, nth) => (bits & (1 << nth)) !== 0)).filter(
     (set) => set.length > nodes.length / 2,
   )
 
-/** Calls as inputs hold them, from what a client's function is given. What cannot be kept, and read again, is no call. */
+/**
+ * Encodes a client call into the form that inputs store. Throws a `DefinitionError` if it could not be decoded again.
+ */
 const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: Expect) => {
   const isKept = Schema.is(callOf(wires))
   return (call: ClientCall): ClientCall => {
@@ -68,7 +70,7 @@ const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: Expect) => {
 
 type PayloadArbitrary = (parameters: ParameterValues) => fc.Arbitrary<object>
 
-/** What draws the calls of clients; payloads must be records, and may name parameters. */
+/** Builds the arbitrary for client calls. Payloads must be structs, and may refer to parameters. */
 const callArbitrary = (
   wires: ReadonlyMap<string, RpcCodecs>,
   own: Readonly<Record<string, PayloadArbitrary | undefined>>,
@@ -85,7 +87,7 @@ const callArbitrary = (
       ast._tag === "Void" ? fc.constant({}) : (arbitraryOf(ast, size) as fc.Arbitrary<object>)
     const drawn = own[tag] ?? usual
     const kept = drawn === usual && payload.isPlain ? (call: ClientCall) => call : keep
-    // With a way back, so that one can be made simpler that nobody has drawn.
+    // The unmapper lets fast-check shrink calls that it did not generate.
     return (size: ParameterValues) => {
       const weight = resolve(weights, size)[tag] ?? 1
       const arbitrary = drawn(size).map(
@@ -104,7 +106,7 @@ const callArbitrary = (
     only !== undefined && others.length === 0 ? only(size).arbitrary : fc.oneof(...drawers.map((draw) => draw(size)))
 }
 
-/** Whether a fact is among some events. */
+/** Returns a predicate for the facts that `events` emits a value for. */
 const factMatcher = (events: Events<unknown>): ((fact: unknown) => boolean) => {
   let isTold = false
   const entry = { index: 0, at: 0, kind: Kind.fact, detail: 0, node: -1, peer: -1, n: 0, cause: -1 }
@@ -118,7 +120,7 @@ const factMatcher = (events: Events<unknown>): ((fact: unknown) => boolean) => {
   }
 }
 
-/** What an outline says, and what of that must not be left out. */
+/** The fields of a `SystemSpec`, and which of them are required. */
 const fields: Readonly<Record<keyof Outline<string, Designs, string, Rpc.Any, never>, "needed" | "optional">> = {
   name: "needed",
   description: "needed",
@@ -147,7 +149,7 @@ const fields: Readonly<Record<keyof Outline<string, Designs, string, Rpc.Any, ne
   picture: "optional",
 }
 
-/** Expects of an outline what types see to, where there are any. */
+/** Rejects unknown and missing fields at run time, for callers that are not type-checked. */
 const expectFields = (outline: object, expect: Expect): void => {
   const given = Object.entries(outline).flatMap(([field, value]) => (value === undefined ? [] : field))
   const missing = Object.entries(fields).flatMap(([field, is]) =>
@@ -163,6 +165,20 @@ type AnyDesigns = Parameters<typeof designsOf>[0]
 
 const kebabCase = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/
 
+/**
+ * Defines a system from its nodes, client calls and invariants. Throws a `DefinitionError` for a missing or unknown
+ * field, an unknown name, an invalid parameter range or a flawed default design.
+ *
+ * @example
+ * const echo = defineSystem({
+ *   name: "echo",
+ *   description: "A server returns the text that it receives.",
+ *   nodes: { server: serve(Echo, { echo: ({ text }) => Effect.succeed(text) }) },
+ *   calls: Echo,
+ *   client: client(Echo, "server"),
+ *   invariants: { available: available("Without faults, every call succeeds.", Echo) },
+ * })
+ */
 export const defineSystem = <
   Roles extends string,
   Calls extends Rpc.Any,
@@ -232,7 +248,7 @@ export const defineSystem = <
       const absent = quorum === undefined ? idsOf(size).length : Math.ceil(voters(size).length / 2) - 1
       const { damages: usual = [] } = tolerates
       const damages = places.damages(size, Array.isArray(usual) ? usual : []) ?? usual
-      // Whoever withstands damage withstands it wherever a node may be away, if nothing else is said.
+      // By default, a system that tolerates disk damage tolerates it on as many nodes as may be down.
       const damaged = Object.values(damages).length === 0 ? 0 : absent
       return { absent, damaged, drift: 0, jump: 0, ...tolerates, damages }
     },
@@ -246,6 +262,6 @@ export const defineSystem = <
     say: formatterOf(ownWords),
     ...(turningPoints && { isTurningPoint: factMatcher(turningPoints) }),
   }
-  // The shape of a system is existential over its calls and sessions.
+  // `System` hides the types of its calls and sessions.
   return system as unknown as System
 }

@@ -1,12 +1,12 @@
 /**
- * Mistakes in an outline are errors where it is defined, or where a call is drawn that cannot be kept: before anything runs. Those in
- * functions that it is given show only when they are called, and are defects of the node that calls them.
+ * Errors in a system's definition. An invalid spec or generated call throws before anything runs. An invalid handler is
+ * detected when it is called, as a defect of its node.
  */
 
 import * as Effect from "effect/Effect"
 import { refuseCycle } from "#world"
 
-/** What somebody got wrong who wrote a system: one line that says where, and what would be right. */
+/** An error in the user's definition of a system. The message is one line with the location and the fix. */
 export class Mistake extends Error {}
 
 export type Expect = (holds: boolean, mistake: string) => void
@@ -17,16 +17,16 @@ export const expectIn =
     if (!holds) throw new Mistake(`${system}: ${mistake}`)
   }
 
-/** Expects a name to be one of those that there are. */
+/** Throws a `DefinitionError` unless `name` is in `all`. */
 export const expectKnown = (expect: Expect, where: string, name: string, all: readonly string[]): void =>
   expect(
     all.includes(name),
     `${where} refers to the unknown name "${name}"; ${all.length === 0 ? "none is defined" : `valid names: ${all.join(", ")}`}`,
   )
 
-// What functions do that requests are given to
+// Errors in request handlers
 
-/** What answers a request, of all that is there to. */
+/** Looks up the handler of a request. Throws if there is none. */
 export const handlerOf = <Handler>(handlers: Readonly<Record<string, Handler>>, tag: string): Handler => {
   const handler = handlers[tag]
   if (typeof handler === "function") return handler
@@ -41,13 +41,15 @@ const describeReturned = (returned: unknown): string => {
   return returned === undefined ? "nothing: return Effect.void" : "a plain value: wrap it in Effect.succeed"
 }
 
-/** What a function has returned that handles a request, if it is an Effect. */
+/** Returns a handler's result. Throws if it is not an Effect. */
 export const expectEffect = <Returned>(returned: Returned, tag: string): Returned => {
   if (Effect.isEffect(returned)) return returned
   throw new Error(`the handler for "${tag}" must return an Effect, but it returned ${describeReturned(returned)}`)
 }
 
-/** An error that a request does not know is a mistake, at the line where that error was made. */
+/**
+ * The defect for a handler that fails with an error that its Rpc does not declare. It keeps that error's stack trace.
+ */
 export const undeclaredError = (tag: string, error: unknown): Error => {
   const { _tag: name, stack = "" } = Object(error) as { readonly _tag?: string; readonly stack?: string }
   if (name === undefined) refuseCycle(`the error of "${tag}"`, error)

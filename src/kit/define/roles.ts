@@ -1,4 +1,4 @@
-/** Which nodes an outline asks for: their names, their roles and where they stand. */
+/** Expands the roles of a `SystemSpec` into nodes with ids and regions. */
 
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -8,7 +8,7 @@ import type { Expect } from "./errors.ts"
 import type { ValueOrFactory, NodeGroup, NodeProgram, Self } from "./spec.ts"
 import type { Boot, ClientSpec, Machine, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
 
-// What is typed where a system is written is not known here any more.
+// These aliases erase the type parameters of the definition.
 export type AnyNodeContext = Self<string, Readonly<Record<never, never>>, string>
 type AnyGroup = NodeGroup<AnyNodeContext, number | string>
 export type AnyNodes = Readonly<Record<string, ValueOrFactory<AnyNodeContext, NodeProgram> | AnyGroup>>
@@ -19,7 +19,7 @@ const regions = ["east", "west", "north"] as const
 const isGroup = (outlined: AnyNodes[string]): outlined is AnyGroup =>
   typeof outlined === "object" && !Effect.isEffect(outlined) && !Layer.isLayer(outlined)
 
-/** What stands for a node, or what makes it for this one. */
+/** Returns the value, or calls the factory with the context. */
 export const resolve = <Self, A>(value: ValueOrFactory<Self, A>, self: Self): A =>
   typeof value === "function" ? (value as (self: Self) => A)(self) : value
 
@@ -27,7 +27,7 @@ export class Roles {
   readonly roles: readonly string[]
   readonly #groups: Readonly<Record<string, AnyGroup>>
   readonly #defaults: ParameterValues
-  /** By the size that was asked for: every node and client of a run asks for the same. */
+  /** Caches keyed by the parameter object, which all nodes and clients of a run share. */
   readonly #parameters = new WeakMap<ParameterValues, ParameterValues>()
   readonly #nodes = new WeakMap<ParameterValues, readonly NodeSpec[]>()
 
@@ -50,7 +50,7 @@ export class Roles {
     expect(twice === undefined, `two nodes are named "${twice}"; node names must be unique`)
   }
 
-  /** A number, or what a parameter is. */
+  /** Resolves a count that is a number or the name of a parameter. */
   numberOf(many: number | string, size: ParameterValues): number {
     return typeof many === "number" ? many : (this.parameters(size)[many] ?? 0)
   }
@@ -65,7 +65,7 @@ export class Roles {
     return this.#groups[role] as AnyGroup
   }
 
-  /** The names of the nodes of a role. One that is always alone has its role for a name. */
+  /** The node ids of a role. A role with a fixed count of 1 gives its name to the node. */
   idsOf(role: string, size: ParameterValues): readonly string[] {
     const { count = 0, names } = this.group(role)
     if (names !== undefined) return resolve(names, this.parameters(size))
@@ -87,7 +87,7 @@ export class Roles {
       .map((node, nth) => ({ ...node, region: node.region ?? (regions[nth % regions.length] as string) }))
   }
 
-  /** The kinds of damage that each node withstands, where groups say so. */
+  /** The kinds of disk damage that each node tolerates, or undefined if no role specifies any. */
   damages(
     size: ParameterValues,
     usual: readonly FaultKind[],
@@ -100,7 +100,7 @@ export class Roles {
     )
   }
 
-  /** What a node or a client knows of itself. */
+  /** Builds the `NodeContext` of a node or client. */
   selfOf(spec: ClientSpec & Partial<Boot>): AnyNodeContext {
     const {
       id,

@@ -1,4 +1,4 @@
-/** What a system says of itself. Only its nodes, what clients may ask, and its invariants are never left out. */
+/** The types of the argument of `defineSystem`. */
 import type * as Effect from "effect/Effect"
 import type * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
@@ -14,22 +14,22 @@ import type { Budget, Machine, System } from "./system.ts"
 import type { Figures, Measure } from "../view/metrics.ts"
 import type { Labels } from "../view/labels.ts"
 
-/** A number that differs from run to run, and shrinks to its least. */
+/** A number that varies between runs and shrinks towards `min`. */
 export interface Parameter {
   readonly description?: string
   readonly min: number
   readonly max: number
-  /** Without it, `min`. */
+  /** Default: `min`. */
   readonly default?: number
 }
 
-/** A choice between ways to build the system, one of them sound. */
+/** A design choice: alternative ways to build the system. The default must be correct. */
 export interface ChoiceSpec {
-  /** The question that it answers. */
+  /** The design question. */
   readonly description?: string
-  /** Without it, the first value. */
+  /** Default: the first value. */
   readonly default?: string
-  /** By name: what it does, and what it breaks if it is unsound. */
+  /** The alternatives by name: a description, or a spec that also lists the violated invariants. */
   readonly values: Readonly<Record<string, string | DesignValueSpec>>
 }
 
@@ -50,15 +50,15 @@ export interface DesignValueSpec {
 
 export type Designs = Readonly<Record<string, ChoiceSpec>>
 
-/** The value that was chosen for each design. */
+/** The chosen value of each design choice. */
 export type ChosenDesign<D extends Designs> = { readonly [Name in keyof D]: keyof D[Name]["values"] & string }
 
-/** Designs whose defaults are among their values. */
+/** Requires each default to be one of the choice's values. */
 export type WithDefaults<D extends Designs> = {
   readonly [Name in keyof D]: { readonly default?: keyof D[Name]["values"] }
 }
 
-/** The invariants that designs name: there must be such invariants. */
+/** The invariant names that the designs refer to, which the system must define. */
 type ReferencedInvariants<D extends Designs> = {
   readonly [Name in keyof D]: {
     readonly [Each in keyof D[Name]["values"]]: ViolatedBy<D[Name]["values"][Each]> | UnspecifiedBy<D[Name]["values"][Each]>
@@ -76,51 +76,54 @@ type UnspecifiedBy<Value> = Value extends { readonly unspecified: infer Reasons 
  */
 export type Counterexamples = Readonly<Record<string, Readonly<Record<string, string>>>>
 
-/** Values of several designs that break together what none of them breaks by itself. What they break alone need not be said again. */
+/**
+ * A combination of design values that violates invariants that none violates alone. List only these additional
+ * violations.
+ */
 export interface PairSpec<D extends Designs> extends Omit<DesignValueSpec, "description" | "aliases"> {
   readonly values: Partial<ChosenDesign<D>>
 }
 
-/** What a node or a client knows of itself. */
+/** The identity and configuration that a node or client receives when it starts. */
 export interface Self<Parameters extends string, D extends Designs, Roles extends string> {
   readonly id: string
-  /** Its place among those of its role, from 0. */
+  /** The index among the nodes of the same role, from 0. */
   readonly index: number
   /** The ids of all nodes, by role. */
   readonly nodes: Readonly<Record<Roles, readonly string[]>>
   readonly parameters: Readonly<Record<Parameters, number>>
   readonly design: ChosenDesign<D>
-  /** Whether the system starts for the first time: disks are empty, and none was lost. */
+  /** Whether this is the first start of the cluster, when disks are empty and no data has been lost. */
   readonly bootstrap: boolean
-  /** Whether its disk was ever replaced by an empty one. */
+  /** Whether the node's disk was ever replaced by an empty one. */
   readonly replaced: boolean
-  /** The other systems of the run, each by the clients through which it can be asked. */
+  /** The proxies of the other systems in the run, by name. */
   readonly neighbours: Neighbours
-  /** The nodes of those systems. */
+  /** The node ids of the other systems in the run. */
   readonly others: readonly string[]
 }
 
-/** Something, or what makes it for a node or a client. */
+/** A value, or a function that computes it from a context. */
 export type ValueOrFactory<Self, A> = A | ((self: Self) => A)
 
-/** A node's program. One that fails, as an unreachable database makes it, is started again after a second. */
+/** A node's program. If it fails with a typed error, such as an unreachable database, it is restarted after 1 s. */
 export type NodeProgram = Effect.Effect<unknown, unknown, Machine | Scope.Scope> | Layer.Layer<never, unknown, Machine>
 
-/** Nodes alike: so many, or those of these names, which may depend on the parameters. */
+/** The nodes of one role, given by a count or by names. Both may depend on the parameters. */
 export type NodeGroup<Self extends { readonly parameters: Readonly<Record<string, number>> }, Count> = (
   | { readonly count: Count; readonly names?: never }
   | { readonly names: ValueOrFactory<Self["parameters"], readonly string[]>; readonly count?: never }
 ) & {
-  /** Where each of them stands. */
+  /** The region of each node. */
   readonly region?: (index: number) => string
   readonly program: ValueOrFactory<Self, NodeProgram>
-  /** Whether it is started again after a defect as well: an `orDie`, a bug. Without it, a defect ends the run. */
+  /** Whether the node also restarts after a defect, such as `orDie` or a bug. By default, a defect ends the run. */
   readonly restart?: boolean
-  /** The kinds of damage to these disks that the system withstands. Without it, those of `tolerates`. */
+  /** The kinds of disk damage that the system tolerates on these nodes. Default: those in `tolerates`. */
   readonly damages?: ValueOrFactory<Self["parameters"], readonly FaultKind[]>
 }
 
-/** How a client asks for what the group names. `id` names the operation, and stays the same however often it is tried. */
+/** The client's implementation of each call. `id` identifies the operation and stays the same across retries. */
 export type ClientHandlers<R extends Rpc.Any, Services = Machine> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.Payload<Request>,
@@ -128,18 +131,22 @@ export type ClientHandlers<R extends Rpc.Any, Services = Machine> = {
   ) => Effect.Effect<Rpc.Success<Request>, unknown, Services>
 }
 
-/** Handlers, or what makes them once for each client. */
+/** Client handlers, or an Effect that builds them once per client. */
 export type ClientProgram<R extends Rpc.Any, Services> =
   | ClientHandlers<R, Machine | Services>
   | Effect.Effect<ClientHandlers<R, Machine | Services>, unknown, Machine | Scope.Scope | Services>
 
-/** Payloads by request. (Partial, and not with a `?` here: TypeScript would not know the parameters.) */
+/**
+ * Payload arbitraries by request. It is wrapped in `Partial`, because a `?` here would break the inference of
+ * parameters.
+ */
 type Arbitraries<R extends Rpc.Any, Parameters extends string> = {
   readonly [Request in R as Request["_tag"]]: (
     parameters: Readonly<Record<Parameters, number>>,
   ) => Arbitrary<Rpc.Payload<Request>>
 }
 
+/** The definition of a system. `name`, `description`, `nodes`, `calls`, `client` and `invariants` are required. */
 export interface Outline<
   Parameters extends string,
   D extends Designs,
@@ -154,55 +161,55 @@ export interface Outline<
   readonly pairs?: readonly PairSpec<NoInfer<D>>[]
   /** Further violations that were found in flawed designs. `list` shows them as "can break", and `matrix` replays them. */
   readonly counterexamples?: Counterexamples
-  /** By role. A node that is always alone has its role for a name; others are numbered from 1. */
+  /** The nodes by role. A role with a fixed count of 1 gives its name to the node. Other nodes are numbered from 1. */
   readonly nodes: {
     readonly [Role in Roles]:
       | ValueOrFactory<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, NodeProgram>
       | NodeGroup<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, number | NoInfer<Parameters>>
   }
-  /** What runs on each node of the run's other systems as well, beside its own program: how one system monitors others. */
+  /** A sidecar program that runs on every node of the run's other systems, for example to monitor them. */
   readonly agent?: ValueOrFactory<
     Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>,
     Effect.Effect<unknown, unknown, Machine | Scope.Scope>
   >
-  /** What clients may ask. */
+  /** The calls that clients can make. */
   readonly calls: RpcGroup.RpcGroup<Calls>
   /**
-   * How they ask it. A function with a body takes its argument, as in `({ nodes }) => { … }`: without one TypeScript does
-   * not know the types of what its handlers are given.
+   * The client's implementation of the calls. If it is a function with a block body, declare its argument, as in `({
+   * nodes }) => { … }`. Otherwise TypeScript cannot infer the handlers' parameter types.
    */
   readonly client: NoInfer<ValueOrFactory<Self<Parameters, D, Roles>, ClientProgram<Calls, Services>>>
-  /** Services that clients use besides their machine: what your own callers are given in production. */
+  /** Additional services for clients, such as those that your callers use in production. */
   readonly clientLayer?: Layer.Layer<Services, unknown, Machine>
-  /** How many clients there are. Without it, two. */
+  /** The number of clients, or the parameter that sets it. Default: 2. */
   readonly clients?: number | NoInfer<Parameters>
-  /** Payloads that are not drawn from their Schema alone. */
+  /** Custom payload generators. By default, payloads are generated from their Schemas. */
   readonly arbitraries?: Partial<Arbitraries<Calls, NoInfer<Parameters>>>
-  /** How often storms ask for each request, against once for the others. */
+  /** The relative frequency of each call in random runs. Default: 1. */
   readonly weights?: ValueOrFactory<
     Readonly<Record<NoInfer<Parameters>, number>>,
     Readonly<Partial<Record<NoInfer<Calls["_tag"]>, number>>>
   >
-  /** By name, in kebab case. */
+  /** The invariants, with names in kebab case. */
   readonly invariants: Readonly<Record<string, Unnamed>> & Readonly<Record<NoInfer<ReferencedInvariants<D>>, Unnamed>>
-  /** The role of which a majority is needed to make progress. Without it, every node is. */
+  /** The role of which a majority must be up to make progress. By default, all nodes must be up. */
   readonly quorum?: NoInfer<Roles>
-  /** What differs from that: how many disks may be damaged and how, how wrong clocks may be. */
+  /** Overrides for the fault budget, such as the tolerated disk damage and clock error. */
   readonly tolerates?: Partial<Budget>
-  /** Whether nodes do work that takes time on a processor: storms slow it down then. */
+  /** Whether nodes use CPU time. If so, random runs also inject CPU slowdowns. */
   readonly hasWork?: boolean
-  /** What nodes hold that no file of theirs says. */
+  /** Views of node state that the storage helpers do not report automatically. */
   readonly state?: StateViews
-  /** Who leads from now on, in a few words (`term 3`); null for a node that does not any more. */
+  /** Leadership changes: a short label such as `term 3` when a node becomes leader, and null when it steps down. */
   readonly leads?: Events<string | null>
-  /** What is worth a line of its own where a run is told in short. Without it, who leads. */
+  /** The events that get their own line in the summary of a run. Default: `leads`. */
   readonly turningPoints?: Events<unknown>
-  /** Words for messages: the first that has any. Without it, a request's name and payload. */
+  /** Formatters for messages, of which the first match is used. Default: the request's name and payload. */
   readonly labels?: Labels | readonly Labels[]
-  /** What is measured besides how calls ended and how long they took. */
+  /** Metrics in addition to the outcomes and latencies of calls. */
   readonly figures?: Figures
-  /** What is measured besides, where that is more than sums. */
+  /** Custom metrics that `figures` cannot express. */
   readonly measure?: Measure
-  /** What the screen of today shows besides. */
+  /** A custom view model for the terminal UI. */
   readonly picture?: System["picture"]
 }

@@ -1,8 +1,8 @@
 /**
- * The shape of a system: what it offers to whoever runs it.
+ * The `System` interface, through which the simulator runs a system.
  *
- * A system does not know that it is simulated. It sees Effect's own Clock, Random and FileSystem, and the Network and
- * Facts of `#world`; everything that decides which run it is in lies outside.
+ * A system does not know that it is simulated. It uses Effect's Clock, Random and FileSystem, and the Network and Facts
+ * of `#world`. The simulator controls all nondeterminism.
  */
 import type * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
@@ -13,13 +13,13 @@ import type { Entry, Facts, FaultKind, Network, Processor } from "#world"
 import type { Neighbours } from "../rpc/neighbour.ts"
 import type { Shape } from "../view/state.ts"
 
-/** What every node and client has. */
+/** The services that every node and client can use. */
 export type Machine = Network | FileSystem.FileSystem | Facts | Processor
 
-/** A chosen value for each choice. */
+/** The chosen value of each design choice. */
 export type Design = Readonly<Record<string, string>>
 
-/** A chosen number for each parameter. */
+/** The value of each parameter. */
 export type ParameterValues = Readonly<Record<string, number>>
 
 /** What a design declares about the invariants of its system. It promises every invariant that is not named here. */
@@ -40,9 +40,9 @@ export interface DesignValue extends Declaration {
 }
 
 export interface Choice {
-  /** The question it answers. */
+  /** The design question. */
   readonly description: string
-  /** Always a sound value. */
+  /** The default value, which is always a correct design. */
   readonly default: string
   readonly values: Readonly<Record<string, DesignValue>>
 }
@@ -54,54 +54,63 @@ export interface ParameterRange {
   readonly default: number
 }
 
-/** Values of several choices that break together what none of them breaks by itself. */
+/** A combination of design values that violates invariants that none violates alone. */
 export interface Pair extends Declaration {
   readonly values: Design
 }
 
-/** A node that a system asks for. */
+/** A node that the simulator must create for a system. */
 export interface NodeSpec {
   readonly id: string
   readonly role: string
   readonly region: string
-  /** Whether it is started again after a defect, which ends the run else. */
+  /** Whether the node restarts after a defect. Otherwise, a defect ends the run. */
   readonly survivesDefects?: boolean
 }
 
-/** What a node knows of itself when it starts. */
+/** The identity and configuration that a node receives when it starts. */
 export interface Boot {
   readonly id: string
-  /** Every node of the part, in order, itself included. */
+  /** The ids of all nodes of the part, in order, including this one. */
   readonly peers: readonly string[]
-  /** Whether the cluster starts for the first time: an operator says so once, when disks are empty and none was lost. */
+  /**
+   * Whether this is the cluster's first start, when disks are empty and no data has been lost. It models an operator's
+   * flag.
+   */
   readonly bootstrap: boolean
-  /** Whether its disk was ever replaced by an empty one: an operator knows, the node cannot. */
+  /**
+   * Whether the node's disk was ever replaced by an empty one. It models an operator's flag, because the node cannot
+   * detect this.
+   */
   readonly replaced: boolean
   readonly parameters: ParameterValues
   readonly design: Design
-  /** Where the run has other parts that can be used. */
+  /** The proxies of the run's other parts, if any. */
   readonly neighbours?: Neighbours
   /** The nodes of the run's other parts. */
   readonly others?: readonly string[]
 }
 
-/** A client as an operation finds it. */
+/** The identity and configuration of a client. */
 export interface ClientSpec {
   readonly id: string
   readonly peers: readonly string[]
   readonly parameters: ParameterValues
   readonly design: Design
-  /** Where the run has other parts that can be used. */
+  /** The proxies of the run's other parts, if any. */
   readonly neighbours?: Neighbours
 }
 
-/** How much of each class of faults a design withstands. */
+/** The fault budget: how many faults of each class a design tolerates. */
 export interface Budget {
-  /** Nodes absent at the same time. */
+  /** The maximum number of nodes that are unavailable at the same time. */
   readonly absent: number
-  /** Nodes ever damaged; a damaged node counts as absent until it was rebuilt from a quorum. */
+  /**
+   * The maximum number of nodes with disk damage in a run. A damaged node counts as absent until it is rebuilt from a
+   * quorum.
+   */
   readonly damaged: number
-  /** The kinds of damage it withstands: everywhere, or by node. One that is not named withstands none. */
+  /** The tolerated kinds of disk damage, for all nodes or by node. A node that is not listed tolerates none. */
   readonly damages: readonly FaultKind[] | Readonly<Record<string, readonly FaultKind[]>>
   /** The largest drift of a clock, in parts per million. */
   readonly drift: number
@@ -109,20 +118,20 @@ export interface Budget {
   readonly jump: number
 }
 
-/** A figure that a run measured. */
+/** A metric of a run. */
 export interface Figure {
   readonly name: string
   readonly value: number
   readonly unit: string
 }
 
-/** Measures a run, entry by entry. */
+/** Computes the metrics of a run from its trace entries. */
 export interface Meter {
   see(entry: Entry): void
   figures(): readonly Figure[]
 }
 
-/** How far a node's log has come: positions, the last entry in memory first. */
+/** The positions in a node's log. `last` includes entries that are only in memory. */
 export interface LogMarks {
   readonly last: number
   readonly durable: number
@@ -130,107 +139,113 @@ export interface LogMarks {
   readonly applied: number
 }
 
-/** One of the things that a node holds, as the screen shows it. */
+/** An item of a node's state, prepared for display. */
 export interface ShownThing {
   readonly key: string
-  /** What it is, in a few words; empty where its key says it all. */
+  /** A short label. It is empty if the key is enough. */
   readonly words: string
-  /** `new` would go with the power, and somebody counts on it; `held` is being worked on. */
+  /** `new` is visible but not durable, and `held` is in progress. */
   readonly is: "kept" | "new" | "held" | "wrong"
-  /** When it came or changed, in microseconds. */
+  /** When the item was added or last changed, in microseconds. */
   readonly since: number
-  /** How full it is, from 0 to 1 and beyond. */
+  /** The fill level, where 1 is full. It may exceed 1. */
   readonly share?: number
-  /** A larger one is newer. */
+  /** A higher version is newer. */
   readonly version?: number
-  /** Who holds what it waits for. */
+  /** The holder of the resource that this item waits for. */
   readonly holder?: string
 }
 
-/** Something that a node holds, as the screen shows it. */
+/** A named collection of a node's state, prepared for display. */
 export interface ShownState {
   readonly name: string
   readonly as: Shape
-  /** In the order in which they came. */
+  /** The items in insertion order. */
   readonly things: readonly ShownThing[]
 }
 
-/** A node as the screen shows it. */
+/** The view model of a node. */
 export interface NodePicture {
-  /** Its role, in one word. */
+  /** The node's role, in one word. */
   readonly role: string
-  /** Whether it is the leader, or whatever the others look to. */
+  /** Whether the node is the leader, primary or coordinator. */
   readonly isLeader: boolean
-  /** The latest term that it knows of, in its system's word: an epoch, a term, a generation. */
+  /** The latest term that the node knows, in the system's terminology, such as an epoch or a generation. */
   readonly term: string
   readonly log?: LogMarks
   readonly holds?: readonly ShownState[]
 }
 
-/** What a picture may know of its part besides the trace. */
+/** The information about a part that a view model gets in addition to the trace. */
 export interface PictureContext {
   readonly name: (node: number) => string
   readonly isClient: (node: number) => boolean
   readonly parameters: ParameterValues
 }
 
-/** A part as the screen shows it, followed entry by entry. It can be copied, so that a moment that is past can be drawn. */
+/** The view model of a part, updated with each trace entry. Copies serve as snapshots for drawing earlier moments. */
 export interface Picture {
   see(entry: Entry): void
-  /** A node, where there is something to say of it. */
+  /** The view model of a node, or undefined if there is nothing to show. */
   node(index: number): NodePicture | undefined
-  /** By how much the slowest copy that is up shows less than it should, in microseconds. */
+  /** The replication lag of the slowest live replica, in microseconds. */
   lag(at: number): number
-  /** How things stand, as one sentence. */
+  /** A one-sentence summary of the current state. */
   headline(): string
   copy(): Picture
 }
 
+/** A runnable system. Create one with `defineSystem`. */
 export interface System<Call = unknown, Session = unknown> {
   readonly name: string
   readonly description: string
-  /** Where it is defined, if somebody brought it along. */
+  /** The source file, for a user-defined system. */
   readonly file?: string | undefined
   readonly designs: Readonly<Record<string, Choice>>
   readonly pairs?: readonly Pair[]
   readonly parameters: Readonly<Record<string, ParameterRange>>
-  /** The nodes of a part of this size. */
+  /** The nodes for the given parameter values. */
   readonly nodes: (size: ParameterValues) => readonly NodeSpec[]
-  /** How many clients it has. */
+  /** The number of clients. */
   readonly clients: (size: ParameterValues) => number
   /** A node's program, run again after each restart. */
   readonly boot: (boot: Boot) => Effect.Effect<void, unknown, Machine>
-  /** What runs on every node of the run's other parts, beside its program and with an id of that node: a part that monitors them. */
+  /**
+   * A sidecar program that runs on every node of the run's other parts, with that node's id, for example to monitor it.
+   */
   readonly agent?: (boot: Boot) => Effect.Effect<void, unknown, Machine>
-  /** The words between nodes; in check mode every message takes the way through it. */
+  /** The codec of messages between nodes. In check mode, every message is round-tripped through it. */
   readonly message: Schema.Codec<unknown, unknown>
   readonly call: Schema.Codec<Call, unknown>
   readonly calls: (size: ParameterValues) => Arbitrary<Call>
-  /** A call of a story as inputs hold it, where it is told in other words. */
+  /** Encodes a scripted call into the form that inputs store. */
   readonly keep?: (call: Call) => Call
   readonly session: (client: ClientSpec) => Session
-  /** Carries out one call for a client; `id` names the operation. */
+  /** Executes one call for a client. `id` identifies the operation. */
   readonly perform: (call: Call, session: Session, id: string) => Effect.Effect<Outcome, never, Machine>
-  /** Whether clients begin only once every node serves; they wait a moment at most. */
+  /** Whether clients wait, for a limited time, until every node is serving. */
   readonly isAwaited?: boolean
-  /** Whether nodes do work that takes time on a processor: storms slow it down then. */
+  /** Whether nodes use CPU time. If so, random runs also inject CPU slowdowns. */
   readonly hasWork?: boolean
-  /** What the first client does once faults have stopped and every operation has ended, knowing how they ended. */
+  /**
+   * The final check, which the first client runs on the history after the faults have stopped and all operations have
+   * completed.
+   */
   readonly check?: (session: Session, history: readonly Returned[]) => Effect.Effect<Outcome, never, Machine>
   readonly invariants: readonly Invariant[]
   readonly tolerates: (size: ParameterValues, design: Design) => Budget
-  /** The sets of nodes large enough to make progress, from which a core is drawn. */
+  /** The sets of nodes that suffice for progress. A run picks one as its core, which is healed when the faults stop. */
   readonly cores: (size: ParameterValues) => readonly (readonly string[])[]
   readonly measure: (context: {
     readonly name: (node: number) => string
     readonly parameters: ParameterValues
   }) => Meter
-  /** What its nodes hold and who leads, as the screen shows it. */
+  /** The default view model, with each node's state and the leader. */
   readonly state?: (context: PictureContext) => Picture
-  /** What the screen shows of a part besides what it shows of every one. */
+  /** The system-specific view model for the terminal UI. */
   readonly picture?: (context: PictureContext) => Picture
-  /** A message, call, answer (an `ok` outcome, with its call) or fact in a few words. */
+  /** Formats a message, call, fact or response (an `ok` outcome, with its call) as a short label. */
   readonly say: (thing: unknown, call?: unknown, size?: ParameterValues) => string
-  /** Whether a fact is worth a line of its own when a run is told in short; absent where none ever is. */
+  /** Whether a fact gets its own line in the summary of a run. If undefined, no fact does. */
   readonly isTurningPoint?: (fact: unknown) => boolean
 }

@@ -1,6 +1,6 @@
 /**
- * What happens in a run, as typed events: what clients asked and were answered, what nodes recorded and stored, when they started
- * and crashed. Invariants, figures and pictures are made of them.
+ * Typed event streams over the trace of a run: calls, responses, facts, messages, faults, starts and crashes.
+ * Invariants, metrics and views are built on them.
  */
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
@@ -13,21 +13,21 @@ import { type RequestMessage, type WireCodec, wireCodecOf, rpcCodecsOf } from ".
 import { MessageKind } from "#world"
 import { isFailed } from "../rpc/wire.ts"
 
-/** Where and when something happened. */
+/** Where and when an event occurred. */
 export interface At {
-  /** The node or client; empty for the world. */
+  /** The id of the node or client. It is empty for an event that belongs to no node. */
   readonly node: string
-  /** Milliseconds since the start. */
+  /** Milliseconds since the start of the run. */
   readonly time: number
-  /** Its entry in the trace. */
+  /** The index of the event's entry in the trace. */
   readonly entry: number
-  /** The id of the client's operation that it was done for; empty for none. */
+  /** The id of the client operation that caused the event, or empty. */
   readonly operation: string
 }
 
 /**
- * The trace as the judges of a part follow it together, or one reader alone, entry by entry. Entries are reused, so that what is kept of
- * one is copied.
+ * The current entry of a trace, shared by the checkers of a part. Entry objects are reused, so copy any data that you
+ * keep.
  */
 export class TraceCursor {
   readonly context: JudgeContext
@@ -46,7 +46,7 @@ export class TraceCursor {
     this.#at = undefined
   }
 
-  /** The entry's place; made when somebody asks, and then the same for all. */
+  /** The location of the current entry, computed on first use and then cached. */
   get at(): At {
     this.#at ??= locate(this.entry as Entry, this.context)
     return this.#at
@@ -56,8 +56,8 @@ export class TraceCursor {
 let latest: TraceCursor | undefined
 
 /**
- * How the judges of a part read, who are made one after the other: what one has asked of an entry, the others need not. (A `WeakMap`
- * would keep whole runs from quick collection.)
+ * The cursor that the checkers of a part share, so that `at` is computed once per entry. They are created
+ * consecutively, so caching the last cursor is enough. (A `WeakMap` would delay the garbage collection of whole runs.)
  */
 export const sharedCursor = (context: JudgeContext): TraceCursor => {
   if (latest?.context !== context) latest = new TraceCursor(context)
@@ -71,7 +71,7 @@ const locate = ({ at, index, kind, node, value }: Entry, { name, operation }: Ju
   operation: kind === Kind.call || kind === Kind.return ? (value as Called).id : operation(),
 })
 
-/** Follows events in a trace, for whoever is no invariant: what it returns is shown every entry. */
+/** Subscribes to events outside an invariant. Call the returned function with every entry of the trace. */
 export const listen = <A>(
   { kinds, to }: Events<A>,
   name: (node: number) => string,
@@ -95,19 +95,24 @@ export const listen = <A>(
 type Emit<A> = (value: A, reading: TraceCursor) => void
 type EntryHandler = (entry: Entry, reading: TraceCursor) => void
 
-/** Events of one sort, each read as a value. */
+/**
+ * A stream of typed values that are derived from the trace of a run.
+ *
+ * @example
+ * const written = facts(Written).map(({ key }) => key)
+ */
 export interface Events<out A> {
   readonly kinds: readonly Kind[]
-  /** The facts that they are read off, by their tags; without it, any may be. */
+  /** The tags of the facts that the stream reads. If undefined, it may read any fact. */
   readonly facts?: readonly string[] | undefined
-  /** What reads entries of these kinds and tells their values, one after the other. */
+  /** Subscribes a callback. Returns the handler that must be called with each entry of these `kinds`. */
   readonly to: (tell: Emit<A>) => EntryHandler
-  /** Each as another value; undefined leaves it out. */
+  /** Transforms each value, and drops those that map to undefined. */
   readonly map: <B>(read: (value: A, at: At) => B | undefined) => Events<B>
   readonly filter: (keep: (value: A, at: At) => boolean) => Events<A>
   /**
-   * Each as none, one or several values, by what is remembered of those before. Whoever follows them begins with a state of its
-   * own; a picture that is copied would begin anew, so there it is of no use.
+   * A stateful map from each value to zero or more values. Each subscriber has its own state. Do not use it in views:
+   * copying a view resets the state.
    */
   readonly mapAccum: <S, B>(
     initial: () => S,
@@ -115,7 +120,7 @@ export interface Events<out A> {
   ) => Events<B>
 }
 
-/** Events from what reads them: a function that is given where to tell values, and returns what sees entries. */
+/** Creates a stream from its subscribe function. */
 export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: readonly string[]): Events<A> => ({
   kinds,
   facts,
@@ -154,10 +159,10 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
     ),
 })
 
-/** Entries of the trace themselves, for what has no events of its own. They are reused: copy what is kept. */
+/** The raw trace entries of the given kinds. Entry objects are reused, so copy any data that you keep. */
 export const everything = (...kinds: readonly Kind[]): Events<Entry> => events(kinds, (tell) => tell)
 
-/** Events of several sorts as one, in the order of the trace. */
+/** Merges several streams in trace order. */
 export const merge = <const E extends readonly Events<unknown>[]>(
   ...all: E
 ): Events<E[number] extends Events<infer A> ? A : never> => {
@@ -177,12 +182,12 @@ export const merge = <const E extends readonly Events<unknown>[]>(
 
 // Facts
 
-/** What a node may record: `Schema.TaggedStruct("Written", { token: Schema.Int })`. */
+/** The Schema of a fact that a node may record, such as `Schema.TaggedStruct("Written", { token: Schema.Int })`. */
 export type Fact = Schema.Schema<{ readonly _tag: string }> & { readonly fields: { readonly _tag: Schema.Top } }
 
 export const tagOf = ({ fields }: Fact): string => (fields._tag.ast as unknown as { readonly literal: string }).literal
 
-/** Tells facts or messages of these sorts from all others by their tags alone, which is quick. */
+/** A fast type guard for facts or messages that compares only their tags. */
 export const isOneOf = <const F extends readonly Fact[]>(...sorts: F) => {
   const tags = new Set<unknown>(sorts.map(tagOf))
   return (thing: unknown): thing is F[number]["Type"] => Predicate.hasProperty(thing, "_tag") && tags.has(thing._tag)
@@ -190,7 +195,7 @@ export const isOneOf = <const F extends readonly Fact[]>(...sorts: F) => {
 
 const recorded = new WeakMap<Fact, WireCodec>()
 
-/** How facts of a sort stand in the trace: as messages do. */
+/** The cached codec of a fact. Facts are encoded in the trace like messages. */
 const wireOfFact = (fact: Fact): WireCodec => {
   const wire = recorded.get(fact) ?? wireCodecOf(fact, `the fact "${tagOf(fact)}"`)
   recorded.set(fact, wire)
@@ -204,17 +209,23 @@ const recording =
   (fact, fields) =>
     facts.record(wireOfFact(fact).out({ _tag: tagOf(fact), ...fields }) as object)
 
-/** Records what this node has done, as a structured log would. */
+/**
+ * Records a fact in the trace, like a structured log line. Invariants read it with `facts`. Fields that do not match
+ * the Schema are a defect.
+ *
+ * @example
+ * yield* record(Written, { token: 7 })
+ */
 export const record = <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">): Effect.Effect<void, never, Facts> =>
   Effect.map(Facts, (facts) => recording(facts)(fact, fields))
 
 /**
- * Records at once instead of in an effect. Other fibers may run between two effects: use it where what is recorded must not come
- * apart from the change that it tells of.
+ * Provides a synchronous `record`. Other fibers may run between two effects, so use it when a fact must be recorded
+ * atomically with the change that it describes.
  */
 export const recorder: Effect.Effect<Record, never, Facts> = Effect.map(Facts, recording)
 
-/** What nodes recorded of one sort, or of several. */
+/** The facts of the given Schemas, as nodes record them. */
 export const facts = <const F extends readonly Fact[]>(...sorts: F): Events<F[number]["Type"]> => {
   const wires = new Map(sorts.map((sort) => [tagOf(sort), wireOfFact(sort)]))
   return events(
@@ -232,12 +243,12 @@ export const facts = <const F extends readonly Fact[]>(...sorts: F): Events<F[nu
 
 type Tagged<R extends Rpc.Any, Tag extends R["_tag"]> = Extract<R, { readonly _tag: Tag }>
 
-/** An operation as its client sees it. `call` has the request's name as its `_tag`. */
+/** A client operation. The `_tag` of `call` is the name of the request. */
 export type Operation<R extends Rpc.Any, More = unknown> = R extends Rpc.Any
   ? { readonly id: string; readonly call: { readonly _tag: R["_tag"] } & Rpc.Payload<R> } & More
   : never
 
-/** An operation that has ended. */
+/** A completed operation with its outcome. */
 export type Ended<R extends Rpc.Any> = R extends Rpc.Any
   ? Operation<R, { readonly outcome: Outcome<Rpc.Success<R>> }>
   : never
@@ -248,7 +259,7 @@ type Requested<R extends Rpc.Any> = R extends Rpc.Any
 
 type Answered<R extends Rpc.Any> = R extends Rpc.Any ? Operation<R, { readonly answer: Rpc.Success<R> }> : never
 
-/** Reads what a client asked: payload and answer as the group's Schemas have them. */
+/** Decodes calls with the group's Schemas. Returns undefined for a call that `tags` does not select. */
 const callDecoder = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) => {
   const wires = rpcCodecsOf(group as unknown as RpcGroup.RpcGroup<Rpc.Any>)
   const wanted = new Map([...wires].filter(([tag]) => tags.length === 0 || tags.includes(tag)))
@@ -259,11 +270,11 @@ const callDecoder = (group: RpcGroup.RpcGroup<never>, tags: readonly string[]) =
   }
 }
 
-/** How an operation ended, its answer as its Schema has it. */
+/** Decodes the value of a successful outcome. */
 export const decodeOutcome = (outcome: Outcome, success: WireCodec): Outcome =>
   outcome._tag === "ok" ? { _tag: "ok", value: success.read(outcome.value) } : outcome
 
-/** What clients began to ask: everything, or the requests that are named. */
+/** The invocations of client operations: all of them, or those with the given tags. */
 export const calls = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
@@ -276,7 +287,7 @@ export const calls = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   })
 }
 
-/** How operations ended: `ok`, `refused` (it did not happen) or `unknown` (nobody can say). */
+/** The completions of client operations, with the outcome `ok`, `refused` (no effect) or `unknown` (indeterminate). */
 export const returns = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
@@ -289,7 +300,7 @@ export const returns = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   })
 }
 
-/** What clients were answered. */
+/** The successful client operations, each with its response in `answer`. */
 export const answers = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
@@ -300,20 +311,20 @@ export const answers = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
 
 // Nodes
 
-/** A node starts, for the first time or again. */
+/** Emits when a node starts. `again` is true for a restart. */
 export const starts: Events<{ readonly again: boolean }> = everything(Kind.boot).map(({ detail }) => ({
   again: detail > 0,
 }))
 
-/** A node loses its power, or its program has stopped. */
+/** Emits when a node crashes or its program stops. */
 export const ends: Events<{ readonly crashed: boolean }> = everything(Kind.crash, Kind.stopped).map(({ kind }) => ({
   crashed: kind === Kind.crash,
 }))
 
-/** A fault begins. */
+/** Emits each fault when it is injected. */
 export const faults: Events<Fault> = everything(Kind.fault).map(({ value }) => value as Fault)
 
-/** Messages as they are sent to nodes that there are, whatever they say. */
+/** All messages to existing nodes, when they are sent. */
 export const sends: Events<{ readonly to: string; readonly message: unknown }> = events(
   [Kind.send],
   (tell) =>
@@ -322,7 +333,7 @@ export const sends: Events<{ readonly to: string; readonly message: unknown }> =
     },
 )
 
-/** Requests of a group as they arrive at whoever answers them: all, or those that are named. `request` has its name as its `_tag`. */
+/** The requests of a group when they reach the server: all of them, or those with the given tags. */
 export const requests = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   group: RpcGroup.RpcGroup<R>,
   ...tags: readonly Tag[]
@@ -337,7 +348,7 @@ export const requests = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   })
 }
 
-/** Messages as they arrive, whatever they say. */
+/** All messages, when they are delivered. */
 export const deliveries: Events<{ readonly from: string; readonly message: unknown }> = events(
   [Kind.deliver],
   (tell) =>
@@ -362,7 +373,10 @@ export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
 ): Events<Responded<Extract<R, { readonly _tag: Tag }>>> => {
   const wanted = new Map([...rpcCodecsOf(group)].filter(([tag]) => tags.includes(tag as Tag)))
   return events([Kind.deliver, Kind.send], (tell) => {
-    /** By the entry of its delivery, which is the cause of every message that its handler sends. */
+    /**
+     * Pending requests by the index of their delivery entry, which is the cause of every message that the handler
+     * sends.
+     */
     const open = new Map<number, { readonly message: RequestMessage; readonly peer: number; readonly arrived: At }>()
     return ({ kind, index, cause, detail, peer, value }, reading) => {
       if (kind === Kind.deliver) {

@@ -1,7 +1,6 @@
-
 /**
- * Invariants over typed events: a sentence, and a function that watches a run. How often an invariant was put to the test is
- * counted by `check`, never by hand.
+ * The invariant API: `always`, `sometimes`, `eventually` and `atEnd`. An invariant is a description and a function that
+ * watches the events of a run.
  */
 import * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
@@ -13,62 +12,62 @@ import type { Client } from "../rpc/client.ts"
 import { type At, type Ended, type Events, everything, type TraceCursor, sharedCursor } from "./events.ts"
 import type { Machine } from "../define/system.ts"
 
-/** An invariant that has yet to be named by its system. */
+/** An invariant without a name. Its key in the system's `invariants` names it. */
 export interface Unnamed extends Omit<Invariant, "name"> {
-  /** What a client does to put it to the test, once all is over. */
+  /** The final check that a client runs after all operations have completed. */
   readonly atEnd?: FinalCheck
-  /** The sum that it keeps, which pictures show. */
+  /** The conserved sum, which views display. */
   readonly sum?: Events<number>
 }
 
-/** Something that led to a broken invariant. Without an instant it is left out. */
+/** A step that led to a violation. A step without a location is omitted from the report. */
 export type Step = readonly [at: At | undefined, what: string]
 
-/** Why an invariant is broken: a sentence, and the steps that led there. */
+/** The explanation of a violation: a sentence, and the steps that led to it. */
 export interface Explanation {
   readonly because: string
   readonly steps?: readonly Step[]
   readonly required?: string
   readonly seen?: string
-  /** When it became false, where that shows only later. */
+  /** When the invariant became false, if the violation is detected later. */
   readonly since?: At | undefined
   /**
-   * What tells it from other ways to break the same invariant; names and numbers in it do not count. Without it, `because`. Give one
-   * where that has something else in it that changes from run to run.
+   * Distinguishes this violation from others of the same invariant, ignoring names and numbers. Default: `because`. Set
+   * it if other parts of `because` vary between runs.
    */
   readonly reason?: string
 }
 
-/** What an invariant is given to watch a run with. */
+/** The API with which an invariant observes and checks a run. */
 export interface Watch {
-  /** Does something at each of these events, in the order of the trace. */
+  /** Calls `handle` for each event, in trace order. */
   readonly on: <A>(events: Events<A>, handle: (value: A, at: At) => void) => void
   /**
-   * Puts the invariant to the test. `always`: it is broken unless this is true. `sometimes`: it is met if this is true. The
-   * explanation is asked for only where it is broken.
+   * Exercises the invariant. An `always` invariant is violated if `holds` is false, and a `sometimes` invariant is met
+   * if it is true. `explain` is called only for a violation.
    */
   readonly check: (holds: boolean, explain?: () => string | Explanation, ...evidence: readonly At[]) => void
-  /** How near it came to being broken: the smaller, the nearer. `of` says what is counted. Reports tell the nearest. */
+  /** Records the margin to a violation, in the unit `of`. Reports show the smallest margin. */
   readonly near: (value: number, of: string, what: () => string) => void
-  /** The nodes that are healed when the faults are over. */
+  /** The nodes that are healed when the faults stop. */
   readonly core: readonly string[]
   readonly parameters: Readonly<Record<string, number>>
   /** The chosen value of each design, for an invariant whose bound depends on what the design promises. */
   readonly design: Readonly<Record<string, string>>
-  /** Milliseconds since the start. */
+  /** Milliseconds since the start of the run. */
   readonly now: () => number
 }
 
-/** What is still missing, or undefined where nothing is. */
+/** Describes what is still pending, or returns undefined if the condition is met. */
 export type Missing = () => string | Explanation | undefined
 
 export interface InvariantOptions {
-  /** Classes of faults that must stay within what the design tolerates. Without it, lost disks and wrong clocks. */
+  /** The fault classes that must stay within the design's fault budget. Default: disk damage and clock faults. */
   readonly assumes?: Invariant["assumes"]
 }
 
 export interface EventuallyOptions extends InvariantOptions {
-  /** How long after the faults it may take. Without it, as long as the run lasts. */
+  /** The deadline, measured from when the faults stop. Default: the end of the run. */
   readonly within?: Duration.Input
 }
 
@@ -86,10 +85,10 @@ const violationOf = (explained: string | Explanation, evidence: readonly At[]): 
   }
 }
 
-/** Follows a run for one invariant. */
+/** The state of one invariant during a run. */
 class Watcher {
   readonly kinds: Kind[] = []
-  /** The facts that it watches by their tags; undefined for all. */
+  /** The tags of the facts that the invariant reads, or undefined for all facts. */
   facts: readonly string[] | undefined = []
   readonly #kind: InvariantKind
   readonly #reading: TraceCursor
@@ -148,13 +147,13 @@ class Watcher {
   }
 }
 
-/** The judge of a run, from what watches it. For `eventually`, `watch` returns what says what is still missing. */
+/** Builds a checker from a watch function. For `eventually`, that function returns a `Missing`. */
 const makeChecker =
   (kind: InvariantKind, watch: (watch: Watch) => unknown, about?: Events<unknown>) =>
   (context: JudgeContext): Judge => {
     const watcher = new Watcher(kind, context)
     const { watch: given } = watcher
-    // Where nothing is checked, the events that it is about count as tests.
+    // `eventually` has no `check`, so each event in `about` counts as exercising it.
     if (about !== undefined) given.on(about, () => void watcher.tests++)
     const watching = watch(given)
     const missing = kind === "eventually" ? (watching as Missing) : undefined
@@ -177,14 +176,24 @@ const makeChecker =
     }
   }
 
-/** Holds at every instant. */
+/**
+ * A safety invariant: every `check` must be true. If the invariant throws, the run fails with a `DefinitionError`.
+ *
+ * @example
+ * always("A balance is never negative.", ({ on, check }) =>
+ *   on(facts(Balance), ({ cents }) => check(cents >= 0, () => `the balance is ${cents}`)),
+ * )
+ */
 export const always = (
   description: string,
   watch: (watch: Watch) => void,
   { assumes = ["damage", "time"] }: InvariantOptions = {},
 ): Unnamed => ({ kind: "always", description, assumes, judge: makeChecker("always", watch) })
 
-/** Happens at least once in most runs: what never happens is not put to the test. */
+/**
+ * A coverage condition: a `check` should be true at least once in most runs. It shows that the runs reach the case of
+ * interest.
+ */
 export const sometimes = (description: string, watch: (watch: Watch) => void): Unnamed => ({
   kind: "sometimes",
   description,
@@ -209,7 +218,10 @@ export const eventually = (
   judge: makeChecker("eventually", watch, about),
 })
 
-/** For how many milliseconds nothing has been wrong: no fault was in force, or none that matters. */
+/**
+ * Returns a function that gives the milliseconds since the last fault ended, or 0 during a fault. It ignores faults
+ * that `matters` rejects.
+ */
 export const undisturbed = (
   { on, now }: Omit<Watch, "check">,
   matters: (fault: Fault) => boolean = () => true,
@@ -229,20 +241,20 @@ export const undisturbed = (
   return () => (inForce.size > 0 ? 0 : now() - since)
 }
 
-// At the end
+// Final checks
 
-/** What a client does once the faults are over and everybody has been answered. */
+/** A check that a client runs after the faults have stopped and all operations have completed. */
 type FinalCheck = (
   client: Readonly<Record<string, unknown>>,
   history: readonly Returned[],
 ) => Effect.Effect<unknown, unknown, Machine>
 
-/** What a check at the end answers: why it failed, by the sentences of the invariants that are broken. */
+/** The result of the final checks: the explanation of each violation, keyed by the invariant's description. */
 export type FinalViolations = Readonly<Record<string, string>>
 
 /**
- * Asked by a client once the faults are over and every operation has ended. It is broken if the program fails with a sentence;
- * what fails otherwise, such as a lost connection, is tried again for a minute.
+ * An invariant that a client checks after the faults have stopped and all operations have completed. It is violated if
+ * `check` fails with a string. Other failures, such as a lost connection, are retried for 1 minute.
  */
 export const atEnd = <R extends Rpc.Any>(
   _: RpcGroup.RpcGroup<R>,
@@ -263,7 +275,7 @@ export const atEnd = <R extends Rpc.Any>(
   atEnd: check as unknown as FinalCheck,
 })
 
-/** Whether a call is the one with which a client checks what can only be asked in the end. */
+/** Whether a call is the one that runs the final checks. */
 export const isCheck = (call: unknown): boolean => (call as { readonly _tag?: string } | null)?._tag === "check"
 
 interface Point<A> {
@@ -271,6 +283,7 @@ interface Point<A> {
   readonly at: At
 }
 
+/** Keeps the last 3 values of a quantity, as steps for the explanation of a violation. */
 export class Course<A> {
   readonly #say: (value: A, node: string) => string
   #points: readonly Point<A>[] = []

@@ -1,4 +1,4 @@
-/** Invariants that many systems have, ready made. Each takes the events that it is about, read in its words. */
+/** A library of common invariants. Each one takes the event streams that it checks. */
 import * as Duration from "effect/Duration"
 import { Kind } from "#world"
 import { Course } from "./invariant.ts"
@@ -18,7 +18,10 @@ interface Seen<A> {
   readonly at: At
 }
 
-/** No two events contradict each other: `broken` says how a later one contradicts an earlier one, if it does. */
+/**
+ * A safety invariant over all pairs of events. `broken` returns an explanation if the later event contradicts the
+ * earlier one.
+ */
 export const never = <A>(
   description: string,
   events: Events<A>,
@@ -35,14 +38,14 @@ export const never = <A>(
     })
   })
 
-/** All who speak of a key say the same: one leader of a term, one owner of a name, one outcome of a transaction. */
+/** Agreement: all events for a key have the same value, such as one leader per term or one outcome per transaction. */
 export const agreement = <Key extends string | number, Value extends string | number | boolean | null>(
   description: string,
   events: Events<{ readonly key: Key; readonly value: Value }>,
   say: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
 ): Unnamed =>
   always(description, ({ on, check }) => {
-    /** What was said first of each key, and what was said before that of another. */
+    /** The first value of each key, with the preceding event as context for the report. */
     const first = new Map<Key, Seen<Value> & { readonly before: Step | undefined }>()
     let last: (Seen<Value> & { readonly key: Key }) | undefined
     on(events, ({ key, value }, at) => {
@@ -64,7 +67,7 @@ export const agreement = <Key extends string | number, Value extends string | nu
     })
   })
 
-/** A sum is the same whenever it is read. Pictures show it. */
+/** Conservation: every observed sum is the same, such as the total of all accounts. Views display the sum. */
 export const conserved = (description: string, sums: Events<number>): Unnamed => ({
   ...agreement(
     description,
@@ -74,7 +77,7 @@ export const conserved = (description: string, sums: Events<number>): Unnamed =>
   sum: sums,
 })
 
-/** Nothing with one name happens twice: effects, answers, numbers. */
+/** No id is emitted twice. Use it to detect duplicate effects, responses or sequence numbers. */
 export const atMostOnce = (description: string, events: Events<string | number>): Unnamed =>
   always(description, ({ on, check }) => {
     const first = new Map<string | number, At>()
@@ -89,7 +92,7 @@ export const atMostOnce = (description: string, events: Events<string | number>)
     })
   })
 
-/** What is measured stays within a limit: a queue, a backlog, a lag. */
+/** No value exceeds `limit`. Use it for a queue length, a backlog or a lag. */
 export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): Unnamed =>
   always(description, (watch) => {
     const most = limit(watch)
@@ -106,8 +109,8 @@ export const bounded = (description: string, events: Events<number>, limit: (wat
   })
 
 /**
- * Whatever begins ends once the faults are over: what was confirmed arrives, what was asked is answered. With `atMostOnce` it is
- * exactly once.
+ * Liveness: every id in `begun` appears in `ended`, at the latest after the faults stop. Together with `atMostOnce`, it
+ * checks exactly-once processing.
  */
 export const leadsTo = <Name extends string | number>(
   description: string,
@@ -140,7 +143,10 @@ export const leadsTo = <Name extends string | number>(
     options,
   )
 
-/** Once the faults are over every node shows the same: events tell what a node shows now. */
+/**
+ * Convergence: after the faults stop, all healed nodes reach the same state. Each event is the current state of its
+ * node.
+ */
 export const converges = (description: string, states: Events<string | number>, options?: EventuallyOptions): Unnamed =>
   eventually(
     description,
@@ -160,9 +166,9 @@ export const converges = (description: string, states: Events<string | number>, 
   )
 
 /**
- * Once the faults are over all goes well again: at some time nothing has been wrong for as long as `steady` says. Events tell what
- * is wrong, or false where something went well; what happened during the faults does not count. Clients ask nothing by then: take
- * what nodes do by themselves.
+ * Recovery: after the faults stop, the system runs without a problem for the duration `steady` (default: 2 s). An event
+ * is the description of a problem, or false for a success. Events during the faults are ignored. Clients make no calls
+ * after the faults stop, so use events that nodes produce on their own.
  */
 export const recovers = (
   description: string,
@@ -199,7 +205,7 @@ export const recovers = (
         since = at.time
       })
       return () => {
-        // Where nothing happens any more it was not put to the test.
+        // If there are no events at all, the invariant was not exercised.
         if (now() - since >= millis && (last === undefined || last.time > since)) return undefined
         return wrong === undefined
           ? "there is too little activity to show a recovery"

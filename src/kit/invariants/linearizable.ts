@@ -1,20 +1,25 @@
-/** Linearizability, judged while a run goes on: it is broken by the answer that no order explains any more. */
+/**
+ * The linearizability invariant. It is checked online, and fails at the first response that no linearization explains.
+ */
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { LinearizabilityMonitor, type Model, type Outcome, unknown } from "#consistency"
 import { type At, calls, type Ended, returns } from "./events.ts"
 import { always, type Unnamed, type Watch } from "./invariant.ts"
 
-/** An operation in the words of a model. */
+/** An operation as the input and output of a model. */
 export interface Modelled<Input, Output> {
   readonly input: Input
   readonly outcome: Outcome<Output>
 }
 
 /**
- * Operations seem to happen one after the other, each between its call and its return (Herlihy and Wing, 1990). Where the
- * requests are not the model's own, `read` puts an operation in its words, or leaves it out; it is asked when the operation is
- * called (its outcome is unknown then) and when it returns.
+ * Linearizability: each operation appears to take effect atomically between its call and its return (Herlihy and Wing,
+ * 1990). `read` translates an operation for the model, or returns undefined to skip it. It is called at the invocation,
+ * with an unknown outcome, and again at the return.
+ *
+ * @example
+ * invariants: { linearizable: linearizable(model, Register) }
  */
 export const linearizable = <R extends Rpc.Any, State, Input, Output>(
   model: Model<State, Input, Output>,

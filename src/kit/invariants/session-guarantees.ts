@@ -1,17 +1,14 @@
-/**
- * What clients may count on who read and write versions of keys: session guarantees (Terry et al., 1994) and bounded staleness,
- * judged by what they were answered.
- */
+/** Session guarantees (Terry et al., 1994) and bounded staleness, checked on the responses that clients receive. */
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { Kind } from "#world"
 import { type At, calls, type Events, everything, merge } from "./events.ts"
 import { always, type Unnamed, type Watch } from "./invariant.ts"
 
-/** A number that orders the versions of a key, or several of which the first counts most: an epoch and a position. */
+/** The version of a key: a number, or a tuple that is compared lexicographically, such as `[epoch, lsn]`. */
 export type Position = number | readonly number[]
 
-/** What an answer says of a key: which version was written, then which was read. */
+/** The versions of a key that one operation wrote and read. If it did both, the write counts as first. */
 export interface Access {
   readonly key: string | number
   readonly wrote?: Position | undefined
@@ -32,7 +29,9 @@ const isOlder = (a: Position, b: Position): boolean => {
 
 const formatVersion = (version: Position): string => [version].flat().join("/")
 
-/** A client never reads a key older than what it remembers of it. */
+/**
+ * Checks that a client never reads a version older than the newest one that it wrote or read, as `remembers` selects.
+ */
 const sessionGuarantee = (description: string, accesses: Events<Access>, remembers: "wrote" | "read"): Unnamed =>
   always(description, ({ on, check }) => {
     const latest = new Map<string, VersionAt>()
@@ -62,30 +61,34 @@ const sessionGuarantee = (description: string, accesses: Events<Access>, remembe
     })
   })
 
+/** Read-your-writes: a client never reads a version of a key older than its own acknowledged write. */
 export const readYourWrites = (accesses: Events<Access>): Unnamed =>
   sessionGuarantee("A client never reads a version of a key older than its own acknowledged write.", accesses, "wrote")
 
+/** Monotonic reads: a client never reads a version of a key older than one that it has already read. */
 export const monotonicReads = (accesses: Events<Access>): Unnamed =>
   sessionGuarantee("A client never reads a version of a key older than one that it has already read.", accesses, "read")
 
-/** What a client has read, and how long it had been out of date. */
+/** A read and its staleness. */
 export interface Staleness {
   readonly key: Access["key"]
   readonly read: Position
-  /** For how long a newer version had been acknowledged when the client asked, in milliseconds; 0 where there was none. */
+  /**
+   * How long before the read began a newer version was acknowledged, in milliseconds. It is 0 if the read was fresh.
+   */
   readonly age: number
   readonly asked: At
-  /** The first of those. */
+  /** The earliest acknowledged write that the read missed. */
   readonly missed: VersionAt | undefined
 }
 
-/** When each client last asked, and the writes of each key that were acknowledged. */
+/** The latest call of each client, and the acknowledged writes of each key. */
 interface Acknowledged {
   readonly asked: Map<string, At>
   readonly writes: Map<Access["key"], readonly VersionAt[]>
 }
 
-/** Each read, and how long it had been out of date. */
+/** Emits each read with its staleness (`age`), in milliseconds. */
 export const staleness = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   accesses: Events<Access>,
@@ -110,7 +113,9 @@ export const staleness = <R extends Rpc.Any>(
     },
   )
 
-/** A read shows every write that was acknowledged so many milliseconds before it began, or a later one. */
+/**
+ * Bounded staleness: a read reflects every write that was acknowledged more than `limit` milliseconds before it began.
+ */
 export const boundedStaleness = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   accesses: Events<Access>,

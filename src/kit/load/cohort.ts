@@ -1,6 +1,6 @@
 /**
- * Cohorts: all requests that arrive within a slice of time, as one message. Thousands of requests a second cost no more than a
- * few, and wait in the same queues as traced requests, which alone carry data.
+ * Cohorts: all requests of one time slice, sent as a single message, which makes thousands of requests per second cheap
+ * to simulate. They share queues with traced requests, but carry no data.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -12,41 +12,50 @@ import { count, Histogram } from "./histogram.ts"
 import type { Station } from "./station.ts"
 import { below } from "#world"
 
-/** A number from 0 to 1. */
+/**
+ * Maps a hash to a number in [0, 1). Bulk load uses hashes because Effect's `Random` costs more than serving a request.
+ */
 export const chanceOf = (hash: number): number => (hash >>> 0) / 2 ** 32
 
-/** A whole number that is this on average. */
+/** Rounds up or down at random, so that the expected value is `average`. */
 export const wholeOf = (average: number, hash: number): number =>
   Math.floor(average + below(hash, 1_000_000) / 1_000_000)
 
+/** A batch of the requests that arrive within one time slice. */
 export const Cohort = Schema.Struct({
-  /** How many requests they are. */
+  /** The number of requests. */
   size: Schema.Int,
-  /** They arrive evenly within so many milliseconds. */
+  /** The requests arrive evenly over this many milliseconds. */
   slice: Schema.Finite,
-  /** For how many milliseconds their clients wait. */
+  /** The clients' timeout, in milliseconds. */
   timeout: Schema.Int,
 })
 export type Cohort = typeof Cohort.Type
 
-/** How many were served while their clients still waited, and how long those took. */
+/**
+ * The result of a cohort: how many requests were served before their timeout, and a histogram of their latencies in
+ * milliseconds.
+ */
 export const Served = Schema.Struct({ inTime: Schema.Int, took: Histogram })
 export type Served = typeof Served.Type
 
-/** What a server under load answers. */
+/** The RPC group of a server that accepts cohorts. */
 export const Cohorts = RpcGroup.make(Rpc.make("cohort", { payload: Cohort, success: Served }))
 
 /** One request of a cohort. */
 export interface Request {
-  /** When it comes, in milliseconds of the node's steady clock. */
+  /** The arrival time, in milliseconds on the node's monotonic clock. */
   readonly at: number
-  /** Drawn for it alone, from 0 to 1. */
+  /** A random number from 0 to 1, drawn for this request. */
   readonly chance: number
-  /** It is served, and answered. */
+  /** Marks the request as served at the given time. */
   readonly served: (at: number) => void
 }
 
-/** Sends each request of a cohort on its way through stations, and says how they fared once no client waits any more. */
+/**
+ * Serves a cohort: calls `send` for each request, waits until the last one has timed out, and returns the `Served`
+ * result.
+ */
 export const crowd = Effect.fnUntraced(function* (
   { group: { now, advance } }: Station,
   { size, slice, timeout }: Cohort,

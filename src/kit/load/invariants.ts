@@ -1,4 +1,4 @@
-/** What must hold of a system under load, and what is measured of it. */
+/** Invariants and metrics for a system under load. */
 import type { At, Events } from "../invariants/events.ts"
 import { recovers } from "../invariants/library.ts"
 import { always, type Unnamed } from "../invariants/invariant.ts"
@@ -6,7 +6,7 @@ import { type Figures, latest } from "../view/metrics.ts"
 import { add, percentile } from "./histogram.ts"
 import { answered, attempts } from "./users.ts"
 
-/** Events as what they add up to within so many milliseconds. */
+/** Sums the named fields over a sliding window of `millis` milliseconds. */
 const rolling = <Name extends string>(
   events: Events<Readonly<Record<Name, number>>>,
   names: readonly Name[],
@@ -29,11 +29,15 @@ const rolling = <Name extends string>(
 const zero = <Name extends string>(names: readonly Name[]) =>
   Object.fromEntries(names.map((name) => [name, 0])) as Record<Name, number>
 
-/** From this share of answers in time on, a second is a good one. */
+/** The fraction of requests that must succeed in time for a second to count as healthy. */
 const minSuccessRatio = 0.9
 
 const lastSecond = rolling(answered, ["first", "inTime"], 1000)
 
+/**
+ * Detects metastable failure: within 20 s after the faults stop, at least 90 % of the requests from `users` must
+ * succeed in time.
+ */
 export const recoversUnderLoad: Unnamed = recovers(
   "Within 20 s after the faults end, at least 90 % of requests succeed in time again.",
   lastSecond.map(
@@ -43,6 +47,7 @@ export const recoversUnderLoad: Unnamed = recovers(
   { within: "20 seconds" },
 )
 
+/** Detects retry storms: in any 10 s, the retries of `users` must be at most 20 % of first attempts. */
 export const retriesStayWithinBudget: Unnamed = always(
   "In any 10 s, retries are at most 20 % of first attempts.",
   ({ on, check }) =>
@@ -51,7 +56,7 @@ export const retriesStayWithinBudget: Unnamed = always(
     ),
 )
 
-/** All answers so far. */
+/** Running totals of all responses. */
 const total = answered.mapAccum(
   () => ({ first: 0, inTime: 0, took: [] as number[] }),
   (all, { first, inTime, took }) => {
@@ -61,7 +66,7 @@ const total = answered.mapAccum(
     return [all, [all]]
   },
 )
-/** The most attempts in any second so far. */
+/** The peak number of attempts per second so far. */
 const peakAttempts = rolling(attempts, ["first", "again"], 1000).mapAccum(
   () => 0,
   (most, { first, again }) => {
@@ -71,7 +76,10 @@ const peakAttempts = rolling(attempts, ["first", "again"], 1000).mapAccum(
 )
 const inSeconds = (millis: number): number => Math.round(millis / 100) / 10
 
-/** Figures of users that ask in cohorts. */
+/**
+ * The metrics of the load from `users`: requests, retries, peak rate, success rate (%), latency (ms) and recovery time
+ * (s).
+ */
 export const loadFigures: Figures = {
   requests: attempts.map(({ first }) => first),
   retries: attempts.map(({ again }) => again),

@@ -1,74 +1,79 @@
 /**
- * A station: some workers and one first-in-first-out queue. The first free worker takes the next request.
+ * A queueing station: a pool of workers with one FIFO queue. Times are in milliseconds.
  *
- * Nobody knows how fast a node will be when a request's turn comes, so a station does not look ahead: it has a clock of its own,
- * which runs as fast as its workers do. Instants are in milliseconds.
+ * A node's speed can change at any time, so a station does not compute completion times in advance. It has a work
+ * clock, which runs at the current speed of its workers.
  */
 import { type Callback, Timeline } from "#world"
 
+/** The capacity, queue timeout and speed of a station. */
 export interface StationOptions {
-  /** How many workers it has: how many requests are served at a time. */
+  /** The number of requests that are served concurrently. */
   readonly workers: number
-  /** For how many milliseconds a request waits for a worker before it gives up. Without it, for ever. */
+  /** The queue timeout, in milliseconds. Default: none. */
   readonly patience?: number
-  /** How fast its workers are just now: 1 is full speed, and 0 stands still. Without it, as fast as the node's processor. */
+  /** The current speed of the workers, from 0 (stopped) to 1 (full speed). Default: the speed of the node's CPU. */
   readonly speed?: () => number
 }
 
 /** A request at a station. */
 export interface Visit {
-  /** When it comes. It may be said in advance. */
+  /** The arrival time, which may be in the future. */
   readonly at: number
-  /** For how many milliseconds a worker is at it at full speed. Without it, until somebody calls `leave`. */
+  /**
+   * The service time at full speed, in milliseconds. If undefined, the request holds its worker until `leave` is
+   * called.
+   */
   readonly work?: number | undefined
   readonly begins?: (at: number) => void
   readonly ends?: (at: number) => void
-  /** It has waited for too long, and leaves without having been served. */
+  /** Called when the request times out in the queue. */
   readonly givesUp?: (at: number) => void
 }
 
-/** Nobody is called when work ends: the station looks. */
+/** Jobs need no callback, because the station polls its timeline. */
 const noCallback: Callback = { run: () => {} }
 
-/** So many served requests stay in front of the queue before it is made anew. */
+/** The number of dequeued requests after which the queue's array may be compacted. */
 const compactionThreshold = 1000
 
-/** Stations that a request may pass through: time passes for all of them together. */
+/** Stations that share a clock, so that a request can pass from one to another. */
 export interface StationGroup {
-  /** Milliseconds since whenever. */
+  /** The current time in milliseconds, from an arbitrary origin. */
   readonly now: () => number
-  /** Up to when all has happened. */
+  /** The time up to which events have been processed. */
   at: number
-  /** Time passes at least every so many milliseconds, whether anybody comes or not. */
+  /** The maximum interval between calls of `advance`, in milliseconds. */
   readonly beat: number
-  /** Lets all happen that happens up to now. */
+  /** Processes all events up to the current time. */
   readonly advance: () => void
 }
 
+/** A pool of workers with a FIFO queue. Create one with `stations`, and use it with `work` or `hold`. */
 export class Station {
-  /** It may change: whoever is at a request then serves it to its end. */
+  /** The number of workers. If it is reduced, requests in service still complete. */
   workers: number
   readonly group: StationGroup
   busy = 0
   readonly #patience: number
   readonly #speedNow: () => number
-  /** As it was when time passed last. */
+  /** The speed at the last update. */
   #speed = 1
-  /** Up to when time has passed here, and how much a worker could have done until then. */
+  /** The station's time, and its work clock: how much work one worker could have done by then. */
   #now = 0
   #clock = 0
-  /** Since somebody last asked how busy it is: when that was, and the time that workers have worked since. */
+  /** The time of the last `usage` call, and the total work time since. */
   #asked = 0
   #worked = 0
-  /** Since somebody last asked for the peak. */
+  /** The peak of busy workers and the longest wait since the last `peak` call. */
   #most = 0
   #waited = 0
-  /** Whom it serves, until when by its own clock. */
+  /** The requests in service, ordered by completion time on the work clock. */
   readonly #jobs = new Timeline()
   #queue: Visit[] = []
   #first = 0
   #nextEnd = 0
-  /** When something happens next, if nobody joins or leaves. */
+  /** The time of the next event, unless a request joins or leaves first. */
   next = 0
 
   constructor({ workers, patience = Number.POSITIVE_INFINITY, speed = () => 1 }: StationOptions, group: StationGroup) {
@@ -79,8 +84,8 @@ export class Station {
   }
 
   /**
-   * The share of its workers that have worked since somebody last asked, from 0 to 1: who waits for another station holds a worker, and no
-   * processor.
+   * The utilization since the last call, from 0 to 1. A worker that is blocked on another station uses no CPU and does
+   * not count.
    */
   usage(): number {
     this.group.advance()
@@ -92,8 +97,8 @@ export class Station {
   }
 
   /**
-   * Since somebody last asked: how many workers were busy at most at a time, and how long a request that a worker began with had waited at
-   * most, in milliseconds.
+   * The peak number of busy workers, and the longest queue time of a served request in milliseconds, since the last
+   * call.
    */
   peak(): { readonly busy: number; readonly waited: number } {
     const peak = { busy: this.#most, waited: this.#waited }
@@ -102,7 +107,7 @@ export class Station {
     return peak
   }
 
-  /** How many have come and wait for a worker. */
+  /** The number of requests that have arrived and are waiting for a worker. */
   get waiting(): number {
     let behind = this.#queue.length
     while (behind > this.#first && (this.#queue[behind - 1] as Visit).at > this.#now) behind--
@@ -110,17 +115,17 @@ export class Station {
   }
 
   join(visit: Visit): void {
-    // A cohort says in advance who comes when; who comes before is served before.
+    // A cohort announces future arrivals, so the queue is sorted by arrival time.
     const place = this.#placeOf(visit)
     const isFirst = place === this.#first
-    // Most have not far to go: nobody waits, and a worker is free.
+    // Fast path: the queue is empty and a worker is free.
     if (isFirst && visit.at === this.group.at && this.busy < this.workers) this.#serve(visit, visit.at)
     else if (place === this.#queue.length) this.#queue.push(visit)
     else this.#queue.splice(place, 0, visit)
     if (isFirst) this.plan()
   }
 
-  /** Behind those that come before it, or at the same time. */
+  /** The queue position after all requests that arrive no later, found by binary search. */
   #placeOf({ at }: Visit): number {
     let [from, to] = [this.#first, this.#queue.length]
     if (from === to || (this.#queue[to - 1] as Visit).at <= at) return to
@@ -132,14 +137,14 @@ export class Station {
     return from
   }
 
-  /** Frees a worker who was at a request without an end of its own. */
+  /** Releases a worker that a request without a service time was holding. */
   leave(at: number): void {
     this.advanceTo(at)
     this.busy--
     this.plan()
   }
 
-  /** Lets time pass in which nothing begins or ends. */
+  /** Advances the clocks over an interval without events. */
   advanceTo(until: number): void {
     if (until <= this.#now) return
     this.#clock += (until - this.#now) * this.#speed
@@ -147,18 +152,18 @@ export class Station {
     this.#now = until
   }
 
-  /** Lets time pass in which nobody works: the node was frozen. */
+  /** Skips an interval in which the node was paused and did no work. */
   freeze(until: number): void {
     this.#now = Math.max(this.#now, until)
   }
 
-  /** Looks how fast workers are from now on. */
+  /** Samples the current speed of the workers. */
   updateSpeed(): void {
     this.#speed = this.#speedNow()
     this.plan()
   }
 
-  /** Finds out when something happens next. */
+  /** Computes the time of the next event. */
   plan(): void {
     const job = this.#jobs.peek()
     const isIdle = job === undefined || this.#speed === 0
@@ -166,12 +171,12 @@ export class Station {
     this.next = this.#nextEnd
     const visit = this.#queue[this.#first]
     if (visit === undefined) return
-    // The first in the queue begins, or gives up.
+    // When the head of the queue starts or times out.
     const turn = Math.max(this.#now, this.busy < this.workers ? visit.at : visit.at + this.#patience)
     if (turn < this.next) this.next = turn
   }
 
-  /** Lets it happen; `at` is what `next` has just said. */
+  /** Processes the next event. `at` must equal `next`. */
   step(at: number): void {
     if (at === this.#nextEnd) this.#end(at)
     else this.#begin(at)
@@ -194,7 +199,7 @@ export class Station {
       this.#queue = this.#queue.slice(this.#first)
       this.#first = 0
     }
-    // After a pause there may be a free worker for somebody who has left long ago.
+    // After a pause, a worker may be free for a request that has long since timed out.
     if (this.busy < this.workers && at - visit.at <= this.#patience) this.#serve(visit, at)
     else visit.givesUp?.(at)
   }

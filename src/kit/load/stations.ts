@@ -1,4 +1,4 @@
-/** The stations of a node: where requests wait for workers, thousands of cohorts and a few traced ones in the same queues. */
+/** The Effect API for a node's queueing stations, which cohorts and traced requests share. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Facts, Processor } from "#world"
@@ -7,12 +7,12 @@ import { Refused } from "../rpc/errors.ts"
 import { stateEmitter } from "../view/state.ts"
 import { type StationGroup, Station, type StationOptions } from "./station.ts"
 
-/** Time passes at stations at least so often, in milliseconds, whether anybody comes or not, unless they say otherwise. */
+/** The default interval at which stations are advanced, in milliseconds. */
 const defaultBeat = 50
-/** How often a traced request looks whether a worker is free whom somebody else keeps, in milliseconds. */
+/** How often a traced request polls for a worker that another request holds, in milliseconds. */
 const pollInterval = 10
 
-/** Stations for which time passes together, by a clock in milliseconds. */
+/** Creates stations that share the clock `now`, in milliseconds. */
 export const grouped = (
   now: () => number,
   options: readonly StationOptions[],
@@ -22,7 +22,7 @@ export const grouped = (
   const advance = () => {
     const until = now()
     for (const station of stations) {
-      // A node that was paused has done nothing meanwhile.
+      // A long gap means that the node was paused and did no work.
       if (until - before > 2 * beat) station.freeze(until)
       station.updateSpeed()
     }
@@ -47,7 +47,7 @@ export const grouped = (
   return stations
 }
 
-/** How busy stations are, in words. */
+/** Formats the busy workers and the queue length of each station. */
 const formatUsage = (stations: Readonly<Record<string, Station>>): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(stations).map(([name, { busy, workers, waiting }]) => [
@@ -57,8 +57,12 @@ const formatUsage = (stations: Readonly<Record<string, Station>>): Readonly<Reco
   )
 
 /**
- * Opens a node's stations, by name, for as long as it lives. Their workers are as fast as its processor, unless they say
- * otherwise. A longer `beat` (ms) costs less where a run lasts minutes: they notice that much later how fast they are.
+ * Creates named stations for the lifetime of a node. By default, workers run at the speed of the node's CPU. A longer
+ * `beat` (default: 50 ms) makes long runs cheaper, but delays the reaction to speed changes.
+ *
+ * @example
+ * const { cpu } = yield* stations({ cpu: { workers: 4 } })
+ * yield* work(cpu, 20)
  */
 export const stations = Effect.fnUntraced(function* <const Options extends Readonly<Record<string, StationOptions>>>(
   options: Options,
@@ -73,7 +77,7 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
     Object.values(options).map((each) => ({ speed, ...each })),
     beat,
   )
-  // Those with a speed of their own stand for work that is done elsewhere.
+  // A station with its own speed models remote work, so it does not count as CPU usage.
   usage.push(...all.flatMap((station, nth) => (Object.values(options)[nth]?.speed ? [] : () => station.usage())))
   const byName = Object.fromEntries(all.map((station, nth) => [names[nth], station]))
   let before = ""
@@ -88,7 +92,10 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
   return byName as { readonly [Name in keyof Options]: Station }
 })
 
-/** Waits at a station until `look` says that it is over; a request that has waited for too long is refused. */
+/**
+ * Waits until a request is served, or has acquired a worker if `work` is undefined. Fails with `Refused` on a queue
+ * timeout.
+ */
 const visit = Effect.fnUntraced(function* (station: Station, work: number | undefined) {
   const { now, advance, beat } = station.group
   let state: "waits" | "served" | "gave up" = "waits"
@@ -103,24 +110,27 @@ const visit = Effect.fnUntraced(function* (station: Station, work: number | unde
     },
   })
   for (advance(); state === "waits"; advance()) {
-    // When a worker is done is known in advance, unless he becomes slower or faster.
+    // The next event time is exact unless the speed changes, so sleep for at most one beat.
     const next = Math.min(beat, Math.ceil(station.next - now()))
     yield* Effect.sleep(work === undefined ? pollInterval : next)
   }
   if (state === "gave up") return yield* new Refused({ reason: "busy" })
 })
 
-/** A traced request waits for a worker, who is at it for so many milliseconds at full speed. */
+/**
+ * Waits for a worker and occupies it for `millis` milliseconds at full speed. Fails with `Refused` on a queue timeout.
+ */
 export const work = (station: Station, millis: number): Effect.Effect<void, Refused> =>
   Effect.uninterruptible(visit(station, millis))
 
-/** A traced request waits for a worker, and keeps it until somebody calls `leave`. */
+/** Acquires a worker until `leave` is called. Fails with `Refused` on a queue timeout. */
 export const enter = (station: Station): Effect.Effect<void, Refused> =>
   Effect.uninterruptible(visit(station, undefined))
 
+/** Releases the worker that `enter` acquired. */
 export const leave = (station: Station): Effect.Effect<void> => Effect.sync(() => station.leave(station.group.now()))
 
-/** A traced request waits for a worker, and keeps it while it does something. */
+/** Holds a worker while `use` runs. Fails with `Refused` on a queue timeout. */
 export const hold = <A, E, R>(station: Station, use: Effect.Effect<A, E, R>): Effect.Effect<A, E | Refused, R> =>
   Effect.acquireUseRelease(
     enter(station),

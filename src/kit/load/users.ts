@@ -1,4 +1,4 @@
-/** Many users at once: they ask in cohorts, and some ask again if they are not answered in time. */
+/** An open-loop load generator: users send requests in cohorts, and retry according to a policy. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Schema from "effect/Schema"
@@ -10,15 +10,18 @@ import type { Cohort, Served } from "./cohort.ts"
 import { Histogram } from "./histogram.ts"
 
 /**
- * What a client does that is not answered in time: it asks again three times at once, or ever later and at random (`backoff`);
- * only while retries are at most a tenth of first attempts (`budget`); or it asks nobody for a second after twenty failures in a row,
- * and then sends one request ahead: if that is answered in time it goes on, and else it waits for another second (`circuit-breaker`).
+ * The retry policy after a timeout, with at most 3 retries per request.
+ *
+ * - `immediate`: retry at once.
+ * - `backoff`: exponential backoff with jitter.
+ * - `budget`: retry only while retries are at most 10 % of first attempts.
+ * - `circuit-breaker`: after 20 consecutive failures, stop for 1 s, then send one probe. Resume if it succeeds.
  */
 export type Retry = "never" | "immediate" | "backoff" | "budget" | "circuit-breaker"
 
 const Attempts = Schema.TaggedStruct("Attempts", { first: Schema.Int, again: Schema.Int })
 const isAttempts = Schema.is(Attempts)
-/** How requests fared. Whoever records it is measured, judged and shown like `users`. */
+/** The results of one slice. Any node may record this fact to get the metrics, invariants and views of `users`. */
 export const Answered = Schema.TaggedStruct("Answered", {
   first: Schema.Int,
   again: Schema.Int,
@@ -27,37 +30,37 @@ export const Answered = Schema.TaggedStruct("Answered", {
 })
 export type Answered = typeof Answered.Type
 
-/** What users ask in a slice, for the first time and again. */
+/** The number of first attempts and of retries (`again`) in each slice. */
 export const attempts: Events<typeof Attempts.Type> = facts(Attempts)
-/** How many of them were answered in time, and how long those took. */
+/** The results of each slice: how many requests succeeded in time, and their latencies in milliseconds. */
 export const answered: Events<Answered> = facts(Answered)
 export const isAnswered = Schema.is(Answered)
 
-/** What users recorded, in words; undefined for all else. */
+/** Formats a fact that `users` records. Returns undefined for any other value. */
 export const formatLoadFact = (fact: unknown): string | undefined => {
   if (isAnswered(fact)) return `${fact.inTime} of ${fact.first + fact.again} answered in time`
   return isAttempts(fact) ? `${fact.first} requests, ${fact.again} retries` : undefined
 }
 
 export interface UsersOptions<R> {
-  /** How many requests a second come for the first time, at a time in milliseconds since the start. */
+  /** First attempts per second: a constant, or a function of the node's monotonic clock in milliseconds. */
   readonly rate: number | ((millis: number) => number)
   readonly retry: Retry
-  /** Asks a server, or several. */
+  /** Sends a cohort to one or more servers. */
   readonly ask: (cohort: Cohort) => Effect.Effect<Served, unknown, R>
-  /** How many milliseconds a cohort is long. Without it, 50. */
+  /** The duration of a cohort, in milliseconds. Default: 50. */
   readonly slice?: number
-  /** For how many milliseconds a client waits for an answer. Without it, 1000. */
+  /** The request timeout, in milliseconds. Default: 1000. */
   readonly timeout?: number
 }
 
 const maxRetries = 3
 const budgetShare = 0.1
-/** After so many failures in a row a circuit breaker opens, and so many milliseconds later it is half-open: a single request may go. */
+/** The circuit breaker opens after this many consecutive failures. It becomes half-open after `breakerOpenMillis`. */
 const breakerThreshold = 20
 const breakerOpenMillis = 1000
 
-/** Retries that wait for their slice: how many of each slice have so many attempts behind them. */
+/** Scheduled retries, counted by slice and by the number of earlier attempts. */
 class RetrySchedule {
   readonly #due = new Map<number, number[]>()
 
@@ -75,7 +78,12 @@ class RetrySchedule {
   }
 }
 
-/** So many users a second. It never ends. */
+/**
+ * Generates `rate` requests per second, forever. A cohort for which `ask` fails counts as timed out.
+ *
+ * @example
+ * users({ rate: 1000, retry: "backoff", ask: client(Cohorts, "server", { timeout: "2 seconds" }).cohort })
+ */
 export const users = Effect.fnUntraced(function* <R>({
   rate,
   retry,
@@ -87,7 +95,7 @@ export const users = Effect.fnUntraced(function* <R>({
   const seed = yield* Random.nextInt
   const planned = new RetrySchedule()
   let [nth, drawn, budget, failures] = [0, 0, 0, 0]
-  /** When an open circuit breaker lets a request go; 0 while it is closed. */
+  /** When the open circuit breaker sends its next probe. It is 0 while the breaker is closed. */
   let probesAt = 0
   const die = () => join(seed, drawn++)
   const whole = (average: number) => wholeOf(average, die())
@@ -105,7 +113,7 @@ export const users = Effect.fnUntraced(function* <R>({
     const due = planned.take(nth)
     const isOpen = probesAt > 0
     const isProbe = isOpen && first > 0 && now() >= probesAt
-    // The others are refused until it is known how that one fared, which a cohort tells when its clients wait no more.
+    // Reject other requests until the probe's result is known, which is after its timeout.
     if (isProbe) probesAt = Number.POSITIVE_INFINITY
     const asked = isProbe ? [1] : isOpen ? [] : [first, ...due]
     const size = asked.reduce<number>((sum, each = 0) => sum + each, 0)
@@ -120,7 +128,7 @@ export const users = Effect.fnUntraced(function* <R>({
     if (isProbe && inTime > 0) probesAt = 0
     else if (isProbe || opens) probesAt = now() + breakerOpenMillis
     if (retry === "never") return
-    // Those that failed are a fair sample of those that were sent.
+    // Spread the failures proportionally over first attempts and retries.
     for (const [tried, each = 0] of asked.slice(0, maxRetries).entries()) {
       if (each > 0) plan(whole((each * (size - inTime)) / size), tried)
     }

@@ -1,4 +1,7 @@
-/** How a node or a client asks: an `RpcGroup` as functions, one for each request, of one node or of whoever leads. */
+/**
+ * The RPC client: one function for each request of an `RpcGroup`, with timeouts, retries, leader discovery and quorum
+ * calls.
+ */
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -11,36 +14,37 @@ import { monotonicClock } from "../clock.ts"
 import { NotLeader } from "./errors.ts"
 import { isFailed, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
-/** Another node, by what it answers. */
+/** A typed RPC client. A call fails with the request's declared error, or with `CallTimeout`. */
 export type Client<R extends Rpc.Any, Handled = never> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.PayloadConstructor<Request>,
   ) => Effect.Effect<Rpc.Success<Request>, Exclude<Rpc.Error<Request>, Handled> | CallTimeout, Network>
 }
 
-/** The same, where nobody waits for an answer. */
+/** A client for one-way messages, which get no response. */
 export type Notifier<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.PayloadConstructor<Request>,
   ) => Effect.Effect<void, never, Network>
 }
 
+/** The timeout, retry and ordering options of `client`. A plain number is a duration in milliseconds. */
 export interface ClientOptions {
-  /** How long one attempt waits for its answer. Without it, 200 ms. */
+  /** The timeout of one attempt. Default: 200 ms. */
   readonly timeout?: Duration.Input
-  /** For how long what got no answer is asked again. Without it, it is not; of several nodes, each is asked twice. */
+  /** How long to keep retrying. Default: no retry for one node, and 2 timeouts per node for several. */
   readonly deadline?: Duration.Input
   /**
-   * Whether requests arrive in the order in which they are asked, and answers in that in which they are given, as on a TCP connection:
-   * what is lost is sent again, and what comes after it waits. Without it, messages may overtake each other.
+   * Whether requests and responses are delivered in FIFO order, as over TCP: a lost message is retransmitted, and later
+   * ones wait for it. Default: messages may be reordered.
    */
   readonly ordered?: boolean
 }
 
-/** Between two attempts, in milliseconds. */
+/** The delay between attempts, in milliseconds. */
 const retryDelay = 25
 
-/** The nodes that may answer, and for each who asks, the one that it last heard to lead. */
+/** The nodes that a client may call, and the one that each caller believes to be the leader. */
 class Targets {
   readonly #nodes: readonly string[]
 
@@ -52,17 +56,19 @@ class Targets {
     return this.#nodes.length > 1
   }
 
-  /** Whom to ask next. Whoever asks remembers it: a client is made once, and used by many nodes in many runs. */
+  /**
+   * The node to call next. It is stored in the caller's memory, because many nodes and runs share one client object.
+   */
   of({ memory }: Network["Service"]): string {
     return (memory.get(this) as string | undefined) ?? (this.#nodes[0] as string)
   }
 
-  /** Turns to another one after an attempt that failed. Says whether that, or the same one again, may help. */
+  /** Selects the next node after a failed attempt. Returns whether a retry may succeed. */
   failOver(network: Network["Service"], asked: string, error: unknown): boolean {
     if (!this.areSeveral) return error instanceof CallTimeout
     if (!(error instanceof CallTimeout || error instanceof NotLeader)) return false
     const leader = error instanceof NotLeader && error.leader !== asked ? error.leader : null
-    // Another request that failed there may have turned already: to turn once for each would pass over nodes.
+    // A concurrent request may have failed over already. Advancing once per failure would skip nodes.
     if (leader !== null || this.of(network) === asked) network.memory.set(this, leader ?? this.#after(asked))
     return true
   }
@@ -73,14 +79,14 @@ class Targets {
 }
 
 interface CallPolicy {
-  /** How long one attempt waits, in milliseconds. */
+  /** The timeout of one attempt, in milliseconds. */
   readonly timeout: number
-  /** For how long it is tried again; 0 for once. */
+  /** How long to keep retrying, in milliseconds. 0 means a single attempt. */
   readonly lasts: number
   readonly ordered: boolean
 }
 
-/** Asks for one request of a group. Nothing but the effect itself is made for a request that is answered. */
+/** Sends one kind of request. It is a class so that a successful call allocates little besides its Effect. */
 class Request {
   readonly #tag: string
   readonly #wires: RpcCodecs
@@ -94,9 +100,9 @@ class Request {
     this.#patience = patience
   }
 
-  /** `until` is when patience ends by this node's steady clock; nobody knows before the first attempt has failed. */
+  /** `until` is the retry deadline on the node's monotonic clock. It is set after the first attempt fails. */
   ask(payload: unknown, until?: number): Effect.Effect<unknown, unknown, Network> {
-    // At once: what does not fit is the mistake of the line that asks.
+    // Encode eagerly, so that the stack trace of an invalid payload points at the caller.
     const asked: RequestMessage =
       payload === undefined ? { _tag: this.#tag } : { _tag: this.#tag, payload: this.#wires.payload.out(payload) }
     return Effect.callback((resume) => {
@@ -117,7 +123,7 @@ class Request {
     return Exit.succeed(success.in(answer))
   }
 
-  /** Tries again after an attempt that failed, where that may help and there is time. */
+  /** Retries a failed attempt if the error is retryable and the deadline has not passed. */
   #again(
     ended: Exit.Failure<unknown, unknown>,
     network: Network["Service"],
@@ -136,7 +142,7 @@ class Request {
   }
 }
 
-/** Tells a node what a group defines, and waits for no answer: whether it arrives, nobody says. */
+/** Creates a client that sends one-way messages to a node. The sender does not learn whether they arrive. */
 export const notify = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>, node: string): Notifier<R> =>
   Object.fromEntries(
     [...rpcCodecsOf(group)].map(([tag, { payload: wire }]) => [
@@ -149,8 +155,13 @@ export const notify = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>, node: str
   ) as unknown as Notifier<R>
 
 /**
- * Asks a node what a group defines. Of several nodes it finds the one that leads: it tries the next where nobody answers, and
- * follows `NotLeader`. A request that was sent twice may be carried out twice.
+ * Creates an RPC client for one node or a cluster. With several nodes it finds the leader: it tries the next node after
+ * a timeout, and follows `NotLeader` redirects. A retried request may be executed twice.
+ *
+ * A call fails with `CallTimeout` if no response arrives in time. It throws if the payload does not match its Schema.
+ *
+ * @example
+ * client: ({ nodes }) => client(Register, nodes.replica, { timeout: "100 millis", deadline: "1 second" })
  */
 export const client: {
   <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>, node: string | undefined, options?: ClientOptions): Client<R>
@@ -178,8 +189,9 @@ export const client: {
 }
 
 /**
- * Does several things at once and returns what the first majority of them answers; fails as soon as there can be none. The others
- * are interrupted then, as in a race: what they have sent arrives all the same, but is not sent again.
+ * Runs effects concurrently and returns the results of the first majority (a quorum) that succeeds. Fails with the last
+ * error as soon as a majority is impossible. The remaining effects are interrupted: their requests may still arrive,
+ * but are not retried.
  */
 export const majority = <A, E, R>(all: readonly Effect.Effect<A, E, R>[]): Effect.Effect<readonly A[], E, R> =>
   Effect.callback<readonly A[], E, R>((resume) => {

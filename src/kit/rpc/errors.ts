@@ -1,11 +1,11 @@
-/** The typed errors that the kit itself knows: each decides how an operation ends, or whom a client asks next. */
+/** The typed RPC errors that the kit interprets. They determine the outcome of an operation, or redirect the client. */
 import * as Schema from "effect/Schema"
 
-/** This node does not lead and has not carried out the request; `leader` is who does, as far as it knows. */
+/** The node is not the leader and did not execute the request. `leader` is the leader that it knows of, if any. */
 export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", { leader: Schema.NullOr(Schema.String) }) {}
 
-/** It did not happen and never will. */
+/** A definite failure: the operation did not take effect and never will. */
 export class Refused extends Schema.TaggedError<Refused>()("Refused", { reason: Schema.String }) {}
 
-/** Nobody can say whether it happened. */
+/** An indeterminate failure: the operation may or may not have taken effect. */
 export class Unknown extends Schema.TaggedError<Unknown>()("Unknown", { reason: Schema.String }) {}

@@ -1,6 +1,6 @@
-/** HTTP and TCP as nodes speak them: requests, responses and what goes over a connection as plain data, which a trace can tell. */
+/** The messages of simulated HTTP and TCP as plain data, and their formatting for traces. */
 
-/** Text where the bytes are UTF-8. */
+/** A string if the bytes are valid UTF-8, and base64 otherwise. */
 export type Body = string | { readonly base64: string }
 
 interface Message {
@@ -10,12 +10,12 @@ interface Message {
 
 export interface HttpRequest extends Message {
   readonly _tag: "~request"
-  /** Names it among all requests. */
+  /** Unique among all requests. */
   readonly id: string
   readonly port: number
   /** The method and the path, as in `GET /accounts?of=ann`. */
   readonly line: string
-  /** The server's name for the connection over which the body comes bit by bit. */
+  /** The server's id of the connection that streams the body. */
   readonly stream?: string
 }
 
@@ -23,34 +23,33 @@ export interface HttpResponse extends Message {
   readonly _tag: "~response"
   readonly status: number
   readonly cookies: readonly string[]
-  /** The port at which the body is read, where it comes bit by bit. */
+  /** The port to read the body from, if it is streamed. */
   readonly stream?: number
 }
 
-/** What is said besides: nobody listens on that port; nobody waits for the response any more; is anybody still at it? */
+/** A control message: the connection was refused, the client aborted, or a keep-alive probe. */
 export interface HttpNotice {
   readonly _tag: "~refused" | "~aborted" | "~alive"
-  /** The request. */
+  /** The id of the request. */
   readonly id: string
 }
 
-/** What one side of a connection tells the other. */
+/** A message on a TCP connection. */
 export type Segment = {
-  /** Names the connection at whoever is told. */
+  /** The receiver's id of the connection. */
   readonly id: string
 } & (
   | { readonly _tag: "~connect"; readonly port: number }
   | { readonly _tag: "~bytes"; readonly body: Body }
-  /** So many bytes were read: there is room for more. */
+  /** Flow control: the peer has read this many bytes, which frees buffer space. */
   | { readonly _tag: "~read"; readonly bytes: number }
-  /** Nothing more comes; nobody knows the connection; is it still known? */
+  /** End of stream, connection reset, and keep-alive probe. */
   | { readonly _tag: "~end" | "~reset" | "~known" }
 )
 
-/** Words for anything. */
 type Format = (thing: unknown) => string
 
-/** A request or an answer of Effect's Rpc. Its cluster packs one into the other. */
+/** A request or response of Effect's Rpc. Effect Cluster nests one inside another. */
 interface RpcEnvelope {
   readonly tag?: string
   readonly payload?: RpcEnvelope | null
@@ -65,14 +64,14 @@ const formatEnvelope = (told: RpcEnvelope | null | undefined, say: Format): stri
   return tag === undefined ? say(told) : `${tag} ${say(payload)}`
 }
 
-/** What a database is asked, and answers. */
+/** A SQL query or its result. */
 interface Query {
   readonly sql?: string
   readonly params?: readonly unknown[]
   readonly rows?: readonly unknown[]
 }
 
-/** A line of JSON as whoever speaks it means it; any other as it is. */
+/** Formats a JSON line of the SQL or Rpc protocol. Returns other lines unchanged. */
 const formatLine = (line: string, say: Format): string => {
   try {
     const {
@@ -92,7 +91,7 @@ const formatLine = (line: string, say: Format): string => {
   }
 }
 
-/** Bytes in words: text as one line. */
+/** Formats a text body on one line, and a binary body as its size. */
 const formatBody = (body: Body, say: Format): string => {
   if (typeof body !== "string") return `${Buffer.byteLength(body.base64, "base64")} bytes`
   const lines = body.trim().split("\n")
@@ -102,7 +101,7 @@ const formatBody = (body: Body, say: Format): string => {
     .replace(/\s+/g, " ")
 }
 
-/** A message in words; undefined where it is none of HTTP or TCP. */
+/** Formats an HTTP or TCP message. Returns undefined for any other value. */
 export const formatHttpOrTcp = (thing: object, say: Format): string | undefined => {
   const message = thing as HttpRequest | HttpResponse | HttpNotice | Segment
   switch (message._tag) {

@@ -1,4 +1,7 @@
-/** How a system asks another one of its run: through a client of that system, which asks on its behalf. */
+/**
+ * Calls from one system to another in the same run. They go through a proxy, which is a client of the other system, so
+ * that system's invariants check these calls too.
+ */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
@@ -13,15 +16,18 @@ import * as Schema from "effect/Schema"
 /** The proxies of the other parts of a run, by the name of the part. */
 export type Neighbours = Readonly<Record<string, readonly string[]>>
 
-/** A node asks a proxy to make a call under an id. Asked again under the same id, the proxy gives the answer that it got. */
+/** Requests a proxy to make a call. For a repeated id, the proxy returns the earlier outcome. */
 export const Forward = Schema.TaggedStruct("Forward", { id: Schema.String, call: Schema.Json })
 export type Forward = typeof Forward.Type
 
-/** How the call ended. */
+/** The proxy's response, with the outcome of the call. */
 export const Forwarded = Schema.TaggedStruct("Forwarded", { id: Schema.String, outcome: Schema.Json })
 export type Forwarded = typeof Forwarded.Type
 
-/** Another system of the run, by what its clients may ask. `id` names the operation there; asked again, it is not done again. */
+/**
+ * A client for another system of the run. `id` is an idempotency key: a repeated call with the same id is not executed
+ * again.
+ */
 export type Neighbour<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.PayloadConstructor<Request>,
@@ -29,7 +35,10 @@ export type Neighbour<R extends Rpc.Any> = {
   ) => Effect.Effect<Rpc.Success<Request>, Refused | Unknown, Network>
 }
 
-/** Asks another system of the run through one of its clients, which `neighbours` names. */
+/**
+ * Creates a client for another system. `through` is a proxy from the node's `neighbours`. A call fails with `Refused`
+ * if it is rejected or there is no proxy, and with `Unknown` if it is indeterminate or times out (default: 1 s).
+ */
 export const neighbour = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   through: string | undefined,

@@ -1,12 +1,15 @@
-/** Plain data: what JSON can say. Only that leaves a node, and nobody shares it: who sent it may go on changing his own. */
+/**
+ * Copies and diagnoses plain data (JSON values). Only copies of plain data leave a node, so the sender may mutate the
+ * original.
+ */
 
 import type * as Schema from "effect/Schema"
 import { cycleIn, refuseCycle, suspiciousDepth } from "#world"
 
-/** Whether a copy has met something that JSON cannot say. */
+/** Set when `copyOf` encounters a value that JSON cannot represent. */
 let sawNonJson = false
 
-/** Numbers, texts and the like as they are, lists and records deep down. */
+/** Deep-copies arrays and objects. Throws on a cycle. */
 const copyOf = (value: unknown, depth = 0): unknown => {
   switch (typeof value) {
     case "string":
@@ -25,7 +28,7 @@ const copyOf = (value: unknown, depth = 0): unknown => {
         copy[key] = copyOf((value as Record<string, unknown>)[key], depth + 1)
         isEmpty = false
       }
-      // A Map, a Date or an Error keeps to itself what it holds.
+      // A Map, Date or Error has no enumerable fields, so its content would be lost.
       if (isEmpty && value.constructor !== Object) sawNonJson = true
       return copy
     }
@@ -35,13 +38,13 @@ const copyOf = (value: unknown, depth = 0): unknown => {
   }
 }
 
-/** Off only to measure what copies cost. */
+/** Benchmarks turn copying off to measure its cost. */
 export const copying = { isOn: true }
 
-/** A copy of plain data. */
+/** Deep-copies plain data. */
 export const copied = (value: unknown): unknown => (copying.isOn ? copyOf(value) : value)
 
-/** A copy, or something else where there is more in it than plain data. */
+/** Deep-copies a value, or returns `otherwise(value)` if it is not plain data. */
 export const copiedOr = (value: unknown, otherwise: (value: unknown) => unknown): unknown => {
   if (!copying.isOn) return value
   sawNonJson = false
@@ -52,10 +55,10 @@ export const copiedOr = (value: unknown, otherwise: (value: unknown) => unknown)
 export const isPlainData = (value: unknown): boolean =>
   cycleIn(value) === undefined && copiedOr(value, () => undefined) !== undefined
 
-/** Deeper than this nothing is worth seeing, and what holds itself has no end. */
+/** The depth limit of snapshots, which also stops at cycles. */
 const maxSnapshotDepth = 4
 
-/** What there is to see of any value, in plain data: of what it can do, nothing. */
+/** A lossy snapshot of any value, for display. Functions become null. */
 export const snapshotOf = (value: unknown, depth = 0): unknown => {
   if (typeof value === "function" || depth > maxSnapshotDepth) return null
   if (typeof value === "bigint" || typeof value === "symbol") return String(value)
@@ -68,7 +71,7 @@ export const snapshotOf = (value: unknown, depth = 0): unknown => {
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, inner(each)]))
 }
 
-// What does not fit
+// Schema mismatches
 
 interface Issue {
   readonly path?: readonly PropertyKey[]
@@ -76,7 +79,7 @@ interface Issue {
   readonly issues?: readonly Issue[]
 }
 
-/** Where a Schema found what it does not allow. */
+/** The path of a Schema's first issue. */
 const pathOf = ({ path = [], issue, issues = [] }: Issue): readonly PropertyKey[] => {
   const next = issue ?? issues[0]
   return next === undefined ? path : [...path, ...pathOf(next)]
@@ -92,7 +95,7 @@ const classes = [
   [Error, "an Error", "Schema.Defect()"],
 ] as const
 
-/** What JSON cannot say, and the Schema that can, if there is one. */
+/** Describes a value that JSON cannot represent, and names the Schema that can encode it, if any. */
 const kindOf = (value: unknown): Kind | undefined => {
   if (typeof value === "number") return Number.isFinite(value) ? undefined : [String(value), "Schema.Number"]
   if (typeof value === "bigint") return [`${value}n`, "Schema.BigInt"]
@@ -105,7 +108,7 @@ const kindOf = (value: unknown): Kind | undefined => {
   return isOpen ? undefined : [`a ${value.constructor.name}`, ""]
 }
 
-/** The first of a value's things that JSON cannot say. */
+/** Finds the first nested value that JSON cannot represent. */
 const findNonJson = (
   value: unknown,
   path: readonly PropertyKey[],
@@ -120,7 +123,10 @@ const findNonJson = (
   return undefined
 }
 
-/** Why a Schema does not take a value, in one line that says what would. Some take anything, but JSON does not. */
+/**
+ * Explains in one line why a value was rejected, and suggests a Schema. `error` is undefined if the Schema accepts the
+ * value but JSON does not.
+ */
 export const formatMismatch = (error: Schema.SchemaError | undefined, value: unknown): string => {
   const path = error === undefined ? [] : pathOf(error.issue as Issue)
   const found = path.reduce<unknown>((each, key) => (each as Record<PropertyKey, unknown> | null)?.[key], value)

@@ -1,4 +1,4 @@
-/** How a node answers: an `RpcGroup`, each request by a function. */
+/** The RPC server: routes the requests of an `RpcGroup` to handlers. */
 import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -9,20 +9,20 @@ import { expectEffect, handlerOf, undeclaredError } from "../define/errors.ts"
 import type { Machine } from "../define/system.ts"
 import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
-/** Who asks, and for whom. */
+/** The origin of a request. */
 export interface Asker {
   /** The id of the node or client that sent the request. */
   readonly from: string
   /**
-   * The id of the client's operation that it is about, however many nodes lie between; empty for what a node does by
-   * itself. It stays the same however often the operation is tried.
+   * The id of the client operation that caused the request. It is propagated across nodes and stays the same across
+   * retries. It is empty for background work.
    */
   readonly id: string
 }
 
 /**
- * What a node answers, request by request. One that arrives twice is handled twice. Where an answer depends on one that did not
- * come (`CallTimeout`), none is given.
+ * A handler for each request of a group. Duplicate requests are handled twice. If a handler fails with `CallTimeout`,
+ * no response is sent.
  */
 export type Handlers<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
@@ -33,7 +33,7 @@ export type Handlers<R extends Rpc.Any> = {
 
 type Handler = (payload: unknown, asker: Asker) => Effect.Effect<unknown, unknown, Machine>
 
-/** Lets so many requests be handled at a time; the others wait in the order in which they came. */
+/** A FIFO semaphore that limits the number of concurrent requests. */
 class Gate {
   #free: number
   readonly #waiting: (() => void)[] = []
@@ -42,7 +42,7 @@ class Gate {
     this.#free = permits
   }
 
-  /** Begins with a request as soon as it may. */
+  /** Runs `begin` as soon as a permit is free. */
   enter(begin: () => Effect.Effect<unknown, unknown, Machine>): Effect.Effect<unknown, unknown, Machine> {
     if (this.#free > 0) {
       this.#free--
@@ -69,7 +69,7 @@ interface Route {
 
 const errorIn = (cause: Cause.Cause<unknown>) => cause.reasons.find((reason) => reason._tag === "Fail")
 
-/** Turns how a handler ended into what is sent back. */
+/** Encodes a handler's exit as the response. */
 const responseOf = (
   tag: string,
   { success, error, fails }: RpcCodecs,
@@ -85,10 +85,10 @@ const responseOf = (
 
 const others = "*"
 
-/** What a node answers: all groups that it serves, and what it handles by hand. */
+/** A node's routing table: the RPC groups that it serves, and its raw handlers. */
 class Routes {
   readonly #routes = new Map<string, Route>()
-  /** What is handled by hand, by its tag; `others` is whatever else there is. */
+  /** Raw handlers by tag. The key `others` is the fallback. */
   readonly byHand = new Map<string, ByHand>()
 
   #byHand(tag: string): ByHand | undefined {
@@ -135,7 +135,7 @@ class Routes {
   }
 }
 
-/** Changes what a node answers, which begins to serve with the first change. */
+/** Updates a node's routes, and starts serving on the first update. */
 const updateRoutes = (network: Network["Service"], change: (routes: Routes) => void): Effect.Effect<void> => {
   const before = network.memory.get(Routes) as Routes | undefined
   const routes = before ?? new Routes()
@@ -145,7 +145,7 @@ const updateRoutes = (network: Network["Service"], change: (routes: Routes) => v
   return network.serve(routes.handle, routes.conclude)
 }
 
-/** Handles by hand from now on what no group has that this node serves: messages of these tags, or all others. */
+/** Registers a raw handler for messages that no served group defines: those with the given tags, or by default all. */
 export const serveOthers = (handler: ByHand, tags: readonly string[] = [others]): Effect.Effect<void, never, Network> =>
   Effect.flatMap(Network, (network) =>
     updateRoutes(network, (routes) => {
@@ -154,15 +154,20 @@ export const serveOthers = (handler: ByHand, tags: readonly string[] = [others])
   )
 
 export interface ServeOptions {
-  /** How many requests are handled at a time; the others wait. Without it, all at once. */
+  /** The maximum number of concurrent requests. Others wait in FIFO order. Default: unbounded. */
   readonly concurrency?: number | "unbounded"
-  /** The typed error with which every request is answered while there is one; a node that does not lead says who does. */
+  /** Called before each request. If it returns an error, such as `NotLeader`, the request fails with that error. */
   readonly refuses?: () => unknown
 }
 
 /**
- * Answers the requests of a group from now on, beside those that this node answers already, and never ends. What makes the
- * handlers runs once, and may read the disk first; a loop beside them is forked there, with `Effect.forkScoped`.
+ * Serves the requests of a group forever, in addition to any groups that the node already serves. If `handlers` is an
+ * Effect, it runs once first, and can recover state from disk or fork background loops with `Effect.forkScoped`.
+ *
+ * A missing handler, an undeclared error or a response that does not match its Schema is a defect of the node.
+ *
+ * @example
+ * nodes: { server: serve(Echo, { echo: ({ text }) => Effect.succeed(text) }) }
  */
 export const serve = <R extends Rpc.Any, E = never, Services = never>(
   group: RpcGroup.RpcGroup<R>,
@@ -172,7 +177,7 @@ export const serve = <R extends Rpc.Any, E = never, Services = never>(
   Effect.gen(function* () {
     const network = yield* Network
     const made = (Effect.isEffect(handlers) ? yield* handlers : handlers) as Readonly<Record<string, Handler>>
-    // Whoever serves by hand is not replaced by nobody.
+    // An empty group must not replace a handler that was installed directly with `Network.serve`.
     if (group.requests.size > 0 || !network.isServing()) {
       const gate = concurrency === "unbounded" ? undefined : new Gate(concurrency)
       yield* updateRoutes(network, (routes) => routes.add(rpcCodecsOf(group), made, { gate, refuses }))

@@ -1,6 +1,6 @@
 /**
- * Whether plain data fits its Schema, for a small part of what a parser costs: every message and every write is asked. Where it says yes
- * the parser does too; where it says no, the parser has the last word.
+ * Fast validators for plain data, because every message and write is validated. A value that they accept is valid. A
+ * value that they reject goes to the Schema's parser, which decides.
  */
 import * as SchemaAST from "effect/SchemaAST"
 
@@ -9,7 +9,7 @@ type Validator = (value: unknown) => boolean
 const never: Validator = () => false
 const isString: Validator = (value) => typeof value === "string"
 const isNumber: Validator = (value) => typeof value === "number"
-/** Nothing but a number is. */
+/** Also implies that the value is a number. */
 const isInteger: Validator = (value) => Number.isSafeInteger(value)
 
 const isInt = (check: SchemaAST.Check<unknown>): boolean =>
@@ -21,7 +21,7 @@ const passes = (check: SchemaAST.Check<unknown>, ast: SchemaAST.AST): Validator 
   return all(check.checks.map((each) => passes(each, ast)))
 }
 
-/** Whether a value passes one after the other. */
+/** Combines validators with a short-circuiting AND. */
 const all = (checks: readonly Validator[]): Validator =>
   checks.reduce((first, second) =>
     first === isNumber && second === isInteger ? isInteger : (value) => first(value) && second(value),
@@ -85,7 +85,7 @@ const kindOf = (ast: SchemaAST.AST): Validator => {
 
 const known = new WeakMap<SchemaAST.AST, Validator>()
 
-/** Says of plain data whether it fits a Schema of plain data. */
+/** Returns the cached validator for a Schema of plain data. */
 export const validatorOf = (ast: SchemaAST.AST): Validator => {
   const before = known.get(ast)
   if (before !== undefined) return before

@@ -1,6 +1,6 @@
 /**
- * How requests and answers of an `RpcGroup` go over the network, and values to the disk: plain data as it is, all else (dates,
- * classes, maps) as the JSON that its Schema makes of it. What is sent is a copy: whoever sent it may go on changing his own.
+ * Codecs for values that go over the network or to disk. Plain data is copied, and other values (dates, classes, maps)
+ * are encoded as JSON by their Schema. The sender may therefore mutate the original.
  */
 
 import * as Option from "effect/Option"
@@ -12,20 +12,23 @@ import { refuseCycle } from "#world"
 import { copied, copiedOr, isPlainData, formatMismatch } from "./plain-data.ts"
 import { validatorOf } from "./validate.ts"
 
-/** A way for values of one Schema, there and back. */
+/** Encodes (`out`) and decodes (`in`) the values of one Schema. */
 export interface WireCodec {
   /** Whether values are plain data already. */
   readonly isPlain: boolean
   readonly out: (value: unknown) => unknown
-  /** What has arrived, for a program that may change it. */
+  /** Decodes into a copy that the receiver may mutate. */
   readonly in: (value: unknown) => unknown
-  /** The same for whoever only reads it. */
+  /** Decodes without copying, for read-only use. */
   readonly read: (value: unknown) => unknown
-  /** As `out`, but held against all that its Schema says: what is drawn is kept, and read again by whoever replays it. */
+  /**
+   * Like `out`, but always validates with the full Schema, because generated calls are saved and decoded again on
+   * replay.
+   */
   readonly keep: (value: unknown) => unknown
 }
 
-/** What is sent where nothing is said: a word, for nothing at all would be no answer. */
+/** The encoding of a void value. It cannot be undefined, which means that no response is sent. */
 const done = "ok"
 const nothing: WireCodec = {
   isPlain: true,
@@ -35,7 +38,7 @@ const nothing: WireCodec = {
   keep: () => ({}),
 }
 
-/** Whether the checks of a number leave no way for NaN and the infinities, which JSON does not know. */
+/** Whether a number's checks exclude NaN and the infinities, which JSON cannot represent. */
 const isAlwaysFinite = ({ checks }: SchemaAST.AST): boolean =>
   checks?.some(({ annotations }) => (annotations?.arbitraryConstraint as { number?: string } | undefined)?.number) ===
   true
@@ -63,7 +66,7 @@ const isPlain = (ast: SchemaAST.AST): boolean => {
   }
 }
 
-/** A Schema's way to JSON and back. It is made when somebody needs it: most values are plain data. */
+/** The JSON codec of a Schema. It is built lazily, because most values are plain data. */
 const codecOf = (schema: Schema.Top) => {
   const codec = Schema.toCodecJson(schema) as unknown as Schema.Codec<unknown, unknown>
   return { encode: Schema.encodeUnknownSync(codec), decode: Schema.decodeUnknownSync(codec) }
@@ -74,7 +77,7 @@ const lazily = <A>(make: () => A): (() => A) => {
   return () => (made ??= make())
 }
 
-/** How values of a Schema are sent and stored; `what` names them where one does not fit. */
+/** Builds the codec of a Schema. Encoding throws on an invalid or cyclic value, which the message calls `what`. */
 export const wireCodecOf = (schema: Schema.Top, what: string): WireCodec => {
   if (schema.ast._tag === "Void") return nothing
   const codec = lazily(() => codecOf(schema))
@@ -99,14 +102,14 @@ export const wireCodecOf = (schema: Schema.Top, what: string): WireCodec => {
     try {
       return copiedOr(value, encode)
     } catch (error) {
-      // The copy knows neither the name of the value nor the path from its root.
+      // Rethrow a cycle error with the value's name and full path, which the copy does not know.
       refuseCycle(what, value)
       throw error
     }
   }
   return {
     isPlain: true,
-    // What is no plain data by mistake is the Schema's to refuse, and what it does not name is left out.
+    // If the value is not plain data after all, the Schema rejects it or strips the undeclared fields.
     out: (value) => {
       const copy = copyOf(value)
       if (!fits(copy)) encode(value)
@@ -122,13 +125,13 @@ export const wireCodecOf = (schema: Schema.Top, what: string): WireCodec => {
   }
 }
 
-/** A request, as a node is sent it. */
+/** A request on the network. */
 export interface RequestMessage {
   readonly _tag: string
   readonly payload?: unknown
 }
 
-/** A typed error, as it answers a request. Any other answer is sent without an envelope. */
+/** A response with a typed error. Successful responses have no envelope. */
 export interface ErrorMessage {
   readonly _tag: typeof failure
   readonly error: unknown
@@ -142,16 +145,16 @@ export interface RpcCodecs {
   readonly payload: WireCodec
   readonly success: WireCodec
   readonly error: WireCodec
-  /** Whether it can be answered by a typed error at all. */
+  /** Whether the request declares an error type. */
   readonly fails: boolean
 }
 
-/** Calls of clients, as inputs hold them: a request's name as the `_tag` beside its payload, as it is sent. */
+/** A client call as inputs store it: the request's name in `_tag`, next to the fields of the encoded payload. */
 export interface ClientCall {
   readonly _tag: string
 }
 
-/** The calls of a group. What comes from outside is held against the payload's Schema. */
+/** The Schema of a group's calls, which validates external input against each payload Schema. */
 export const callOf = (wires: ReadonlyMap<string, RpcCodecs>): Schema.Codec<ClientCall, unknown> =>
   Schema.declare((call: unknown): call is ClientCall => {
     const { _tag: tag = "", ...payload } = (call ?? {}) as Partial<ClientCall>
@@ -163,7 +166,7 @@ export const callOf = (wires: ReadonlyMap<string, RpcCodecs>): Schema.Codec<Clie
 
 const known = new WeakMap<object, ReadonlyMap<string, RpcCodecs>>()
 
-/** The ways of a group's requests, by name. */
+/** The cached codecs of a group's requests, by tag. */
 export const rpcCodecsOf = <R extends Rpc.Any>(group: RpcGroup.RpcGroup<R>): ReadonlyMap<string, RpcCodecs> => {
   const before = known.get(group)
   if (before !== undefined) return before

@@ -1,4 +1,4 @@
-/** One value that survives a loss of power. */
+/** A single value that survives power loss. */
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
@@ -6,16 +6,24 @@ import { type StateFact, stateEmitter, nameOf } from "../view/state.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
 
+/** A durable value, opened with `durable`. */
 export interface Durable<A> {
-  /** What it holds. */
+  /** The current value. */
   readonly value: A
-  /** Durable on return. Without `sync` it stays in memory until the next one that is synced. */
+  /** Replaces the value, which is durable on return. With `sync: false`, it changes only in memory. */
   readonly set: (value: A, options?: { readonly sync?: boolean }) => Effect.Effect<void>
-  /** Changes it, one update after the other, and returns the new value. Durable on return. */
+  /** Updates the value atomically and returns the new value, which is durable on return. */
   readonly update: (change: (value: A) => A) => Effect.Effect<A>
 }
 
-/** One value in a file of its own; `initial` until one is written. */
+/**
+ * Stores one value at `path`. It is `initial` until the first write. Disk errors are retried forever, and a value that
+ * does not match the Schema is a defect.
+ *
+ * @example
+ * const epoch = yield* durable("/epoch", Schema.Int, 0)
+ * yield* epoch.update((n) => n + 1)
+ */
 export const durable = <A>(
   path: string,
   schema: Schema.Codec<A, unknown>,

@@ -1,34 +1,33 @@
 /**
- * One record of a log: a frame that tells "not written" from "written, then damaged".
+ * The on-disk format of a log record, which distinguishes a torn write from corruption.
  *
- *     0xA5 · length of the body · checksum of the body · checksum of the nine bytes before · body · 0x5A
+ *     0xA5 · body length · body checksum · checksum of the previous 9 bytes · body · 0x5A
  *
- * A power loss leaves a record short (the file ends first) or with holes (whole sectors still zero). Wherever sectors cut
- * a record, its first piece begins with 0xA5, its last ends with 0x5A, and a body has no zero byte: no piece is ever zero
- * by right, nor after one flipped bit. So missing bytes mean *torn*, which an unsynced write may be, and anything else
- * that fails a checksum means *damaged*, which nothing that was ever synced should be.
+ * A power loss leaves a record truncated, or with holes (sectors that are still zero). A record starts with 0xA5, ends
+ * with 0x5A, and has no zero byte in its body, so no sector's part of it is all zero, even after one bit flip. Missing
+ * bytes therefore mean *torn*, which is normal for an unsynced write. Any other checksum failure means *damaged*.
  */
 import * as Schema from "effect/Schema"
 
-/** What replication orders: one write, or a no-op when `request` is empty. */
+/** An entry of a replicated log: one write, or a no-op if `request` is empty. */
 export const LogEntry = Schema.Struct({
-  /** Its place in the log, from 1. */
+  /** The log sequence number, from 1. */
   lsn: Schema.Int,
   epoch: Schema.Int,
   /** The primary that wrote it. */
   author: Schema.String,
-  /** The client's request. */
+  /** The id of the client's request. */
   request: Schema.String,
   key: Schema.String,
   value: Schema.String,
 })
 export type LogEntry = typeof LogEntry.Type
 
-/** A piece of a file, read as a frame. */
+/** The result of decoding a frame. */
 export type Framed =
   { readonly kind: "whole"; readonly body: Uint8Array; readonly end: number } | { readonly kind: "torn" | "damaged" }
 
-/** A piece of a file, read as a record; `synced` is the last LSN that was durable when it was written. */
+/** The result of decoding a record. `synced` is the last LSN that was durable when the record was written. */
 export type Read =
   | { readonly kind: "whole"; readonly entry: LogEntry; readonly synced: number; readonly end: number }
   | { readonly kind: "torn" | "damaged" }
@@ -38,7 +37,7 @@ const trailer = 0x5a
 const headerBytes = 13
 const sectorBytes = 512
 
-/** What a field reads as when its bytes are lost. */
+/** The placeholder for a field whose bytes are lost. */
 export const unreadable = "\ufffd"
 
 const encoder = new TextEncoder()
@@ -67,7 +66,7 @@ const writeUint32 = (bytes: Uint8Array, at: number, value: number): void => {
   bytes[at + 3] = value
 }
 
-/** Frames a text that is not empty and has no zero character. */
+/** Frames a string, which must not be empty or contain a NUL character. */
 export const frame = (text: string): Uint8Array => {
   const body = encoder.encode(text)
   const bytes = new Uint8Array(headerBytes + body.length + 1)
@@ -80,7 +79,7 @@ export const frame = (text: string): Uint8Array => {
   return bytes
 }
 
-/** Whether some sector's piece of these bytes was never written. */
+/** Whether the range is all zero within some sector, which means that the sector was never written. */
 const hasHole = (bytes: Uint8Array, from: number, to: number): boolean => {
   for (let start = from; start < to; ) {
     const end = Math.min(to, (Math.floor(start / sectorBytes) + 1) * sectorBytes)
@@ -92,13 +91,14 @@ const hasHole = (bytes: Uint8Array, from: number, to: number): boolean => {
   return false
 }
 
-/** Reads the frame that starts here. The bytes are those of a file from its beginning: sectors are counted from there. */
+/** Decodes the frame at `start`. `bytes` must begin at offset 0 of the file, so that sector boundaries are correct. */
 export const unframe = (bytes: Uint8Array, start: number): Framed => {
   const bodyStart = start + headerBytes
   const shortest = bodyStart + 2
   if (bytes.length < shortest) return { kind: "torn" }
   if (bytes[start] !== head || crc32(bytes, start, start + 9) !== readUint32(bytes, start + 9)) {
-    // The length is not to be trusted; the first byte of the body, which is not zero, closes the header's last piece.
+    // The length is unreliable, so check only the header. Include the first body byte, because header bytes may be
+    // zero.
     return { kind: hasHole(bytes, start, bodyStart + 1) ? "torn" : "damaged" }
   }
   const bodyEnd = bodyStart + readUint32(bytes, start + 1)
@@ -109,7 +109,7 @@ export const unframe = (bytes: Uint8Array, start: number): Framed => {
   return { kind: hasHole(bytes, start, bodyEnd + 1) ? "torn" : "damaged" }
 }
 
-/** The value of a JSON text, or nothing. */
+/** Parses JSON, or returns undefined if it is invalid. */
 export const parse = (text: string | undefined): unknown => {
   try {
     return text === undefined ? undefined : JSON.parse(text)
@@ -118,7 +118,7 @@ export const parse = (text: string | undefined): unknown => {
   }
 }
 
-/** One field a line, so that a field can be read when its neighbour cannot; JSON writes no line break of its own. */
+/** Each field is one line of JSON, so that a corrupt field does not make the others unreadable. */
 const fields = (body: Uint8Array): unknown[] => decoder.decode(body).split("\n").map(parse)
 
 export const writeRecord = (entry: LogEntry, synced: number): Uint8Array =>
@@ -126,7 +126,7 @@ export const writeRecord = (entry: LogEntry, synced: number): Uint8Array =>
     `${entry.lsn}\n${entry.epoch}\n${synced}\n${JSON.stringify(entry.author)}\n${JSON.stringify(entry.request)}\n${JSON.stringify(entry.key)}\n${JSON.stringify(entry.value)}`,
   )
 
-/** Reads the record that starts here, and believes only its checksums. */
+/** Decodes the record at `start` and verifies its checksums. */
 export const readRecord = (bytes: Uint8Array, start: number): Read => {
   const framed = unframe(bytes, start)
   if (framed.kind !== "whole") return framed
@@ -144,8 +144,8 @@ export const readRecord = (bytes: Uint8Array, start: number): Read => {
 }
 
 /**
- * Reads whatever starts here as the record after `previous`, and believes the length: always an entry, often the right
- * one. Its end may lie behind the file's.
+ * Decodes the bytes at `start` as the record after `previous`, trusting the length and ignoring checksums. It always
+ * returns an entry, which may be garbage. `end` may be past the end of the file.
  */
 export const guessRecord = (
   bytes: Uint8Array,

@@ -1,4 +1,7 @@
-/** A log on one disk for a service that is not replicated: a full or failing disk is waited for. */
+/**
+ * Append-only logs on a local disk: `openJournal` for plain data, and `journal`, which adds a Schema and reports its
+ * state.
+ */
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
@@ -9,24 +12,25 @@ import * as Semaphore from "effect/Semaphore"
 import { stateEmitter, nameOf } from "../view/state.ts"
 import { type Storage, storage } from "./stored.ts"
 
-/** Between two tries of a disk that refuses, in milliseconds. */
+/** The delay before retrying a failed disk operation, in milliseconds. */
 const diskRetry = 50
 
 const retryForever = <A, R>(attempt: Effect.Effect<A, PlatformError, R>): Effect.Effect<A, never, R> =>
   Effect.catch(attempt, () => Effect.andThen(Effect.sleep(diskRetry), retryForever(attempt)))
 
-/** What a service keeps: plain data, in the order in which it was written. */
+/** An append-only log of plain data. */
 export interface Journal<A> {
-  /** What the disk held when it was opened. */
+  /** The records that were recovered when the log was opened. */
   readonly restored: readonly A[]
-  /** Whether that is less than was synced: durable bytes were damaged, and what lies behind them is lost too. */
+  /** Whether synced records were corrupted. All records after the corruption are lost too. */
   readonly isDamaged: boolean
-  /** Durable on return. One writer at a time. */
+  /** Appends a record, which is durable on return. Calls must not overlap. */
   readonly write: (record: A) => Effect.Effect<void>
-  /** The same for several, which one sync makes durable. */
+  /** Appends several records with a single sync. */
   readonly writeAll: (records: readonly A[]) => Effect.Effect<void>
 }
 
+/** Opens and recovers a log in `directory`. Disk errors, including a full disk, are retried forever. */
 export const openJournal = <A>(
   directory: string,
 ): Effect.Effect<Journal<A>, never, FileSystem.FileSystem | Scope.Scope> =>
@@ -46,16 +50,24 @@ const store = (wal: Wal, records: readonly unknown[]): Effect.Effect<void> =>
     return retryForever(wal.write(entries))
   })
 
+/** An append-only log, opened with `journal`. */
 export interface Entries<A> {
-  /** What the disk held when it was opened, in order; a torn tail was cut off. */
+  /** The entries that were recovered when the journal was opened, in order, without a torn tail. */
   readonly restored: readonly A[]
-  /** Whether entries are missing that had been durable: the disk has damaged them, or what stood before them. */
+  /** Whether durable entries were lost to disk corruption. */
   readonly isDamaged: boolean
-  /** Durable on return. */
+  /** Appends entries, which are durable on return. */
   readonly append: (...entries: readonly A[]) => Effect.Effect<void>
 }
 
-/** A journal in a file of its own. */
+/**
+ * An append-only log of typed entries at `path`. Disk errors are retried forever, and an entry that does not match the
+ * Schema is a defect.
+ *
+ * @example
+ * const log = yield* journal("/log", Schema.Int)
+ * yield* log.append(1, 2)
+ */
 export const journal = <A>(path: string, schema: Schema.Codec<A, unknown>): Storage<Entries<A>, number, A> =>
   storage(path, schema, (wire) =>
     Effect.gen(function* () {

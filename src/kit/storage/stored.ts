@@ -1,6 +1,6 @@
 /**
- * What is stored is an event, whether or not a crash comes before anybody could say so. So whatever opens a file is known by what it
- * stores there.
+ * Event streams of stored values. The storage helpers emit them, so invariants see a write even if the node crashes
+ * before it can record a fact.
  */
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
@@ -11,12 +11,12 @@ import { type Events, events } from "../invariants/events.ts"
 import { isStateFact, nameOf } from "../view/state.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/wire.ts"
 
-/** What opens a file of a node: `yield*` it there. */
+/** An Effect that opens a node's file. It also identifies the file to `stored`. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
   readonly file: {
     readonly path: string
     readonly wire: WireCodec
-    /** Never there: they carry the types. */
+    /** Phantom fields: they exist only to carry the types. */
     readonly key?: Key
     readonly value?: Value
   }
@@ -34,15 +34,19 @@ export const storage = <Opened, Key, Value>(
   )
 }
 
+/** A value that a node has written or recovered. */
 export interface Stored<Key, Value> {
-  /** Its key in a table, its position in a journal (from 1), or the name of a single value. */
+  /** The key in a table, the position in a journal (from 1), or the name of a single value. */
   readonly key: Key
   readonly value: Value
-  /** Whether it was found at a start, rather than written just now. */
+  /** Whether the value was recovered at startup rather than just written. */
   readonly restored: boolean
 }
 
-/** What nodes have stored in a file of theirs: each value once it is durable, and all that is found at a start. */
+/**
+ * Emits each value of a `durable`, `journal` or `table` when it becomes durable, and again when it is recovered at
+ * startup.
+ */
 export const stored = <Key, Value>({
   file: { path, wire },
 }: Storage<unknown, Key, Value>): Events<Stored<Key, Value>> => {
@@ -55,7 +59,7 @@ export const stored = <Key, Value>({
   })
 }
 
-/** Each entry of a journal once: what is found at a start was told before, unless a crash came between. */
+/** Emits each entry of a journal once: when it becomes durable, or at recovery if a crash came first. */
 export const appended = <A>(journal: Storage<unknown, number, A>): Events<A> =>
   stored(journal).mapAccum(
     () => 0,

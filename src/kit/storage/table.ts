@@ -1,4 +1,4 @@
-/** Rows by key, on the disk or in memory. */
+/** Key-value tables, on disk or in memory. */
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
@@ -9,17 +9,25 @@ import { stateEmitter, isStateFact, nameOf, type EmitState } from "../view/state
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
 
+/** A durable key-value table, opened with `table`. */
 export interface Table<Key extends string | number, Row> {
   readonly get: (key: Key) => Row | undefined
-  /** In the order in which their keys came. */
+  /** The rows in insertion order. */
   readonly entries: () => Iterable<readonly [Key, Row]>
-  /** Durable on return. */
+  /** Writes a row, which is durable on return. */
   readonly set: (key: Key, row: Row) => Effect.Effect<void>
-  /** Changes a row, one update of the table after the other, and returns the new one. Durable on return. */
+  /** Updates a row atomically and returns the new row, which is durable on return. */
   readonly update: (key: Key, change: (row: Row | undefined) => Row) => Effect.Effect<Row>
 }
 
-/** Rows that survive a loss of power. Keys are texts or numbers; a Schema for them says which. */
+/**
+ * A durable key-value table at `path`. The optional key Schema only narrows the key type. Disk errors are retried
+ * forever, and a row that does not match the Schema is a defect.
+ *
+ * @example
+ * const accounts = yield* table("/accounts", Schema.Int)
+ * yield* accounts.set("ann", 100)
+ */
 export const table = <Row, Key extends string | number = string | number>(
   path: string,
   row: Schema.Codec<Row, unknown>,
@@ -55,19 +63,19 @@ export const table = <Row, Key extends string | number = string | number>(
     }),
   )
 
-/** What makes rows by key in memory: `yield*` it in a node. */
+/** An Effect that creates an in-memory table on a node. It also identifies the table to `held`. */
 export interface Memory<Key extends string | number, Row, Shown> extends Effect.Effect<Map<Key, Row>> {
   readonly shows: {
     readonly name: string
-    /** Never there: they carry the types. */
+    /** Phantom fields: they exist only to carry the types. */
     readonly key?: Key
     readonly thing?: Shown
   }
 }
 
 /**
- * Rows by key in memory: a `Map` that says what it holds, and is gone with the power. `shown` is what is worth seeing of a row;
- * where that is undefined, it counts as gone.
+ * An in-memory table: a `Map` that reports its changes to views and is lost in a crash. `shown` selects what to report
+ * of a row. If it returns undefined, the row is reported as deleted.
  */
 export const memory = <Key extends string | number, Row, Shown = unknown>(
   name: string,
@@ -78,7 +86,9 @@ export const memory = <Key extends string | number, Row, Shown = unknown>(
     { shows: { name } },
   )
 
-/** What nodes hold in memory from now on: what is shown of a row, and undefined for one that is gone. A crash empties it without a word. */
+/**
+ * The changes to a `memory` table, with undefined for a deleted row. A crash clears the table without emitting events.
+ */
 export const held = <Key extends string | number, Shown>({
   shows: { name },
 }: Pick<Memory<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>

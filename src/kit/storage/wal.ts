@@ -1,15 +1,15 @@
 /**
- * The write-ahead log: entries in the order of their LSN, in segments, on a disk that forgets what was not synced.
+ * A segmented write-ahead log (WAL), ordered by LSN.
  *
- * Guarantees: after any power loss, opening it again gives a prefix of what was appended, with everything that was synced;
- * what was cut off does not come back. A record that was durable and is wrong now is called damage, never a torn tail.
- * Does not guarantee: to notice that the newest records are gone as if they had never been written.
- * Breaks when: a torn tail is taken for an entry, or new records go behind it (the unsound design `recover=trust-length`).
+ * After a power loss, recovery returns a prefix of the appended entries that includes all synced ones. Truncated
+ * entries never reappear. A corrupt durable record is reported as damage, not as a torn tail. The log cannot detect
+ * that its newest records have vanished without a trace. The flawed design `recover=trust-length` accepts a torn tail
+ * as an entry, and appends after it.
  *
- * How torn and damaged are told apart. A power loss may keep any of the sectors that were not synced, so behind a torn
- * record there may well be whole ones. Each record therefore says how far the log was durable when it was written: if a
- * record behind the hole was written after the missing one had been synced, durable bytes are gone, and that is damage.
- * A segment is begun only after the one before it is durable, so in every segment but the last all holes are damage.
+ * A power loss may keep any subset of the unsynced sectors, so intact records can follow a torn one. To distinguish
+ * this from damage, each record stores the LSN that was durable when it was written. If a later record shows that the
+ * missing one had been synced, the hole is damage. A segment is started only after the previous one is durable, so a
+ * hole in any segment but the last is damage too.
  */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -19,17 +19,16 @@ import * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import { guessRecord, type LogEntry, readRecord, writeRecord } from "./frame.ts"
 
-/** Makes the names of a directory durable. */
+/** Makes a directory's entries durable. Syncing a file persists its bytes, but not its name. */
 export const syncDirectory = (fs: FileSystem.FileSystem, path: string): Effect.Effect<void, PlatformError> =>
   Effect.scoped(Effect.flatMap(fs.open(path, { flag: "r" }), (directory) => directory.sync))
 
-/** The directory that a path lies in. */
 const parentOf = (path: string): string => {
   const slash = path.lastIndexOf("/")
   return slash < 0 ? "." : path.slice(0, slash) || "/"
 }
 
-/** Makes a directory, and those above it, and their names durable. */
+/** Creates a directory and its parents durably. */
 export const makeDirectory: (fs: FileSystem.FileSystem, path: string) => Effect.Effect<void, PlatformError> =
   Effect.fnUntraced(function* (fs, path) {
     const parent = parentOf(path)
@@ -37,45 +36,50 @@ export const makeDirectory: (fs: FileSystem.FileSystem, path: string) => Effect.
       if (parent !== path) yield* makeDirectory(fs, parent)
       yield* fs.makeDirectory(path, { recursive: true })
     }
-    // Also when it was there: it may have been made in a life that ended before this.
+    // Sync even if the directory exists: the process that created it may have crashed before syncing.
     if (parent !== path) yield* syncDirectory(fs, parent)
   })
 
-/** Whether recovery believes checksums, or the length that stands before each record. */
+/** Whether recovery verifies checksums, or trusts each record's length prefix. */
 export type Recovery = "checksum" | "trust-length"
 
 export interface Recovered {
   readonly entries: readonly LogEntry[]
-  /** How the log ended: a torn tail has been cut off; behind damage nothing was touched, nor read. */
+  /** The state of the log's end. A torn tail has been truncated. Data after damage is neither read nor modified. */
   readonly tail: "whole" | "torn" | "damaged"
 }
 
-/** Whoever first calls any of these on a damaged log cuts off everything behind the recovered entries. */
+/**
+ * An open write-ahead log. On a damaged log, the first write, sync or truncation discards everything after the
+ * recovered entries.
+ */
 export interface Wal {
-  /** Appends entries, numbered from `last() + 1`; not durable before `sync`. Refused, it leaves nothing behind. */
+  /**
+   * Appends entries, numbered from `last() + 1`. They are not durable before `sync`. On failure, nothing is appended.
+   */
   readonly append: (entries: readonly LogEntry[]) => Effect.Effect<void, PlatformError>
-  /** Makes durable all that was appended before the call. */
+  /** Makes all previously appended entries durable. */
   readonly sync: Effect.Effect<void, PlatformError>
-  /** Both in one step. Refused, it may have appended them, and can be asked again. */
+  /** Appends and syncs. On failure the entries may have been appended, and the call is safe to retry. */
   readonly write: (entries: readonly LogEntry[]) => Effect.Effect<void, PlatformError>
-  /** Drops every entry after `lsn`; durable on return, and before anything is appended behind it. */
+  /** Removes all entries after `lsn`. The truncation is durable on return, and before any later append. */
   readonly truncate: (lsn: number) => Effect.Effect<void, PlatformError>
-  /** The LSN of the last appended entry; 0 when there is none. */
+  /** The LSN of the last appended entry, or 0 if the log is empty. */
   readonly last: () => number
 }
 
 interface Segment {
   readonly path: string
-  /** The LSN of its first record. */
+  /** The LSN of the first record. */
   readonly first: number
-  /** Where each of its records starts. */
+  /** The byte offset of each record. */
   readonly offsets: number[]
   size: number
 }
 
 interface Log extends Recovered {
   readonly segments: Segment[]
-  /** Segments behind the damage. */
+  /** The paths of the segments after the damage. */
   readonly beyond: string[]
 }
 
@@ -83,7 +87,7 @@ const segmentName = (lsn: number): string => `${String(lsn).padStart(8, "0")}.se
 
 const segmentLsn = (path: string): number => Number.parseInt(path.slice(-12), 10)
 
-/** Whether a record behind a torn one shows that the torn one, `lsn`, had been durable, or landed elsewhere. */
+/** Whether a later record proves that the apparently torn record `lsn` had been durable, or was misdirected. */
 const contradicted = (bytes: Uint8Array, start: number, lsn: number): boolean => {
   for (let at = start + 1; at < bytes.length; at++) {
     if (bytes[at] === 0) continue
@@ -93,7 +97,7 @@ const contradicted = (bytes: Uint8Array, start: number, lsn: number): boolean =>
   return false
 }
 
-/** Reads segments up to the first record that is not whole, or not the next. */
+/** Reads segments up to the first record that is invalid or out of sequence. */
 const readChecked = (files: readonly (readonly [path: string, bytes: Uint8Array])[]): Log => {
   const entries: LogEntry[] = []
   const segments: Segment[] = []
@@ -124,7 +128,7 @@ const readChecked = (files: readonly (readonly [path: string, bytes: Uint8Array]
   return log("whole")
 }
 
-/** Reads segments as a chain of lengths. */
+/** Reads segments by following length prefixes, without verifying checksums. */
 const readTrusting = (files: readonly (readonly [path: string, bytes: Uint8Array])[]): Log => {
   const entries: LogEntry[] = []
   const segments = files.map(([path, bytes]): Segment => {
@@ -140,7 +144,7 @@ const readTrusting = (files: readonly (readonly [path: string, bytes: Uint8Array
   return { entries, segments, tail: "whole", beyond: [] }
 }
 
-/** What the log does with its disk, step by step. Methods are made once, and closures in every run. */
+/** A generator of disk operations. The log uses generator methods because closures would be recreated in every run. */
 type Steps<A> = Effect.gen.Return<A, PlatformError>
 
 interface Handle {
@@ -149,7 +153,6 @@ interface Handle {
   readonly scope: Scope.Closeable
 }
 
-/** A log that is open. */
 class SegmentedLog implements Wal {
   readonly #fs: FileSystem.FileSystem
   readonly #scope: Scope.Scope
@@ -160,9 +163,9 @@ class SegmentedLog implements Wal {
   readonly #one = Semaphore.makeUnsafe(1)
   #last: number
   #durable = 0
-  /** The directory has names that are not durable. */
+  /** Whether the directory has unsynced entries. */
   #unnamed = true
-  /** The disk has bytes behind the last entry, or segments behind the last segment. */
+  /** Whether the disk has stale bytes or segments after the last entry. */
   #ragged: boolean
   #handle: Handle | undefined = undefined
 
@@ -206,13 +209,13 @@ class SegmentedLog implements Wal {
     return this.#alone(() => this.#truncate(lsn))
   }
 
-  /** Cuts off a torn tail, and makes durable what was found. Damage is left alone. */
+  /** Truncates a torn tail and syncs the recovered entries. Leaves a damaged log unchanged. */
   *settle(tail: Recovered["tail"]): Steps<void> {
     if (tail === "torn") yield* this.#cut()
     if (tail === "whole") yield* this.#flush()
   }
 
-  /** One after the other, each to its end. */
+  /** Runs disk operations under the lock, uninterruptibly. */
   #alone(steps: () => Steps<void>): Effect.Effect<void, PlatformError> {
     return this.#one.withPermit(Effect.uninterruptible(Effect.gen(steps)))
   }
@@ -229,7 +232,7 @@ class SegmentedLog implements Wal {
     return file
   }
 
-  /** The last segment's file. */
+  /** Opens a segment's file, or reuses the open handle. */
   *#file({ path }: Segment): Steps<FileSystem.File> {
     return this.#handle?.path === path ? this.#handle.file : yield* this.#open(path, "r+")
   }
@@ -242,7 +245,7 @@ class SegmentedLog implements Wal {
     this.#durable = this.#last
   }
 
-  /** Makes the disk end where the log ends: newest first, so that a power loss in between leaves no gap. */
+  /** Removes stale data after the last entry. Deletes the newest segments first, so that a power loss leaves no gap. */
   *#cut(): Steps<void> {
     const beyond = this.#beyond
     for (let path = beyond.at(-1); path !== undefined; path = beyond.at(-1)) {
@@ -256,12 +259,12 @@ class SegmentedLog implements Wal {
     this.#ragged = false
   }
 
-  /** The segment that takes the next record. */
+  /** Returns the segment for the next record, and starts a new one if the current one is full. */
   *#writable(): Steps<Segment> {
     const current = this.#segments.at(-1)
     if (current && current.size < this.#segmentBytes) return current
     if (current && (this.#durable < this.#last || this.#unnamed)) yield* this.#flush()
-    // Lengths that were trusted can have miscounted; a name must still sort behind the one before.
+    // `trust-length` recovery can miscount entries, but the new name must still sort after the previous one.
     const lsn = Math.max(this.#last, current ? segmentLsn(current.path) : 0) + 1
     const path = `${this.#directory}/${segmentName(lsn)}`
     yield* this.#open(path, "w+")
@@ -288,7 +291,8 @@ class SegmentedLog implements Wal {
     const file = yield* this.#file(segment)
     yield* file.seek(BigInt(segment.size), "start")
     this.#ragged = true
-    // Refused half-way: cut now, so that the refused half is not made durable; if the disk refuses that too, cut later.
+    // After a partial write, truncate now so that it never becomes durable. If that fails too, the next operation
+    // retries.
     yield* Effect.onError(file.writeAll(batch), () => Effect.ignore(Effect.gen(() => this.#cut())))
     this.#ragged = false
     segment.offsets.push(...offsets)
@@ -302,7 +306,7 @@ class SegmentedLog implements Wal {
   }
 
   *#write(entries: readonly LogEntry[]): Steps<void> {
-    // What was written before its sync was refused is there already.
+    // On a retry after a failed sync, the entries are already appended.
     if ((entries[0]?.lsn ?? 0) > this.#last) yield* this.#append(entries)
     yield* this.#sync(this.#last)
   }
@@ -326,7 +330,9 @@ class SegmentedLog implements Wal {
   }
 }
 
-/** Opens the log in a directory of its own, which is made if need be. */
+/**
+ * Opens and recovers the log in `directory`, which is created if necessary. Fails with `PlatformError` on a disk error.
+ */
 export const openWal: (options: {
   readonly directory: string
   readonly recover: Recovery

@@ -1,4 +1,4 @@
-/** How a system speaks, and what is measured of it, that says nothing of its own. */
+/** Formats messages, calls and facts as short labels for traces and reports. */
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
@@ -9,7 +9,7 @@ import { type StateFact, isStateFact } from "./state.ts"
 import type { ParameterValues } from "../define/system.ts"
 import { isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/wire.ts"
 
-/** What a node holds that has said so: `days: 3 = trip1 promised`. */
+/** Formats a state fact, as in `days: 3 = trip1 promised`. */
 const formatStateFact = ({ name, of, things }: StateFact, say: (thing: unknown) => string): string => {
   const words = things.map(([key, thing]) => {
     if (thing === undefined) return `${key} is gone`
@@ -18,11 +18,11 @@ const formatStateFact = ({ name, of, things }: StateFact, say: (thing: unknown) 
   return `${name}: ${words.length === 0 ? "empty" : words.join(", ")}`
 }
 
-/** A tag as words: `NotLeader` is `not leader`. */
+/** Converts a tag such as `NotLeader` to `not leader`. */
 const formatTag = (tag: string): string =>
   /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
 
-/** A message, call, answer or fact: its tag, and what it holds. */
+/** The default format of a message, call, response or fact: its tag and its fields. */
 export const sayThing = (thing: unknown): string => {
   if (thing === undefined) return "ok"
   if (thing === null) return "nothing"
@@ -34,7 +34,7 @@ export const sayThing = (thing: unknown): string => {
   const { _tag: tag = "", ...rest } = thing as Readonly<Record<string, unknown>> & { readonly _tag?: string }
   if (tag === "ok") return sayThing(rest.value)
   const fields = Object.entries(rest)
-  // One field is plain from the tag; of several, each is named.
+  // Field names are shown only if there are several fields.
   const held =
     fields.length < 2
       ? fields.map(([, value]) => sayThing(value))
@@ -43,12 +43,12 @@ export const sayThing = (thing: unknown): string => {
 }
 
 /**
- * Says a message in a few words: "" where it is not worth seeing, undefined where it has no words of its own. An outcome comes with
- * the call that it ends. `size` is that of the run.
+ * Formats a message as a short label. Returns "" if it is not worth showing, and undefined if there is no label for it.
+ * An outcome is passed with its `call`. `size` has the run's parameter values.
  */
 export type Labels = (message: unknown, call?: unknown, size?: ParameterValues) => string | undefined
 
-/** The words that a system has of its own for a message, an outcome, a fact, or what its nodes store. */
+/** Combines formatters into one that returns the first non-empty label. */
 export const combineLabels =
   (labels: readonly Labels[]): Labels =>
   (thing, call, size) => {
@@ -60,7 +60,7 @@ export const combineLabels =
     return undefined
   }
 
-/** How a system says things: in its own words, where it has some. */
+/** Builds a system's formatter, which uses its own labels and falls back to the default format. */
 export const formatterOf = (ownWords: Labels) => {
   const say = (thing: unknown, call?: unknown, size?: ParameterValues): string =>
     ownWords(thing, call, size) ??
@@ -76,7 +76,12 @@ type Answers<R extends Rpc.Any> = {
 }
 type Formatters = Readonly<Record<string, ((value: unknown, size: ParameterValues) => string) | undefined>>
 
-/** Words for the requests of a group, read off their payloads, and for what clients are answered. */
+/**
+ * Defines how a group's requests, and the responses to client calls, appear in traces and reports.
+ *
+ * @example
+ * labels(Store, { get: ({ key }) => `get ${key}` }, { get: (value) => `value ${value}` })
+ */
 export const labels = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   requests: NoInfer<Partial<Requests<R>>>,
@@ -84,7 +89,7 @@ export const labels = <R extends Rpc.Any>(
 ): Labels => {
   const wires = rpcCodecsOf(group)
   return (message, call, size = {}) => {
-    // A client's call holds the fields of its payload beside the tag.
+    // A client call has its payload fields next to the tag, not in `payload`.
     const { _tag: tag = "", payload, ...fields } = (message ?? {}) as Partial<RequestMessage>
     if (call === undefined) return (requests as Formatters)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
     const { _tag: asked } = call as RequestMessage
@@ -93,7 +98,10 @@ export const labels = <R extends Rpc.Any>(
   }
 }
 
-/** Words for whatever fits a Schema: what nodes record and store, and answers, which do not say what they answer. */
+/**
+ * Formats values that match `schema`: facts, stored state, and responses between nodes, which do not name their
+ * request.
+ */
 export const says = <A>(schema: Schema.Schema<A>, format: (thing: A) => string): Labels => {
   const fits = Schema.is(schema)
   return (thing, call) => (call === undefined && fits(thing) ? format(thing) : undefined)

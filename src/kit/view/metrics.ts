@@ -1,20 +1,20 @@
-/** What the measures of all systems have in common: how calls ended, and how long things took. */
+/** The metrics of a run: outcomes and latencies for every system, and the metrics that a system defines. */
 import type { Called, JudgeContext, Outcome, Returned } from "#consistency"
 import { Kind } from "#world"
 import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isCheck, type Watch } from "../invariants/invariant.ts"
 import type { Figure, Meter, ParameterValues } from "../define/system.ts"
 
-/** A number with two places. */
+/** Rounds to 2 decimal places. */
 export const hundredths = (value: number): number => Math.round(value * 100) / 100
 
-/** Microseconds as milliseconds, with two places. */
+/** Converts microseconds to milliseconds, with 2 decimal places. */
 export const millis = (micros: number): number => Math.round(micros / 10) / 100
 
 const percentile = (sorted: readonly number[], percent: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0
 
-/** How long something took, in microseconds each time: the middle, and what only one in a hundred exceeds. */
+/** The p50 and p99, in milliseconds, of durations given in microseconds. */
 export const spread = (name: string, micros: readonly number[]): readonly Figure[] => {
   if (micros.length === 0) return []
   const sorted = [...micros].sort((a, b) => a - b)
@@ -25,7 +25,7 @@ export const spread = (name: string, micros: readonly number[]): readonly Figure
   }))
 }
 
-/** How calls ended. */
+/** Counts operations by outcome. */
 export class Outcomes {
   readonly #counts: Record<Outcome["_tag"], number> = { ok: 0, refused: 0, unknown: 0 }
 
@@ -43,12 +43,13 @@ export class Outcomes {
   }
 }
 
-/** A figure that is read off what was told last. */
+/** A gauge: a metric that is computed from the last event. */
 export interface Latest {
   readonly latest: Events<unknown>
   readonly read: (value: unknown) => number
   readonly unit: string
 }
+/** A gauge: a metric whose value is `read` of the last event, in `unit`. It is omitted if there was no event. */
 export const latest = <A>(events: Events<A>, read: (value: A) => number, unit: string): Latest => ({
   latest: events,
   read: read as Latest["read"],
@@ -57,7 +58,7 @@ export const latest = <A>(events: Events<A>, read: (value: A) => number, unit: s
 
 type Share = readonly [part: number, whole: number]
 
-/** A figure: the share that all parts have in all wholes, in per cent. */
+/** A ratio metric: the sum of all parts as a percentage of the sum of all wholes. */
 export const share = (events: Events<Share>): Latest =>
   latest(
     events.mapAccum<Share, Share>(
@@ -71,10 +72,10 @@ export const share = (events: Events<Share>): Latest =>
     "%",
   )
 
-/** Figures by name: sums of events, or the latest one. */
+/** Metrics by name. A stream of numbers is summed, and a `Latest` is a gauge. */
 export type Figures = Readonly<Record<string, Events<number> | Latest>>
 
-/** Follows one figure. What was never told has none. */
+/** Tracks one metric. A gauge without events reports nothing. */
 const gauge = (name: string, figure: Events<number> | Latest) => {
   if ("latest" in figure) {
     const { latest: events, read, unit } = figure
@@ -91,10 +92,12 @@ const gauge = (name: string, figure: Events<number> | Latest) => {
   return { kinds: figure.kinds, see, figures: () => [{ name, value: sum, unit: "" }] }
 }
 
-/** Follows what happens in a run of these parameters, and says in the end what it measured. */
+/**
+ * Defines custom metrics: subscribes to events, and returns a function that computes the metrics at the end of the run.
+ */
 export type Measure = (on: Watch["on"], parameters: ParameterValues) => () => readonly Figure[]
 
-/** How calls ended, how long each kind took, and the system's own figures. */
+/** Builds the meter for outcome counts, latencies per call, and the system's own metrics. */
 export const meterOf =
   (figures: Figures, measure: Measure = () => () => []) =>
   (context: Omit<JudgeContext, "core" | "now" | "operation">): Meter => {

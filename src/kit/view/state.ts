@@ -1,6 +1,6 @@
 /**
- * What the nodes of a system hold, as data: who draws it is not its business. `durable`, `journal`, `table` and `memory` say it by
- * themselves; all else is read off events, in one of five shapes.
+ * Describes node state as data for views. `durable`, `journal`, `table` and `memory` report their state automatically.
+ * Other state is derived from events, in one of 5 shapes.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -8,87 +8,91 @@ import { Facts } from "#world"
 import type { Events } from "../invariants/events.ts"
 import { snapshotOf } from "../rpc/plain-data.ts"
 
-/** What stands beside a name; somebody may work on it, or it may have gone wrong. */
+/** The displayed value of an item, optionally marked as in progress (`held`) or `wrong`. */
 export type ItemValue = string | number | { readonly value: string | number; readonly is: "held" | "wrong" }
 
-/** The shapes, and what each says of a thing besides its name. */
+/** The type of an item in each shape. */
 export interface ItemByShape {
-  /** In order: a log, a stream of events. */
+  /** An ordered sequence, such as a log. */
   readonly cells: ItemValue
-  /** In no order: keys, messages that wait. A number is a version, beside which an older one elsewhere stands out. */
+  /**
+   * An unordered set, such as keys or pending messages. A number is a version, which lets views highlight stale copies.
+   */
   readonly pile: "here" | "held" | "wrong" | number
-  /** A name and a value: rows, balances. */
+  /** Key-value pairs, such as rows or balances. */
   readonly list: ItemValue
-  /** How full it is, from 0 to 1 and beyond. */
+  /** A fill level, where 1 is full. It may exceed 1. */
   readonly bars: number
-  /** Who waits: for what, and who holds that. */
+  /** Waiters, each with the resource that it needs and the holder of that resource. */
   readonly waits: { readonly for: string; readonly holder: string }
 }
 export type Shape = keyof ItemByShape
 
 /**
- * By name, what is new or different, and null for what is gone; in cells, what lies behind that is gone as well. A list is all
- * there is, in order, from 1. A log may say up to where it is synced: what lies behind would go with the power.
+ * An update of a state view. A record sets items by key, and null deletes one (in `cells`, also all later ones). An
+ * array replaces all items, with keys from 1. `{ synced }` gives the last durable position of a log.
  */
 export type Change<Thing = ItemByShape[Shape]> =
   Readonly<Record<string | number, Thing | null>> | readonly Thing[] | { readonly synced: number }
 
-/** Something that each node holds, in one shape. */
+/** A view of one piece of state on each node. */
 export interface StateView {
   readonly as: Shape
   readonly changes: readonly Events<Change>[]
 }
 
-/** What nodes hold, by name, from top to bottom. */
+/** State views by name, in display order. */
 export type StateViews = Readonly<Record<string, StateView>>
 
 const viewAs =
   <As extends Shape>(as: As) =>
   (...changes: readonly Events<Change<ItemByShape[As]>>[]): StateView => ({ as, changes })
 
+/** A state view of an ordered sequence, such as a log. */
 export const cells = viewAs("cells")
+/** A state view of an unordered set, such as pending messages. */
 export const pile = viewAs("pile")
+/** A state view of key-value pairs, such as balances. */
 export const list = viewAs("list")
+/** A state view of fill levels, where 1 is full. */
 export const bars = viewAs("bars")
+/** A state view of waiters, each with the resource that it needs and the holder of that resource. */
 export const waits = viewAs("waits")
 
-// By themselves
+// State that the storage helpers report
 
-/** A fact that says what a node holds from now on: what is new or different, by its key, and undefined for what is gone. */
+/** A fact that reports changes to a node's state, by key. An undefined value is a deletion. */
 export interface StateFact {
   readonly _tag: typeof stateTag
   readonly name: string
-  /** A single value has its name for a key, and entries their positions, from 1. */
+  /** The key of a single value is its name. The keys of entries are their positions, from 1. */
   readonly of: "value" | "entries" | "rows"
-  /** Plain data. It is put into words when somebody looks. */
+  /** Keys and plain data, which is formatted only for display. */
   readonly things: readonly (readonly [key: string | number, thing: unknown])[]
-  /** Where the power does not take it: written just now, or found at a start. */
+  /** Set for durable state: `written` just now, or `found` during recovery. */
   readonly durable?: "written" | "found"
-  /** Whether somebody may count on it, though it would go with the power. */
+  /** Whether the state is visible but unsynced, so that a power loss would lose it. */
   readonly isAtRisk?: true
 }
 const stateTag = "~holds"
 
 export const isStateFact = (fact: unknown): fact is StateFact => (fact as StateFact | null)?._tag === stateTag
 
-/** Tells what this node holds from now on. */
+/** Reports a change to this node's state. */
 export type EmitState = (told: Omit<StateFact, "_tag">) => void
 
-/** Whom to tell, where anybody listens: in production nobody does. */
+/** Provides the function that reports state changes. Outside a simulation, that function does nothing. */
 export const stateEmitter: Effect.Effect<EmitState> = Effect.withFiber((fiber) => {
   const facts = Context.getOrUndefined(fiber.context, Facts)
   return Effect.succeed((told) => facts?.record({ _tag: stateTag, ...told }))
 })
 
-/**
- * Says what a service holds that keeps its state elsewhere, as an adapter of a database does: rows by their names, undefined for
- * what is gone.
- */
+/** Reports externally stored state to views, for example from a database adapter. An undefined row is a deletion. */
 export const showState = (name: string, rows: Readonly<Record<string, unknown>>): Effect.Effect<void> =>
   Effect.map(stateEmitter, (tell) => {
     const things = Object.entries(rows).map(([key, row]) => [key, snapshotOf(row)] as const)
     tell({ name, of: "rows", things, durable: "written" })
   })
 
-/** A file by the name that a picture shows. */
+/** The display name of a file: its path without leading slashes. */
 export const nameOf = (path: string): string => path.replace(/^\/+/, "")

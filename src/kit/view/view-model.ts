@@ -1,7 +1,4 @@
-/**
- * What the screen shows of a system that says nothing for it: what each node holds, as its files, its memory and its events tell,
- * who leads, and a sum that must not change.
- */
+/** The default view model of a system: each node's state, the leader and any conserved sum, derived from the trace. */
 
 import type { Entry } from "#world"
 import { Kind } from "#world"
@@ -12,16 +9,16 @@ import type { NodePicture, Picture, PictureContext, ShownState, ShownThing } fro
 import { isFailed } from "../rpc/wire.ts"
 import { type Labels, sayThing } from "./labels.ts"
 
-/** Of what comes in order, only the latest are shown. */
+/** The maximum number of cells that are kept. Older ones are dropped. */
 const maxCells = 200
 
-/** What a node holds under one name. */
+/** A named collection of items on one node. */
 class Collection {
   readonly name: string
   readonly as: Shape
-  /** Whether it is on the disk, where the power does not take it. */
+  /** Whether the collection is on disk and survives a crash. */
   isDurable = false
-  /** Whether its own files say it: they say it all again at the next start. */
+  /** Whether a storage helper reports the collection, and so reports all of it again after a restart. */
   isTold = false
   #things = new Map<string, ShownThing>()
   #shown: ShownState | undefined
@@ -48,7 +45,7 @@ class Collection {
     this.#shown = undefined
   }
 
-  /** The latest things, from the last one back, up to one that nothing has happened to. */
+  /** Updates or removes items from the newest backwards, until `change` returns "same". */
   back(change: (thing: ShownThing) => ShownThing | "gone" | "same"): void {
     for (const thing of [...this.#things.values()].reverse()) {
       const next = change(thing)
@@ -58,7 +55,7 @@ class Collection {
     }
   }
 
-  /** The same as before where nothing has changed, so that whoever shows it sees that at once. */
+  /** A snapshot. It keeps its identity until the collection changes, so renderers can compare by reference. */
   get shown(): ShownState {
     this.#shown ??= { name: this.name, as: this.as, things: [...this.#things.values()] }
     return this.#shown
@@ -74,7 +71,7 @@ class Collection {
   }
 }
 
-/** A value as what it consists of: its elements, its fields, or itself. */
+/** Splits a value into its elements or fields. A scalar is a single item. */
 const partsOf = (name: string, value: unknown): readonly (readonly [key: string, thing: unknown])[] => {
   if (Array.isArray(value)) return value.map((thing, nth) => [String(nth + 1), thing])
   return typeof value === "object" && value !== null ? Object.entries(value) : [[name, value]]
@@ -82,7 +79,7 @@ const partsOf = (name: string, value: unknown): readonly (readonly [key: string,
 
 const shapes = { value: "list", entries: "cells", rows: "list" } as const
 
-/** Takes over what files and memory say by themselves. */
+/** Applies a state fact from a storage helper. */
 const applyFact = (
   holding: Collection,
   { things, of, name, isAtRisk, durable }: StateFact,
@@ -93,7 +90,7 @@ const applyFact = (
   if (durable !== undefined) holding.isDurable = true
   holding.isTold = true
   if (of === "value" || durable === "found") holding.clear()
-  // A value of several fields is one thing only where there are words for all of it.
+  // Show a struct as one item only if the system has a label for it.
   const parts =
     of === "value"
       ? things.flatMap(([, value]) => (ownWords(value) === undefined ? partsOf(name, value) : [[name, value] as const]))
@@ -104,7 +101,7 @@ const applyFact = (
   }
 }
 
-/** A thing as events tell it. */
+/** Converts an item of a `Change` for display. */
 const itemOf = (as: Shape, key: string, thing: unknown, since: number): ShownThing => {
   const usual = { key, words: "", is: "kept", since } as const
   if (as === "bars") return { ...usual, words: `${Math.round(100 * (thing as number))} %`, share: thing as number }
@@ -116,7 +113,7 @@ const itemOf = (as: Shape, key: string, thing: unknown, since: number): ShownThi
   return { ...usual, words: String(value), is: is as ShownThing["is"] }
 }
 
-/** Takes over what events tell. */
+/** Applies a change from one of the system's state views. */
 const applyChange = (holding: Collection, change: Change, since: number): void => {
   const { as } = holding
   if (Array.isArray(change)) {
@@ -136,7 +133,7 @@ const applyChange = (holding: Collection, change: Change, since: number): void =
         const next = itemOf(as, key, thing, since)
         holding.set(as === "cells" && holding.isDurable && next.is === "kept" ? { ...next, is: "new" } : next)
       } else if (as !== "cells") holding.delete(key)
-      // What lies behind a cut is gone as well.
+      // Truncation also removes all later cells.
       else holding.back((each) => (Number(each.key) < Number(key) ? "same" : "gone"))
     }
   }
@@ -150,9 +147,9 @@ class StatePicture implements Picture {
     readonly kinds: readonly Kind[]
     readonly see: (entry: Entry, reading: TraceCursor) => void
   }[]
-  /** By node, and by name. */
+  /** The collections by node and name. */
   readonly #held = new Map<number, Map<string, Collection>>()
-  /** What is said of whoever leads, by node. */
+  /** The label of each leader, by node. */
   readonly #leaders = new Map<number, string>()
   readonly #ids = new Map<string, number>()
   #sum: number | undefined
@@ -203,7 +200,7 @@ class StatePicture implements Picture {
     else this.#leaders.set(node, term)
   }
 
-  /** Leaves a node with what is on its disk, or with nothing that it will say again. */
+  /** Removes the collections of a node that `isKept` rejects. */
   #keep(node: number, isKept: (holding: Collection) => boolean): void {
     const held = this.#held.get(node)
     for (const [name, holding] of held ?? []) if (!isKept(holding)) held?.delete(name)
@@ -221,7 +218,7 @@ class StatePicture implements Picture {
       this.#ids.set(this.#context.name(node), node)
       this.#keep(node, ({ isTold }) => !isTold)
     }
-    // Who does not lead says who does.
+    // Without `leads`, infer the leader from `NotLeader` redirects.
     if (kind === Kind.send && this.#says.leads === undefined && isFailed(value)) {
       const { _tag: tag, leader } = (value.error ?? {}) as {
         readonly _tag?: string
@@ -233,7 +230,7 @@ class StatePicture implements Picture {
     for (const { kinds, see } of this.#readers) if (kinds.includes(kind)) see(entry, this.#reading)
   }
 
-  /** Somebody says who leads. */
+  /** Makes the target of a redirect the only leader. */
   #follow(id: string): void {
     const node = this.#ids.get(id)
     if (node === undefined || this.#leaders.has(node)) return
@@ -245,7 +242,7 @@ class StatePicture implements Picture {
     if (this.#context.isClient(index)) return undefined
     const term = this.#leaders.get(index)
     const all = [...(this.#held.get(index)?.values() ?? [])]
-    // Where the system has a view of its own, nobody needs what the files tell.
+    // The system's own views replace the automatic ones.
     const said = all.filter(({ name }) => Object.hasOwn(this.#says.views, name))
     return {
       role: term === undefined ? "" : "leader",
@@ -278,7 +275,7 @@ class StatePicture implements Picture {
   }
 }
 
-/** What a system says of itself for its picture. */
+/** The parts of a system's definition that its view model uses. */
 interface PictureSpec {
   readonly ownWords: Labels
   readonly views: StateViews
