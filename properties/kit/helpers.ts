@@ -4,7 +4,7 @@ import type * as Schema from "effect/Schema"
 import type { System } from "#kit"
 import { type Input, parseFaults, type RunResult, run, scenarioOf } from "#run"
 
-export interface Played {
+export interface Script {
   /** The calls, each with its time in milliseconds and its client (default: c1). */
   readonly calls?: readonly (readonly [
     at: number,
@@ -18,9 +18,9 @@ export interface Played {
   readonly settles?: number
 }
 
-export const play = (
+export const runScript = (
   system: System,
-  { calls = [], faults, design = {}, calmAt = 1000, settles = 5000 }: Played,
+  { calls = [], faults, design = {}, calmAt = 1000, settles = 5000 }: Script,
 ): RunResult => {
   const scenario = scenarioOf(system)
   const parsed = parseFaults(faults ?? "")
@@ -49,5 +49,5 @@ export const verdictOf = ({ invariants }: RunResult, name: string): string | und
   invariants.find((each) => each.name === name)?.verdict
 
 /** The message of the defect that ended a run, if any. */
-export const flawOf = ({ invariants }: RunResult): string | undefined =>
+export const defectOf = ({ invariants }: RunResult): string | undefined =>
   invariants.find(({ name }) => name === "no-defects")?.violation?.because

@@ -142,12 +142,16 @@ describe("a system definition", () => {
     const group = { program: server, damages: ["wipe", "rot"] } as const
     const system = defineSystem({ ...whole, nodes: { server, copy: { count: 2, ...group } } })
     const scenario = scenarioOf(system)
-    const judged = (kind: "wipe" | "lie", target: string) => {
+    const isTolerated = (kind: "wipe" | "lie", target: string) => {
       const fault: Input["faults"][number] = { id: "f", kind, target, at: 1000, for: 1000 }
       const input = { ...scenario.story(1), faults: [fault] }
       return !faultsOverBudget(resolve(scenario, input)[0] as ResolvedPart, input.faults, input.calmAt).has("damage")
     }
-    expect([judged("wipe", "copy1"), judged("wipe", "server"), judged("lie", "copy2")]).toEqual([true, false, false])
+    expect([isTolerated("wipe", "copy1"), isTolerated("wipe", "server"), isTolerated("lie", "copy2")]).toEqual([
+      true,
+      false,
+      false,
+    ])
   })
 
   it("accepts only external calls that match their Schema", () => {

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { type AvailableOptions, always, available, calls, client, defineSystem, Refused, serve } from "#kit"
 import { scenarioOf } from "#run"
-import { play, verdictOf } from "../helpers.ts"
+import { runScript, verdictOf } from "../helpers.ts"
 
 const Door = RpcGroup.make(Rpc.make("open", { payload: { key: Schema.Boolean }, error: Refused }))
 const locked = Effect.fail(new Refused({ reason: "locked" }))
@@ -22,7 +22,10 @@ const door = (options: AvailableOptions<RpcGroup.Rpcs<typeof Door>> = {}) =>
 
 describe("available", () => {
   const verdict = (key: boolean, faults?: string, options?: Parameters<typeof door>[0]) =>
-    verdictOf(play(door(options), { calls: [[500, { _tag: "open", key }]], ...(faults && { faults }) }), "available")
+    verdictOf(
+      runScript(door(options), { calls: [[500, { _tag: "open", key }]], ...(faults && { faults }) }),
+      "available",
+    )
 
   it("is violated by a call that fails without a fault, unless that call may fail", () => {
     expect(verdict(true)).toBe("holds")

@@ -16,11 +16,11 @@ const countedBy = (how: "record" | "recorder"): readonly number[] => {
     description: "Counts.",
     nodes: {
       counter: Effect.gen(function* () {
-        const tell = yield* recorder
+        const recordNow = yield* recorder
         let count = 0
         const next = Effect.suspend(() => {
           count++
-          return how === "record" ? record(Counted, { count }) : Effect.succeed(tell(Counted, { count }))
+          return how === "record" ? record(Counted, { count }) : Effect.succeed(recordNow(Counted, { count }))
         })
         yield* Effect.forEach(Array.from({ length: 50 }), () => Effect.andThen(Effect.yieldNow, next), {
           concurrency: "unbounded",

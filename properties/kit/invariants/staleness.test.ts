@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { describe, expect, it } from "vitest"
 import { answers, client, defineSystem, type Events, held, memory, serve, share, sometimes, staleness } from "#kit"
-import { play } from "../helpers.ts"
+import { runScript } from "../helpers.ts"
 
 const version = Schema.Int
 /** The server echoes the version that the client passes. */
@@ -47,7 +47,7 @@ const copies = defineSystem({
 
 const write = (version: number) => ({ _tag: "write", version })
 const read = (version: number) => ({ _tag: "read", version })
-const played = play(copies, {
+const played = runScript(copies, {
   calls: [
     [100, read(0)],
     [200, write(1)],

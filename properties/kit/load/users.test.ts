@@ -9,7 +9,7 @@ import { defineScenario, run } from "#run"
 /**
  * The time and size of each cohort at 1,000 requests per second, if all requests fail for the first `silent` seconds.
  */
-const askedOf = (silent: number) => {
+const cohortsSent = (silent: number) => {
   const asked: (readonly [second: number, size: number])[] = []
   const program = Effect.gen(function* () {
     const now = yield* monotonicClock
@@ -36,7 +36,7 @@ const askedOf = (silent: number) => {
 }
 
 it("a circuit breaker sends one probe, and closes when the probe succeeds", () => {
-  const asked = askedOf(5)
+  const asked = cohortsSent(5)
   // The breaker opens at 1, 3 and 5 s, when the requests time out.
   expect(asked.filter(([second]) => second >= 1 && second < 7)).toEqual([2, 4, 6].map((second) => [second, 1]))
   expect(asked.filter(([second]) => second >= 7)[0]).toEqual([7, 50])

@@ -16,7 +16,7 @@ import {
 } from "snowglobe"
 import { describe, expect, it } from "vitest"
 import { cycleIn } from "#world"
-import { flawOf, play } from "../helpers.ts"
+import { defectOf, runScript } from "../helpers.ts"
 
 interface Tree {
   readonly children: readonly Tree[]
@@ -79,7 +79,7 @@ describe("a cyclic value", () => {
       `server: Error: a fact ${path}`,
     ],
   ] as const)("is refused in %s", (_, act, line) => {
-    expect(flawOf(play(systemThat(act), { calls: [[1, { _tag: "go" }]] }))).toContain(line)
+    expect(defectOf(runScript(systemThat(act), { calls: [[1, { _tag: "go" }]] }))).toContain(line)
   })
 
   it("is refused under holds, which computes no digest", async () => {
@@ -106,8 +106,8 @@ describe("a cyclic value", () => {
     const deep = Array.from({ length: 100 }).reduce<Tree>((tree) => ({ children: [leaf, tree] }), leaf)
     expect(cycleIn(deep)).toBeUndefined()
     expect(
-      flawOf(
-        play(
+      defectOf(
+        runScript(
           systemThat(() => peer.tree(deep)),
           { calls: [[1, { _tag: "go" }]] },
         ),

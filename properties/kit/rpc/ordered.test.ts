@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { always, client, defineSystem, everything, record, serve } from "#kit"
 import { matrix } from "#testing"
 import { Kind } from "#world"
-import { type Played, play } from "../helpers.ts"
+import { runScript, type Script } from "../helpers.ts"
 
 const Ear = RpcGroup.make(Rpc.make("say", { payload: { n: Schema.Int } }))
 const Mouth = RpcGroup.make(
@@ -60,8 +60,8 @@ const talk = defineSystem({
 })
 
 /** The deliveries and timeouts, each with its time in milliseconds. */
-const told = (played: Played): readonly string[] =>
-  [...play(talk, played).trace].flatMap(({ kind, at, value }) => {
+const deliveryLog = (played: Script): readonly string[] =>
+  [...runScript(talk, played).trace].flatMap(({ kind, at, value }) => {
     if (kind !== Kind.fact) return []
     const { _tag, n } = value as typeof Heard.Type | typeof Unheard.Type
     return [`${Math.floor(at / 1000)} ${_tag} ${n}`]
@@ -73,7 +73,7 @@ describe("an ordered connection", () => {
   it("keeps order under random faults, unlike plain messages", { tags: "slow" }, () => matrix(talk))
 
   it("retransmits a lost message and delays later ones", () => {
-    const heard = told({ calls: [[100, counts(3)]], faults: "cut:mouth->ear@50+100" })
+    const heard = deliveryLog({ calls: [[100, counts(3)]], faults: "cut:mouth->ear@50+100" })
     expect(heard).toEqual([
       "300 Unheard 1",
       "300 Unheard 2",
@@ -90,7 +90,7 @@ describe("an ordered connection", () => {
       [150, counts(2), "c2"],
       [400, counts(2)],
     ] as const
-    const heard = told({ calls, faults: "crash:ear@101+20" })
+    const heard = deliveryLog({ calls, faults: "crash:ear@101+20" })
     expect(heard).toEqual([
       "300 Unheard 1",
       "300 Unheard 2",

@@ -19,7 +19,7 @@ import {
   sometimes,
 } from "#kit"
 import { Network } from "#world"
-import { flawOf, outcomes, play, verdictOf } from "../helpers.ts"
+import { defectOf, outcomes, runScript, verdictOf } from "../helpers.ts"
 
 const nothing = { asked: sometimes("Somebody asks.", () => {}) }
 
@@ -57,7 +57,7 @@ describe("a request", () => {
       },
     })
     const money = { cents: "21", since: "2026-01-01T00:00:00.000Z" }
-    const result = play(bank, {
+    const result = runScript(bank, {
       calls: [
         [10, { _tag: "double", money, note: "x" }],
         [20, { _tag: "ping" }],
@@ -98,16 +98,16 @@ describe("a request", () => {
     })
 
   it("carries its sender, and propagates the operation id", () => {
-    const result = play(store(false), { calls: [[10, { _tag: "put" }]] })
+    const result = runScript(store(false), { calls: [[10, { _tag: "put" }]] })
     expect(outcomes(result)).toEqual({ o1: { _tag: "ok", value: "c1 o1" } })
     expect(verdictOf(result, "itself")).toBe("holds")
   })
 
   it("is refused after a typed error, and unknown without a response", () => {
-    expect(outcomes(play(store(true), { calls: [[10, { _tag: "put" }]] }))).toEqual({
+    expect(outcomes(runScript(store(true), { calls: [[10, { _tag: "put" }]] }))).toEqual({
       o1: { _tag: "refused", reason: "full" },
     })
-    const silent = play(store(false), { calls: [[10, { _tag: "put" }]], faults: "cut:front->store@0+1s" })
+    const silent = runScript(store(false), { calls: [[10, { _tag: "put" }]], faults: "cut:front->store@0+1s" })
     expect(outcomes(silent)).toEqual({ o1: { _tag: "unknown", reason: "no answer in time" } })
   })
 
@@ -131,10 +131,10 @@ describe("a request", () => {
       invariants: nothing,
     })
     const asked = { calls: [[10, { _tag: "append" }]] } as const
-    expect(outcomes(play(log, asked))).toEqual({ o1: { _tag: "ok", value: "n3" } })
+    expect(outcomes(runScript(log, asked))).toEqual({ o1: { _tag: "ok", value: "n3" } })
     // The attempt on n1 times out, but the operation is ok because the leader then executes it.
-    expect(outcomes(play(log, { ...asked, faults: "crash:n1@5+1s" }))).toEqual({ o1: { _tag: "ok", value: "n3" } })
-    expect(outcomes(play(log, { ...asked, faults: "crash:n3@5+3s", calmAt: 4000 }))).toMatchObject({
+    expect(outcomes(runScript(log, { ...asked, faults: "crash:n1@5+1s" }))).toEqual({ o1: { _tag: "ok", value: "n3" } })
+    expect(outcomes(runScript(log, { ...asked, faults: "crash:n3@5+3s", calmAt: 4000 }))).toMatchObject({
       o1: { _tag: "unknown" },
     })
   })
@@ -157,7 +157,7 @@ describe("a request", () => {
     })
     const calls = ["c1", "c2"].map((client) => [10, { _tag: "append" }, client] as const)
     const answer = { _tag: "ok", value: "n2" }
-    expect(outcomes(play(log, { calls, faults: "crash:n1@5+1s" }))).toEqual({ o1: answer, o2: answer })
+    expect(outcomes(runScript(log, { calls, faults: "crash:n1@5+1s" }))).toEqual({ o1: answer, o2: answer })
   })
 
   it("is unaffected by mutation after sending", () => {
@@ -182,7 +182,9 @@ describe("a request", () => {
       client: client(List, "server"),
       invariants: nothing,
     })
-    expect(outcomes(play(list, { calls: [[10, { _tag: "list" }]] }))).toEqual({ o1: { _tag: "ok", value: [{ n: 1 }] } })
+    expect(outcomes(runScript(list, { calls: [[10, { _tag: "list" }]] }))).toEqual({
+      o1: { _tag: "ok", value: [{ n: 1 }] },
+    })
   })
 
   it("is deterministic when runs share a client object", () => {
@@ -209,9 +211,9 @@ describe("a request", () => {
         [20, { _tag: "append" }, "c2"],
       ],
     } as const
-    const first = play(log, asked)
+    const first = runScript(log, asked)
     expect(outcomes(first)).toMatchObject({ o1: { value: "n3" }, o2: { value: "n3" } })
-    expect(play(log, asked).digest).toBe(first.digest)
+    expect(runScript(log, asked).digest).toBe(first.digest)
   })
 
   it("to an unknown node is a defect that lists the valid nodes", () => {
@@ -223,7 +225,7 @@ describe("a request", () => {
       client: client(Front, "frnt"),
       invariants: nothing,
     })
-    expect(flawOf(play(lost, { calls: [[10, { _tag: "put" }]] }))).toMatch(/no node "frnt", only front/)
+    expect(defectOf(runScript(lost, { calls: [[10, { _tag: "put" }]] }))).toMatch(/no node "frnt", only front/)
   })
 })
 
@@ -246,7 +248,7 @@ describe("a node", () => {
     })
     expect(
       outcomes(
-        play(both, {
+        runScript(both, {
           calls: [
             [10, { _tag: "a" }],
             [20, { _tag: "b" }],
@@ -261,7 +263,7 @@ describe("a node", () => {
 
   it("limits concurrency and handles requests in FIFO order", async () => {
     const busy = (concurrency: number) => {
-      let [now, most] = [0, 0]
+      let [now, peak] = [0, 0]
       const order: string[] = []
       const system = defineSystem({
         name: "busy",
@@ -274,10 +276,10 @@ describe("a node", () => {
               a: (_, { id }) =>
                 Effect.gen(function* () {
                   order.push(id)
-                  most = Math.max(most, ++now)
+                  peak = Math.max(peak, ++now)
                   yield* Effect.sleep(20)
                   now--
-                  return most
+                  return peak
                 }),
             },
             { concurrency },
@@ -288,9 +290,9 @@ describe("a node", () => {
         invariants: nothing,
       })
       const calls = Array.from({ length: 6 }, (_, nth) => [10 + 2 * nth, { _tag: "a" }, `c${nth + 1}`] as const)
-      expect(Object.keys(outcomes(play(system, { calls })))).toHaveLength(6)
+      expect(Object.keys(outcomes(runScript(system, { calls })))).toHaveLength(6)
       expect(order).toEqual(["o1", "o2", "o3", "o4", "o5", "o6"])
-      return most
+      return peak
     }
     await fc.assert(
       fc.property(fc.integer({ min: 1, max: 6 }), (permits) => {
@@ -309,7 +311,7 @@ describe("a node", () => {
       client: client(A, "server"),
       invariants: nothing,
     })
-    expect(outcomes(play(plain, { calls: [[10, { _tag: "a" }]] }))).toEqual({ o1: { _tag: "ok", value: 1 } })
+    expect(outcomes(runScript(plain, { calls: [[10, { _tag: "a" }]] }))).toEqual({ o1: { _tag: "ok", value: 1 } })
   })
 
   it("delays clients until it is serving", () => {
@@ -321,7 +323,7 @@ describe("a node", () => {
       client: client(A, "server"),
       invariants: { prompt: never("Nobody is early.", calls(A), () => false), ...nothing },
     })
-    const result = play(late, { calls: [[0, { _tag: "a" }]] })
+    const result = runScript(late, { calls: [[0, { _tag: "a" }]] })
     expect(outcomes(result)).toEqual({ o1: { _tag: "ok", value: 1 } })
   })
 })
@@ -369,7 +371,7 @@ describe("a node that receives one-way messages", () => {
         ),
       },
     })
-    const result = play(house, {
+    const result = runScript(house, {
       calls: [
         [10, { _tag: "ring", times: 3 }],
         [100, { _tag: "count" }],

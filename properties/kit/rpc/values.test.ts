@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { always, answers, client, defineSystem, durable, facts, record, serve, sometimes, stored } from "#kit"
 import { decodeToken, encodeToken, type Input, run, scenarioOf } from "#run"
-import { flawOf, outcomes, play } from "../helpers.ts"
+import { defectOf, outcomes, runScript } from "../helpers.ts"
 
 class Money extends Schema.Class<Money>("Money")({ cents: Schema.BigInt }) {}
 class Failed extends Schema.TaggedError<Failed>()("Failed", { cause: Schema.Defect() }) {}
@@ -69,21 +69,18 @@ describe("a value", () => {
     ["an undefined field", Schema.Struct({ a: Schema.optional(Schema.Int) }), { a: undefined }],
     ["a class", Money, new Money({ cents: 3n })],
   ]
-  it.each(kinds)(
-    "arrives as it was wherever it goes, and comes back from the disk and from a token: %s",
-    (_, schema, value) => {
-      const { system, seen } = echo(schema, value)
-      const scenario = scenarioOf(system)
-      const story = scenario.story(1)
-      const input: Input = { ...story, operations: story.operations.slice(0, 1), faults: [crash] }
-      const { digest } = run(scenario, input)
-      // The handler, the call, the response, the fact, the disk write and the recovery.
-      expect(seen).toEqual(Array.from({ length: 6 }, () => value))
-      const decoded = decodeToken(encodeToken(input, digest) ?? "")
-      expect(decoded).toMatchObject({ success: { input } })
-      if (decoded._tag === "Success") expect(run(scenario, decoded.success.input).digest).toBe(digest)
-    },
-  )
+  it.each(kinds)("round-trips through messages, facts, the disk and a token: %s", (_, schema, value) => {
+    const { system, seen } = echo(schema, value)
+    const scenario = scenarioOf(system)
+    const story = scenario.story(1)
+    const input: Input = { ...story, operations: story.operations.slice(0, 1), faults: [crash] }
+    const { digest } = run(scenario, input)
+    // The handler, the call, the response, the fact, the disk write and the recovery.
+    expect(seen).toEqual(Array.from({ length: 6 }, () => value))
+    const decoded = decodeToken(encodeToken(input, digest) ?? "")
+    expect(decoded).toMatchObject({ success: { input } })
+    if (decoded._tag === "Success") expect(run(scenario, decoded.success.input).digest).toBe(digest)
+  })
 
   const mistakes: readonly (readonly [schema: Schema.Codec<unknown, unknown>, value: unknown, line: string])[] = [
     [Schema.Int, Number.NaN, "expected an integer at value, not NaN; use Schema.Number"],
@@ -98,7 +95,7 @@ describe("a value", () => {
     ],
   ]
   it.each(mistakes.map(([schema, value, line]) => ({ schema, value, line })))(
-    "that does not fit is refused before it is played: $line",
+    "that does not match its Schema is rejected before the run: $line",
     ({ schema, value, line }) => {
       const { system, seen } = echo(schema, value)
       expect(() => scenarioOf(system).story(1)).toThrow(/^echo: the payload of "echo" does not match its Schema: /)
@@ -159,21 +156,21 @@ describe("a value that does not match its Schema", () => {
       invariants: { asked: sometimes("Somebody asks.", () => {}) },
     })
   const ask = (answer: Effect.Effect<{ readonly n: number }, Failed>) =>
-    play(answering(answer), { calls: [[10, { _tag: "ask" }]] })
+    runScript(answering(answer), { calls: [[10, { _tag: "ask" }]] })
 
   it("is a defect that names the request", () => {
-    expect(flawOf(ask(Effect.succeed({ n: 0 / 0 })))).toBe(
+    expect(defectOf(ask(Effect.succeed({ n: 0 / 0 })))).toBe(
       'server: Error: the response to "ask" does not match its Schema: expected an integer at n, not NaN; use Schema.Number',
     )
   })
 
   it("is also a defect for plain data in a response, a payload or storage", () => {
     const wrong = <A>(value: unknown) => value as A
-    expect(flawOf(ask(Effect.succeed({ n: 1.5 })))).toMatch(
+    expect(defectOf(ask(Effect.succeed({ n: 1.5 })))).toMatch(
       /the response to "ask" .*expected an integer at n, not 1\.5$/,
     )
-    expect(flawOf(ask(Effect.succeed(wrong({ n: "one" }))))).toMatch(/expected number at n, not "one"$/)
-    expect(flawOf(ask(Effect.succeed(wrong({}))))).toMatch(/the response to "ask" does not match its Schema: .* at n/)
+    expect(defectOf(ask(Effect.succeed(wrong({ n: "one" }))))).toMatch(/expected number at n, not "one"$/)
+    expect(defectOf(ask(Effect.succeed(wrong({}))))).toMatch(/the response to "ask" does not match its Schema: .* at n/)
 
     const Sort = Schema.Union([
       Schema.TaggedStruct("one", { n: Schema.Number.check(Schema.isLessThan(9), Schema.isInt()) }),
@@ -199,7 +196,7 @@ describe("a value that does not match its Schema", () => {
         client: () => ({ put: (given) => client(Put, "server").put(by === "client" ? { sort: wrong(sort) } : given) }),
         invariants: { asked: sometimes("Somebody asks.", () => {}) },
       })
-      return flawOf(play(system, { calls: [[10, { _tag: "put", sort: { _tag: "one", n: 1 } }]] }))
+      return defectOf(runScript(system, { calls: [[10, { _tag: "put", sort: { _tag: "one", n: 1 } }]] }))
     }
     const many = { _tag: "many", of: ["a"], by: { x: true }, at: [1] }
     for (const right of [{ _tag: "one", n: 8 }, many, { ...many, at: [1, null] }]) {

@@ -17,7 +17,7 @@ import {
   stored,
   table,
 } from "#kit"
-import { outcomes, play, verdictOf } from "../helpers.ts"
+import { outcomes, runScript, verdictOf } from "../helpers.ts"
 
 const Keeper = RpcGroup.make(
   Rpc.make("put", { payload: { key: Schema.String, value: Schema.Int } }),
@@ -65,7 +65,7 @@ const keeper = (sync: boolean) => {
 const put = (key: string, value: number) => ({ _tag: "put", key, value }) as const
 
 describe("stored state", () => {
-  const told = {
+  const script = {
     calls: [
       [50, put("a", 1)],
       [200, put("b", 2)],
@@ -77,7 +77,7 @@ describe("stored state", () => {
   it("survives a power loss, and emits events when written and when recovered", () => {
     const { system, seen } = keeper(true)
     const rows = { a: 1, b: 2 }
-    expect(outcomes(play(system, told)).o3).toEqual({ _tag: "ok", value: [2, [1, 2], rows, false] })
+    expect(outcomes(runScript(system, script)).o3).toEqual({ _tag: "ok", value: [2, [1, 2], rows, false] })
     const now = { restored: false }
     const found = { restored: true }
     expect(seen).toEqual([
@@ -97,7 +97,7 @@ describe("stored state", () => {
 
   it("is lost in a power loss if unsynced, and emits no event", () => {
     const { system, seen } = keeper(false)
-    expect(outcomes(play(system, told)).o3).toMatchObject({ value: [null, [1, 2], { a: 1, b: 2 }, false] })
+    expect(outcomes(runScript(system, script)).o3).toMatchObject({ value: [null, [1, 2], { a: 1, b: 2 }, false] })
     expect(seen.filter((each) => (each as { readonly key: unknown }).key === "value")).toEqual([])
   })
 
@@ -106,22 +106,22 @@ describe("stored state", () => {
     const faults = [...Array.from({ length: 12 }, (_, nth) => `rot:keeper@${300 + nth}`), "crash:keeper@500+50"].join(
       ",",
     )
-    const { value } = outcomes(play(system, { ...told, faults })).o3 as { readonly value: readonly unknown[] }
+    const { value } = outcomes(runScript(system, { ...script, faults })).o3 as { readonly value: readonly unknown[] }
     expect(value.at(-1)).toBe(true)
   })
 })
 
 describe("a final check", () => {
-  const checking = (most: number) =>
+  const checking = (max: number) =>
     defineSystem({
-      ...keeperOutline,
+      ...keeperSpec,
       invariants: {
         "few-rows": atEnd(
           Keeper,
           "There are few rows.",
           Effect.fnUntraced(function* (client, history) {
             const rows = yield* client.all()
-            if (history.length > most)
+            if (history.length > max)
               return yield* Effect.fail(`${history.length} operations, and ${JSON.stringify(rows)}`)
           }),
         ),
@@ -130,7 +130,7 @@ describe("a final check", () => {
       },
     })
   const rows = new Map<string, number>()
-  const keeperOutline = {
+  const keeperSpec = {
     name: "keeper",
     description: "Keeps rows in memory.",
     nodes: {
@@ -148,13 +148,13 @@ describe("a final check", () => {
   ] as const
 
   it("receives the history, and is violated by failing with a string", () => {
-    expect(verdictOf(play(checking(2), { calls }), "few-rows")).toBe("holds")
-    const broken = play(checking(1), { calls }).invariants.find(({ name }) => name === "few-rows")
+    expect(verdictOf(runScript(checking(2), { calls }), "few-rows")).toBe("holds")
+    const broken = runScript(checking(1), { calls }).invariants.find(({ name }) => name === "few-rows")
     expect(broken).toMatchObject({ verdict: "violated", violation: { because: '2 operations, and {"a":1,"b":2}' } })
   })
 
   it("is retried while the server is unreachable", () => {
-    const late = play(checking(2), { calls, faults: "isolate:keeper@900+50", calmAt: 950 })
+    const late = runScript(checking(2), { calls, faults: "isolate:keeper@900+50", calmAt: 950 })
     expect(verdictOf(late, "few-rows")).toBe("holds")
   })
 })

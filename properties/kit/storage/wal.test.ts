@@ -46,7 +46,7 @@ const anyEntry: fc.Arbitrary<LogEntry> = fc.record({
 })
 
 /** A proxy that overrides some members of an object. */
-const but = <A extends object>(thing: A, changes: Partial<A>): A =>
+const override = <A extends object>(thing: A, changes: Partial<A>): A =>
   new Proxy(thing, {
     get: (target, name) => {
       if (Reflect.has(changes, name)) return Reflect.get(changes, name)
@@ -58,12 +58,12 @@ const but = <A extends object>(thing: A, changes: Partial<A>): A =>
 type Wrap = (fs: FileSystem.FileSystem) => FileSystem.FileSystem
 
 /** Wraps a file system to override methods of its open files and directories. */
-const filesBut =
+const overrideFiles =
   (change: (file: FileSystem.File, flag: FileSystem.OpenFlag) => Partial<FileSystem.File>): Wrap =>
   (fs) =>
-    but(fs, {
+    override(fs, {
       open: (path, options) =>
-        Effect.map(fs.open(path, options), (file) => but(file, change(file, options?.flag ?? "r"))),
+        Effect.map(fs.open(path, options), (file) => override(file, change(file, options?.flag ?? "r"))),
     })
 
 /** A disk and a process that uses it. After `fuse` disk operations, the process crashes mid-operation. */
@@ -71,7 +71,7 @@ class Machine {
   readonly disk = new Disk({ sync: [0, 0] })
   readonly #wrap: Wrap
   #fs: FileSystem.FileSystem
-  #dice = 0
+  #randomState = 0
   fuse = Number.POSITIVE_INFINITY
   dead = false
 
@@ -87,7 +87,7 @@ class Machine {
           if (this.dead || this.fuse-- <= 0) this.dead = true
           else task()
         },
-        random: () => mix(++this.#dice),
+        random: () => mix(++this.#randomState),
         now: () => 0,
         note: () => {},
       }),
@@ -190,12 +190,12 @@ const same = (a: LogEntry | undefined, b: LogEntry | undefined): boolean => JSON
  * Runs a script and returns the first violation. A recovered log must be a prefix of the appended entries with all
  * synced ones.
  */
-const complaint = (steps: readonly Step[], recover: Recovery = "checksum", wrap?: Wrap): string | undefined => {
+const findViolation = (steps: readonly Step[], recover: Recovery = "checksum", wrap?: Wrap): string | undefined => {
   const machine = new Machine(wrap)
   let writes = 0
   /** The log must be a prefix of `most` with at least `least` entries. */
-  let most: LogEntry[] = []
-  let least = 0
+  let appended: LogEntry[] = []
+  let minLength = 0
   let end: { readonly mode: PowerLoss | "stop"; readonly salt: number } = { mode: "lost", salt: 0 }
   let opened = machine.get(machine.open(recover))
 
@@ -204,16 +204,16 @@ const complaint = (steps: readonly Step[], recover: Recovery = "checksum", wrap?
     opened = machine.get(machine.open(recover))
     const { entries: found, tail } = opened.recovered
     if (tail === "damaged") return `a power loss (${end.mode}) is taken for damage`
-    if (found.length < least) return `of ${least} synced entries ${found.length} are left`
-    if (found.some((entry, i) => !same(entry, most[i]))) return "an entry was never appended, or is out of place"
+    if (found.length < minLength) return `of ${minLength} synced entries ${found.length} are left`
+    if (found.some((entry, i) => !same(entry, appended[i]))) return "an entry was never appended, or is out of place"
     if (opened.wal.last() !== found.length) return "the log numbers on from elsewhere"
-    most = [...found]
-    least = found.length
+    appended = [...found]
+    minLength = found.length
     return undefined
   }
 
   for (const step of [...steps, ...ending]) {
-    const before = most
+    const before = appended
     const { wal } = opened
     let result: unknown
     switch (step.do) {
@@ -222,18 +222,18 @@ const complaint = (steps: readonly Step[], recover: Recovery = "checksum", wrap?
           entry(wal.last() + 1 + i, "v".repeat(length), { request: `${writes++}` }),
         )
         result = machine.run(wal.append(batch))
-        if (result !== "refused") most = [...most, ...batch]
+        if (result !== "refused") appended = [...appended, ...batch]
         break
       }
       case "sync":
         result = machine.run(wal.sync)
-        if (result === undefined) least = most.length
+        if (result === undefined) minLength = appended.length
         break
       case "truncate": {
         const lsn = Math.max(0, wal.last() - step.by)
         result = machine.run(wal.truncate(lsn))
-        least = Math.min(least, lsn)
-        if (result === undefined) most = before.slice(0, lsn)
+        minLength = Math.min(minLength, lsn)
+        if (result === undefined) appended = before.slice(0, lsn)
         break
       }
       case "end":
@@ -249,7 +249,7 @@ const complaint = (steps: readonly Step[], recover: Recovery = "checksum", wrap?
       if (wrong) return wrong
     }
   }
-  return opened.recovered.entries.length === most.length ? undefined : "the last life lost synced entries"
+  return opened.recovered.entries.length === appended.length ? undefined : "the last life lost synced entries"
 }
 
 /** Final steps that check twice that the log is still usable. */
@@ -267,7 +267,7 @@ const caught = async (recover: Recovery, wrap?: Wrap): Promise<boolean> =>
     await checked(
       fc.property(script, (steps) => {
         try {
-          return complaint(steps, recover, wrap) === undefined
+          return findViolation(steps, recover, wrap) === undefined
         } catch {
           return false
         }
@@ -348,7 +348,7 @@ describe("the log", () => {
   }, async () => {
     await fc.assert(
       fc.property(script, (steps) => {
-        expect(complaint(steps)).toBe(undefined)
+        expect(findViolation(steps)).toBe(undefined)
       }),
       { numRuns: 400 },
     )
@@ -359,7 +359,7 @@ describe("the log", () => {
       expect(
         await caught(
           "checksum",
-          filesBut((_, flag) => (flag === "r" ? {} : { sync: Effect.void })),
+          overrideFiles((_, flag) => (flag === "r" ? {} : { sync: Effect.void })),
         ),
       ).toBe(true)
     })
@@ -368,7 +368,7 @@ describe("the log", () => {
       expect(
         await caught(
           "checksum",
-          filesBut((_, flag) => (flag === "r" ? { sync: Effect.void } : {})),
+          overrideFiles((_, flag) => (flag === "r" ? { sync: Effect.void } : {})),
         ),
       ).toBe(true)
     })
@@ -377,13 +377,13 @@ describe("the log", () => {
       expect(
         await caught(
           "checksum",
-          filesBut(() => ({ truncate: () => Effect.void })),
+          overrideFiles(() => ({ truncate: () => Effect.void })),
         ),
       ).toBe(true)
     })
 
     it("if a truncation were not synced", async () => {
-      const forgetful = filesBut((file) => {
+      const forgetful = overrideFiles((file) => {
         let cut = false
         return {
           truncate: (length) => {
@@ -404,7 +404,7 @@ describe("the log", () => {
       expect(
         await caught(
           "checksum",
-          filesBut(() => ({ seek: (offset) => Effect.succeed(offset) })),
+          overrideFiles(() => ({ seek: (offset) => Effect.succeed(offset) })),
         ),
       ).toBe(true)
     })
@@ -597,7 +597,7 @@ describe("the log", () => {
   it("discards a partial write and continues after the last entry", () => {
     let room = Number.POSITIVE_INFINITY
     let stuck = false
-    const cramped = filesBut((file) => ({
+    const cramped = overrideFiles((file) => ({
       truncate: (length) => (stuck ? file.seek(-1n, "start").pipe(Effect.asVoid) : file.truncate(length)),
       writeAll: (bytes) =>
         bytes.length <= room
@@ -631,7 +631,7 @@ describe("the log", () => {
       now: () => 0,
       note: () => {},
     }
-    const counted = filesBut((file, flag) => ({
+    const counted = overrideFiles((file, flag) => ({
       sync: Effect.andThen(
         Effect.sync(() => flag !== "r" && syncs++),
         file.sync,
@@ -696,7 +696,7 @@ describe("the vote", () => {
   })
 
   /** Saves the states with a restart after each, crashes during the last save, and returns the first violation. */
-  const complaint = (
+  const findViolation = (
     states: readonly HardState[],
     fuse: number,
     mode: PowerLoss | "stop",
@@ -722,22 +722,22 @@ describe("the vote", () => {
     return undefined
   }
 
-  const lives = [fc.array(anyState, { minLength: 1, maxLength: 4 }), fc.nat(3), anyEnd, fc.nat()] as const
+  const scripts = [fc.array(anyState, { minLength: 1, maxLength: 4 }), fc.nat(3), anyEnd, fc.nat()] as const
 
   it("is replaced atomically under power loss, and is durable once saved", async () => {
     await fc.assert(
-      fc.property(fc.tuple(...lives), (life) => {
-        expect(complaint(...life)).toBe(undefined)
+      fc.property(fc.tuple(...scripts), (life) => {
+        expect(findViolation(...life)).toBe(undefined)
       }),
       { numRuns: 300 },
     )
   })
 
   it("fails that property if the file or the directory is not synced", async () => {
-    for (const deaf of [true, false]) {
-      const wrap = filesBut((_, flag) => ((flag === "r") === deaf ? { sync: Effect.void } : {}))
+    for (const skipsDirectory of [true, false]) {
+      const wrap = overrideFiles((_, flag) => ((flag === "r") === skipsDirectory ? { sync: Effect.void } : {}))
       expect(
-        (await checked(fc.property(fc.tuple(...lives), (life) => complaint(...life, wrap) === undefined))).failed,
+        (await checked(fc.property(fc.tuple(...scripts), (life) => findViolation(...life, wrap) === undefined))).failed,
       ).toBe(true)
     }
   })

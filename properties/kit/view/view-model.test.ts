@@ -17,7 +17,7 @@ import {
   table,
 } from "#kit"
 import type { RunResult } from "#run"
-import { play } from "../helpers.ts"
+import { runScript } from "../helpers.ts"
 
 const Keeper = RpcGroup.make(Rpc.make("put", { payload: { key: Schema.Int }, success: Schema.Int, error: NotLeader }))
 const Wrote = Schema.TaggedStruct("Wrote", { lsn: Schema.Int })
@@ -87,7 +87,7 @@ const held = (picture: Picture, node: number) =>
   )
 
 describe("the default view model", () => {
-  const result = play(system, {
+  const result = runScript(system, {
     calls: [
       [100, put(1)],
       [200, put(2)],

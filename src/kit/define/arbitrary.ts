@@ -23,7 +23,8 @@ export const below = (parameter: string): Schema.Int =>
   Schema.Int.annotate({ [annotation]: parameter }) as unknown as Schema.Int
 
 /** The parameter that `below` attached to a Schema, if any. */
-const parameterOf = (ast: SchemaAST.AST): string | undefined => SchemaAST.resolve(ast)?.[annotation] as string | undefined
+const parameterOf = (ast: SchemaAST.AST): string | undefined =>
+  SchemaAST.resolve(ast)?.[annotation] as string | undefined
 
 /** All parameters that a Schema refers to through `below`. */
 export const parametersIn = (ast: SchemaAST.AST): readonly string[] => {

@@ -13,10 +13,10 @@ import { type Outcome, ok, type Returned, refused, unknown } from "#consistency"
 import { CurrentCause, withCausePerFiber } from "#world"
 import { decodeOutcome } from "../invariants/events.ts"
 import type { FinalViolations, Unnamed } from "../invariants/invariant.ts"
-import { expectEffect, handlerOf } from "./errors.ts"
-import type { Machine } from "./system.ts"
 import type { RpcCodecs } from "../rpc/wire.ts"
 import { sayThing } from "../view/labels.ts"
+import { expectEffect, handlerOf } from "./errors.ts"
+import type { Machine } from "./system.ts"
 
 type Handler = (payload: unknown, id: string) => Effect.Effect<unknown, unknown, Machine>
 export type AnyHandlers = Readonly<Record<string, Handler>>
@@ -86,9 +86,9 @@ const indeterminateErrors = new Set([
 const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
   Effect.withFiber((fiber) => {
     const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
-    const told = typeof reason === "string" ? reason : tag === "" ? sayThing(error) : tag
+    const message = typeof reason === "string" ? reason : tag === "" ? sayThing(error) : tag
     const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || indeterminateErrors.has(tag)
-    return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : told) : refused(told))
+    return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : message) : refused(message))
   })
 
 /** Executes one call. */
@@ -99,10 +99,12 @@ export const perform = (
 ): Effect.Effect<Outcome, never, Machine> => {
   const { _tag: tag, ...payload } = call
   const wires = session.wires.get(tag) as RpcCodecs
-  const ask = (built: Built) =>
+  const execute = (built: Built) =>
     withServices(built, expectEffect(handlerOf(built.handlers, tag)(wires.payload.in(payload), id), tag))
   return Effect.matchEffect(
-    Effect.suspend(() => (session.built === undefined ? Effect.flatMap(session.build, ask) : ask(session.built))),
+    Effect.suspend(() =>
+      session.built === undefined ? Effect.flatMap(session.build, execute) : execute(session.built),
+    ),
     {
       onSuccess: (answer) => Effect.succeed(ok(wires.success.out(answer))),
       onFailure: failureOutcome,
@@ -127,11 +129,11 @@ export const checkAtEnd =
         const { payload: read, success } = session.wires.get(tag) as RpcCodecs
         return { id, call: { _tag: tag, ...(read.in(payload) as object) }, outcome: decodeOutcome(outcome, success) }
       })
-      const broken: Record<string, string> = {}
+      const violations: Record<string, string> = {}
       for (const { description, atEnd } of invariants) {
         if (atEnd === undefined) continue
         const exit = yield* Effect.exit(Effect.retry(withServices(built, atEnd(client, known)), retrying))
-        if (Exit.isFailure(exit)) broken[description] = sayThing(Cause.squash(exit.cause))
+        if (Exit.isFailure(exit)) violations[description] = sayThing(Cause.squash(exit.cause))
       }
-      return ok(broken satisfies FinalViolations)
+      return ok(violations satisfies FinalViolations)
     })

@@ -7,20 +7,20 @@ import * as Schema from "effect/Schema"
 import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
 import { callingFile, Kind, withCausePerFiber } from "#world"
-import { arbitraryOf, parametersIn } from "./arbitrary.ts"
-import { designsOf, parametersOf } from "./designs.ts"
 import { type Events, listen } from "../invariants/events.ts"
 import type { Unnamed } from "../invariants/invariant.ts"
-import { type Expect, expectIn, expectKnown } from "./errors.ts"
-import type { ChosenDesign, Designs, ValueOrFactory, NodeProgram, Outline } from "./spec.ts"
-import { pictureOf } from "../view/view-model.ts"
-import { type AnyAgent, type AnyNodes, resolve, Roles } from "./roles.ts"
 import { serve } from "../rpc/serve.ts"
-import { type AnyHandlers, checkAtEnd, perform, type Session, sessionOf } from "./client-session.ts"
-import type { Machine, ParameterValues, System } from "./system.ts"
 import { type ClientCall, callOf, type RpcCodecs, rpcCodecsOf } from "../rpc/wire.ts"
-import { meterOf } from "../view/metrics.ts"
 import { combineLabels, formatterOf } from "../view/labels.ts"
+import { meterOf } from "../view/metrics.ts"
+import { pictureOf } from "../view/view-model.ts"
+import { arbitraryOf, parametersIn } from "./arbitrary.ts"
+import { type AnyHandlers, checkAtEnd, perform, type Session, sessionOf } from "./client-session.ts"
+import { designsOf, parametersOf } from "./designs.ts"
+import { type Expect, expectIn, expectKnown } from "./errors.ts"
+import { type AnyAgent, type AnyNodes, NodeLayout, resolve } from "./roles.ts"
+import type { ChosenDesign, Designs, NodeProgram, Outline, ValueOrFactory } from "./spec.ts"
+import type { Machine, ParameterValues, System } from "./system.ts"
 
 /** A `System` whose type records its designs and parameters. */
 export type DefinedSystem<D extends Designs, Parameters extends string> = System & {
@@ -55,14 +55,14 @@ const majorities = (nodes: readonly string[]): readonly (readonly string[])[] =>
  * Encodes a client call into the form that inputs store. Throws a `DefinitionError` if it could not be decoded again.
  */
 const callEncoder = (wires: ReadonlyMap<string, RpcCodecs>, expect: Expect) => {
-  const isKept = Schema.is(callOf(wires))
+  const isValid = Schema.is(callOf(wires))
   return (call: ClientCall): ClientCall => {
     const { _tag: tag, ...payload } = call
     expectKnown(expect, "a call", tag, [...wires.keys()])
     try {
       return { _tag: tag, ...(wires.get(tag)?.payload.keep(payload) as object) }
     } catch (error) {
-      expect(isKept(call), (error as Error).message)
+      expect(isValid(call), (error as Error).message)
       return call
     }
   }
@@ -80,13 +80,13 @@ const callArbitrary = (
 ): ((parameters: ParameterValues) => fc.Arbitrary<ClientCall>) => {
   expect(wires.size > 0, "calls is empty; add at least one Rpc")
   const keep = callEncoder(wires, expect)
-  const drawers = [...wires].map(([tag, { request, payload }]) => {
+  const generators = [...wires].map(([tag, { request, payload }]) => {
     const { ast } = request.payloadSchema
     for (const each of parametersIn(ast)) expectKnown(expect, `calls.${tag}`, each, parameters)
-    const usual: PayloadArbitrary = (size) =>
+    const fallback: PayloadArbitrary = (size) =>
       ast._tag === "Void" ? fc.constant({}) : (arbitraryOf(ast, size) as fc.Arbitrary<object>)
-    const drawn = own[tag] ?? usual
-    const kept = drawn === usual && payload.isPlain ? (call: ClientCall) => call : keep
+    const drawn = own[tag] ?? fallback
+    const kept = drawn === fallback && payload.isPlain ? (call: ClientCall) => call : keep
     // The unmapper lets fast-check shrink calls that it did not generate.
     return (size: ParameterValues) => {
       const weight = resolve(weights, size)[tag] ?? 1
@@ -101,22 +101,22 @@ const callArbitrary = (
       return { weight, arbitrary }
     }
   })
-  const [only, ...others] = drawers
+  const [only, ...others] = generators
   return (size) =>
-    only !== undefined && others.length === 0 ? only(size).arbitrary : fc.oneof(...drawers.map((draw) => draw(size)))
+    only !== undefined && others.length === 0 ? only(size).arbitrary : fc.oneof(...generators.map((draw) => draw(size)))
 }
 
 /** Returns a predicate for the facts that `events` emits a value for. */
 const factMatcher = (events: Events<unknown>): ((fact: unknown) => boolean) => {
-  let isTold = false
+  let matched = false
   const entry = { index: 0, at: 0, kind: Kind.fact, detail: 0, node: -1, peer: -1, n: 0, cause: -1 }
   const see = listen(events, String, () => {
-    isTold = true
+    matched = true
   })
   return (value) => {
-    isTold = false
+    matched = false
     see({ ...entry, value })
-    return isTold
+    return matched
   }
 }
 
@@ -150,14 +150,14 @@ const fields: Readonly<Record<keyof Outline<string, Designs, string, Rpc.Any, ne
 }
 
 /** Rejects unknown and missing fields at run time, for callers that are not type-checked. */
-const expectFields = (outline: object, expect: Expect): void => {
-  const given = Object.entries(outline).flatMap(([field, value]) => (value === undefined ? [] : field))
+const expectFields = (spec: object, expect: Expect): void => {
+  const given = Object.entries(spec).flatMap(([field, value]) => (value === undefined ? [] : field))
   const missing = Object.entries(fields).flatMap(([field, is]) =>
     is === "needed" && !given.includes(field) ? field : [],
   )
   const unknown = given.find((field) => !Object.hasOwn(fields, field))
-  const meant = missing[0] ?? Object.keys(fields).join(", ")
-  expect(unknown === undefined, `unknown field "${unknown}"; expected ${meant}`)
+  const expected = missing[0] ?? Object.keys(fields).join(", ")
+  expect(unknown === undefined, `unknown field "${unknown}"; expected ${expected}`)
   expect(missing.length === 0, `the definition must include ${missing.join(" and ")}`)
 }
 
@@ -186,32 +186,32 @@ export const defineSystem = <
   const D extends Designs = Readonly<Record<never, never>>,
   Services = never,
 >(
-  outline: Outline<Parameters, D, Roles, Calls, Services>,
+  spec: Outline<Parameters, D, Roles, Calls, Services>,
 ): DefinedSystem<D, Parameters> => {
-  const { name, description, agent, quorum, clients = 2, labels, leads, figures = {}, tolerates = {} } = outline
-  const { turningPoints = leads } = outline
+  const { name, description, agent, quorum, clients = 2, labels, leads, figures = {}, tolerates = {} } = spec
+  const { turningPoints = leads } = spec
   const expect = expectIn(name ?? "defineSystem")
-  expectFields(outline, expect)
+  expectFields(spec, expect)
   expect(kebabCase.test(name), "the name must be in kebab case, such as my-counter")
-  const invariants: Readonly<Record<string, Unnamed>> = outline.invariants
+  const invariants: Readonly<Record<string, Unnamed>> = spec.invariants
   const names = Object.keys(invariants)
-  const parameters = parametersOf(outline.parameters ?? {}, expect)
-  const { designs, pairs } = designsOf(outline as AnyDesigns, names, expect)
-  const places = new Roles(outline.nodes as unknown as AnyNodes, parameters, expect)
-  const wires = rpcCodecsOf(outline.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
+  const parameters = parametersOf(spec.parameters ?? {}, expect)
+  const { designs, pairs } = designsOf(spec as AnyDesigns, names, expect)
+  const layout = new NodeLayout(spec.nodes as unknown as AnyNodes, parameters, expect)
+  const wires = rpcCodecsOf(spec.calls as unknown as RpcGroup.RpcGroup<Rpc.Any>)
   const draw = callArbitrary(
     wires,
-    (outline.arbitraries ?? {}) as Readonly<Record<string, PayloadArbitrary>>,
-    (outline.weights ?? {}) as ValueOrFactory<ParameterValues, Readonly<Record<string, number>>>,
+    (spec.arbitraries ?? {}) as Readonly<Record<string, PayloadArbitrary>>,
+    (spec.weights ?? {}) as ValueOrFactory<ParameterValues, Readonly<Record<string, number>>>,
     Object.keys(parameters),
     expect,
   )
-  const idsOf = (size: ParameterValues) => places.nodes(size).map(({ id }) => id)
-  const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : places.idsOf(quorum, size))
+  const idsOf = (size: ParameterValues) => layout.nodes(size).map(({ id }) => id)
+  const voters = (size: ParameterValues) => (quorum === undefined ? idsOf(size) : layout.idsOf(quorum, size))
   const isChecked = Object.values(invariants).some(({ atEnd }) => atEnd !== undefined)
 
-  const ownWords = combineLabels([labels ?? []].flat())
-  const state = pictureOf(ownWords, outline.state ?? {}, leads, Object.values(invariants))
+  const ownLabels = combineLabels([labels ?? []].flat())
+  const state = pictureOf(ownLabels, spec.state ?? {}, leads, Object.values(invariants))
   const system: System<ClientCall, Session> = {
     name,
     description,
@@ -219,35 +219,36 @@ export const defineSystem = <
     designs,
     pairs,
     parameters: parameters,
-    nodes: (size) => places.nodes(size),
-    clients: (size) => places.numberOf(clients, size),
+    nodes: (size) => layout.nodes(size),
+    clients: (size) => layout.numberOf(clients, size),
     boot: (boot) =>
       Effect.suspend(() => {
-        const role = places.nodes(boot.parameters)[boot.peers.indexOf(boot.id)]?.role as string
-        return launch(resolve(places.group(role).program, places.selfOf(boot)))
+        const role = layout.nodes(boot.parameters)[boot.peers.indexOf(boot.id)]?.role as string
+        return launch(resolve(layout.group(role).program, layout.contextOf(boot)))
       }),
     ...(agent !== undefined && {
-      agent: (boot) => Effect.scoped(Effect.suspend(() => resolve(agent as unknown as AnyAgent, places.selfOf(boot)))),
+      agent: (boot) =>
+        Effect.scoped(Effect.suspend(() => resolve(agent as unknown as AnyAgent, layout.contextOf(boot)))),
     }),
     message: copied,
     call: callOf(wires),
-    calls: (size) => draw(places.parameters(size)),
+    calls: (size) => draw(layout.parameters(size)),
     keep: callEncoder(wires, expect),
-    session: (spec) =>
+    session: (client) =>
       sessionOf(
         wires,
-        () => resolve(outline.client as unknown as AnyHandlers, places.selfOf(spec)),
-        outline.clientLayer as Layer.Layer<never, unknown, Machine> | undefined,
+        () => resolve(spec.client as unknown as AnyHandlers, layout.contextOf(client)),
+        spec.clientLayer as Layer.Layer<never, unknown, Machine> | undefined,
       ),
     perform,
     isAwaited: true,
-    hasWork: outline.hasWork === true,
+    hasWork: spec.hasWork === true,
     ...(isChecked && { check: checkAtEnd(Object.values(invariants)) }),
     invariants: Object.entries(invariants).map(([invariant, each]) => ({ ...each, name: invariant })),
     tolerates: (size) => {
       const absent = quorum === undefined ? idsOf(size).length : Math.ceil(voters(size).length / 2) - 1
-      const { damages: usual = [] } = tolerates
-      const damages = places.damages(size, Array.isArray(usual) ? usual : []) ?? usual
+      const { damages: fallback = [] } = tolerates
+      const damages = layout.damages(size, Array.isArray(fallback) ? fallback : []) ?? fallback
       // By default, a system that tolerates disk damage tolerates it on as many nodes as may be down.
       const damaged = Object.values(damages).length === 0 ? 0 : absent
       return { absent, damaged, drift: 0, jump: 0, ...tolerates, damages }
@@ -256,10 +257,10 @@ export const defineSystem = <
       const others = idsOf(size).filter((id) => !voters(size).includes(id))
       return quorum === undefined ? [idsOf(size)] : majorities(voters(size)).map((set) => [...set, ...others])
     },
-    measure: meterOf(figures, outline.measure),
+    measure: meterOf(figures, spec.measure),
     state,
-    picture: outline.picture ?? state,
-    say: formatterOf(ownWords),
+    picture: spec.picture ?? state,
+    say: formatterOf(ownLabels),
     ...(turningPoints && { isTurningPoint: factMatcher(turningPoints) }),
   }
   // `System` hides the types of its calls and sessions.

@@ -1,6 +1,6 @@
 /** Converts the designs and parameters of a system's definition, and validates the names in them. */
 import { type Expect, expectKnown } from "./errors.ts"
-import type { Counterexamples, Designs, PairSpec, Parameter, DesignValueSpec } from "./spec.ts"
+import type { Counterexamples, Designs, DesignValueSpec, PairSpec, Parameter } from "./spec.ts"
 import type { Choice, Declaration, Design, DesignValue, Pair, ParameterRange, System } from "./system.ts"
 
 /** Every invariant that a design is known to violate. */
@@ -49,12 +49,12 @@ export const spellDesign = (design: Design): string =>
     .join(" ")
 
 /** The inverse of `spellDesign`. */
-export const parseDesign = (spelled: string): Design =>
-  Object.fromEntries(spelled.split(" ").map((each) => [each.split("=")[0] as string, each.split("=")[1] ?? ""]))
+export const parseDesign = (text: string): Design =>
+  Object.fromEntries(text.split(" ").map((each) => [each.split("=")[0] as string, each.split("=")[1] ?? ""]))
 
 /** The choices and pairs of a system. A counterexample whose design has several values adds a pair. */
 export const designsOf = (
-  outline: {
+  spec: {
     readonly designs?: Designs
     readonly pairs?: readonly PairSpec<Designs>[]
     readonly counterexamples?: Counterexamples
@@ -62,21 +62,25 @@ export const designsOf = (
   invariants: readonly string[],
   expect: Expect,
 ): Required<Pick<System, "designs" | "pairs">> => {
-  const { designs = {}, pairs = [], counterexamples = {} } = outline
+  const { designs = {}, pairs = [], counterexamples = {} } = spec
   const expectValues = (where: string, values: Design): void => {
     for (const [name, value] of Object.entries(values)) {
       expectKnown(expect, where, name, Object.keys(designs))
       expectKnown(expect, `${where}.values.${name}`, value, Object.keys(designs[name]?.values ?? {}))
     }
   }
-  const found = Object.entries(counterexamples).map(([spelled, tokens]) => {
-    const values = parseDesign(spelled)
-    expectValues(`counterexamples["${spelled}"]`, values)
-    for (const name of Object.keys(tokens)) expectKnown(expect, `counterexamples["${spelled}"]`, name, invariants)
+  const found = Object.entries(counterexamples).map(([text, tokens]) => {
+    const values = parseDesign(text)
+    expectValues(`counterexamples["${text}"]`, values)
+    for (const name of Object.keys(tokens)) expectKnown(expect, `counterexamples["${text}"]`, name, invariants)
     return { values, tokens }
   })
   const isSame = (one: Design, other: Design) => includes(one, other) && includes(other, one)
-  const declared = (where: string, values: Design, own: Pick<DesignValueSpec, "breaks" | "unspecified">): Declaration => {
+  const declared = (
+    where: string,
+    values: Design,
+    own: Pick<DesignValueSpec, "breaks" | "unspecified">,
+  ): Declaration => {
     const { breaks = [], unspecified = {} } = own
     expect(
       !Array.isArray(unspecified) && Object.values(unspecified).every((reason) => reason !== ""),
@@ -90,18 +94,18 @@ export const designsOf = (
   }
 
   const choices = Object.entries(designs).map(([name, choice]): [string, Choice] => {
-    const { description = `${name}?`, default: usual = Object.keys(choice.values)[0] as string } = choice
-    expectKnown(expect, `designs.${name}.default`, usual, Object.keys(choice.values))
+    const { description = `${name}?`, default: defaultValue = Object.keys(choice.values)[0] as string } = choice
+    expectKnown(expect, `designs.${name}.default`, defaultValue, Object.keys(choice.values))
     const values = Object.entries(choice.values).map(([value, given]): [string, DesignValue] => {
       const own: DesignValueSpec = typeof given === "string" ? { description: given } : given
       const declaration = declared(`designs.${name}.${value}`, { [name]: value }, own)
       expect(
-        value !== usual || isCorrect(declaration),
-        `designs.${name}.default is ${usual}, which violates ${violatedBy(declaration).join(", ")}; the default must be a correct design`,
+        value !== defaultValue || isCorrect(declaration),
+        `designs.${name}.default is ${defaultValue}, which violates ${violatedBy(declaration).join(", ")}; the default must be a correct design`,
       )
       return [value, { description: own.description, ...declaration, ...(own.aliases && { aliases: own.aliases }) }]
     })
-    return [name, { description, default: usual, values: Object.fromEntries(values) }]
+    return [name, { description, default: defaultValue, values: Object.fromEntries(values) }]
   })
 
   const listed = pairs as readonly (PairSpec<Designs> & { readonly values: Design })[]
@@ -122,9 +126,12 @@ export const parametersOf = (
   expect: Expect,
 ): Readonly<Record<string, ParameterRange>> =>
   Object.fromEntries(
-    Object.entries(parameters).map(([name, { description = name, min, max, default: usual = min }]) => {
+    Object.entries(parameters).map(([name, { description = name, min, max, default: defaultValue = min }]) => {
       expect(min <= max, `parameters.${name} has min ${min} above max ${max}`)
-      expect(min <= usual && usual <= max, `parameters.${name}.default is ${usual}, not between ${min} and ${max}`)
-      return [name, { description, min, max, default: usual }]
+      expect(
+        min <= defaultValue && defaultValue <= max,
+        `parameters.${name}.default is ${defaultValue}, not between ${min} and ${max}`,
+      )
+      return [name, { description, min, max, default: defaultValue }]
     }),
   )

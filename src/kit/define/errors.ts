@@ -9,12 +9,12 @@ import { refuseCycle } from "#world"
 /** An error in the user's definition of a system. The message is one line with the location and the fix. */
 export class Mistake extends Error {}
 
-export type Expect = (holds: boolean, mistake: string) => void
+export type Expect = (holds: boolean, problem: string) => void
 
 export const expectIn =
   (system: string): Expect =>
-  (holds, mistake) => {
-    if (!holds) throw new Mistake(`${system}: ${mistake}`)
+  (holds, problem) => {
+    if (!holds) throw new Mistake(`${system}: ${problem}`)
   }
 
 /** Throws a `DefinitionError` unless `name` is in `all`. */
@@ -31,8 +31,8 @@ export const handlerOf = <Handler>(handlers: Readonly<Record<string, Handler>>, 
   const handler = handlers[tag]
   if (typeof handler === "function") return handler
   const others = Object.keys(handlers).filter((name) => typeof handlers[name] === "function")
-  const there = others.length === 0 ? "none" : others.join(", ")
-  throw new Error(`no handler for "${tag}" (handlers: ${there}); add a function "${tag}"`)
+  const available = others.length === 0 ? "none" : others.join(", ")
+  throw new Error(`no handler for "${tag}" (handlers: ${available}); add a function "${tag}"`)
 }
 
 const describeReturned = (returned: unknown): string => {
@@ -55,8 +55,8 @@ export const undeclaredError = (tag: string, error: unknown): Error => {
   if (name === undefined) refuseCycle(`the error of "${tag}"`, error)
   const what = name ?? JSON.stringify(error) ?? "nothing"
   const remedy = name === undefined ? "give it an `error`" : `add \`error: ${name}\``
-  const mistake = new Error(`"${tag}" fails with ${what}, which its Rpc does not declare: ${remedy}`)
+  const problem = new Error(`"${tag}" fails with ${what}, which its Rpc does not declare: ${remedy}`)
   const [, ...frames] = stack.split("\n    at ")
-  if (frames.length > 0) mistake.stack = [mistake, ...frames].join("\n    at ")
-  return mistake
+  if (frames.length > 0) problem.stack = [problem, ...frames].join("\n    at ")
+  return problem
 }

@@ -5,7 +5,7 @@ import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import type { FaultKind } from "#world"
 import type { Expect } from "./errors.ts"
-import type { ValueOrFactory, NodeGroup, NodeProgram, Self } from "./spec.ts"
+import type { NodeGroup, NodeProgram, Self, ValueOrFactory } from "./spec.ts"
 import type { Boot, ClientSpec, Machine, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
 
 // These aliases erase the type parameters of the definition.
@@ -16,14 +16,14 @@ export type AnyAgent = ValueOrFactory<AnyNodeContext, Effect.Effect<void, unknow
 
 const regions = ["east", "west", "north"] as const
 
-const isGroup = (outlined: AnyNodes[string]): outlined is AnyGroup =>
-  typeof outlined === "object" && !Effect.isEffect(outlined) && !Layer.isLayer(outlined)
+const isGroup = (spec: AnyNodes[string]): spec is AnyGroup =>
+  typeof spec === "object" && !Effect.isEffect(spec) && !Layer.isLayer(spec)
 
 /** Returns the value, or calls the factory with the context. */
 export const resolve = <Self, A>(value: ValueOrFactory<Self, A>, self: Self): A =>
   typeof value === "function" ? (value as (self: Self) => A)(self) : value
 
-export class Roles {
+export class NodeLayout {
   readonly roles: readonly string[]
   readonly #groups: Readonly<Record<string, AnyGroup>>
   readonly #defaults: ParameterValues
@@ -34,25 +34,22 @@ export class Roles {
   constructor(nodes: AnyNodes, parameters: Readonly<Record<string, ParameterRange>>, expect: Expect) {
     this.roles = Object.keys(nodes)
     this.#groups = Object.fromEntries(
-      Object.entries(nodes).map(([role, outlined]) => [
-        role,
-        isGroup(outlined) ? outlined : { count: 1, program: outlined },
-      ]),
+      Object.entries(nodes).map(([role, spec]) => [role, isGroup(spec) ? spec : { count: 1, program: spec }]),
     )
     this.#defaults = Object.fromEntries(
-      Object.entries(parameters).map(([parameter, { default: usual }]) => [parameter, usual]),
+      Object.entries(parameters).map(([parameter, { default: fallback }]) => [parameter, fallback]),
     )
     const ids = this.nodes(
       Object.fromEntries(Object.entries(parameters).map(([parameter, { max }]) => [parameter, max])),
     ).map(({ id }) => id)
     expect(ids.length > 0, "nodes is empty; define at least one node")
-    const twice = ids.find((id, nth) => ids.indexOf(id) !== nth)
-    expect(twice === undefined, `two nodes are named "${twice}"; node names must be unique`)
+    const duplicate = ids.find((id, nth) => ids.indexOf(id) !== nth)
+    expect(duplicate === undefined, `two nodes are named "${duplicate}"; node names must be unique`)
   }
 
   /** Resolves a count that is a number or the name of a parameter. */
-  numberOf(many: number | string, size: ParameterValues): number {
-    return typeof many === "number" ? many : (this.parameters(size)[many] ?? 0)
+  numberOf(count: number | string, size: ParameterValues): number {
+    return typeof count === "number" ? count : (this.parameters(size)[count] ?? 0)
   }
 
   parameters(size: ParameterValues): ParameterValues {
@@ -90,18 +87,18 @@ export class Roles {
   /** The kinds of disk damage that each node tolerates, or undefined if no role specifies any. */
   damages(
     size: ParameterValues,
-    usual: readonly FaultKind[],
+    fallback: readonly FaultKind[],
   ): Readonly<Record<string, readonly FaultKind[]>> | undefined {
     if (this.roles.every((role) => this.group(role).damages === undefined)) return undefined
     return Object.fromEntries(
       this.roles.flatMap((role) =>
-        this.idsOf(role, size).map((id) => [id, resolve(this.group(role).damages ?? usual, this.parameters(size))]),
+        this.idsOf(role, size).map((id) => [id, resolve(this.group(role).damages ?? fallback, this.parameters(size))]),
       ),
     )
   }
 
   /** Builds the `NodeContext` of a node or client. */
-  selfOf(spec: ClientSpec & Partial<Boot>): AnyNodeContext {
+  contextOf(spec: ClientSpec & Partial<Boot>): AnyNodeContext {
     const {
       id,
       peers,

@@ -9,10 +9,10 @@ import type { FaultKind } from "#world"
 import type { Events } from "../invariants/events.ts"
 import type { Unnamed } from "../invariants/invariant.ts"
 import type { Neighbours } from "../rpc/neighbour.ts"
+import type { Labels } from "../view/labels.ts"
+import type { Figures, Measure } from "../view/metrics.ts"
 import type { StateViews } from "../view/state.ts"
 import type { Budget, Machine, System } from "./system.ts"
-import type { Figures, Measure } from "../view/metrics.ts"
-import type { Labels } from "../view/labels.ts"
 
 /** A number that varies between runs and shrinks towards `min`. */
 export interface Parameter {
@@ -61,7 +61,9 @@ export type WithDefaults<D extends Designs> = {
 /** The invariant names that the designs refer to, which the system must define. */
 type ReferencedInvariants<D extends Designs> = {
   readonly [Name in keyof D]: {
-    readonly [Each in keyof D[Name]["values"]]: ViolatedBy<D[Name]["values"][Each]> | UnspecifiedBy<D[Name]["values"][Each]>
+    readonly [Each in keyof D[Name]["values"]]:
+      | ViolatedBy<D[Name]["values"][Each]>
+      | UnspecifiedBy<D[Name]["values"][Each]>
   }[keyof D[Name]["values"]]
 }[keyof D]
 type ViolatedBy<Value> = Value extends { readonly breaks: readonly (infer Name extends string)[] } ? Name : never

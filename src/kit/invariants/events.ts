@@ -8,10 +8,8 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { Called, JudgeContext, Outcome, Returned } from "#consistency"
-import { type Entry, Facts, type Fault, Kind } from "#world"
-import { type RequestMessage, type WireCodec, wireCodecOf, rpcCodecsOf } from "../rpc/wire.ts"
-import { MessageKind } from "#world"
-import { isFailed } from "../rpc/wire.ts"
+import { type Entry, Facts, type Fault, Kind, MessageKind } from "#world"
+import { isFailed, type RequestMessage, rpcCodecsOf, type WireCodec, wireCodecOf } from "../rpc/wire.ts"
 
 /** Where and when an event occurred. */
 export interface At {
@@ -39,7 +37,7 @@ export class TraceCursor {
     this.context = context
   }
 
-  turnTo(entry: Entry): void {
+  moveTo(entry: Entry): void {
     if (entry.index === this.#index) return
     this.#index = entry.index
     this.entry = entry
@@ -75,25 +73,25 @@ const locate = ({ at, index, kind, node, value }: Entry, { name, operation }: Ju
 export const listen = <A>(
   { kinds, to }: Events<A>,
   name: (node: number) => string,
-  tell: (value: A, at: At) => void,
+  emit: (value: A, at: At) => void,
 ): ((entry: Entry) => void) => {
-  const reading = new TraceCursor({
+  const cursor = new TraceCursor({
     name,
     core: [],
     parameters: {},
-    now: () => (reading.entry as Entry).at,
+    now: () => (cursor.entry as Entry).at,
     operation: () => "",
   })
-  const see = to((value, { at }) => tell(value, at))
+  const see = to((value, { at }) => emit(value, at))
   return (entry) => {
     if (!kinds.includes(entry.kind)) return
-    reading.turnTo(entry)
-    see(entry, reading)
+    cursor.moveTo(entry)
+    see(entry, cursor)
   }
 }
 
-type Emit<A> = (value: A, reading: TraceCursor) => void
-type EntryHandler = (entry: Entry, reading: TraceCursor) => void
+type Emit<A> = (value: A, cursor: TraceCursor) => void
+type EntryHandler = (entry: Entry, cursor: TraceCursor) => void
 
 /**
  * A stream of typed values that are derived from the trace of a run.
@@ -106,7 +104,7 @@ export interface Events<out A> {
   /** The tags of the facts that the stream reads. If undefined, it may read any fact. */
   readonly facts?: readonly string[] | undefined
   /** Subscribes a callback. Returns the handler that must be called with each entry of these `kinds`. */
-  readonly to: (tell: Emit<A>) => EntryHandler
+  readonly to: (emit: Emit<A>) => EntryHandler
   /** Transforms each value, and drops those that map to undefined. */
   readonly map: <B>(read: (value: A, at: At) => B | undefined) => Events<B>
   readonly filter: (keep: (value: A, at: At) => boolean) => Events<A>
@@ -128,31 +126,31 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
   map: (read) =>
     events(
       kinds,
-      (tell) =>
-        to((value, reading) => {
-          const next = read(value, reading.at)
-          if (next !== undefined) tell(next, reading)
+      (emit) =>
+        to((value, cursor) => {
+          const next = read(value, cursor.at)
+          if (next !== undefined) emit(next, cursor)
         }),
       facts,
     ),
   filter: (keep) =>
     events(
       kinds,
-      (tell) =>
-        to((value, reading) => {
-          if (keep(value, reading.at)) tell(value, reading)
+      (emit) =>
+        to((value, cursor) => {
+          if (keep(value, cursor.at)) emit(value, cursor)
         }),
       facts,
     ),
   mapAccum: (initial, read) =>
     events(
       kinds,
-      (tell) => {
+      (emit) => {
         let state = initial()
-        return to((value, reading) => {
-          const [next, values] = read(state, value, reading.at)
+        return to((value, cursor) => {
+          const [next, values] = read(state, value, cursor.at)
           state = next
-          for (const each of values) tell(each, reading)
+          for (const each of values) emit(each, cursor)
         })
       },
       facts,
@@ -160,7 +158,7 @@ export const events = <A>(kinds: readonly Kind[], to: Events<A>["to"], facts?: r
 })
 
 /** The raw trace entries of the given kinds. Entry objects are reused, so copy any data that you keep. */
-export const everything = (...kinds: readonly Kind[]): Events<Entry> => events(kinds, (tell) => tell)
+export const everything = (...kinds: readonly Kind[]): Events<Entry> => events(kinds, (emit) => emit)
 
 /** Merges several streams in trace order. */
 export const merge = <const E extends readonly Events<unknown>[]>(
@@ -170,10 +168,10 @@ export const merge = <const E extends readonly Events<unknown>[]>(
   const areNamed = ofFacts.length > 0 && ofFacts.every(({ facts }) => facts !== undefined)
   return events(
     [...new Set(all.flatMap(({ kinds }) => kinds))],
-    (tell) => {
-      const readers = all.map(({ kinds, to }) => ({ kinds, see: to(tell as Emit<unknown>) }))
-      return (entry, reading) => {
-        for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, reading)
+    (emit) => {
+      const readers = all.map(({ kinds, to }) => ({ kinds, see: to(emit as Emit<unknown>) }))
+      return (entry, cursor) => {
+        for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, cursor)
       }
     },
     areNamed ? ofFacts.flatMap(({ facts = [] }) => facts) : undefined,
@@ -188,8 +186,8 @@ export type Fact = Schema.Schema<{ readonly _tag: string }> & { readonly fields:
 export const tagOf = ({ fields }: Fact): string => (fields._tag.ast as unknown as { readonly literal: string }).literal
 
 /** A fast type guard for facts or messages that compares only their tags. */
-export const isOneOf = <const F extends readonly Fact[]>(...sorts: F) => {
-  const tags = new Set<unknown>(sorts.map(tagOf))
+export const isOneOf = <const F extends readonly Fact[]>(...schemas: F) => {
+  const tags = new Set<unknown>(schemas.map(tagOf))
   return (thing: unknown): thing is F[number]["Type"] => Predicate.hasProperty(thing, "_tag") && tags.has(thing._tag)
 }
 
@@ -226,14 +224,14 @@ export const record = <F extends Fact>(fact: F, fields: Omit<F["Type"], "_tag">)
 export const recorder: Effect.Effect<Record, never, Facts> = Effect.map(Facts, recording)
 
 /** The facts of the given Schemas, as nodes record them. */
-export const facts = <const F extends readonly Fact[]>(...sorts: F): Events<F[number]["Type"]> => {
-  const wires = new Map(sorts.map((sort) => [tagOf(sort), wireOfFact(sort)]))
+export const facts = <const F extends readonly Fact[]>(...schemas: F): Events<F[number]["Type"]> => {
+  const wires = new Map(schemas.map((schema) => [tagOf(schema), wireOfFact(schema)]))
   return events(
     [Kind.fact],
-    (tell) => (entry, reading) => {
+    (emit) => (entry, cursor) => {
       const fact = entry.value as F[number]["Type"]
       const wire = wires.get(fact._tag)
-      if (wire !== undefined) tell(wire.read(fact) as F[number]["Type"], reading)
+      if (wire !== undefined) emit(wire.read(fact) as F[number]["Type"], cursor)
     },
     [...wires.keys()],
   )
@@ -280,10 +278,10 @@ export const calls = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   ...tags: readonly Tag[]
 ): Events<Operation<Tagged<R, Tag>>> => {
   const read = callDecoder(group as never, tags)
-  return events([Kind.call], (tell) => ({ value }, reading) => {
+  return events([Kind.call], (emit) => ({ value }, cursor) => {
     const { id, call } = value as Called
     const known = read(call)
-    if (known) tell({ id, call: known.call } as never, reading)
+    if (known) emit({ id, call: known.call } as never, cursor)
   })
 }
 
@@ -293,10 +291,10 @@ export const returns = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
   ...tags: readonly Tag[]
 ): Events<Ended<Tagged<R, Tag>>> => {
   const read = callDecoder(group as never, tags)
-  return events([Kind.return], (tell) => ({ value }, reading) => {
+  return events([Kind.return], (emit) => ({ value }, cursor) => {
     const { id, call, outcome } = value as Returned
     const known = read(call)
-    if (known) tell({ id, call: known.call, outcome: decodeOutcome(outcome, known.wire.success) } as never, reading)
+    if (known) emit({ id, call: known.call, outcome: decodeOutcome(outcome, known.wire.success) } as never, cursor)
   })
 }
 
@@ -327,9 +325,9 @@ export const faults: Events<Fault> = everything(Kind.fault).map(({ value }) => v
 /** All messages to existing nodes, when they are sent. */
 export const sends: Events<{ readonly to: string; readonly message: unknown }> = events(
   [Kind.send],
-  (tell) =>
-    ({ peer, value }, reading) => {
-      if (peer >= 0) tell({ to: reading.context.name(peer), message: value }, reading)
+  (emit) =>
+    ({ peer, value }, cursor) => {
+      if (peer >= 0) emit({ to: cursor.context.name(peer), message: value }, cursor)
     },
 )
 
@@ -340,20 +338,20 @@ export const requests = <R extends Rpc.Any, Tag extends R["_tag"] = R["_tag"]>(
 ): Events<Requested<Tagged<R, Tag>>> => {
   const wires = rpcCodecsOf(group)
   const wanted = new Set<string>(tags.length === 0 ? wires.keys() : tags)
-  return events([Kind.deliver], (tell) => ({ peer, value }, reading) => {
+  return events([Kind.deliver], (emit) => ({ peer, value }, cursor) => {
     const { _tag: tag, payload } = (value ?? {}) as Partial<RequestMessage>
     if (tag === undefined || !wanted.has(tag)) return
     const read = wires.get(tag)?.payload.read(payload) as object | undefined
-    tell({ from: reading.context.name(peer), request: { _tag: tag, ...read } } as never, reading)
+    emit({ from: cursor.context.name(peer), request: { _tag: tag, ...read } } as never, cursor)
   })
 }
 
 /** All messages, when they are delivered. */
 export const deliveries: Events<{ readonly from: string; readonly message: unknown }> = events(
   [Kind.deliver],
-  (tell) =>
-    ({ peer, value }, reading) =>
-      tell({ from: reading.context.name(peer), message: value }, reading),
+  (emit) =>
+    ({ peer, value }, cursor) =>
+      emit({ from: cursor.context.name(peer), message: value }, cursor),
 )
 
 type Responded<R extends Rpc.Any> = R extends Rpc.Any
@@ -372,17 +370,17 @@ export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
   ...tags: readonly Tag[]
 ): Events<Responded<Extract<R, { readonly _tag: Tag }>>> => {
   const wanted = new Map([...rpcCodecsOf(group)].filter(([tag]) => tags.includes(tag as Tag)))
-  return events([Kind.deliver, Kind.send], (tell) => {
+  return events([Kind.deliver, Kind.send], (emit) => {
     /**
      * Pending requests by the index of their delivery entry, which is the cause of every message that the handler
      * sends.
      */
     const open = new Map<number, { readonly message: RequestMessage; readonly peer: number; readonly arrived: At }>()
-    return ({ kind, index, cause, detail, peer, value }, reading) => {
+    return ({ kind, index, cause, detail, peer, value }, cursor) => {
       if (kind === Kind.deliver) {
         const message = value as RequestMessage
         if (detail === MessageKind.request && wanted.has(message?._tag))
-          open.set(index, { message, peer, arrived: reading.at })
+          open.set(index, { message, peer, arrived: cursor.at })
         return
       }
       const known = detail === MessageKind.answer ? open.get(cause) : undefined
@@ -392,14 +390,13 @@ export const responses = <R extends Rpc.Any, Tag extends R["_tag"]>(
       const isOk = !isFailed(value)
       const responded = {
         _tag: known.message._tag,
-        from: reading.context.name(known.peer),
+        from: cursor.context.name(known.peer),
         request: wires.payload.read(known.message.payload),
         arrived: known.arrived,
         isOk,
         response: isOk ? wires.success.read(value) : undefined,
       }
-      tell(responded as never, reading)
+      emit(responded as never, cursor)
     }
   })
 }
-

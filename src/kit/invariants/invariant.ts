@@ -8,9 +8,9 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Invariant, InvariantKind, Judge, JudgeContext, Margin, Proof, Returned, Violation } from "#consistency"
 import { type Entry, type Fault, faultShape, Kind } from "#world"
-import type { Client } from "../rpc/client.ts"
-import { type At, type Ended, type Events, everything, type TraceCursor, sharedCursor } from "./events.ts"
 import type { Machine } from "../define/system.ts"
+import type { Client } from "../rpc/client.ts"
+import { type At, type Ended, type Events, everything, sharedCursor, type TraceCursor } from "./events.ts"
 
 /** An invariant without a name. Its key in the system's `invariants` names it. */
 export interface Unnamed extends Omit<Invariant, "name"> {
@@ -73,13 +73,13 @@ export interface EventuallyOptions extends InvariantOptions {
 
 const violationOf = (explained: string | Explanation, evidence: readonly At[]): Violation => {
   const { because, steps = [], since, ...more } = typeof explained === "string" ? { because: explained } : explained
-  const told = steps.flatMap(([at, what]) => (at === undefined ? [] : [{ entry: at.entry, what }]))
-  const entries = [...told.map(({ entry }) => entry), ...evidence.map(({ entry }) => entry)]
+  const located = steps.flatMap(([at, what]) => (at === undefined ? [] : [{ entry: at.entry, what }]))
+  const entries = [...located.map(({ entry }) => entry), ...evidence.map(({ entry }) => entry)]
   return {
     because,
     reason: because,
     evidence: [...new Set(entries)].sort((a, b) => a - b),
-    ...(told.length > 0 && { steps: told.sort((a, b) => a.entry - b.entry) }),
+    ...(located.length > 0 && { steps: located.sort((a, b) => a.entry - b.entry) }),
     ...(since !== undefined && { since: since.entry }),
     ...more,
   }
@@ -91,19 +91,19 @@ class Watcher {
   /** The tags of the facts that the invariant reads, or undefined for all facts. */
   facts: readonly string[] | undefined = []
   readonly #kind: InvariantKind
-  readonly #reading: TraceCursor
-  readonly #handlers: ((entry: Entry, reading: TraceCursor) => void)[][] = []
-  #broken: Violation | undefined = undefined
+  readonly #cursor: TraceCursor
+  readonly #handlers: ((entry: Entry, cursor: TraceCursor) => void)[][] = []
+  #violation: Violation | undefined = undefined
   tests = 0
   nearest: Margin | undefined = undefined
 
   constructor(kind: InvariantKind, context: JudgeContext) {
     this.#kind = kind
-    this.#reading = sharedCursor(context)
+    this.#cursor = sharedCursor(context)
   }
 
   get watch(): Watch {
-    const { core, parameters: size, design = {}, now } = this.#reading.context
+    const { core, parameters: size, design = {}, now } = this.#cursor.context
     return {
       on: (events, handle) => this.#on(events, handle),
       check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
@@ -120,7 +120,7 @@ class Watcher {
 
   #on<A>({ facts, kinds, to }: Events<A>, handle: (value: A, at: At) => void): void {
     if (kinds.includes(Kind.fact)) this.facts = facts && this.facts?.concat(facts)
-    const see = to((value, reading) => handle(value, reading.at))
+    const see = to((value, cursor) => handle(value, cursor.at))
     for (const kind of kinds) {
       this.#handlers[kind] ??= []
       this.#handlers[kind].push(see)
@@ -135,14 +135,14 @@ class Watcher {
   ): void {
     if (this.#kind === "sometimes" && !holds) return
     this.tests++
-    if (!holds) this.#broken ??= violationOf(explain(), [...evidence, this.#reading.at])
+    if (!holds) this.#violation ??= violationOf(explain(), [...evidence, this.#cursor.at])
   }
 
   see(entry: Entry): Violation | undefined {
-    this.#reading.turnTo(entry)
-    for (const see of this.#handlers[entry.kind] ?? []) see(entry, this.#reading)
-    const found = this.#broken
-    this.#broken = undefined
+    this.#cursor.moveTo(entry)
+    for (const see of this.#handlers[entry.kind] ?? []) see(entry, this.#cursor)
+    const found = this.#violation
+    this.#violation = undefined
     return found
   }
 }

@@ -1,10 +1,10 @@
 /** A library of common invariants. Each one takes the event streams that it checks. */
 import * as Duration from "effect/Duration"
 import { Kind } from "#world"
-import { Course } from "./invariant.ts"
 import { type At, type Events, everything, merge } from "./events.ts"
 import {
   always,
+  Course,
   type EventuallyOptions,
   type Explanation,
   eventually,
@@ -25,13 +25,13 @@ interface Seen<A> {
 export const never = <A>(
   description: string,
   events: Events<A>,
-  broken: (earlier: A, later: A) => string | false | undefined,
+  conflict: (earlier: A, later: A) => string | false | undefined,
 ): Unnamed =>
   always(description, ({ on, check }) => {
     const seen: Seen<A>[] = []
     on(events, (value, at) => {
       for (const before of seen) {
-        const because = broken(before.value, value)
+        const because = conflict(before.value, value)
         check(!because, () => because || "", before.at)
       }
       seen.push({ value, at })
@@ -42,7 +42,7 @@ export const never = <A>(
 export const agreement = <Key extends string | number, Value extends string | number | boolean | null>(
   description: string,
   events: Events<{ readonly key: Key; readonly value: Value }>,
-  say: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
+  format: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
 ): Unnamed =>
   always(description, ({ on, check }) => {
     /** The first value of each key, with the preceding event as context for the report. */
@@ -51,12 +51,12 @@ export const agreement = <Key extends string | number, Value extends string | nu
     on(events, ({ key, value }, at) => {
       let known = first.get(key)
       if (known === undefined) {
-        known = { value, at, before: last && [last.at, say(last.key, last.value, last.at.node)] }
+        known = { value, at, before: last && [last.at, format(last.key, last.value, last.at.node)] }
         first.set(key, known)
       }
       last = { key, value, at }
       check(known.value === value, () => {
-        const [one, other] = [say(key, known.value, known.at.node), say(key, value, at.node)]
+        const [one, other] = [format(key, known.value, known.at.node), format(key, value, at.node)]
         const before: readonly Step[] = known.before === undefined ? [] : [known.before]
         return {
           because: `${one}, and ${other}`,
@@ -95,15 +95,15 @@ export const atMostOnce = (description: string, events: Events<string | number>)
 /** No value exceeds `limit`. Use it for a queue length, a backlog or a lag. */
 export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): Unnamed =>
   always(description, (watch) => {
-    const most = limit(watch)
-    const course = new Course<number>((value, node) => `${node} has ${value} of at most ${most}`)
+    const max = limit(watch)
+    const evidence = new Course<number>((value, node) => `${node} has ${value} of at most ${max}`)
     watch.on(events, (value, at) => {
       const { node } = at
-      course.add(value, at)
-      watch.near(most - value, "below the limit", () => `${node} has ${value} of at most ${most}`)
-      watch.check(value <= most, () => ({
-        because: `${node} has ${value}, more than ${most}`,
-        steps: course.steps,
+      evidence.add(value, at)
+      watch.near(max - value, "below the limit", () => `${node} has ${value} of at most ${max}`)
+      watch.check(value <= max, () => ({
+        because: `${node} has ${value}, more than ${max}`,
+        steps: evidence.steps,
       }))
     })
   })
@@ -181,7 +181,7 @@ export const recovers = (
     events.map((wrong) => ({ wrong })),
   ).mapAccum(
     () => false,
-    (isCalm, told) => (told === "calm" ? [true, []] : [isCalm, isCalm ? [told.wrong] : []]),
+    (isRecovering, event) => (event === "calm" ? [true, []] : [isRecovering, isRecovering ? [event.wrong] : []]),
   )
   return eventually(
     description,
@@ -192,7 +192,7 @@ export const recovers = (
       let over: At | undefined
       let last: At | undefined
       let wrong: Seen<string> | undefined
-      const course = new Course<string>((value) => value)
+      const evidence = new Course<string>((value) => value)
       on(calm, (_, at) => {
         over = at
         since = at.time
@@ -201,7 +201,7 @@ export const recovers = (
         last = at
         if (value === false) return
         wrong = { value, at }
-        course.add(value, at)
+        evidence.add(value, at)
         since = at.time
       })
       return () => {
@@ -209,7 +209,7 @@ export const recovers = (
         if (now() - since >= millis && (last === undefined || last.time > since)) return undefined
         return wrong === undefined
           ? "there is too little activity to show a recovery"
-          : { because: wrong.value, steps: [[over, "the faults have stopped"], ...course.steps] }
+          : { because: wrong.value, steps: [[over, "the faults have stopped"], ...evidence.steps] }
       }
     },
     options,

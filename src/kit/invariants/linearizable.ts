@@ -19,7 +19,7 @@ export interface Modelled<Input, Output> {
  * with an unknown outcome, and again at the return.
  *
  * @example
- * invariants: { linearizable: linearizable(model, Register) }
+ * invariants: { linearizable: linearizable(register(), Register) }
  */
 export const linearizable = <R extends Rpc.Any, State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -46,12 +46,12 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
         if (operation === undefined) return
         const { id } = returned as { readonly id: string }
         ended.set(id, at)
-        const broken = monitor.returned(id, at.time, operation.outcome)
+        const violation = monitor.returned(id, at.time, operation.outcome)
         if (operation.outcome._tag === "ok")
-          check(broken === undefined, () => ({
-            because: `${broken?.anomaly}: no order of the calls explains "${model.format(operation.input, operation.outcome)}" of ${at.node}`,
-            reason: `${broken?.anomaly}`,
-            steps: (broken?.evidence ?? []).map(({ id, process, input, outcome }) => [
+          check(violation === undefined, () => ({
+            because: `${violation?.anomaly}: no order of the calls explains "${model.format(operation.input, operation.outcome)}" of ${at.node}`,
+            reason: `${violation?.anomaly}`,
+            steps: (violation?.evidence ?? []).map(({ id, process, input, outcome }) => [
               ended.get(id),
               `${process}: ${model.format(input, outcome)} (${id})`,
             ]),

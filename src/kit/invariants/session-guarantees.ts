@@ -37,7 +37,7 @@ const sessionGuarantee = (description: string, accesses: Events<Access>, remembe
     const latest = new Map<string, VersionAt>()
     const asked = new Map<string, At>()
     on(everything(Kind.call), (_, at) => void asked.set(at.node, at))
-    const learnt = remembers === "wrote" ? "writes" : "reads"
+    const verb = remembers === "wrote" ? "writes" : "reads"
     on(accesses, (access, at) => {
       const place = `${at.node} ${access.key}`
       for (const what of ["wrote", "read"] as const) {
@@ -45,7 +45,7 @@ const sessionGuarantee = (description: string, accesses: Events<Access>, remembe
         if (version === undefined) continue
         const known = latest.get(place)
         if (what === "read" && known !== undefined) {
-          const before = `${at.node} ${learnt} ${access.key} at ${formatVersion(known.version)}`
+          const before = `${at.node} ${verb} ${access.key} at ${formatVersion(known.version)}`
           check(!isOlder(version, known.version), () => ({
             because: `${before}, and then reads ${formatVersion(version)}`,
             steps: [
@@ -124,9 +124,9 @@ export const boundedStaleness = <R extends Rpc.Any>(
   always(
     "A read returns every write that was acknowledged more than the staleness bound before it began, or a later write.",
     (watch) => {
-      const most = limit(watch)
+      const max = limit(watch)
       watch.on(staleness(group, accesses), ({ key, read, age, asked, missed }, at) =>
-        watch.check(age <= most, () => ({
+        watch.check(age <= max, () => ({
           because: `${key} was written ${Math.round(age)} ms before ${at.node} requested it, but the read returns version ${formatVersion(read)}`,
           steps: [
             [

@@ -7,10 +7,9 @@ import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { join } from "#world"
+import { below, join } from "#world"
 import { count, Histogram } from "./histogram.ts"
 import type { Station } from "./station.ts"
-import { below } from "#world"
 
 /**
  * Maps a hash to a number in [0, 1). Bulk load uses hashes because Effect's `Random` costs more than serving a request.
@@ -77,4 +76,3 @@ export const crowd = Effect.fnUntraced(function* (
   advance()
   return { inTime, took }
 })
-

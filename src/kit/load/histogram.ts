@@ -32,20 +32,20 @@ export const count = (histogram: number[], millis: number): void => {
 
 /** Merges `other` into `histogram`, in place. */
 export const add = (histogram: number[], other: Histogram): void => {
-  for (const [bucket, many] of other.entries()) histogram[bucket] = (histogram[bucket] ?? 0) + many
+  for (const [bucket, samples] of other.entries()) histogram[bucket] = (histogram[bucket] ?? 0) + samples
 }
 
 /** The difference between a histogram and an earlier snapshot of it. */
 export const since = (histogram: Histogram, before: Histogram): Histogram =>
-  histogram.map((many, bucket) => many - (before[bucket] ?? 0))
+  histogram.map((samples, bucket) => samples - (before[bucket] ?? 0))
 
 /** The number of samples. */
-export const total = (histogram: Histogram): number => histogram.reduce((sum, many) => sum + many, 0)
+export const total = (histogram: Histogram): number => histogram.reduce((sum, samples) => sum + samples, 0)
 
 /** The midpoint in milliseconds and the count of each non-empty bucket. */
-export const middles = (histogram: Histogram): readonly (readonly [millis: number, many: number])[] =>
-  histogram.flatMap((many, bucket) =>
-    many === 0 ? [] : [[(lowerBound(bucket) + lowerBound(bucket + 1)) / 2, many] as const],
+export const middles = (histogram: Histogram): readonly (readonly [millis: number, samples: number])[] =>
+  histogram.flatMap((samples, bucket) =>
+    samples === 0 ? [] : [[(lowerBound(bucket) + lowerBound(bucket + 1)) / 2, samples] as const],
   )
 
 /** A percentile in milliseconds, as the midpoint of its bucket. It is 0 for an empty histogram. */

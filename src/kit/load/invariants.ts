@@ -1,7 +1,7 @@
 /** Invariants and metrics for a system under load. */
 import type { At, Events } from "../invariants/events.ts"
-import { recovers } from "../invariants/library.ts"
 import { always, type Unnamed } from "../invariants/invariant.ts"
+import { recovers } from "../invariants/library.ts"
 import { type Figures, latest } from "../view/metrics.ts"
 import { add, percentile } from "./histogram.ts"
 import { answered, attempts } from "./users.ts"
@@ -69,8 +69,8 @@ const total = answered.mapAccum(
 /** The peak number of attempts per second so far. */
 const peakAttempts = rolling(attempts, ["first", "again"], 1000).mapAccum(
   () => 0,
-  (most, { first, again }) => {
-    const now = Math.max(most, first + again)
+  (peak, { first, again }) => {
+    const now = Math.max(peak, first + again)
     return [now, [now]]
   },
 )
@@ -83,7 +83,7 @@ const inSeconds = (millis: number): number => Math.round(millis / 100) / 10
 export const loadFigures: Figures = {
   requests: attempts.map(({ first }) => first),
   retries: attempts.map(({ again }) => again),
-  "most attempts": latest(peakAttempts, (most) => most, "/s"),
+  "most attempts": latest(peakAttempts, (peak) => peak, "/s"),
   "answered in time": latest(total, ({ first, inTime }) => Math.round((1000 * inTime) / Math.max(1, first)) / 10, "%"),
   "response p50": latest(total, ({ took }) => percentile(took, 50), "ms"),
   "response p99": latest(total, ({ took }) => percentile(took, 99), "ms"),

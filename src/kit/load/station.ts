@@ -55,7 +55,7 @@ export class Station {
   workers: number
   readonly group: StationGroup
   busy = 0
-  readonly #patience: number
+  readonly #queueTimeout: number
   readonly #speedNow: () => number
   /** The speed at the last update. */
   #speed = 1
@@ -63,11 +63,11 @@ export class Station {
   #now = 0
   #clock = 0
   /** The time of the last `usage` call, and the total work time since. */
-  #asked = 0
+  #usageSince = 0
   #worked = 0
   /** The peak of busy workers and the longest wait since the last `peak` call. */
-  #most = 0
-  #waited = 0
+  #peakBusy = 0
+  #peakWait = 0
   /** The requests in service, ordered by completion time on the work clock. */
   readonly #jobs = new Timeline()
   #queue: Visit[] = []
@@ -79,7 +79,7 @@ export class Station {
   constructor({ workers, patience = Number.POSITIVE_INFINITY, speed = () => 1 }: StationOptions, group: StationGroup) {
     this.workers = workers
     this.group = group
-    this.#patience = patience
+    this.#queueTimeout = patience
     this.#speedNow = speed
   }
 
@@ -89,9 +89,9 @@ export class Station {
    */
   usage(): number {
     this.group.advance()
-    const whole = (this.#now - this.#asked) * this.workers
+    const whole = (this.#now - this.#usageSince) * this.workers
     const share = whole === 0 ? this.#jobs.size / this.workers : this.#worked / whole
-    this.#asked = this.#now
+    this.#usageSince = this.#now
     this.#worked = 0
     return Math.min(1, share)
   }
@@ -101,9 +101,9 @@ export class Station {
    * call.
    */
   peak(): { readonly busy: number; readonly waited: number } {
-    const peak = { busy: this.#most, waited: this.#waited }
-    this.#most = this.busy
-    this.#waited = 0
+    const peak = { busy: this.#peakBusy, waited: this.#peakWait }
+    this.#peakBusy = this.busy
+    this.#peakWait = 0
     return peak
   }
 
@@ -172,7 +172,7 @@ export class Station {
     const visit = this.#queue[this.#first]
     if (visit === undefined) return
     // When the head of the queue starts or times out.
-    const turn = Math.max(this.#now, this.busy < this.workers ? visit.at : visit.at + this.#patience)
+    const turn = Math.max(this.#now, this.busy < this.workers ? visit.at : visit.at + this.#queueTimeout)
     if (turn < this.next) this.next = turn
   }
 
@@ -200,15 +200,15 @@ export class Station {
       this.#first = 0
     }
     // After a pause, a worker may be free for a request that has long since timed out.
-    if (this.busy < this.workers && at - visit.at <= this.#patience) this.#serve(visit, at)
+    if (this.busy < this.workers && at - visit.at <= this.#queueTimeout) this.#serve(visit, at)
     else visit.givesUp?.(at)
   }
 
   #serve(visit: Visit, at: number): void {
     this.advanceTo(at)
     this.busy++
-    this.#most = Math.max(this.#most, this.busy)
-    this.#waited = Math.max(this.#waited, at - visit.at)
+    this.#peakBusy = Math.max(this.#peakBusy, this.busy)
+    this.#peakWait = Math.max(this.#peakWait, at - visit.at)
     if (visit.work !== undefined) this.#jobs.set(this.#clock + visit.work, undefined, noCallback, visit)
     visit.begins?.(at)
   }

@@ -5,7 +5,7 @@ import { type Facts, Processor } from "#world"
 import { monotonicClock } from "../clock.ts"
 import { Refused } from "../rpc/errors.ts"
 import { stateEmitter } from "../view/state.ts"
-import { type StationGroup, Station, type StationOptions } from "./station.ts"
+import { Station, type StationGroup, type StationOptions } from "./station.ts"
 
 /** The default interval at which stations are advanced, in milliseconds. */
 const defaultBeat = 50
@@ -70,7 +70,7 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
 ): Effect.fn.Return<{ readonly [Name in keyof Options]: Station }, never, Scope.Scope | Processor | Facts> {
   const now = yield* monotonicClock
   const { speed, usage } = yield* Processor
-  const tell = yield* stateEmitter
+  const emit = yield* stateEmitter
   const names = Object.keys(options)
   const all = grouped(
     now,
@@ -84,9 +84,9 @@ export const stations = Effect.fnUntraced(function* <const Options extends Reado
   const pass = Effect.sync(() => {
     all[0]?.group.advance()
     const busy = formatUsage(byName)
-    const words = Object.values(busy).join()
-    if (words !== before) tell({ name: "busy", of: "value", things: [["busy", busy]] })
-    before = words
+    const summary = Object.values(busy).join()
+    if (summary !== before) emit({ name: "busy", of: "value", things: [["busy", busy]] })
+    before = summary
   })
   yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(beat), pass)))
   return byName as { readonly [Name in keyof Options]: Station }

@@ -5,8 +5,8 @@ import * as Schema from "effect/Schema"
 import { below, join } from "#world"
 import { monotonicClock } from "../clock.ts"
 import { type Events, facts, record } from "../invariants/events.ts"
-import { wholeOf } from "./cohort.ts"
 import type { Cohort, Served } from "./cohort.ts"
+import { wholeOf } from "./cohort.ts"
 import { Histogram } from "./histogram.ts"
 
 /**
@@ -64,10 +64,10 @@ const breakerOpenMillis = 1000
 class RetrySchedule {
   readonly #due = new Map<number, number[]>()
 
-  add(slice: number, tried: number, many: number): void {
-    if (many === 0) return
+  add(slice: number, earlierAttempts: number, count: number): void {
+    if (count === 0) return
     const others = this.#due.get(slice) ?? []
-    others[tried] = (others[tried] ?? 0) + many
+    others[earlierAttempts] = (others[earlierAttempts] ?? 0) + count
     this.#due.set(slice, others)
   }
 
@@ -97,14 +97,14 @@ export const users = Effect.fnUntraced(function* <R>({
   let [nth, drawn, budget, failures] = [0, 0, 0, 0]
   /** When the open circuit breaker sends its next probe. It is 0 while the breaker is closed. */
   let probesAt = 0
-  const die = () => join(seed, drawn++)
-  const whole = (average: number) => wholeOf(average, die())
+  const nextHash = () => join(seed, drawn++)
+  const whole = (average: number) => wholeOf(average, nextHash())
 
-  const plan = (many: number, tried: number) => {
-    const allowed = retry === "budget" ? Math.min(many, Math.floor(budget)) : many
+  const plan = (count: number, earlierAttempts: number) => {
+    const allowed = retry === "budget" ? Math.min(count, Math.floor(budget)) : count
     budget -= allowed
-    const latest = retry === "backoff" ? Math.floor((2 ** tried * timeout) / slice) : 0
-    planned.add(nth + 1 + below(die(), latest + 1), tried, allowed)
+    const latest = retry === "backoff" ? Math.floor((2 ** earlierAttempts * timeout) / slice) : 0
+    planned.add(nth + 1 + below(nextHash(), latest + 1), earlierAttempts, allowed)
   }
   const send = Effect.gen(function* () {
     const perSecond = typeof rate === "number" ? rate : rate(now())
@@ -115,13 +115,13 @@ export const users = Effect.fnUntraced(function* <R>({
     const isProbe = isOpen && first > 0 && now() >= probesAt
     // Reject other requests until the probe's result is known, which is after its timeout.
     if (isProbe) probesAt = Number.POSITIVE_INFINITY
-    const asked = isProbe ? [1] : isOpen ? [] : [first, ...due]
-    const size = asked.reduce<number>((sum, each = 0) => sum + each, 0)
+    const sent = isProbe ? [1] : isOpen ? [] : [first, ...due]
+    const size = sent.reduce<number>((sum, each = 0) => sum + each, 0)
     const again = isOpen ? 0 : size - first
     yield* record(Attempts, { first: size - again, again })
-    const nobody: Served = { inTime: 0, took: [] }
+    const noneServed: Served = { inTime: 0, took: [] }
     const { inTime, took } =
-      size === 0 ? nobody : yield* Effect.orElseSucceed(ask({ size, slice, timeout }), () => nobody)
+      size === 0 ? noneServed : yield* Effect.orElseSucceed(ask({ size, slice, timeout }), () => noneServed)
     yield* record(Answered, { first, again, inTime, took })
     failures = inTime > 0 ? 0 : failures + size
     const opens = retry === "circuit-breaker" && probesAt === 0 && failures >= breakerThreshold
@@ -129,8 +129,8 @@ export const users = Effect.fnUntraced(function* <R>({
     else if (isProbe || opens) probesAt = now() + breakerOpenMillis
     if (retry === "never") return
     // Spread the failures proportionally over first attempts and retries.
-    for (const [tried, each = 0] of asked.slice(0, maxRetries).entries()) {
-      if (each > 0) plan(whole((each * (size - inTime)) / size), tried)
+    for (const [earlierAttempts, each = 0] of sent.slice(0, maxRetries).entries()) {
+      if (each > 0) plan(whole((each * (size - inTime)) / size), earlierAttempts)
     }
   })
   for (; ; nth++) {

@@ -82,7 +82,7 @@ interface CallPolicy {
   /** The timeout of one attempt, in milliseconds. */
   readonly timeout: number
   /** How long to keep retrying, in milliseconds. 0 means a single attempt. */
-  readonly lasts: number
+  readonly retryFor: number
   readonly ordered: boolean
 }
 
@@ -91,13 +91,13 @@ class Request {
   readonly #tag: string
   readonly #wires: RpcCodecs
   readonly #targets: Targets
-  readonly #patience: CallPolicy
+  readonly #policy: CallPolicy
 
-  constructor(tag: string, wires: RpcCodecs, targets: Targets, patience: CallPolicy) {
+  constructor(tag: string, wires: RpcCodecs, targets: Targets, policy: CallPolicy) {
     this.#tag = tag
     this.#wires = wires
     this.#targets = targets
-    this.#patience = patience
+    this.#policy = policy
   }
 
   /** `until` is the retry deadline on the node's monotonic clock. It is set after the first attempt fails. */
@@ -109,22 +109,22 @@ class Request {
       const { context } = Fiber.getCurrent() as Fiber.Fiber<unknown, unknown>
       const network = Context.getUnsafe(context, Network)
       const to = this.#targets.of(network)
-      network.ask(to, asked, this.#patience, (answer) => {
-        const ended = Exit.isSuccess(answer) ? this.#read(answer.value) : answer
-        const isFinal = Exit.isSuccess(ended) || this.#patience.lasts === 0
-        resume(isFinal ? ended : this.#again(ended, network, to, payload, until))
+      network.ask(to, asked, this.#policy, (response) => {
+        const ended = Exit.isSuccess(response) ? this.#read(response.value) : response
+        const isFinal = Exit.isSuccess(ended) || this.#policy.retryFor === 0
+        resume(isFinal ? ended : this.#retry(ended, network, to, payload, until))
       })
     })
   }
 
-  #read(answer: unknown): Exit.Exit<unknown, unknown> {
+  #read(response: unknown): Exit.Exit<unknown, unknown> {
     const { error, fails, success } = this.#wires
-    if (fails && isFailed(answer)) return Exit.fail(error.in(answer.error))
-    return Exit.succeed(success.in(answer))
+    if (fails && isFailed(response)) return Exit.fail(error.in(response.error))
+    return Exit.succeed(success.in(response))
   }
 
   /** Retries a failed attempt if the error is retryable and the deadline has not passed. */
-  #again(
+  #retry(
     ended: Exit.Failure<unknown, unknown>,
     network: Network["Service"],
     to: string,
@@ -133,10 +133,10 @@ class Request {
   ): Effect.Effect<unknown, unknown, Network> {
     const error = ended.cause.reasons.find((reason) => reason._tag === "Fail")?.error
     if (!this.#targets.failOver(network, to, error)) return ended
-    const { lasts, timeout } = this.#patience
+    const { retryFor, timeout } = this.#policy
     return Effect.flatMap(monotonicClock, (clock) => {
-      const end = until ?? clock() + lasts - (error instanceof CallTimeout ? timeout : 0)
-      if (clock() + retryDelay >= end) return Effect.fail(new CallTimeout({ to, millis: lasts }))
+      const end = until ?? clock() + retryFor - (error instanceof CallTimeout ? timeout : 0)
+      if (clock() + retryDelay >= end) return Effect.fail(new CallTimeout({ to, millis: retryFor }))
       return Effect.andThen(Effect.sleep(retryDelay), this.ask(payload, end))
     })
   }
@@ -179,10 +179,10 @@ export const client: {
   const nodes = typeof to === "object" ? to : [String(to)]
   const targets = new Targets(nodes)
   const twiceEach = targets.areSeveral ? 2 * nodes.length * timeout : 0
-  const patience = { timeout, lasts: deadline === undefined ? twiceEach : Duration.toMillis(deadline), ordered }
+  const policy = { timeout, retryFor: deadline === undefined ? twiceEach : Duration.toMillis(deadline), ordered }
   return Object.fromEntries(
     [...rpcCodecsOf(group)].map(([tag, wires]) => {
-      const request = new Request(tag, wires, targets, patience)
+      const request = new Request(tag, wires, targets, policy)
       return [tag, (payload: unknown) => request.ask(payload)]
     }),
   ) as unknown as Client<R>
@@ -197,7 +197,7 @@ export const majority = <A, E, R>(all: readonly Effect.Effect<A, E, R>[]): Effec
   Effect.callback<readonly A[], E, R>((resume) => {
     const { context } = Fiber.getCurrent() as Fiber.Fiber<unknown, unknown>
     const fork = Effect.runForkWith(context as never)
-    const answers: A[] = []
+    const results: A[] = []
     const fibers: Fiber.Fiber<A, E>[] = []
     let left = Math.ceil(all.length / 2)
     let isOver = false
@@ -207,10 +207,10 @@ export const majority = <A, E, R>(all: readonly Effect.Effect<A, E, R>[]): Effec
     }
     const see = (exit: Exit.Exit<A, E>) => {
       if (isOver) return
-      if (Exit.isSuccess(exit) && answers.push(exit.value) <= all.length / 2) return
+      if (Exit.isSuccess(exit) && results.push(exit.value) <= all.length / 2) return
       if (Exit.isFailure(exit) && --left > 0) return
       interrupt()
-      resume(Exit.isSuccess(exit) ? Effect.succeed(answers) : Exit.failCause(exit.cause))
+      resume(Exit.isSuccess(exit) ? Effect.succeed(results) : Exit.failCause(exit.cause))
     }
     for (const each of all) {
       const fiber = fork(each as Effect.Effect<A, E>)
@@ -219,4 +219,3 @@ export const majority = <A, E, R>(all: readonly Effect.Effect<A, E, R>[]): Effec
     }
     return Effect.sync(interrupt)
   })
-

@@ -47,7 +47,7 @@ export type Segment = {
   | { readonly _tag: "~end" | "~reset" | "~known" }
 )
 
-type Format = (thing: unknown) => string
+type Format = (value: unknown) => string
 
 /** A request or response of Effect's Rpc. Effect Cluster nests one inside another. */
 interface RpcEnvelope {
@@ -57,11 +57,11 @@ interface RpcEnvelope {
   readonly exit?: { readonly value?: RpcEnvelope; readonly cause?: unknown }
 }
 
-const formatEnvelope = (told: RpcEnvelope | null | undefined, say: Format): string => {
-  const { tag, payload, request = payload?.request, exit } = told ?? {}
-  if (request !== undefined) return formatEnvelope(request, say)
-  if (exit !== undefined) return exit.cause === undefined ? formatEnvelope(exit.value, say) : say(exit.cause)
-  return tag === undefined ? say(told) : `${tag} ${say(payload)}`
+const formatEnvelope = (envelope: RpcEnvelope | null | undefined, format: Format): string => {
+  const { tag, payload, request = payload?.request, exit } = envelope ?? {}
+  if (request !== undefined) return formatEnvelope(request, format)
+  if (exit !== undefined) return exit.cause === undefined ? formatEnvelope(exit.value, format) : format(exit.cause)
+  return tag === undefined ? format(envelope) : `${tag} ${format(payload)}`
 }
 
 /** A SQL query or its result. */
@@ -72,38 +72,38 @@ interface Query {
 }
 
 /** Formats a JSON line of the SQL or Rpc protocol. Returns other lines unchanged. */
-const formatLine = (line: string, say: Format): string => {
+const formatLine = (line: string, format: Format): string => {
   try {
     const {
       _tag: kind,
       sql,
       params = [],
       rows,
-      ...told
+      ...envelope
     } = JSON.parse(line) as RpcEnvelope & Query & { readonly _tag?: string }
     const values = params.values()
     if (sql !== undefined) return sql.replaceAll("?", () => JSON.stringify(values.next().value) ?? "?")
     if (rows !== undefined) return rows.length === 1 ? "1 row" : `${rows.length} rows`
     if (kind === undefined) return line
-    return kind === "Request" || kind === "Exit" ? formatEnvelope(told, say) : say({ _tag: kind })
+    return kind === "Request" || kind === "Exit" ? formatEnvelope(envelope, format) : format({ _tag: kind })
   } catch {
     return line
   }
 }
 
 /** Formats a text body on one line, and a binary body as its size. */
-const formatBody = (body: Body, say: Format): string => {
+const formatBody = (body: Body, format: Format): string => {
   if (typeof body !== "string") return `${Buffer.byteLength(body.base64, "base64")} bytes`
   const lines = body.trim().split("\n")
   return lines
-    .map((line) => formatLine(line, say))
+    .map((line) => formatLine(line, format))
     .join(", ")
     .replace(/\s+/g, " ")
 }
 
 /** Formats an HTTP or TCP message. Returns undefined for any other value. */
-export const formatHttpOrTcp = (thing: object, say: Format): string | undefined => {
-  const message = thing as HttpRequest | HttpResponse | HttpNotice | Segment
+export const formatHttpOrTcp = (value: object, format: Format): string | undefined => {
+  const message = value as HttpRequest | HttpResponse | HttpNotice | Segment
   switch (message._tag) {
     case "~request":
       return message.line
@@ -119,7 +119,7 @@ export const formatHttpOrTcp = (thing: object, say: Format): string | undefined 
     case "~connect":
       return `connects to port ${message.port}`
     case "~bytes":
-      return formatBody(message.body, say)
+      return formatBody(message.body, format)
     case "~read":
       return `has read ${message.bytes} bytes`
     case "~end":

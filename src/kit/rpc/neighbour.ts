@@ -6,12 +6,12 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
 import type { Outcome } from "#consistency"
 import { Network } from "#world"
 import type { ClientOptions } from "./client.ts"
 import { Refused, Unknown } from "./errors.ts"
 import { rpcCodecsOf } from "./wire.ts"
-import * as Schema from "effect/Schema"
 
 /** The proxies of the other parts of a run, by the name of the part. */
 export type Neighbours = Readonly<Record<string, readonly string[]>>
@@ -64,4 +64,3 @@ export const neighbour = <R extends Rpc.Any>(
     ]),
   ) as unknown as Neighbour<R>
 }
-

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { type Handler as ByHand, CallTimeout, Network } from "#world"
+import { CallTimeout, Network, type Handler as RawHandler } from "#world"
 import { expectEffect, handlerOf, undeclaredError } from "../define/errors.ts"
 import type { Machine } from "../define/system.ts"
 import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
@@ -27,11 +27,11 @@ export interface Asker {
 export type Handlers<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.Payload<Request>,
-    asker: Asker,
+    caller: Asker,
   ) => Effect.Effect<Rpc.Success<Request>, Rpc.Error<Request> | CallTimeout, Machine>
 }
 
-type Handler = (payload: unknown, asker: Asker) => Effect.Effect<unknown, unknown, Machine>
+type Handler = (payload: unknown, caller: Asker) => Effect.Effect<unknown, unknown, Machine>
 
 /** A FIFO semaphore that limits the number of concurrent requests. */
 class Gate {
@@ -89,10 +89,10 @@ const others = "*"
 class Routes {
   readonly #routes = new Map<string, Route>()
   /** Raw handlers by tag. The key `others` is the fallback. */
-  readonly byHand = new Map<string, ByHand>()
+  readonly raw = new Map<string, RawHandler>()
 
-  #byHand(tag: string): ByHand | undefined {
-    return this.byHand.get(tag) ?? this.byHand.get(others)
+  #rawHandler(tag: string): RawHandler | undefined {
+    return this.raw.get(tag) ?? this.raw.get(others)
   }
 
   add(
@@ -107,8 +107,8 @@ class Routes {
     const { _tag: tag, payload } = message as RequestMessage
     const route = this.#routes.get(tag)
     if (route === undefined) {
-      const byHand = this.#byHand(tag)
-      if (byHand !== undefined) return byHand(message, from, id)
+      const raw = this.#rawHandler(tag)
+      if (raw !== undefined) return raw(message, from, id)
       const served = [...this.#routes.keys()].join(", ")
       const hint = served === "" ? "this node serves nothing; give it serve(group, handlers)" : `only ${served}`
       return Effect.logWarning(`nobody serves "${tag}" here: ${hint}`)
@@ -125,7 +125,7 @@ class Routes {
   readonly conclude = (ended: Exit.Exit<unknown, unknown>, message: unknown): Exit.Exit<unknown> => {
     const { _tag: tag } = message as RequestMessage
     const route = this.#routes.get(tag)
-    if (route === undefined) return this.#byHand(tag) === undefined ? Exit.void : (ended as Exit.Exit<unknown>)
+    if (route === undefined) return this.#rawHandler(tag) === undefined ? Exit.void : (ended as Exit.Exit<unknown>)
     route.gate?.leave()
     try {
       return responseOf(tag, route.wires, ended)
@@ -146,10 +146,13 @@ const updateRoutes = (network: Network["Service"], change: (routes: Routes) => v
 }
 
 /** Registers a raw handler for messages that no served group defines: those with the given tags, or by default all. */
-export const serveOthers = (handler: ByHand, tags: readonly string[] = [others]): Effect.Effect<void, never, Network> =>
+export const serveOthers = (
+  handler: RawHandler,
+  tags: readonly string[] = [others],
+): Effect.Effect<void, never, Network> =>
   Effect.flatMap(Network, (network) =>
     updateRoutes(network, (routes) => {
-      for (const tag of tags) routes.byHand.set(tag, handler)
+      for (const tag of tags) routes.raw.set(tag, handler)
     }),
   )
 

@@ -9,7 +9,7 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
 import { refuseCycle } from "#world"
-import { copied, copiedOr, isPlainData, formatMismatch } from "./plain-data.ts"
+import { copied, copiedOr, formatMismatch, isPlainData } from "./plain-data.ts"
 import { validatorOf } from "./validate.ts"
 
 /** Encodes (`out`) and decodes (`in`) the values of one Schema. */
@@ -138,7 +138,8 @@ export interface ErrorMessage {
 }
 const failure = "~failure"
 export const failedWith = (error: unknown): ErrorMessage => ({ _tag: failure, error })
-export const isFailed = (answer: unknown): answer is ErrorMessage => (answer as ErrorMessage | null)?._tag === failure
+export const isFailed = (response: unknown): response is ErrorMessage =>
+  (response as ErrorMessage | null)?._tag === failure
 
 export interface RpcCodecs {
   readonly request: Rpc.AnyWithProps

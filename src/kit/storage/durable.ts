@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
-import { type StateFact, stateEmitter, nameOf } from "../view/state.ts"
+import { nameOf, type StateFact, stateEmitter } from "../view/state.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
 
@@ -33,22 +33,22 @@ export const durable = <A>(
     Effect.gen(function* () {
       const log = yield* openJournal<unknown>(path)
       const listener = yield* stateEmitter
-      const one = yield* Semaphore.make(1)
+      const lock = yield* Semaphore.make(1)
       const name = nameOf(path)
-      const tell = (thing: unknown, more: Pick<StateFact, "durable" | "isAtRisk">) =>
+      const emit = (thing: unknown, more: Pick<StateFact, "durable" | "isAtRisk">) =>
         listener({ name, of: "value", things: [[name, thing]], ...more })
       const [last] = log.restored.slice(-1)
       let value = last === undefined ? initial : (wire.in(last) as A)
-      tell(wire.out(value), last === undefined ? {} : { durable: "found" })
+      emit(wire.out(value), last === undefined ? {} : { durable: "found" })
 
       const update = (change: (value: A) => A) =>
-        one.withPermit(
+        lock.withPermit(
           Effect.suspend(() => {
             const next = change(value)
             const plain = wire.out(next)
             return Effect.map(log.write(plain), () => {
               value = next
-              tell(plain, { durable: "written" })
+              emit(plain, { durable: "written" })
               return next
             })
           }),
@@ -63,7 +63,7 @@ export const durable = <A>(
             ? Effect.asVoid(update(() => next))
             : Effect.sync(() => {
                 value = next
-                tell(wire.out(next), { isAtRisk: true })
+                emit(wire.out(next), { isAtRisk: true })
               }),
       }
     }),

@@ -5,12 +5,12 @@
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type { PlatformError } from "effect/PlatformError"
-import type * as Scope from "effect/Scope"
-import { openWal, type Wal } from "./wal.ts"
 import type * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
-import { stateEmitter, nameOf } from "../view/state.ts"
+import { nameOf, stateEmitter } from "../view/state.ts"
 import { type Storage, storage } from "./stored.ts"
+import { openWal, type Wal } from "./wal.ts"
 
 /** The delay before retrying a failed disk operation, in milliseconds. */
 const diskRetry = 50
@@ -72,25 +72,24 @@ export const journal = <A>(path: string, schema: Schema.Codec<A, unknown>): Stor
   storage(path, schema, (wire) =>
     Effect.gen(function* () {
       const log = yield* openJournal<unknown>(path)
-      const tell = yield* stateEmitter
-      const one = yield* Semaphore.make(1)
+      const emit = yield* stateEmitter
+      const lock = yield* Semaphore.make(1)
       const [name, of] = [nameOf(path), "entries"] as const
       let last = 0
       const numbered = (entries: readonly unknown[]) => entries.map((entry) => [++last, entry] as const)
-      tell({ name, of, things: numbered(log.restored), durable: "found" })
+      emit({ name, of, things: numbered(log.restored), durable: "found" })
       return {
         restored: log.restored.map((entry) => wire.in(entry) as A),
         isDamaged: log.isDamaged,
         append: (...entries) =>
-          one.withPermit(
+          lock.withPermit(
             Effect.suspend(() => {
               const plain = entries.map(wire.out)
               return Effect.map(log.writeAll(plain), () =>
-                tell({ name, of, things: numbered(plain), durable: "written" }),
+                emit({ name, of, things: numbered(plain), durable: "written" }),
               )
             }),
           ),
       }
     }),
   )
-

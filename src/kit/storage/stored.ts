@@ -8,8 +8,8 @@ import type * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { Kind } from "#world"
 import { type Events, events } from "../invariants/events.ts"
-import { isStateFact, nameOf } from "../view/state.ts"
 import { type WireCodec, wireCodecOf } from "../rpc/wire.ts"
+import { isStateFact, nameOf } from "../view/state.ts"
 
 /** An Effect that opens a node's file. It also identifies the file to `stored`. */
 export interface Storage<Opened, Key, Value> extends Effect.Effect<Opened, never, FileSystem.FileSystem | Scope.Scope> {
@@ -51,11 +51,11 @@ export const stored = <Key, Value>({
   file: { path, wire },
 }: Storage<unknown, Key, Value>): Events<Stored<Key, Value>> => {
   const name = nameOf(path)
-  return events([Kind.fact], (tell) => ({ value: fact }, reading) => {
+  return events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
     if (!isStateFact(fact) || fact.name !== name || fact.durable === undefined) return
     const restored = fact.durable === "found"
     for (const [key, thing] of fact.things)
-      tell({ key: key as Key, value: wire.read(thing) as Value, restored }, reading)
+      emit({ key: key as Key, value: wire.read(thing) as Value, restored }, cursor)
   })
 }
 

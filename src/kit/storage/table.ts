@@ -5,7 +5,7 @@ import * as Semaphore from "effect/Semaphore"
 import { Kind } from "#world"
 import { type Events, events } from "../invariants/events.ts"
 import { snapshotOf } from "../rpc/plain-data.ts"
-import { stateEmitter, isStateFact, nameOf, type EmitState } from "../view/state.ts"
+import { type EmitState, isStateFact, nameOf, stateEmitter } from "../view/state.ts"
 import { openJournal } from "./journal.ts"
 import { type Storage, storage } from "./stored.ts"
 
@@ -36,20 +36,20 @@ export const table = <Row, Key extends string | number = string | number>(
   storage(path, row, (wire) =>
     Effect.gen(function* () {
       const log = yield* openJournal<readonly [Key, unknown]>(path)
-      const tell = yield* stateEmitter
-      const one = yield* Semaphore.make(1)
+      const emit = yield* stateEmitter
+      const lock = yield* Semaphore.make(1)
       const [name, of] = [nameOf(path), "rows"] as const
       const restored = new Map(log.restored)
       const rows = new Map([...restored].map(([key, plain]) => [key, wire.in(plain) as Row]))
-      tell({ name, of, things: [...restored], durable: "found" })
+      emit({ name, of, things: [...restored], durable: "found" })
       const update = (key: Key, change: (row: Row | undefined) => Row) =>
-        one.withPermit(
+        lock.withPermit(
           Effect.suspend(() => {
             const next = change(rows.get(key))
             const written = [key, wire.out(next)] as const
             return Effect.map(log.write(written), () => {
               rows.set(key, next)
-              tell({ name, of, things: [written], durable: "written" })
+              emit({ name, of, things: [written], durable: "written" })
               return next
             })
           }),
@@ -82,7 +82,7 @@ export const memory = <Key extends string | number, Row, Shown = unknown>(
   shown: (row: Row) => Shown = (row) => row as unknown as Shown,
 ): Memory<Key, Row, Shown> =>
   Object.assign(
-    Effect.map(stateEmitter, (tell) => new Rows<Key, Row>(tell, name, shown)),
+    Effect.map(stateEmitter, (emit) => new Rows<Key, Row>(emit, name, shown)),
     { shows: { name } },
   )
 
@@ -92,29 +92,29 @@ export const memory = <Key extends string | number, Row, Shown = unknown>(
 export const held = <Key extends string | number, Shown>({
   shows: { name },
 }: Pick<Memory<Key, unknown, Shown>, "shows">): Events<{ readonly key: Key; readonly value: Shown | undefined }> =>
-  events([Kind.fact], (tell) => ({ value: fact }, reading) => {
+  events([Kind.fact], (emit) => ({ value: fact }, cursor) => {
     if (!isStateFact(fact) || fact.name !== name || fact.durable !== undefined) return
-    for (const [key, thing] of fact.things) tell({ key: key as Key, value: thing as Shown | undefined }, reading)
+    for (const [key, thing] of fact.things) emit({ key: key as Key, value: thing as Shown | undefined }, cursor)
   })
 
 class Rows<Key extends string | number, Row> extends Map<Key, Row> {
-  readonly #tell: (key: Key, thing: unknown) => void
+  readonly #emit: (key: Key, thing: unknown) => void
   readonly #shown: (row: Row) => unknown
 
-  constructor(tell: EmitState, name: string, shown: (row: Row) => unknown) {
+  constructor(emit: EmitState, name: string, shown: (row: Row) => unknown) {
     super()
     this.#shown = shown
-    this.#tell = (key, thing) => tell({ name, of: "rows", things: [[key, thing]] })
+    this.#emit = (key, thing) => emit({ name, of: "rows", things: [[key, thing]] })
   }
 
   override set(key: Key, row: Row): this {
-    this.#tell(key, snapshotOf(this.#shown(row)))
+    this.#emit(key, snapshotOf(this.#shown(row)))
     return super.set(key, row)
   }
 
   override delete(key: Key): boolean {
     const wasThere = super.delete(key)
-    if (wasThere) this.#tell(key, undefined)
+    if (wasThere) this.#emit(key, undefined)
     return wasThere
   }
 

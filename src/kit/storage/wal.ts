@@ -160,13 +160,13 @@ class SegmentedLog implements Wal {
   readonly #segmentBytes: number
   readonly #segments: Segment[]
   readonly #beyond: string[]
-  readonly #one = Semaphore.makeUnsafe(1)
+  readonly #lock = Semaphore.makeUnsafe(1)
   #last: number
   #durable = 0
   /** Whether the directory has unsynced entries. */
-  #unnamed = true
+  #directoryDirty = true
   /** Whether the disk has stale bytes or segments after the last entry. */
-  #ragged: boolean
+  #hasStaleTail: boolean
   #handle: Handle | undefined = undefined
 
   constructor(
@@ -183,7 +183,7 @@ class SegmentedLog implements Wal {
     this.#segments = segments
     this.#beyond = beyond
     this.#last = entries.length
-    this.#ragged = tail !== "whole"
+    this.#hasStaleTail = tail !== "whole"
   }
 
   last(): number {
@@ -191,33 +191,33 @@ class SegmentedLog implements Wal {
   }
 
   append(entries: readonly LogEntry[]): Effect.Effect<void, PlatformError> {
-    return entries.length === 0 ? Effect.void : this.#alone(() => this.#append(entries))
+    return entries.length === 0 ? Effect.void : this.#locked(() => this.#append(entries))
   }
 
   get sync(): Effect.Effect<void, PlatformError> {
     return Effect.suspend(() => {
       const lsn = this.#last
-      return this.#alone(() => this.#sync(lsn))
+      return this.#locked(() => this.#sync(lsn))
     })
   }
 
   write(entries: readonly LogEntry[]): Effect.Effect<void, PlatformError> {
-    return this.#alone(() => this.#write(entries))
+    return this.#locked(() => this.#write(entries))
   }
 
   truncate(lsn: number): Effect.Effect<void, PlatformError> {
-    return this.#alone(() => this.#truncate(lsn))
+    return this.#locked(() => this.#truncate(lsn))
   }
 
   /** Truncates a torn tail and syncs the recovered entries. Leaves a damaged log unchanged. */
   *settle(tail: Recovered["tail"]): Steps<void> {
-    if (tail === "torn") yield* this.#cut()
+    if (tail === "torn") yield* this.#trimTail()
     if (tail === "whole") yield* this.#flush()
   }
 
   /** Runs disk operations under the lock, uninterruptibly. */
-  #alone(steps: () => Steps<void>): Effect.Effect<void, PlatformError> {
-    return this.#one.withPermit(Effect.uninterruptible(Effect.gen(steps)))
+  #locked(steps: () => Steps<void>): Effect.Effect<void, PlatformError> {
+    return this.#lock.withPermit(Effect.uninterruptible(Effect.gen(steps)))
   }
 
   *#open(path: string, flag: FileSystem.OpenFlag): Steps<FileSystem.File> {
@@ -240,13 +240,13 @@ class SegmentedLog implements Wal {
   *#flush(): Steps<void> {
     const segment = this.#segments.at(-1)
     if (segment) yield* (yield* this.#file(segment)).sync
-    if (this.#unnamed) yield* syncDirectory(this.#fs, this.#directory)
-    this.#unnamed = false
+    if (this.#directoryDirty) yield* syncDirectory(this.#fs, this.#directory)
+    this.#directoryDirty = false
     this.#durable = this.#last
   }
 
   /** Removes stale data after the last entry. Deletes the newest segments first, so that a power loss leaves no gap. */
-  *#cut(): Steps<void> {
+  *#trimTail(): Steps<void> {
     const beyond = this.#beyond
     for (let path = beyond.at(-1); path !== undefined; path = beyond.at(-1)) {
       yield* this.#fs.remove(path, { force: true })
@@ -256,19 +256,19 @@ class SegmentedLog implements Wal {
     const segment = this.#segments.at(-1)
     if (segment) yield* (yield* this.#file(segment)).truncate(segment.size)
     yield* this.#flush()
-    this.#ragged = false
+    this.#hasStaleTail = false
   }
 
   /** Returns the segment for the next record, and starts a new one if the current one is full. */
   *#writable(): Steps<Segment> {
     const current = this.#segments.at(-1)
     if (current && current.size < this.#segmentBytes) return current
-    if (current && (this.#durable < this.#last || this.#unnamed)) yield* this.#flush()
+    if (current && (this.#durable < this.#last || this.#directoryDirty)) yield* this.#flush()
     // `trust-length` recovery can miscount entries, but the new name must still sort after the previous one.
     const lsn = Math.max(this.#last, current ? segmentLsn(current.path) : 0) + 1
     const path = `${this.#directory}/${segmentName(lsn)}`
     yield* this.#open(path, "w+")
-    this.#unnamed = true
+    this.#directoryDirty = true
     const segment: Segment = { path, first: this.#last + 1, offsets: [], size: 0 }
     this.#segments.push(segment)
     return segment
@@ -278,7 +278,7 @@ class SegmentedLog implements Wal {
     if (entries.some((entry, index) => entry.lsn !== this.#last + 1 + index)) {
       yield* Effect.die(`not the entries after ${this.#last}: ${entries.map((entry) => entry.lsn).join(", ")}`)
     }
-    if (this.#ragged) yield* this.#cut()
+    if (this.#hasStaleTail) yield* this.#trimTail()
     const segment = yield* this.#writable()
     const records = entries.map((entry) => writeRecord(entry, this.#durable))
     const batch = new Uint8Array(records.reduce((sum, record) => sum + record.length, 0))
@@ -290,19 +290,19 @@ class SegmentedLog implements Wal {
     })
     const file = yield* this.#file(segment)
     yield* file.seek(BigInt(segment.size), "start")
-    this.#ragged = true
+    this.#hasStaleTail = true
     // After a partial write, truncate now so that it never becomes durable. If that fails too, the next operation
     // retries.
-    yield* Effect.onError(file.writeAll(batch), () => Effect.ignore(Effect.gen(() => this.#cut())))
-    this.#ragged = false
+    yield* Effect.onError(file.writeAll(batch), () => Effect.ignore(Effect.gen(() => this.#trimTail())))
+    this.#hasStaleTail = false
     segment.offsets.push(...offsets)
     segment.size += batch.length
     this.#last += entries.length
   }
 
   *#sync(lsn: number): Steps<void> {
-    if (this.#ragged) yield* this.#cut()
-    if (this.#durable < lsn || this.#unnamed) yield* this.#flush()
+    if (this.#hasStaleTail) yield* this.#trimTail()
+    if (this.#durable < lsn || this.#directoryDirty) yield* this.#flush()
   }
 
   *#write(entries: readonly LogEntry[]): Steps<void> {
@@ -324,9 +324,9 @@ class SegmentedLog implements Wal {
         segment.offsets.length = Math.min(segment.offsets.length, lsn + 1 - segment.first)
       }
       this.#last = lsn
-      this.#ragged = true
+      this.#hasStaleTail = true
     }
-    if (this.#ragged) yield* this.#cut()
+    if (this.#hasStaleTail) yield* this.#trimTail()
   }
 }
 
@@ -354,4 +354,3 @@ export const openWal: (options: {
   yield* wal.settle(log.tail)
   return { wal, recovered: { entries: log.entries, tail: log.tail } }
 })
-

@@ -2,18 +2,18 @@
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { formatHttpOrTcp } from "../rpc/http.ts"
+import type { ParameterValues } from "../define/system.ts"
 import { isCheck } from "../invariants/invariant.ts"
 import { formatLoadFact } from "../load/users.ts"
-import { type StateFact, isStateFact } from "./state.ts"
-import type { ParameterValues } from "../define/system.ts"
+import { formatHttpOrTcp } from "../rpc/http.ts"
 import { isFailed, type RequestMessage, rpcCodecsOf } from "../rpc/wire.ts"
+import { isStateFact, type StateFact } from "./state.ts"
 
 /** Formats a state fact, as in `days: 3 = trip1 promised`. */
-const formatStateFact = ({ name, of, things }: StateFact, say: (thing: unknown) => string): string => {
+const formatStateFact = ({ name, of, things }: StateFact, format: (thing: unknown) => string): string => {
   const words = things.map(([key, thing]) => {
     if (thing === undefined) return `${key} is gone`
-    return of === "value" ? say(thing) : `${key} = ${say(thing)}`
+    return of === "value" ? format(thing) : `${key} = ${format(thing)}`
   })
   return `${name}: ${words.length === 0 ? "empty" : words.join(", ")}`
 }
@@ -52,20 +52,20 @@ export type Labels = (message: unknown, call?: unknown, size?: ParameterValues) 
 export const combineLabels =
   (labels: readonly Labels[]): Labels =>
   (thing, call, size) => {
-    const told = isFailed(thing) ? thing.error : thing
+    const value = isFailed(thing) ? thing.error : thing
     for (const words of labels) {
-      const said = words(told, call, size)
-      if (said) return said
+      const label = words(value, call, size)
+      if (label) return label
     }
     return undefined
   }
 
 /** Builds a system's formatter, which uses its own labels and falls back to the default format. */
-export const formatterOf = (ownWords: Labels) => {
-  const say = (thing: unknown, call?: unknown, size?: ParameterValues): string =>
-    ownWords(thing, call, size) ??
-    (isCheck(thing) ? "the faults are over" : isStateFact(thing) ? formatStateFact(thing, say) : sayThing(thing))
-  return say
+export const formatterOf = (ownLabels: Labels) => {
+  const format = (thing: unknown, call?: unknown, size?: ParameterValues): string =>
+    ownLabels(thing, call, size) ??
+    (isCheck(thing) ? "the faults are over" : isStateFact(thing) ? formatStateFact(thing, format) : sayThing(thing))
+  return format
 }
 
 type Requests<R extends Rpc.Any> = {
@@ -91,7 +91,8 @@ export const labels = <R extends Rpc.Any>(
   return (message, call, size = {}) => {
     // A client call has its payload fields next to the tag, not in `payload`.
     const { _tag: tag = "", payload, ...fields } = (message ?? {}) as Partial<RequestMessage>
-    if (call === undefined) return (requests as Formatters)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
+    if (call === undefined)
+      return (requests as Formatters)[tag]?.(wires.get(tag)?.payload.read(payload ?? fields), size)
     const { _tag: asked } = call as RequestMessage
     const { value } = fields as { readonly value?: unknown }
     return (answers as Formatters)[asked]?.(wires.get(asked)?.success.read(value), size)
@@ -106,4 +107,3 @@ export const says = <A>(schema: Schema.Schema<A>, format: (thing: A) => string):
   const fits = Schema.is(schema)
   return (thing, call) => (call === undefined && fits(thing) ? format(thing) : undefined)
 }
-

@@ -1,9 +1,9 @@
 /** The metrics of a run: outcomes and latencies for every system, and the metrics that a system defines. */
 import type { Called, JudgeContext, Outcome, Returned } from "#consistency"
 import { Kind } from "#world"
+import type { Figure, Meter, ParameterValues } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
 import { isCheck, type Watch } from "../invariants/invariant.ts"
-import type { Figure, Meter, ParameterValues } from "../define/system.ts"
 
 /** Rounds to 2 decimal places. */
 export const hundredths = (value: number): number => Math.round(value * 100) / 100
@@ -79,11 +79,11 @@ export type Figures = Readonly<Record<string, Events<number> | Latest>>
 const gauge = (name: string, figure: Events<number> | Latest) => {
   if ("latest" in figure) {
     const { latest: events, read, unit } = figure
-    const told: unknown[] = []
+    const last: unknown[] = []
     const see = events.to((value) => {
-      told[0] = value
+      last[0] = value
     })
-    return { kinds: events.kinds, see, figures: () => told.map((value) => ({ name, value: read(value), unit })) }
+    return { kinds: events.kinds, see, figures: () => last.map((value) => ({ name, value: read(value), unit })) }
   }
   let sum = 0
   const see = figure.to((value) => {
@@ -104,7 +104,7 @@ export const meterOf =
     const outcomes = new Outcomes()
     const called = new Map<string, number>()
     const took = new Map<string, number[]>()
-    const reading = new TraceCursor({ ...context, core: [], now: () => reading.at.time * 1000, operation: () => "" })
+    const cursor = new TraceCursor({ ...context, core: [], now: () => cursor.at.time * 1000, operation: () => "" })
     const gauges = Object.entries(figures).map(([name, figure]) => gauge(name, figure))
     const readers: Pick<ReturnType<typeof gauge>, "kinds" | "see">[] = [...gauges]
     const own = measure(({ kinds, to }, handle) => {
@@ -112,8 +112,8 @@ export const meterOf =
     }, context.parameters)
     return {
       see: (entry) => {
-        reading.turnTo(entry)
-        for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, reading)
+        cursor.moveTo(entry)
+        for (const { kinds, see } of readers) if (kinds.includes(entry.kind)) see(entry, cursor)
         const { kind, at, value } = entry
         if (kind === Kind.call) called.set((value as Called).id, at)
         if (kind !== Kind.return || isCheck((value as Returned).call)) return

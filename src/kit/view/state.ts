@@ -79,19 +79,19 @@ const stateTag = "~holds"
 export const isStateFact = (fact: unknown): fact is StateFact => (fact as StateFact | null)?._tag === stateTag
 
 /** Reports a change to this node's state. */
-export type EmitState = (told: Omit<StateFact, "_tag">) => void
+export type EmitState = (fact: Omit<StateFact, "_tag">) => void
 
 /** Provides the function that reports state changes. Outside a simulation, that function does nothing. */
 export const stateEmitter: Effect.Effect<EmitState> = Effect.withFiber((fiber) => {
   const facts = Context.getOrUndefined(fiber.context, Facts)
-  return Effect.succeed((told) => facts?.record({ _tag: stateTag, ...told }))
+  return Effect.succeed((fact) => facts?.record({ _tag: stateTag, ...fact }))
 })
 
 /** Reports externally stored state to views, for example from a database adapter. An undefined row is a deletion. */
 export const showState = (name: string, rows: Readonly<Record<string, unknown>>): Effect.Effect<void> =>
-  Effect.map(stateEmitter, (tell) => {
+  Effect.map(stateEmitter, (emit) => {
     const things = Object.entries(rows).map(([key, row]) => [key, snapshotOf(row)] as const)
-    tell({ name, of: "rows", things, durable: "written" })
+    emit({ name, of: "rows", things, durable: "written" })
   })
 
 /** The display name of a file: its path without leading slashes. */

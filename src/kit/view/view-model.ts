@@ -2,12 +2,12 @@
 
 import type { Entry } from "#world"
 import { Kind } from "#world"
+import type { NodePicture, Picture, PictureContext, ShownState, ShownThing } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
 import type { Unnamed } from "../invariants/invariant.ts"
-import { type Change, type StateFact, isStateFact, type Shape, type StateView, type StateViews } from "./state.ts"
-import type { NodePicture, Picture, PictureContext, ShownState, ShownThing } from "../define/system.ts"
 import { isFailed } from "../rpc/wire.ts"
 import { type Labels, sayThing } from "./labels.ts"
+import { type Change, isStateFact, type Shape, type StateFact, type StateView, type StateViews } from "./state.ts"
 
 /** The maximum number of cells that are kept. Older ones are dropped. */
 const maxCells = 200
@@ -19,7 +19,7 @@ class Collection {
   /** Whether the collection is on disk and survives a crash. */
   isDurable = false
   /** Whether a storage helper reports the collection, and so reports all of it again after a restart. */
-  isTold = false
+  isAutomatic = false
   #things = new Map<string, ShownThing>()
   #shown: ShownState | undefined
 
@@ -64,7 +64,7 @@ class Collection {
   copy(): Collection {
     const copy = new Collection(this.name, this.as)
     copy.isDurable = this.isDurable
-    copy.isTold = this.isTold
+    copy.isAutomatic = this.isAutomatic
     copy.#things = new Map(this.#things)
     copy.#shown = this.#shown
     return copy
@@ -81,48 +81,50 @@ const shapes = { value: "list", entries: "cells", rows: "list" } as const
 
 /** Applies a state fact from a storage helper. */
 const applyFact = (
-  holding: Collection,
+  collection: Collection,
   { things, of, name, isAtRisk, durable }: StateFact,
   since: number,
-  ownWords: Labels,
+  ownLabels: Labels,
 ): void => {
   const is = isAtRisk === true ? "new" : "kept"
-  if (durable !== undefined) holding.isDurable = true
-  holding.isTold = true
-  if (of === "value" || durable === "found") holding.clear()
+  if (durable !== undefined) collection.isDurable = true
+  collection.isAutomatic = true
+  if (of === "value" || durable === "found") collection.clear()
   // Show a struct as one item only if the system has a label for it.
   const parts =
     of === "value"
-      ? things.flatMap(([, value]) => (ownWords(value) === undefined ? partsOf(name, value) : [[name, value] as const]))
+      ? things.flatMap(([, value]) =>
+          ownLabels(value) === undefined ? partsOf(name, value) : [[name, value] as const],
+        )
       : things
   for (const [key, thing] of parts) {
-    if (thing === undefined) holding.delete(String(key))
-    else holding.set({ key: String(key), words: ownWords(thing) ?? sayThing(thing), is, since })
+    if (thing === undefined) collection.delete(String(key))
+    else collection.set({ key: String(key), words: ownLabels(thing) ?? sayThing(thing), is, since })
   }
 }
 
 /** Converts an item of a `Change` for display. */
 const itemOf = (as: Shape, key: string, thing: unknown, since: number): ShownThing => {
-  const usual = { key, words: "", is: "kept", since } as const
-  if (as === "bars") return { ...usual, words: `${Math.round(100 * (thing as number))} %`, share: thing as number }
-  if (typeof thing === "number" && as === "pile") return { ...usual, version: thing }
-  if (as === "pile") return thing === "here" ? usual : { ...usual, is: thing as ShownThing["is"] }
-  if (typeof thing !== "object") return { ...usual, words: String(thing) }
+  const base = { key, words: "", is: "kept", since } as const
+  if (as === "bars") return { ...base, words: `${Math.round(100 * (thing as number))} %`, share: thing as number }
+  if (typeof thing === "number" && as === "pile") return { ...base, version: thing }
+  if (as === "pile") return thing === "here" ? base : { ...base, is: thing as ShownThing["is"] }
+  if (typeof thing !== "object") return { ...base, words: String(thing) }
   const { for: wanted, holder, value, is } = thing as Readonly<Record<string, string | undefined>>
-  if (as === "waits") return { ...usual, words: String(wanted), is: "held", holder: String(holder) }
-  return { ...usual, words: String(value), is: is as ShownThing["is"] }
+  if (as === "waits") return { ...base, words: String(wanted), is: "held", holder: String(holder) }
+  return { ...base, words: String(value), is: is as ShownThing["is"] }
 }
 
 /** Applies a change from one of the system's state views. */
-const applyChange = (holding: Collection, change: Change, since: number): void => {
-  const { as } = holding
+const applyChange = (collection: Collection, change: Change, since: number): void => {
+  const { as } = collection
   if (Array.isArray(change)) {
-    holding.clear()
-    for (const [nth, thing] of change.entries()) holding.set(itemOf(as, String(nth + 1), thing, since))
+    collection.clear()
+    for (const [nth, thing] of change.entries()) collection.set(itemOf(as, String(nth + 1), thing, since))
   } else if (as === "cells" && "synced" in change) {
     const synced = Number(change.synced)
-    holding.isDurable = true
-    holding.back((thing) => {
+    collection.isDurable = true
+    collection.back((thing) => {
       const is = Number(thing.key) > synced ? "new" : "kept"
       if (thing.is !== is) return { ...thing, is }
       return is === "new" ? thing : "same"
@@ -131,49 +133,51 @@ const applyChange = (holding: Collection, change: Change, since: number): void =
     for (const [key, thing] of Object.entries(change)) {
       if (thing !== null) {
         const next = itemOf(as, key, thing, since)
-        holding.set(as === "cells" && holding.isDurable && next.is === "kept" ? { ...next, is: "new" } : next)
-      } else if (as !== "cells") holding.delete(key)
+        collection.set(as === "cells" && collection.isDurable && next.is === "kept" ? { ...next, is: "new" } : next)
+      } else if (as !== "cells") collection.delete(key)
       // Truncation also removes all later cells.
-      else holding.back((each) => (Number(each.key) < Number(key) ? "same" : "gone"))
+      else collection.back((each) => (Number(each.key) < Number(key) ? "same" : "gone"))
     }
   }
 }
 
 class StatePicture implements Picture {
   readonly #context: PictureContext
-  readonly #says: PictureSpec
-  readonly #reading: TraceCursor
+  readonly #spec: PictureSpec
+  readonly #cursor: TraceCursor
   readonly #readers: readonly {
     readonly kinds: readonly Kind[]
-    readonly see: (entry: Entry, reading: TraceCursor) => void
+    readonly see: (entry: Entry, cursor: TraceCursor) => void
   }[]
   /** The collections by node and name. */
-  readonly #held = new Map<number, Map<string, Collection>>()
+  readonly #collections = new Map<number, Map<string, Collection>>()
   /** The label of each leader, by node. */
   readonly #leaders = new Map<number, string>()
   readonly #ids = new Map<string, number>()
   #sum: number | undefined
 
-  constructor(says: PictureSpec, context: PictureContext) {
-    this.#says = says
+  constructor(spec: PictureSpec, context: PictureContext) {
+    this.#spec = spec
     this.#context = context
-    this.#reading = new TraceCursor({
+    this.#cursor = new TraceCursor({
       name: context.name,
       core: [],
       parameters: context.parameters,
       now: () => 0,
       operation: () => "",
     })
-    const reader = <A>({ kinds, to }: Events<A>, tell: (value: A, entry: Pick<Entry, "node" | "at">) => void) => ({
+    const reader = <A>({ kinds, to }: Events<A>, emit: (value: A, entry: Pick<Entry, "node" | "at">) => void) => ({
       kinds,
-      see: to((value, { entry }) => tell(value, entry ?? { node: -1, at: 0 })),
+      see: to((value, { entry }) => emit(value, entry ?? { node: -1, at: 0 })),
     })
     this.#readers = [
-      ...Object.entries(says.views).flatMap(([name, { as, changes }]: [string, StateView]) =>
-        changes.map((some) => reader(some, (change, { node, at }) => applyChange(this.#holding(node, name, as), change, at))),
+      ...Object.entries(spec.views).flatMap(([name, { as, changes }]: [string, StateView]) =>
+        changes.map((some) =>
+          reader(some, (change, { node, at }) => applyChange(this.#collection(node, name, as), change, at)),
+        ),
       ),
-      ...(says.leads === undefined ? [] : [reader(says.leads, (term, { node }) => this.#lead(node, term))]),
-      ...says.sums.map((sums) =>
+      ...(spec.leads === undefined ? [] : [reader(spec.leads, (term, { node }) => this.#lead(node, term))]),
+      ...spec.sums.map((sums) =>
         reader(sums, (sum) => {
           this.#sum = sum
         }),
@@ -181,18 +185,18 @@ class StatePicture implements Picture {
     ]
   }
 
-  #holding(node: number, name: string, as: Shape): Collection {
-    let held = this.#held.get(node)
+  #collection(node: number, name: string, as: Shape): Collection {
+    let held = this.#collections.get(node)
     if (held === undefined) {
       held = new Map()
-      this.#held.set(node, held)
+      this.#collections.set(node, held)
     }
-    let holding = held.get(name)
-    if (holding === undefined) {
-      holding = new Collection(name, as)
-      held.set(name, holding)
+    let collection = held.get(name)
+    if (collection === undefined) {
+      collection = new Collection(name, as)
+      held.set(name, collection)
     }
-    return holding
+    return collection
   }
 
   #lead(node: number, term: string | null): void {
@@ -201,33 +205,33 @@ class StatePicture implements Picture {
   }
 
   /** Removes the collections of a node that `isKept` rejects. */
-  #keep(node: number, isKept: (holding: Collection) => boolean): void {
-    const held = this.#held.get(node)
-    for (const [name, holding] of held ?? []) if (!isKept(holding)) held?.delete(name)
+  #keep(node: number, isKept: (collection: Collection) => boolean): void {
+    const held = this.#collections.get(node)
+    for (const [name, collection] of held ?? []) if (!isKept(collection)) held?.delete(name)
   }
 
   see(entry: Entry): void {
     const { kind, node, value, at } = entry
     if (kind === Kind.fact && isStateFact(value))
-      applyFact(this.#holding(node, value.name, shapes[value.of]), value, at, this.#says.ownWords)
+      applyFact(this.#collection(node, value.name, shapes[value.of]), value, at, this.#spec.ownLabels)
     if (kind === Kind.crash || kind === Kind.stopped) {
       this.#leaders.delete(node)
       this.#keep(node, ({ isDurable }) => isDurable)
     }
     if (kind === Kind.boot) {
       this.#ids.set(this.#context.name(node), node)
-      this.#keep(node, ({ isTold }) => !isTold)
+      this.#keep(node, ({ isAutomatic }) => !isAutomatic)
     }
     // Without `leads`, infer the leader from `NotLeader` redirects.
-    if (kind === Kind.send && this.#says.leads === undefined && isFailed(value)) {
+    if (kind === Kind.send && this.#spec.leads === undefined && isFailed(value)) {
       const { _tag: tag, leader } = (value.error ?? {}) as {
         readonly _tag?: string
         readonly leader?: string
       }
       if (tag === "NotLeader" && typeof leader === "string") this.#follow(leader)
     }
-    this.#reading.turnTo(entry)
-    for (const { kinds, see } of this.#readers) if (kinds.includes(kind)) see(entry, this.#reading)
+    this.#cursor.moveTo(entry)
+    for (const { kinds, see } of this.#readers) if (kinds.includes(kind)) see(entry, this.#cursor)
   }
 
   /** Makes the target of a redirect the only leader. */
@@ -241,14 +245,14 @@ class StatePicture implements Picture {
   node(index: number): NodePicture | undefined {
     if (this.#context.isClient(index)) return undefined
     const term = this.#leaders.get(index)
-    const all = [...(this.#held.get(index)?.values() ?? [])]
+    const all = [...(this.#collections.get(index)?.values() ?? [])]
     // The system's own views replace the automatic ones.
-    const said = all.filter(({ name }) => Object.hasOwn(this.#says.views, name))
+    const custom = all.filter(({ name }) => Object.hasOwn(this.#spec.views, name))
     return {
       role: term === undefined ? "" : "leader",
       isLeader: term !== undefined,
       term: term ?? "",
-      holds: (said.length > 0 ? said : all).map(({ shown }) => shown),
+      holds: (custom.length > 0 ? custom : all).map(({ shown }) => shown),
     }
   }
 
@@ -265,9 +269,9 @@ class StatePicture implements Picture {
   }
 
   copy(): Picture {
-    const copy = new StatePicture(this.#says, this.#context)
-    for (const [node, held] of this.#held)
-      copy.#held.set(node, new Map([...held].map(([name, holding]) => [name, holding.copy()])))
+    const copy = new StatePicture(this.#spec, this.#context)
+    for (const [node, held] of this.#collections)
+      copy.#collections.set(node, new Map([...held].map(([name, collection]) => [name, collection.copy()])))
     for (const [node, term] of this.#leaders) copy.#leaders.set(node, term)
     for (const [id, node] of this.#ids) copy.#ids.set(id, node)
     copy.#sum = this.#sum
@@ -277,13 +281,13 @@ class StatePicture implements Picture {
 
 /** The parts of a system's definition that its view model uses. */
 interface PictureSpec {
-  readonly ownWords: Labels
+  readonly ownLabels: Labels
   readonly views: StateViews
   readonly leads: Events<string | null> | undefined
   readonly sums: readonly Events<number>[]
 }
 
 export const pictureOf =
-  (ownWords: Labels, views: StateViews, leads: Events<string | null> | undefined, invariants: readonly Unnamed[]) =>
+  (ownLabels: Labels, views: StateViews, leads: Events<string | null> | undefined, invariants: readonly Unnamed[]) =>
   (context: PictureContext): Picture =>
-    new StatePicture({ ownWords, views, leads, sums: invariants.flatMap(({ sum }) => sum ?? []) }, context)
+    new StatePicture({ ownLabels, views, leads, sums: invariants.flatMap(({ sum }) => sum ?? []) }, context)

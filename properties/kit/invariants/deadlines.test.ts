@@ -11,7 +11,7 @@ const Others = RpcGroup.make(Rpc.make("tell", { payload: { all: Schema.Array(Sch
 const Heard = Schema.TaggedStruct("Heard", { n: Schema.Int })
 
 /** Liveness: every acknowledged number eventually reaches the other node. */
-const told = (heard: Events<typeof Heard.Type>, options?: Parameters<typeof eventually>[3]) =>
+const propagated = (heard: Events<typeof Heard.Type>, options?: Parameters<typeof eventually>[3]) =>
   eventually(
     "The other node hears of every number.",
     answers(Numbers),
@@ -45,10 +45,10 @@ const gossip = (every: "1 minute" | "never", options?: Parameters<typeof eventua
     calls: Numbers,
     client: client(Numbers, "one"),
     labels: labels(Numbers, { keep: ({ n, by }) => `keep ${n} by ${by}` }),
-    invariants: { heard: told(facts(Heard), options) },
+    invariants: { heard: propagated(facts(Heard), options) },
   })
 
-const storyOf = (system: ReturnType<typeof gossip>): RunResult => {
+const runDefault = (system: ReturnType<typeof gossip>): RunResult => {
   const scenario = scenarioOf(system)
   return run(scenario, scenario.story(1))
 }
@@ -61,15 +61,15 @@ const page = (result: RunResult): string => {
 
 describe("a liveness condition that is unmet at the end of a run", () => {
   it("is reported with the time that it needs, and holds with that deadline", () => {
-    const report = page(storyOf(gossip("1 minute")))
+    const report = page(runDefault(gossip("1 minute")))
     const needed = /It becomes true by [\d.]+ ms: set within: "(\d+ seconds)" to allow for that/.exec(report)?.[1]
     expect(needed).toBe("59 seconds")
-    expect(storyOf(gossip("1 minute", { within: needed as "59 seconds" })).verdict).toBe("holds")
+    expect(runDefault(gossip("1 minute", { within: needed as "59 seconds" })).verdict).toBe("holds")
   })
 
   it("is reported as still false if more time does not help", () => {
-    expect(page(storyOf(gossip("never")))).toMatch(/It is still false at \d+ ms; if it needs longer, set its within/)
-    expect(page(storyOf(gossip("never", { within: "50 seconds" })))).toContain("checked at its deadline, 52000 ms")
+    expect(page(runDefault(gossip("never")))).toMatch(/It is still false at \d+ ms; if it needs longer, set its within/)
+    expect(page(runDefault(gossip("never", { within: "50 seconds" })))).toContain("checked at its deadline, 52000 ms")
   })
 
   it("is unknown if the run ends before the deadline", () => {
@@ -82,7 +82,7 @@ describe("a liveness condition that is unmet at the end of a run", () => {
   })
 
   it("is reported with the client calls, using the system's labels", () => {
-    expect(page(storyOf(gossip("1 minute")))).toMatch(/c1 at \d+ ms: keep -?\d+ by -?\d+ → -?\d+/)
+    expect(page(runDefault(gossip("1 minute")))).toMatch(/c1 at \d+ ms: keep -?\d+ by -?\d+ → -?\d+/)
   })
 })
 
@@ -93,7 +93,7 @@ it("late responses are not counted as lost messages", () => {
     nodes: { one: serve(Numbers, { keep: ({ n }) => Effect.delay(Effect.succeed(n), "300 millis") }) },
     calls: Numbers,
     client: client(Numbers, "one"),
-    invariants: { heard: told(facts(Heard)) },
+    invariants: { heard: propagated(facts(Heard)) },
   })
   const lines = formatRun(run(scenarioOf(slow), scenarioOf(slow).story(1)))
   expect(lines.join("\n")).toMatch(/· 11 with unknown outcome, 11 responses too late\n/)

@@ -28,13 +28,13 @@ import { describe, expect, it, vi } from "vitest"
 import { client, defineSystem, type Machine, serve, sometimes } from "#kit"
 import type { RunResult } from "#run"
 import { Kind } from "#sim"
-import { flawOf, outcomes, play } from "../helpers.ts"
+import { defectOf, outcomes, runScript } from "../helpers.ts"
 
 const Ask = RpcGroup.make(Rpc.make("ask", { success: Schema.Json }))
 
 /** Runs a node that responds with the result of `program`. */
 const answering = (program: Effect.Effect<unknown, unknown, Machine>): RunResult =>
-  play(
+  runScript(
     defineSystem({
       name: "ordinary",
       description: "Answers with what a program comes to.",
@@ -156,7 +156,7 @@ describe("a program in a node", () => {
       1,
     ],
     ["the date", Effect.map(DateTime.now, (date) => DateTime.formatIso(date).slice(0, 19)), "2026-01-01T00:00:00"],
-    ["chance", Effect.all([Random.next, Random.nextInt, Random.shuffle([1, 2, 3])]), expect.anything()],
+    ["random numbers", Effect.all([Random.next, Random.nextInt, Random.shuffle([1, 2, 3])]), expect.anything()],
     [
       "ids",
       Effect.provide(
@@ -173,7 +173,7 @@ describe("a program in a node", () => {
       }),
       "over",
     ],
-  ])("may have %s", (_, program, answer) => {
+  ])("can use %s", (_, program, answer) => {
     const result = answering(program)
     expect(outcomes(result)).toEqual({ o1: { _tag: "ok", value: answer } })
     expect(answering(program).digest).toBe(result.digest)
@@ -181,8 +181,8 @@ describe("a program in a node", () => {
 
   const Hidden = Effect.runSync(Queue.unbounded<number>())
   it.each<readonly [what: string, program: Effect.Effect<unknown, unknown, Machine>, line: RegExp]>([
-    ["async functions", Effect.tryPromise(async () => 1), /a promise at \S+ordinary\.test\.ts/],
-    ["runPromise", Effect.sync(() => void Effect.runPromise(Effect.void)), /a promise at \S+ordinary\.test\.ts/],
+    ["async functions", Effect.tryPromise(async () => 1), /a promise at \S+effect-features\.test\.ts/],
+    ["runPromise", Effect.sync(() => void Effect.runPromise(Effect.void)), /a promise at \S+effect-features\.test\.ts/],
     [
       "fetch",
       Effect.provide(HttpClient.get("http://localhost"), FetchHttpClient.layer),
@@ -193,7 +193,7 @@ describe("a program in a node", () => {
       Effect.andThen(Effect.forkChild(Effect.delay(Queue.offer(Hidden, 1), 1)), Queue.take(Hidden)),
       /a queue from another Effect runtime, after “ask”: create it when the node starts/,
     ],
-  ])("may not have %s", (_, program, line) => {
+  ])("cannot use %s", (_, program, line) => {
     expect(answering(program)).toMatchObject({ outcome: "escape", defect: expect.stringMatching(line) })
   })
 
@@ -223,7 +223,9 @@ describe("a program in a node", () => {
     expect(logs(beside)).toEqual([expect.stringMatching(/INFO.* now$/), expect.stringMatching(/INFO.* later$/)])
     const dies = Effect.die(new Error("gone", { cause: new Error("the disk") }))
     expect(logs(Effect.andThen(Effect.forkDetach(dies), Effect.sleep(1)))).toEqual([
-      expect.stringMatching(/^a fiber died: Error: gone (?:.|\n)*the disk(?:.|\n)* at \S+ordinary\.test\.ts:\d+:\d+$/),
+      expect.stringMatching(
+        /^a fiber died: Error: gone (?:.|\n)*the disk(?:.|\n)* at \S+effect-features\.test\.ts:\d+:\d+$/,
+      ),
     ])
     expect(logs(Effect.exit(dies))).toEqual([])
   })
@@ -238,9 +240,9 @@ describe("a program in a node", () => {
   })
 
   it("reports a configuration error or a missing service in one line", () => {
-    expect(flawOf(answering(Config.String("PORT")))).toMatch(/^server: ConfigError: .*Expected string at \["PORT"\]/)
+    expect(defectOf(answering(Config.String("PORT")))).toMatch(/^server: ConfigError: .*Expected string at \["PORT"\]/)
     expect(
-      flawOf(answering(Effect.flatMap(KeyValueStore.KeyValueStore, Effect.succeed) as Effect.Effect<unknown>)),
+      defectOf(answering(Effect.flatMap(KeyValueStore.KeyValueStore, Effect.succeed) as Effect.Effect<unknown>)),
     ).toMatch(/Service not found: \S+KeyValueStore; provide it to the node's program/)
   })
 })

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { executeBatchRun } from "#explore"
 import { always, client, defineSystem, durable, serve, starts } from "#kit"
 import { Run, scenarioOf } from "#run"
-import { play } from "../helpers.ts"
+import { runScript } from "../helpers.ts"
 
 const Service = RpcGroup.make(Rpc.make("ping"))
 
@@ -32,16 +32,16 @@ const times = { calmAt: 2000, settles: 10_000 }
 
 describe("a run with a send-only node", () => {
   it("ends when the faults stop, long before its horizon", () => {
-    expect(play(probed(0), times)).toMatchObject({ outcome: "done", virtualMicros: 2_000_000 })
+    expect(runScript(probed(0), times)).toMatchObject({ outcome: "done", virtualMicros: 2_000_000 })
   })
 
   it("gives that node 1 s after a restart, because it might be a server that starts slowly", () => {
-    const result = play(probed(0), { ...times, faults: "crash:prober@500+1300" })
+    const result = runScript(probed(0), { ...times, faults: "crash:prober@500+1300" })
     expect(result).toMatchObject({ outcome: "done", virtualMicros: 2_800_000 })
   })
 
   it("waits for a node that served before its crash and is still restarting", () => {
-    const result = play(probed(4000), { ...times, faults: "crash:server@500+1000" })
+    const result = runScript(probed(4000), { ...times, faults: "crash:server@500+1000" })
     // The server boots at 1.5 s, writes to its disk and sleeps for 4 s. The run checks every 100 ms.
     expect(result).toMatchObject({ outcome: "done", virtualMicros: 5_600_000 })
   })
@@ -51,7 +51,7 @@ describe("a run that reaches its horizon without a violation", () => {
   it("is not executed a second time by a batch that has already started it", () => {
     let serverStarts = 0
     const system = probed(60_000, () => serverStarts++)
-    const { input, outcome } = play(system, { ...times, faults: "crash:server@500+1000" })
+    const { input, outcome } = runScript(system, { ...times, faults: "crash:server@500+1000" })
     expect([outcome, serverStarts]).toEqual(["horizon", 2])
 
     serverStarts = 0

@@ -25,7 +25,7 @@ import {
 import { scenarioOf } from "#run"
 import { Kind } from "#sim"
 import { holds } from "#testing"
-import { flawOf, outcomes, play, verdictOf } from "../helpers.ts"
+import { defectOf, outcomes, runScript, verdictOf } from "../helpers.ts"
 
 const Service = RpcGroup.make(Rpc.make("ask", { success: Schema.Int }), Rpc.make("fail"))
 
@@ -76,21 +76,21 @@ describe("a program that fails", () => {
     ["typed", false],
     ["typed", true],
     ["defect", true],
-  ] as const)("by a %s error is started again after a second", (how, restart) => {
-    const result = play(service(how, restart), { calls, calmAt: 3000 })
+  ] as const)("with a %s error restarts after 1 s", (how, restart) => {
+    const result = runScript(service(how, restart), { calls, calmAt: 3000 })
     expect(result.defect).toBeUndefined()
     expect(outcomes(result)).toMatchObject({ o1: { value: 1 }, o3: { value: 2 } })
   })
 
   it("with a defect ends the run unless restart is set", () => {
-    expect(play(service("defect", false), { calls }).outcome).toBe("defect")
+    expect(runScript(service("defect", false), { calls }).outcome).toBe("defect")
   })
 })
 
 describe("a background fiber", () => {
   const Ask = RpcGroup.make(Rpc.make("ask"))
   const beside = (program: Effect.Effect<unknown, unknown, Scope.Scope>, restart = false) => {
-    const { invariants, trace } = play(
+    const { invariants, trace } = runScript(
       defineSystem({
         name: "beside",
         description: "Does something beside its handlers.",
@@ -144,7 +144,7 @@ describe("a background fiber", () => {
       forkScoped(Effect.flatten(Effect.flatMap(forkChild(Effect.exit(dies)), Fiber.join))),
     ],
     ["again and again", Effect.forever(Effect.andThen(forkScoped(dies), Effect.sleep(400)))],
-  ])("that dies unheard is a mistake: %s", (how, program) => {
+  ])("that dies unobserved is a defect: %s", (how, program) => {
     const { flaw } = beside(program)
     expect(flaw?.because).toMatch(/^server: \w*Error: .* at \S+failures\.test\.ts:\d+:\d+$/)
     expect(flaw?.at).toBe(how === "at once" || how === "thrown" ? 0 : 300_000)
@@ -185,7 +185,7 @@ describe("a background fiber", () => {
     ["forwarded to a Deferred that is awaited later", forwarded(dies, (wait) => Effect.delay(Effect.exit(wait), 900))],
     ["handled", forkScoped(Effect.exit(dies))],
     ["interrupted", Effect.flatMap(forkScoped(Effect.never), Fiber.interrupt)],
-  ])("is none where somebody hears of it: %s", (_, program) => {
+  ])("is not a defect if its exit is observed: %s", (_, program) => {
     const { flaw, starts } = beside(program)
     expect(flaw).toBeUndefined()
     expect(starts).toHaveLength(3)
@@ -219,7 +219,7 @@ describe("an invalid handler", () => {
       client: by === "node" ? client(Ask, "server") : wrong,
       invariants: { starts: sometimes("It starts.", ({ on, check }) => on(starts, () => check(true))) },
     })
-    return flawOf(play(system, { calls: [[10, { _tag: "ask" }]] }))
+    return defectOf(runScript(system, { calls: [[10, { _tag: "ask" }]] }))
   }
 
   it.each<readonly [what: string, ask: unknown, line: string]>([
@@ -231,7 +231,7 @@ describe("an invalid handler", () => {
     ],
     ["is async", async () => 1, "returned a promise: write it with Effect.fn(function* () { … }), without async"],
     ["returns a value", () => 1, "returned a plain value: wrap it in Effect.succeed"],
-  ])("is named, and what to do: one that %s", (_, ask, line) => {
+  ])("is reported with a fix if it %s", (_, ask, line) => {
     expect(flawWith(ask)).toMatch(/^server: Error: /)
     expect(flawWith(ask)).toContain(line)
     expect(flawWith(ask, "client")).toMatch(/^c1: Error: /)
@@ -263,12 +263,12 @@ describe("an invariant that throws", () => {
     /^invariant "wrong" throws at \S+failures\.test\.ts:\d+:\d+: TypeError: Cannot read properties of undefined/
 
   it.each([
-    ["looks", always("It holds.", ({ on, check }) => on(answers(Ask), () => check(gone())))],
+    ["checks", always("It holds.", ({ on, check }) => on(answers(Ask), () => check(gone())))],
     ["begins", always("It holds.", () => void gone())],
     ["explains", always("It holds.", ({ on, check }) => on(starts, () => check(false, () => `${gone()}`)))],
     ["waits", eventually("It comes true.", starts, () => () => `${gone()}`)],
-  ])("is its author's mistake, and no node's: where it %s", (_, wrong) => {
-    expect(() => play(watched(wrong), { calls: [[10, { _tag: "ask", n: 1 }]] })).toThrow(line)
+  ])("is a definition error, not a node defect, when it %s", (_, wrong) => {
+    expect(() => runScript(watched(wrong), { calls: [[10, { _tag: "ask", n: 1 }]] })).toThrow(line)
   })
 
   it("fails holds, and stops shake", async () => {
@@ -304,14 +304,14 @@ describe("a liveness condition that is never met", () => {
     })
 
   it("is a violation, even if the system is idle", () => {
-    const result = play(job({}), { calls: [[10, { _tag: "run" }]] })
+    const result = runScript(job({}), { calls: [[10, { _tag: "run" }]] })
     expect(result).toMatchObject({ outcome: "done", verdict: "violated" })
     const { violation } = shake(scenarioOf(job({})), { seed: 1, runs: 20 })
     expect(violation?.invariant).toBe("ends")
   })
 
   it("is violated at its deadline", () => {
-    const [ends] = play(job({ within: "700 millis" }), { calls: [[10, { _tag: "run" }]], calmAt: 500 }).invariants
+    const [ends] = runScript(job({ within: "700 millis" }), { calls: [[10, { _tag: "run" }]], calmAt: 500 }).invariants
     expect(ends).toMatchObject({ verdict: "violated", violation: { at: 1_200_000 } })
   })
 })
@@ -337,7 +337,7 @@ describe("a service that recovers", () => {
   })
 
   it("is checked only on events after the faults stop", () => {
-    const result = play(system, { calls: [[10, { _tag: "ask" }]], faults: "pause:site@100+600", calmAt: 800 })
+    const result = runScript(system, { calls: [[10, { _tag: "ask" }]], faults: "pause:site@100+600", calmAt: 800 })
     expect(verdictOf(result, "quiet")).toBe("holds")
     expect(result.virtualMicros).toBeGreaterThanOrEqual(1_800_000)
     // No node starts after the faults stop, so there is no evidence of recovery.

@@ -49,7 +49,7 @@ const asked = (wait: Effect.Effect<unknown, string>): RunResult => {
 }
 
 describe("a node in a busy loop", () => {
-  it.each(Object.entries(waiting))("%s is found and named", { tags: "slow" }, (_, wait) => {
+  it.each(Object.entries(waiting))("is detected and reported: %s", { tags: "slow" }, (_, wait) => {
     const result = asked(wait)
     expect(why(result)).toMatch(/^desk: lets no time pass, and is busy for ever/)
     expect(result).toMatchObject({ outcome: "defect", verdict: "violated" })
@@ -59,7 +59,7 @@ describe("a node in a busy loop", () => {
   it("is reported with the source line", () => {
     const lines = readFileSync(import.meta.filename, "utf8").split("\n")
     const line = lines.findIndex((each) => each.includes("while (!(yield*")) + 1
-    expect(why(asked(waiting["by asking"]))).toContain(`busy.test.ts:${line}:`)
+    expect(why(asked(waiting["by asking"]))).toContain(`busy-loops.test.ts:${line}:`)
   })
 
   it("is not reported if the loop terminates", () => {
