@@ -46,8 +46,8 @@ export const mutants: readonly Mutant[] = [
     description: "a journal acknowledges a write before it syncs the write",
     kind: "subtle",
     file: "kit/storage/journal.ts",
-    original: "return patiently(wal.write(entries))",
-    mutated: "return Effect.andThen(patiently(wal.append(entries)), Effect.forkDetach(patiently(wal.sync)))",
+    original: "return retryForever(wal.write(entries))",
+    mutated: "return Effect.andThen(retryForever(wal.append(entries)), Effect.forkDetach(retryForever(wal.sync)))",
   },
   {
     description: "the services forget their idempotency keys when they restart",
