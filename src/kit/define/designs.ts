@@ -48,7 +48,7 @@ export const spellDesign = (design: Design): string =>
     .map(([choice, value]) => `${choice}=${value}`)
     .join(" ")
 
-/** The inverse of `spellDesign`. */
+/** Parses a design in its command-line form, such as `ack=local read=any`. */
 export const parseDesign = (text: string): Design =>
   Object.fromEntries(text.split(" ").map((each) => [each.split("=")[0] as string, each.split("=")[1] ?? ""]))
 
