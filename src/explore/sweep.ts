@@ -4,7 +4,7 @@
  */
 import * as Schema from "effect/Schema"
 import type { Margin } from "#consistency"
-import { Mistake } from "#kit"
+import { DefinitionError } from "#kit"
 import {
   builtInInvariants,
   endedWithoutVerdict,
@@ -218,11 +218,11 @@ const withTargetCounts = (tally: Tally, { known, hit }: TargetedSteps): Tally =>
 })
 
 /** Returns the result of a run, or the error that one of its invariants threw. */
-const catchDefinitionError = (execute: () => RunResult): RunResult | Mistake => {
+const catchDefinitionError = (execute: () => RunResult): RunResult | DefinitionError => {
   try {
     return execute()
   } catch (error) {
-    if (error instanceof Mistake) return error
+    if (error instanceof DefinitionError) return error
     throw error
   }
 }
@@ -241,7 +241,7 @@ export const checkOneRun = (
     ...(invariant !== undefined && { only: invariant }),
   }
   const result = catchDefinitionError(() => executeBatchRun(scenario, one, options))
-  if (result instanceof Mistake) {
+  if (result instanceof DefinitionError) {
     return { tally: emptyTally, findings: [{ _tag: "defect", run: nth, line: result.message, hung: false }] }
   }
   const found = (first: InvariantResult): SweepFinding => {

@@ -1,6 +1,6 @@
 /** Grades a student's answers to questions and solutions to challenges, by measuring runs. */
 import * as Result from "effect/Result"
-import { Mistake } from "#kit"
+import { DefinitionError } from "#kit"
 import { formatFaults, withFaults } from "#run"
 import { plural } from "#text"
 import { type Fault, faultKinds, faultShape } from "#world"
@@ -33,7 +33,8 @@ export const gradeAnswer = (
   const reading = question.measured(runner.run(lesson, {}))
   const nth = correctAnswerIndex(question, reading)
   const [right, answer] = [question.answers[nth], question.answers[given ?? -1]]
-  if (right === undefined) throw new Mistake(`${lesson.title}: “${question.asks}” cannot be measured: ${reading.says}`)
+  if (right === undefined)
+    throw new DefinitionError(`${lesson.title}: “${question.asks}” cannot be measured: ${reading.says}`)
   const refuted =
     nth === given || answer?.rightIf === undefined
       ? {}
@@ -141,6 +142,6 @@ export const scoreOf = (runner: LessonRunner, lesson: Lesson, solution: string):
 export const parOf = (runner: LessonRunner, lesson: Lesson): Score => {
   const { par } = lesson.challenge
   const score = scoreOf(runner, lesson, par)
-  if (score === undefined) throw new Mistake(`${lesson.title}: par cannot be ${par}`)
+  if (score === undefined) throw new DefinitionError(`${lesson.title}: par cannot be ${par}`)
   return score
 }

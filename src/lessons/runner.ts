@@ -1,7 +1,7 @@
 /** Builds and executes the runs of lessons. It caches them, because several steps of a lesson need the same run. */
 
 import { inputOfRun, withBatchDesign } from "#explore"
-import { type Design, declarationOf, isCorrect, Mistake } from "#kit"
+import { DefinitionError, type Design, declarationOf, isCorrect } from "#kit"
 import {
   findByName,
   firstViolated,
@@ -76,7 +76,7 @@ export class LessonRunner {
 
   #named({ title }: Subject, name: string): Scenario {
     const found = findByName(this.#scenarios, name)
-    if (found === undefined) throw new Mistake(`${title}: there is no scenario ${name}`)
+    if (found === undefined) throw new DefinitionError(`${title}: there is no scenario ${name}`)
     return found
   }
 
@@ -106,7 +106,7 @@ export class LessonRunner {
     const faults = spec.faults ?? lesson.faults
     if (faults === undefined) return { scenario, input: { ...input, operations } }
     const withFaultsAdded = withFaults(scenario, { ...input, operations, faults: [] }, faults)
-    if (withFaultsAdded._tag === "Failure") throw new Mistake(`${lesson.title}: ${withFaultsAdded.failure}`)
+    if (withFaultsAdded._tag === "Failure") throw new DefinitionError(`${lesson.title}: ${withFaultsAdded.failure}`)
     return { scenario, input: withFaultsAdded.success }
   }
 
@@ -142,7 +142,7 @@ export class LessonRunner {
   /** The lesson's system, and its design with the repair applied. */
   #repaired(lesson: Lesson, repair: Omit<Repair, "says">) {
     const [part] = resolve(this.#named(lesson, lesson.scenario), { design: {}, size: {} })
-    if (part === undefined) throw new Mistake(`${lesson.title}: ${lesson.scenario} has no system`)
+    if (part === undefined) throw new DefinitionError(`${lesson.title}: ${lesson.scenario} has no system`)
     const design: Design = { ...part.design, ...lesson.design, ...repair.design }
     return { system: part.system, design }
   }

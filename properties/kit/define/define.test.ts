@@ -4,7 +4,7 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { variantsOf } from "#explore"
-import { below, client, defineSystem, facts, labels, type Outline, serve, sometimes } from "#kit"
+import { below, client, defineSystem, facts, labels, type SystemSpec, serve, sometimes } from "#kit"
 import { drawValues, faultsOverBudget, type Input, type ResolvedPart, resolve, scenarioOf } from "#run"
 import { Kind } from "#world"
 
@@ -22,7 +22,7 @@ const whole = {
   invariants: { fresh: sometimes("It is fresh.", () => {}) },
 } as const
 
-type Loose = Outline<string, Readonly<Record<string, never>>, string, Rpc.Any, never>
+type Loose = SystemSpec<string, Readonly<Record<string, never>>, string, Rpc.Any, never>
 
 const defining = (more: object) => () => defineSystem({ ...whole, ...more } as unknown as Loose)
 

@@ -11,6 +11,7 @@ import {
   durable,
   eventually,
   facts,
+  type InvariantSpec,
   leadsTo,
   NotLeader,
   Refused,
@@ -19,7 +20,6 @@ import {
   serve,
   sometimes,
   starts,
-  type Unnamed,
   undisturbed,
 } from "#kit"
 import { scenarioOf } from "#run"
@@ -249,7 +249,7 @@ describe("an invalid handler", () => {
 
 describe("an invariant that throws", () => {
   const Ask = RpcGroup.make(Rpc.make("ask", { payload: { n: Schema.Int }, success: Schema.Int }))
-  const watched = (wrong: Unnamed) =>
+  const watched = (wrong: InvariantSpec) =>
     defineSystem({
       name: "watched",
       description: "Is watched by somebody who makes mistakes.",

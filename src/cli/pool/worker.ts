@@ -4,7 +4,7 @@
  */
 import * as Result from "effect/Result"
 import { checkVariant, determinismCheck, inputOfBatch, scriptsOfVariant, shrinkFound, sweep } from "#explore"
-import { Mistake } from "#kit"
+import { DefinitionError } from "#kit"
 import { run, type Scenario, withParameters } from "#run"
 import { loadScenarios } from "../load/catalogue.ts"
 import { startLoopDetector } from "../process/loop-detector.ts"
@@ -100,7 +100,7 @@ process.once("message", async (first: ToWorker) => {
     try {
       send(execute(task, scenarios, named, batch, load.length > 0, alive))
     } catch (error) {
-      if (!(error instanceof Mistake)) throw error
+      if (!(error instanceof DefinitionError)) throw error
       send({ _tag: "mistaken", line: error.message })
     }
   }

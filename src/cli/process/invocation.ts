@@ -12,7 +12,7 @@ import * as Command from "effect/cli/Command"
 import * as GlobalFlag from "effect/cli/GlobalFlag"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Mistake } from "#kit"
+import { DefinitionError } from "#kit"
 import { versions } from "#run"
 import { escapingConsole } from "../output/console.ts"
 import { internalErrorCode } from "../output/json.ts"
@@ -64,7 +64,7 @@ export const invocationOf = <Name extends string, Input, Shared>(
           }),
           Effect.catchCause((cause) => {
             const error = Cause.squash(cause)
-            return error instanceof Mistake
+            return error instanceof DefinitionError
               ? Effect.as(printError(error.message), usageCode)
               : Effect.as(note(`internal error: ${Cause.pretty(cause)}`), internalErrorCode)
           }),

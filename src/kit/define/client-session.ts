@@ -12,9 +12,9 @@ import * as Scope from "effect/Scope"
 import { type Outcome, ok, type Returned, refused, unknown } from "#consistency"
 import { CurrentCause, withCausePerFiber } from "#world"
 import { decodeOutcome } from "../invariants/events.ts"
-import type { FinalViolations, Unnamed } from "../invariants/invariant.ts"
+import type { FinalViolations, InvariantSpec } from "../invariants/invariant.ts"
 import type { RpcCodecs } from "../rpc/wire.ts"
-import { sayThing } from "../view/labels.ts"
+import { formatPlainData } from "../view/labels.ts"
 import { expectEffect, handlerOf } from "./errors.ts"
 import type { Machine } from "./system.ts"
 
@@ -86,7 +86,7 @@ const indeterminateErrors = new Set([
 const failureOutcome = (error: unknown): Effect.Effect<Outcome> =>
   Effect.withFiber((fiber) => {
     const { _tag: tag = "", reason } = (error ?? {}) as { readonly _tag?: string; readonly reason?: unknown }
-    const message = typeof reason === "string" ? reason : tag === "" ? sayThing(error) : tag
+    const message = typeof reason === "string" ? reason : tag === "" ? formatPlainData(error) : tag
     const isUnknown = fiber.getRef(CurrentCause).pendingRequests > 0 || indeterminateErrors.has(tag)
     return Effect.succeed(isUnknown ? unknown(tag === "CallTimeout" ? "no answer in time" : message) : refused(message))
   })
@@ -117,7 +117,7 @@ const retrying = { while: (error: unknown) => typeof error !== "string", schedul
 
 /** Runs the `atEnd` checks and returns their violations. */
 export const checkAtEnd =
-  (invariants: readonly Unnamed[]) =>
+  (invariants: readonly InvariantSpec[]) =>
   (session: Session, history: readonly Returned[]): Effect.Effect<Outcome, never, Machine> =>
     Effect.gen(function* () {
       const built = session.built ?? (yield* session.build)
@@ -133,7 +133,7 @@ export const checkAtEnd =
       for (const { description, atEnd } of invariants) {
         if (atEnd === undefined) continue
         const exit = yield* Effect.exit(Effect.retry(withServices(built, atEnd(client, known)), retrying))
-        if (Exit.isFailure(exit)) violations[description] = sayThing(Cause.squash(exit.cause))
+        if (Exit.isFailure(exit)) violations[description] = formatPlainData(Cause.squash(exit.cause))
       }
       return ok(violations satisfies FinalViolations)
     })

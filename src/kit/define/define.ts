@@ -8,7 +8,7 @@ import * as SchemaGetter from "effect/SchemaGetter"
 import * as fc from "fast-check"
 import { callingFile, Kind, withCausePerFiber } from "#world"
 import { type Events, listen } from "../invariants/events.ts"
-import type { Unnamed } from "../invariants/invariant.ts"
+import type { InvariantSpec } from "../invariants/invariant.ts"
 import { serve } from "../rpc/serve.ts"
 import { type ClientCall, callOf, type RpcCodecs, rpcCodecsOf } from "../rpc/wire.ts"
 import { combineLabels, formatterOf } from "../view/labels.ts"
@@ -19,7 +19,7 @@ import { type AnyHandlers, checkAtEnd, perform, type Session, sessionOf } from "
 import { designsOf, parametersOf } from "./designs.ts"
 import { type Expect, expectIn, expectKnown } from "./errors.ts"
 import { type AnyAgent, type AnyNodes, NodeLayout, resolve } from "./roles.ts"
-import type { ChosenDesign, Designs, NodeProgram, Outline, ValueOrFactory } from "./spec.ts"
+import type { ChosenDesign, Designs, NodeProgram, SystemSpec, ValueOrFactory } from "./spec.ts"
 import type { Machine, ParameterValues, System } from "./system.ts"
 
 /** A `System` whose type records its designs and parameters. */
@@ -121,7 +121,7 @@ const factMatcher = (events: Events<unknown>): ((fact: unknown) => boolean) => {
 }
 
 /** The fields of a `SystemSpec`, and which of them are required. */
-const fields: Readonly<Record<keyof Outline<string, Designs, string, Rpc.Any, never>, "needed" | "optional">> = {
+const fields: Readonly<Record<keyof SystemSpec<string, Designs, string, Rpc.Any, never>, "needed" | "optional">> = {
   name: "needed",
   description: "needed",
   nodes: "needed",
@@ -186,14 +186,14 @@ export const defineSystem = <
   const D extends Designs = Readonly<Record<never, never>>,
   Services = never,
 >(
-  spec: Outline<Parameters, D, Roles, Calls, Services>,
+  spec: SystemSpec<Parameters, D, Roles, Calls, Services>,
 ): DefinedSystem<D, Parameters> => {
   const { name, description, agent, quorum, clients = 2, labels, leads, figures = {}, tolerates = {} } = spec
   const { turningPoints = leads } = spec
   const expect = expectIn(name ?? "defineSystem")
   expectFields(spec, expect)
   expect(kebabCase.test(name), "the name must be in kebab case, such as my-counter")
-  const invariants: Readonly<Record<string, Unnamed>> = spec.invariants
+  const invariants: Readonly<Record<string, InvariantSpec>> = spec.invariants
   const names = Object.keys(invariants)
   const parameters = parametersOf(spec.parameters ?? {}, expect)
   const { designs, pairs } = designsOf(spec as AnyDesigns, names, expect)

@@ -7,14 +7,14 @@ import * as Effect from "effect/Effect"
 import { refuseCycle } from "#world"
 
 /** An error in the user's definition of a system. The message is one line with the location and the fix. */
-export class Mistake extends Error {}
+export class DefinitionError extends Error {}
 
 export type Expect = (holds: boolean, problem: string) => void
 
 export const expectIn =
   (system: string): Expect =>
   (holds, problem) => {
-    if (!holds) throw new Mistake(`${system}: ${problem}`)
+    if (!holds) throw new DefinitionError(`${system}: ${problem}`)
   }
 
 /** Throws a `DefinitionError` unless `name` is in `all`. */

@@ -5,11 +5,11 @@ import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import type { FaultKind } from "#world"
 import type { Expect } from "./errors.ts"
-import type { NodeGroup, NodeProgram, Self, ValueOrFactory } from "./spec.ts"
+import type { NodeContext, NodeGroup, NodeProgram, ValueOrFactory } from "./spec.ts"
 import type { Boot, ClientSpec, Machine, NodeSpec, ParameterRange, ParameterValues } from "./system.ts"
 
 // These aliases erase the type parameters of the definition.
-export type AnyNodeContext = Self<string, Readonly<Record<never, never>>, string>
+export type AnyNodeContext = NodeContext<string, Readonly<Record<never, never>>, string>
 type AnyGroup = NodeGroup<AnyNodeContext, number | string>
 export type AnyNodes = Readonly<Record<string, ValueOrFactory<AnyNodeContext, NodeProgram> | AnyGroup>>
 export type AnyAgent = ValueOrFactory<AnyNodeContext, Effect.Effect<void, unknown, Machine | Scope.Scope>>

@@ -7,7 +7,7 @@ import type * as Scope from "effect/Scope"
 import type { Arbitrary } from "fast-check"
 import type { FaultKind } from "#world"
 import type { Events } from "../invariants/events.ts"
-import type { Unnamed } from "../invariants/invariant.ts"
+import type { InvariantSpec } from "../invariants/invariant.ts"
 import type { Neighbours } from "../rpc/neighbour.ts"
 import type { Labels } from "../view/labels.ts"
 import type { Figures, Measure } from "../view/metrics.ts"
@@ -87,7 +87,7 @@ export interface PairSpec<D extends Designs> extends Omit<DesignValueSpec, "desc
 }
 
 /** The identity and configuration that a node or client receives when it starts. */
-export interface Self<Parameters extends string, D extends Designs, Roles extends string> {
+export interface NodeContext<Parameters extends string, D extends Designs, Roles extends string> {
   readonly id: string
   /** The index among the nodes of the same role, from 0. */
   readonly index: number
@@ -149,7 +149,7 @@ type Arbitraries<R extends Rpc.Any, Parameters extends string> = {
 }
 
 /** The definition of a system. `name`, `description`, `nodes`, `calls`, `client` and `invariants` are required. */
-export interface Outline<
+export interface SystemSpec<
   Parameters extends string,
   D extends Designs,
   Roles extends string,
@@ -166,12 +166,12 @@ export interface Outline<
   /** The nodes by role. A role with a fixed count of 1 gives its name to the node. Other nodes are numbered from 1. */
   readonly nodes: {
     readonly [Role in Roles]:
-      | ValueOrFactory<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, NodeProgram>
-      | NodeGroup<Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, number | NoInfer<Parameters>>
+      | ValueOrFactory<NodeContext<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, NodeProgram>
+      | NodeGroup<NodeContext<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>, number | NoInfer<Parameters>>
   }
   /** A sidecar program that runs on every node of the run's other systems, for example to monitor them. */
   readonly agent?: ValueOrFactory<
-    Self<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>,
+    NodeContext<NoInfer<Parameters>, NoInfer<D>, NoInfer<Roles>>,
     Effect.Effect<unknown, unknown, Machine | Scope.Scope>
   >
   /** The calls that clients can make. */
@@ -180,7 +180,7 @@ export interface Outline<
    * The client's implementation of the calls. If it is a function with a block body, declare its argument, as in `({
    * nodes }) => { … }`. Otherwise TypeScript cannot infer the handlers' parameter types.
    */
-  readonly client: NoInfer<ValueOrFactory<Self<Parameters, D, Roles>, ClientProgram<Calls, Services>>>
+  readonly client: NoInfer<ValueOrFactory<NodeContext<Parameters, D, Roles>, ClientProgram<Calls, Services>>>
   /** Additional services for clients, such as those that your callers use in production. */
   readonly clientLayer?: Layer.Layer<Services, unknown, Machine>
   /** The number of clients, or the parameter that sets it. Default: 2. */
@@ -193,7 +193,8 @@ export interface Outline<
     Readonly<Partial<Record<NoInfer<Calls["_tag"]>, number>>>
   >
   /** The invariants, with names in kebab case. */
-  readonly invariants: Readonly<Record<string, Unnamed>> & Readonly<Record<NoInfer<ReferencedInvariants<D>>, Unnamed>>
+  readonly invariants: Readonly<Record<string, InvariantSpec>> &
+    Readonly<Record<NoInfer<ReferencedInvariants<D>>, InvariantSpec>>
   /** The role of which a majority must be up to make progress. By default, all nodes must be up. */
   readonly quorum?: NoInfer<Roles>
   /** Overrides for the fault budget, such as the tolerated disk damage and clock error. */

@@ -5,7 +5,7 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Returned } from "#consistency"
 import { type Fault, faultShape, Kind } from "#world"
 import { type At, calls, type Ended, everything, returns } from "./events.ts"
-import { always, type Unnamed, type Watch } from "./invariant.ts"
+import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 
 export interface AvailableOptions<R extends Rpc.Any> {
   /** How long the system may take to recover from a fault. Without it, only the calls before the first fault are checked. */
@@ -25,7 +25,7 @@ export const available = <R extends Rpc.Any>(
   description: string,
   group: RpcGroup.RpcGroup<R>,
   { recovery = Duration.infinity, mayFail = () => false }: AvailableOptions<R> = {},
-): Unnamed =>
+): InvariantSpec =>
   always(description, ({ on, check, design, parameters }) => {
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()

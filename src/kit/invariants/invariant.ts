@@ -13,7 +13,7 @@ import type { Client } from "../rpc/client.ts"
 import { type At, type Ended, type Events, everything, sharedCursor, type TraceCursor } from "./events.ts"
 
 /** An invariant without a name. Its key in the system's `invariants` names it. */
-export interface Unnamed extends Omit<Invariant, "name"> {
+export interface InvariantSpec extends Omit<Invariant, "name"> {
   /** The final check that a client runs after all operations have completed. */
   readonly atEnd?: FinalCheck
   /** The conserved sum, which views display. */
@@ -188,13 +188,13 @@ export const always = (
   description: string,
   watch: (watch: Watch) => void,
   { assumes = ["damage", "time"] }: InvariantOptions = {},
-): Unnamed => ({ kind: "always", description, assumes, judge: makeChecker("always", watch) })
+): InvariantSpec => ({ kind: "always", description, assumes, judge: makeChecker("always", watch) })
 
 /**
  * A coverage condition: a `check` should be true at least once in most runs. It shows that the runs reach the case of
  * interest.
  */
-export const sometimes = (description: string, watch: (watch: Watch) => void): Unnamed => ({
+export const sometimes = (description: string, watch: (watch: Watch) => void): InvariantSpec => ({
   kind: "sometimes",
   description,
   assumes: [],
@@ -210,7 +210,7 @@ export const eventually = (
   about: Events<unknown>,
   watch: (watch: Omit<Watch, "check">) => Missing,
   { assumes = ["damage", "time"], within }: EventuallyOptions = {},
-): Unnamed => ({
+): InvariantSpec => ({
   kind: "eventually",
   description,
   assumes,
@@ -260,7 +260,7 @@ export const atEnd = <R extends Rpc.Any>(
   _: RpcGroup.RpcGroup<R>,
   description: string,
   check: (client: Client<R>, history: readonly Ended<R>[]) => Effect.Effect<unknown, unknown, Machine>,
-): Unnamed => ({
+): InvariantSpec => ({
   ...always(
     description,
     (watch) =>
@@ -284,7 +284,7 @@ interface Point<A> {
 }
 
 /** Keeps the last 3 values of a quantity, as steps for the explanation of a violation. */
-export class Course<A> {
+export class Evidence<A> {
   readonly #say: (value: A, node: string) => string
   #points: readonly Point<A>[] = []
 

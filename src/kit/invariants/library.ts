@@ -4,12 +4,12 @@ import { Kind } from "#world"
 import { type At, type Events, everything, merge } from "./events.ts"
 import {
   always,
-  Course,
   type EventuallyOptions,
+  Evidence,
   type Explanation,
   eventually,
+  type InvariantSpec,
   type Step,
-  type Unnamed,
   type Watch,
 } from "./invariant.ts"
 
@@ -26,7 +26,7 @@ export const never = <A>(
   description: string,
   events: Events<A>,
   conflict: (earlier: A, later: A) => string | false | undefined,
-): Unnamed =>
+): InvariantSpec =>
   always(description, ({ on, check }) => {
     const seen: Seen<A>[] = []
     on(events, (value, at) => {
@@ -43,7 +43,7 @@ export const agreement = <Key extends string | number, Value extends string | nu
   description: string,
   events: Events<{ readonly key: Key; readonly value: Value }>,
   format: (key: Key, value: Value, node: string) => string = (key, value, node) => `${node} has ${value} for ${key}`,
-): Unnamed =>
+): InvariantSpec =>
   always(description, ({ on, check }) => {
     /** The first value of each key, with the preceding event as context for the report. */
     const first = new Map<Key, Seen<Value> & { readonly before: Step | undefined }>()
@@ -68,7 +68,7 @@ export const agreement = <Key extends string | number, Value extends string | nu
   })
 
 /** Conservation: every observed sum is the same, such as the total of all accounts. Views display the sum. */
-export const conserved = (description: string, sums: Events<number>): Unnamed => ({
+export const conserved = (description: string, sums: Events<number>): InvariantSpec => ({
   ...agreement(
     description,
     sums.map((value) => ({ key: "sum", value })),
@@ -78,7 +78,7 @@ export const conserved = (description: string, sums: Events<number>): Unnamed =>
 })
 
 /** No id is emitted twice. Use it to detect duplicate effects, responses or sequence numbers. */
-export const atMostOnce = (description: string, events: Events<string | number>): Unnamed =>
+export const atMostOnce = (description: string, events: Events<string | number>): InvariantSpec =>
   always(description, ({ on, check }) => {
     const first = new Map<string | number, At>()
     on(events, (name, at) => {
@@ -93,10 +93,10 @@ export const atMostOnce = (description: string, events: Events<string | number>)
   })
 
 /** No value exceeds `limit`. Use it for a queue length, a backlog or a lag. */
-export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): Unnamed =>
+export const bounded = (description: string, events: Events<number>, limit: (watch: Watch) => number): InvariantSpec =>
   always(description, (watch) => {
     const max = limit(watch)
-    const evidence = new Course<number>((value, node) => `${node} has ${value} of at most ${max}`)
+    const evidence = new Evidence<number>((value, node) => `${node} has ${value} of at most ${max}`)
     watch.on(events, (value, at) => {
       const { node } = at
       evidence.add(value, at)
@@ -117,7 +117,7 @@ export const leadsTo = <Name extends string | number>(
   begun: Events<Name>,
   ended: Events<Name>,
   options?: EventuallyOptions,
-): Unnamed =>
+): InvariantSpec =>
   eventually(
     description,
     begun,
@@ -147,7 +147,11 @@ export const leadsTo = <Name extends string | number>(
  * Convergence: after the faults stop, all healed nodes reach the same state. Each event is the current state of its
  * node.
  */
-export const converges = (description: string, states: Events<string | number>, options?: EventuallyOptions): Unnamed =>
+export const converges = (
+  description: string,
+  states: Events<string | number>,
+  options?: EventuallyOptions,
+): InvariantSpec =>
   eventually(
     description,
     states,
@@ -174,7 +178,7 @@ export const recovers = (
   description: string,
   events: Events<string | false>,
   { steady = "2 seconds", ...options }: EventuallyOptions & { readonly steady?: Duration.Input } = {},
-): Unnamed => {
+): InvariantSpec => {
   const calm = everything(Kind.calm).map(() => "calm" as const)
   const afterwards = merge(
     calm,
@@ -192,7 +196,7 @@ export const recovers = (
       let over: At | undefined
       let last: At | undefined
       let wrong: Seen<string> | undefined
-      const evidence = new Course<string>((value) => value)
+      const evidence = new Evidence<string>((value) => value)
       on(calm, (_, at) => {
         over = at
         since = at.time

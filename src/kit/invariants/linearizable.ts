@@ -5,7 +5,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { LinearizabilityMonitor, type Model, type Outcome, unknown } from "#consistency"
 import { type At, calls, type Ended, returns } from "./events.ts"
-import { always, type Unnamed, type Watch } from "./invariant.ts"
+import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 
 /** An operation as the input and output of a model. */
 export interface Modelled<Input, Output> {
@@ -31,7 +31,7 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
     input: call as Input,
     outcome: outcome as Outcome<Output>,
   }),
-): Unnamed =>
+): InvariantSpec =>
   always(
     `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
     ({ on, check, parameters }) => {

@@ -3,7 +3,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import { Kind } from "#world"
 import { type At, calls, type Events, everything, merge } from "./events.ts"
-import { always, type Unnamed, type Watch } from "./invariant.ts"
+import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 
 /** The version of a key: a number, or a tuple that is compared lexicographically, such as `[epoch, lsn]`. */
 export type Position = number | readonly number[]
@@ -32,7 +32,7 @@ const formatVersion = (version: Position): string => [version].flat().join("/")
 /**
  * Checks that a client never reads a version older than the newest one that it wrote or read, as `remembers` selects.
  */
-const sessionGuarantee = (description: string, accesses: Events<Access>, remembers: "wrote" | "read"): Unnamed =>
+const sessionGuarantee = (description: string, accesses: Events<Access>, remembers: "wrote" | "read"): InvariantSpec =>
   always(description, ({ on, check }) => {
     const latest = new Map<string, VersionAt>()
     const asked = new Map<string, At>()
@@ -62,11 +62,11 @@ const sessionGuarantee = (description: string, accesses: Events<Access>, remembe
   })
 
 /** Read-your-writes: a client never reads a version of a key older than its own acknowledged write. */
-export const readYourWrites = (accesses: Events<Access>): Unnamed =>
+export const readYourWrites = (accesses: Events<Access>): InvariantSpec =>
   sessionGuarantee("A client never reads a version of a key older than its own acknowledged write.", accesses, "wrote")
 
 /** Monotonic reads: a client never reads a version of a key older than one that it has already read. */
-export const monotonicReads = (accesses: Events<Access>): Unnamed =>
+export const monotonicReads = (accesses: Events<Access>): InvariantSpec =>
   sessionGuarantee("A client never reads a version of a key older than one that it has already read.", accesses, "read")
 
 /** A read and its staleness. */
@@ -120,7 +120,7 @@ export const boundedStaleness = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   accesses: Events<Access>,
   limit: (watch: Watch) => number,
-): Unnamed =>
+): InvariantSpec =>
   always(
     "A read returns every write that was acknowledged more than the staleness bound before it began, or a later write.",
     (watch) => {

@@ -14,10 +14,10 @@ import type { Station } from "./station.ts"
 /**
  * Maps a hash to a number in [0, 1). Bulk load uses hashes because Effect's `Random` costs more than serving a request.
  */
-export const chanceOf = (hash: number): number => (hash >>> 0) / 2 ** 32
+export const hashToUnit = (hash: number): number => (hash >>> 0) / 2 ** 32
 
 /** Rounds up or down at random, so that the expected value is `average`. */
-export const wholeOf = (average: number, hash: number): number =>
+export const roundRandomly = (average: number, hash: number): number =>
   Math.floor(average + below(hash, 1_000_000) / 1_000_000)
 
 /** A batch of the requests that arrive within one time slice. */
@@ -70,7 +70,7 @@ export const crowd = Effect.fnUntraced(function* (
       inTime++
       count(took, done - at)
     }
-    send({ at, chance: chanceOf(join(seed, nth)), served })
+    send({ at, chance: hashToUnit(join(seed, nth)), served })
   }
   yield* Effect.sleep(slice + timeout)
   advance()

@@ -1,6 +1,6 @@
 /** Invariants and metrics for a system under load. */
 import type { At, Events } from "../invariants/events.ts"
-import { always, type Unnamed } from "../invariants/invariant.ts"
+import { always, type InvariantSpec } from "../invariants/invariant.ts"
 import { recovers } from "../invariants/library.ts"
 import { type Figures, latest } from "../view/metrics.ts"
 import { add, percentile } from "./histogram.ts"
@@ -38,7 +38,7 @@ const lastSecond = rolling(answered, ["first", "inTime"], 1000)
  * Detects metastable failure: within 20 s after the faults stop, at least 90 % of the requests from `users` must
  * succeed in time.
  */
-export const recoversUnderLoad: Unnamed = recovers(
+export const recoversUnderLoad: InvariantSpec = recovers(
   "Within 20 s after the faults end, at least 90 % of requests succeed in time again.",
   lastSecond.map(
     ({ first, inTime }) =>
@@ -48,7 +48,7 @@ export const recoversUnderLoad: Unnamed = recovers(
 )
 
 /** Detects retry storms: in any 10 s, the retries of `users` must be at most 20 % of first attempts. */
-export const retriesStayWithinBudget: Unnamed = always(
+export const retriesStayWithinBudget: InvariantSpec = always(
   "In any 10 s, retries are at most 20 % of first attempts.",
   ({ on, check }) =>
     on(rolling(attempts, ["first", "again"], 10_000), ({ first, again }) =>

@@ -6,7 +6,7 @@ import { below, join } from "#world"
 import { monotonicClock } from "../clock.ts"
 import { type Events, facts, record } from "../invariants/events.ts"
 import type { Cohort, Served } from "./cohort.ts"
-import { wholeOf } from "./cohort.ts"
+import { roundRandomly } from "./cohort.ts"
 import { Histogram } from "./histogram.ts"
 
 /**
@@ -98,7 +98,7 @@ export const users = Effect.fnUntraced(function* <R>({
   /** When the open circuit breaker sends its next probe. It is 0 while the breaker is closed. */
   let probesAt = 0
   const nextHash = () => join(seed, drawn++)
-  const whole = (average: number) => wholeOf(average, nextHash())
+  const whole = (average: number) => roundRandomly(average, nextHash())
 
   const plan = (count: number, earlierAttempts: number) => {
     const allowed = retry === "budget" ? Math.min(count, Math.floor(budget)) : count

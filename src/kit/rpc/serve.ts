@@ -10,7 +10,7 @@ import type { Machine } from "../define/system.ts"
 import { failedWith, type RequestMessage, type RpcCodecs, rpcCodecsOf } from "./wire.ts"
 
 /** The origin of a request. */
-export interface Asker {
+export interface Caller {
   /** The id of the node or client that sent the request. */
   readonly from: string
   /**
@@ -27,11 +27,11 @@ export interface Asker {
 export type Handlers<R extends Rpc.Any> = {
   readonly [Request in R as Request["_tag"]]: (
     payload: Rpc.Payload<Request>,
-    caller: Asker,
+    caller: Caller,
   ) => Effect.Effect<Rpc.Success<Request>, Rpc.Error<Request> | CallTimeout, Machine>
 }
 
-type Handler = (payload: unknown, caller: Asker) => Effect.Effect<unknown, unknown, Machine>
+type Handler = (payload: unknown, caller: Caller) => Effect.Effect<unknown, unknown, Machine>
 
 /** A FIFO semaphore that limits the number of concurrent requests. */
 class Gate {

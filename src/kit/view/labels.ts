@@ -23,22 +23,22 @@ const formatTag = (tag: string): string =>
   /^[A-Z][a-z]/.test(tag) ? tag.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase() : tag
 
 /** The default format of a message, call, response or fact: its tag and its fields. */
-export const sayThing = (thing: unknown): string => {
+export const formatPlainData = (thing: unknown): string => {
   if (thing === undefined) return "ok"
   if (thing === null) return "nothing"
   if (thing instanceof Error) return thing.message === "" ? thing.name : thing.message
-  if (Array.isArray(thing)) return thing.length === 0 ? "nothing" : thing.map(sayThing).join(" ")
+  if (Array.isArray(thing)) return thing.length === 0 ? "nothing" : thing.map(formatPlainData).join(" ")
   if (typeof thing !== "object") return Object.is(thing, -0) ? "-0" : String(thing)
-  const known = formatLoadFact(thing) ?? formatHttpOrTcp(thing, sayThing)
+  const known = formatLoadFact(thing) ?? formatHttpOrTcp(thing, formatPlainData)
   if (known !== undefined) return known
   const { _tag: tag = "", ...rest } = thing as Readonly<Record<string, unknown>> & { readonly _tag?: string }
-  if (tag === "ok") return sayThing(rest.value)
+  if (tag === "ok") return formatPlainData(rest.value)
   const fields = Object.entries(rest)
   // Field names are shown only if there are several fields.
   const held =
     fields.length < 2
-      ? fields.map(([, value]) => sayThing(value))
-      : [fields.map(([name, value]) => `${name} ${sayThing(value)}`).join(", ")]
+      ? fields.map(([, value]) => formatPlainData(value))
+      : [fields.map(([name, value]) => `${name} ${formatPlainData(value)}`).join(", ")]
   return [isFailed(thing) ? "error:" : formatTag(tag), ...held].filter((each) => each !== "").join(" ")
 }
 
@@ -64,7 +64,11 @@ export const combineLabels =
 export const formatterOf = (ownLabels: Labels) => {
   const format = (thing: unknown, call?: unknown, size?: ParameterValues): string =>
     ownLabels(thing, call, size) ??
-    (isCheck(thing) ? "the faults are over" : isStateFact(thing) ? formatStateFact(thing, format) : sayThing(thing))
+    (isCheck(thing)
+      ? "the faults are over"
+      : isStateFact(thing)
+        ? formatStateFact(thing, format)
+        : formatPlainData(thing))
   return format
 }
 
@@ -103,7 +107,7 @@ export const labels = <R extends Rpc.Any>(
  * Formats values that match `schema`: facts, stored state, and responses between nodes, which do not name their
  * request.
  */
-export const says = <A>(schema: Schema.Schema<A>, format: (thing: A) => string): Labels => {
+export const labelFor = <A>(schema: Schema.Schema<A>, format: (thing: A) => string): Labels => {
   const fits = Schema.is(schema)
   return (thing, call) => (call === undefined && fits(thing) ? format(thing) : undefined)
 }

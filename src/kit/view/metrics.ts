@@ -15,7 +15,7 @@ const percentile = (sorted: readonly number[], percent: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0
 
 /** The p50 and p99, in milliseconds, of durations given in microseconds. */
-export const spread = (name: string, micros: readonly number[]): readonly Figure[] => {
+export const latencyPercentiles = (name: string, micros: readonly number[]): readonly Figure[] => {
   if (micros.length === 0) return []
   const sorted = [...micros].sort((a, b) => a - b)
   return [50, 99].map((percent) => ({
@@ -128,7 +128,7 @@ export const meterOf =
       },
       figures: () => [
         ...outcomes.figures,
-        ...[...took].flatMap(([tag, all]) => spread(tag, all)),
+        ...[...took].flatMap(([tag, all]) => latencyPercentiles(tag, all)),
         ...gauges.flatMap((each) => each.figures()),
         ...own(),
       ],

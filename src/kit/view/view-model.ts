@@ -4,9 +4,9 @@ import type { Entry } from "#world"
 import { Kind } from "#world"
 import type { NodePicture, Picture, PictureContext, ShownState, ShownThing } from "../define/system.ts"
 import { type Events, TraceCursor } from "../invariants/events.ts"
-import type { Unnamed } from "../invariants/invariant.ts"
+import type { InvariantSpec } from "../invariants/invariant.ts"
 import { isFailed } from "../rpc/wire.ts"
-import { type Labels, sayThing } from "./labels.ts"
+import { formatPlainData, type Labels } from "./labels.ts"
 import { type Change, isStateFact, type Shape, type StateFact, type StateView, type StateViews } from "./state.ts"
 
 /** The maximum number of cells that are kept. Older ones are dropped. */
@@ -99,7 +99,7 @@ const applyFact = (
       : things
   for (const [key, thing] of parts) {
     if (thing === undefined) collection.delete(String(key))
-    else collection.set({ key: String(key), words: ownLabels(thing) ?? sayThing(thing), is, since })
+    else collection.set({ key: String(key), words: ownLabels(thing) ?? formatPlainData(thing), is, since })
   }
 }
 
@@ -288,6 +288,11 @@ interface PictureSpec {
 }
 
 export const pictureOf =
-  (ownLabels: Labels, views: StateViews, leads: Events<string | null> | undefined, invariants: readonly Unnamed[]) =>
+  (
+    ownLabels: Labels,
+    views: StateViews,
+    leads: Events<string | null> | undefined,
+    invariants: readonly InvariantSpec[],
+  ) =>
   (context: PictureContext): Picture =>
     new StatePicture({ ownLabels, views, leads, sums: invariants.flatMap(({ sum }) => sum ?? []) }, context)

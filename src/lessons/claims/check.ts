@@ -1,6 +1,6 @@
 /** Lists the articles, checks their claims by running or calculating them, and formats the verdicts in 80 columns. */
 
-import { Mistake } from "#kit"
+import { DefinitionError } from "#kit"
 import { type RunResult, replayCommand } from "#run"
 import { beside, plural } from "#text"
 import type { Reading } from "../lesson.ts"
@@ -39,7 +39,7 @@ export const checkClaim = (runner: LessonRunner, claim: Claim): CheckedClaim => 
     })
     if ("compute" in setting) return found(setting.compute())
     const measure = setting.measure ?? claim.measure
-    if (measure === undefined) throw new Mistake(`${claim.at}: nothing is measured`)
+    if (measure === undefined) throw new DefinitionError(`${claim.at}: nothing is measured`)
     const run = runner.input({ title: claim.at, scenario: setting.scenario }, setting)
     return { ...found(measure(runner.execute(run))), run }
   }

@@ -1,6 +1,6 @@
 /** The "break it" step, in its two forms: the student injects faults, or solves a puzzle. Both show the goal, the par and the score. */
 import * as Result from "effect/Result"
-import { Mistake } from "#kit"
+import { DefinitionError } from "#kit"
 import { formatFaults, parseTime } from "#run"
 import { type Fault, faultShape } from "#world"
 import {
@@ -153,7 +153,10 @@ export class ChallengeStep implements StepHandler {
 
   #show(faults: string): void {
     const { lesson, played, display } = this.#context
-    const runnable = Result.getOrThrowWith(withStudentFaults(played, lesson, faults), (line) => new Mistake(line))
+    const runnable = Result.getOrThrowWith(
+      withStudentFaults(played, lesson, faults),
+      (line) => new DefinitionError(line),
+    )
     const first = Math.min(...runnable.faults.map(({ at }) => at))
     display.show(runnable, Math.max(0, first - 1), true)
   }

@@ -7,7 +7,7 @@
  * transfer that is sent twice happens once.
  * Breaks when: the log is deleted before it is archived (`retention`), or restores are never tested (`verify`).
  */
-import { client, defineSystem, facts, latest, says } from "#kit"
+import { client, defineSystem, facts, labelFor, latest } from "#kit"
 import { archiveServer } from "./archive.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { designs, hour } from "./design.ts"
@@ -58,6 +58,6 @@ export const backup = defineSystem({
     "last outage": latest(outages, (hours) => Math.round(hours * 10) / 10, "hours"),
     "log ends too early by": latest(facts(Missed), ({ hours }) => Math.round(hours * 100) / 100, "hours"),
   },
-  labels: says(Change, ({ transaction, what }) => `${transaction} ${what}`),
+  labels: labelFor(Change, ({ transaction, what }) => `${transaction} ${what}`),
   tolerates: { damages: ["wipe", "rot"], drift: 100_000, jump: 10_000_000 },
 })

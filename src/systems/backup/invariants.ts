@@ -6,8 +6,8 @@ import {
   answers,
   atEnd,
   available,
-  Course,
   calls,
+  Evidence,
   ends,
   faults,
   returns,
@@ -155,7 +155,7 @@ export const invariants = {
   "one-backup-at-a-time": always("No two backups run at the same time.", ({ on, check }) => {
     const started = new Map<string, At>()
     on(starts, (_, at) => void started.set(at.node, at))
-    const course = new Course<number>(
+    const course = new Evidence<number>(
       (running, node) => `${node} runs ${running === 1 ? "1 backup" : `${running} backups at once`}`,
     )
     on(baseBackups, ({ running }, at) => {

@@ -28,10 +28,10 @@ import {
   faults,
   labels,
   merge,
+  type NodeContext,
   Refused,
   record,
   returns,
-  type Self,
   serve,
   share,
   starts,
@@ -113,7 +113,7 @@ const designs = {
     },
   },
 } as const
-type NodeSelf = Self<"keys" | "room", typeof designs, "cache">
+type NodeSelf = NodeContext<"keys" | "room", typeof designs, "cache">
 
 const cache = ({ design, parameters: { keys, room } }: NodeSelf) =>
   serve(

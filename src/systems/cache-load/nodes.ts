@@ -9,10 +9,10 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import {
   Answered,
-  chanceOf,
   client,
   count,
   durable,
+  hashToUnit,
   memory,
   monotonicClock,
   Refused,
@@ -98,7 +98,7 @@ const saveEvery = "5 seconds"
 /** A cheap PRNG for numbers in [0, 1), seeded with one draw from `Random`. */
 const dice = Effect.map(Random.nextInt, (seed) => {
   let drawn = 0
-  return () => chanceOf(join(seed, drawn++))
+  return () => hashToUnit(join(seed, drawn++))
 })
 /** A power law: half of all requests are for a sixteenth of the keys. */
 const popular = (draw: () => number): number => {

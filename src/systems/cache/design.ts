@@ -1,5 +1,5 @@
 /** The design choices of the cache system, and the configuration that a node receives. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 /** An entry that stays stale forever also exceeds any staleness bound, if a client reads it late enough. */
 const stale = {
@@ -105,4 +105,4 @@ export const designs = {
 } as const
 
 type Roles = "db" | "replica" | "cache" | "web" | "leaderboard"
-export type NodeSelf = Self<"players" | "caches" | "servers" | "clients" | "ttl", typeof designs, Roles>
+export type NodeSelf = NodeContext<"players" | "caches" | "servers" | "clients" | "ttl", typeof designs, Roles>

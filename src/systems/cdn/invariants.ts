@@ -1,5 +1,17 @@
 /** The invariants of a CDN. All but the two about load read only what clients sent and received. */
-import { type At, always, answered, answers, available, Course, calls, facts, faults, returns, type Watch } from "#kit"
+import {
+  type At,
+  always,
+  answered,
+  answers,
+  available,
+  calls,
+  Evidence,
+  facts,
+  faults,
+  returns,
+  type Watch,
+} from "#kit"
 import { everyCity } from "#systems/geodns"
 import { pages } from "./measure.ts"
 import { originCapacity, userTimeout } from "./nodes.ts"
@@ -104,12 +116,13 @@ export const invariants = {
   "origin-is-not-overloaded": always(
     "No request waits at an origin for longer than the user's timeout.",
     ({ on, check }) => {
-      const courses = new Map<string, Course<number>>()
+      const courses = new Map<string, Evidence<number>>()
       on(
         facts(Load).filter(({ edges, users, waited }) => edges + users + waited > 0),
         ({ waited }, at) => {
           const { node } = at
-          const course = courses.get(node) ?? new Course((millis) => `a request has waited at ${node} for ${millis} ms`)
+          const course =
+            courses.get(node) ?? new Evidence((millis) => `a request has waited at ${node} for ${millis} ms`)
           courses.set(node, course)
           course.add(waited, at)
           check(waited <= userTimeout, () => ({

@@ -1,5 +1,5 @@
 /** The design choices and parameters of the checkout system. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 export const designs = {
   outbox: {
@@ -52,7 +52,7 @@ export const parameters = {
   patience: { description: "Timeout of a payment request, in ms", min: 100, max: 5000, default: 400 },
 } as const
 
-export type Place = Self<keyof typeof parameters, typeof designs, "broker" | "services" | "shop" | "worker">
+export type Place = NodeContext<keyof typeof parameters, typeof designs, "broker" | "services" | "shop" | "worker">
 
 /** The consumer group for orders, and the lease (visibility timeout) of a message in milliseconds. */
 export const topic = "orders"

@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { journal, type Labels, labels, says, stored, table, Unknown } from "#kit"
+import { journal, type Labels, labelFor, labels, stored, table, Unknown } from "#kit"
 
 /** Which step of an order is declined; "" for none. */
 const declines = Schema.Literals(["", "charge", "ship"])
@@ -39,6 +39,6 @@ export const Customer = RpcGroup.make(Rpc.make("order", { payload: { declines } 
 export const words: readonly Labels[] = [
   labels(Services, { do: ({ kind, op }) => `${kind} ${op}` }),
   labels(Customer, {}, { statement: (steps) => (steps.length === 1 ? "1 step" : `${steps.length} steps`) }),
-  says(Order, ({ isWaiting }) => (isWaiting ? "to be queued" : "written")),
-  says(Step, ({ kind, op }) => `${kind} ${op}`),
+  labelFor(Order, ({ isWaiting }) => (isWaiting ? "to be queued" : "written")),
+  labelFor(Step, ({ kind, op }) => `${kind} ${op}`),
 ]

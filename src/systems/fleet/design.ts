@@ -1,5 +1,5 @@
 /** The parameters and design choices of the fleet system. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 export const parameters = {
   machines: { description: "Number of machines, including one spare for deploys", min: 2, max: 61, default: 6 },
@@ -104,4 +104,4 @@ export const designs = {
 } as const
 
 /** The configuration that a node receives. */
-export type NodeSelf = Self<keyof typeof parameters, typeof designs, "machine">
+export type NodeSelf = NodeContext<keyof typeof parameters, typeof designs, "machine">

@@ -18,18 +18,18 @@ import {
   always,
   answered,
   answers,
-  Course,
   client,
   defineSystem,
+  Evidence,
   ends,
   eventually,
   facts,
+  labelFor,
   labels,
   latest,
   list,
   merge,
   type Step,
-  says,
   sends,
   stored,
   type Watch,
@@ -247,7 +247,7 @@ export const fleet = defineSystem({
       "The number of servers is at least the minimum, and at most 1.5 × N + 1 if the peak load needs N servers.",
       ({ on, check, parameters: size }) => {
         let most = 0
-        const course = new Course<number>((running) => `${running} servers are running or starting`)
+        const course = new Evidence<number>((running) => `${running} servers are running or starting`)
         on(orders, ({ machine: id, order: { release }, running, plan }, at) => {
           // Some orders may have been issued under a higher load than the current one.
           most = Math.max(most, ...Object.values(plan.orders).map(({ load }) => serversFor(load, size)))
@@ -338,12 +338,12 @@ export const fleet = defineSystem({
       obey: ({ order }) =>
         order === null ? "" : order.release === null ? "run nothing" : `run release ${order.release.number}`,
     }),
-    says(Plan, ({ stable, next }) => `release ${stable.number}${next === null ? "" : `, then ${next.number}`}`),
-    says(Order, ({ release }) => (release === null ? "to be idle" : `release ${release.number}`)),
-    says(Release, ({ number }) => `release ${number}`),
-    says(Serving, ({ release }) => `runs release ${release.number}`),
-    says(Stopped, ({ why, unanswered }) => `stops its server (${why}), ${unanswered} requests unanswered`),
-    says(Queried, ({ release }) => `queries the database for release ${release}`),
+    labelFor(Plan, ({ stable, next }) => `release ${stable.number}${next === null ? "" : `, then ${next.number}`}`),
+    labelFor(Order, ({ release }) => (release === null ? "to be idle" : `release ${release.number}`)),
+    labelFor(Release, ({ number }) => `release ${number}`),
+    labelFor(Serving, ({ release }) => `runs release ${release.number}`),
+    labelFor(Stopped, ({ why, unanswered }) => `stops its server (${why}), ${unanswered} requests unanswered`),
+    labelFor(Queried, ({ release }) => `queries the database for release ${release}`),
   ],
   figures: {
     requests: answered.map(({ first }) => first),

@@ -1,6 +1,6 @@
 /** The choices of a name that leads to many regions, and of the regions, and how large they are. */
 import * as Record from "effect/Record"
-import type { Designs, Parameter, Self } from "#kit"
+import type { Designs, NodeContext, Parameter } from "#kit"
 
 const withoutHealth = "Without health checks, a region is never marked as down or as recovered."
 const withoutNameServers = {
@@ -269,7 +269,11 @@ export const parameters = {
 export type Parameters = { readonly [Name in keyof typeof parameters]: number }
 
 /** What a node or a client knows of itself. */
-export type Node = Self<keyof Parameters, typeof designs, "region" | "nameserver" | "resolver" | "prober" | "users">
+export type Node = NodeContext<
+  keyof Parameters,
+  typeof designs,
+  "region" | "nameserver" | "resolver" | "prober" | "users"
+>
 export type Design = Node["design"]
 
 const usual = Record.map(parameters, ({ default: value }): number => value)

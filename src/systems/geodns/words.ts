@@ -1,6 +1,6 @@
 /** Messages in a few words, where their names and what they hold would be too many. */
 import { operationName } from "#consistency"
-import { type Labels, labels, says } from "#kit"
+import { type Labels, labelFor, labels } from "#kit"
 import { sayLog } from "#systems/replication"
 import { Entry } from "./documents/store.ts"
 import {
@@ -66,22 +66,24 @@ export const words: readonly Labels[] = [
     read: ({ key }) => `read ${key}`,
     sync: ({ documents }) => `new changes of ${Object.keys(documents).join(", ")}`,
   }),
-  says(Entry, ({ documents }) => Object.keys(documents).join(", ")),
-  says(Published, ({ policy }) => `uses the policy ${policy}`),
-  says(Marked, ({ region, as }) => `marks ${region} as ${as}`),
-  says(Named, ({ subnet, region }) => (region === "" ? `has no region for ${subnet}` : `sends ${subnet} to ${region}`)),
-  says(Arrived, ({ subnet }) => `a user arrives from ${subnet}`),
-  says(Visited, ({ region, got }) => (region === "" ? "the name does not resolve" : `${got} from ${region}`)),
-  says(Admission, ({ pages, user }) => `a user is ${user} while ${pages} requests wait`),
-  says(
+  labelFor(Entry, ({ documents }) => Object.keys(documents).join(", ")),
+  labelFor(Published, ({ policy }) => `uses the policy ${policy}`),
+  labelFor(Marked, ({ region, as }) => `marks ${region} as ${as}`),
+  labelFor(Named, ({ subnet, region }) =>
+    region === "" ? `has no region for ${subnet}` : `sends ${subnet} to ${region}`,
+  ),
+  labelFor(Arrived, ({ subnet }) => `a user arrives from ${subnet}`),
+  labelFor(Visited, ({ region, got }) => (region === "" ? "the name does not resolve" : `${got} from ${region}`)),
+  labelFor(Admission, ({ pages, user }) => `a user is ${user} while ${pages} requests wait`),
+  labelFor(
     Made,
     ({ region, nth, key, op, undo }) => `${change(key, undo)}: ${operationName(op)}, change ${nth} of ${region}`,
   ),
-  says(Holds, ({ known }) => {
+  labelFor(Holds, ({ known }) => {
     const each = Object.entries(known).map(([region, nth]) => `${nth} of ${region}`)
     return each.length === 0 ? "has no changes" : `has changes up to ${each.join(", ")}`
   }),
-  says(Shows, ({ key, shown: its }) => `${key} is ${sayDocument(its)}`),
-  says(Took, ({ order }) => `accepts ${order}`),
+  labelFor(Shows, ({ key, shown: its }) => `${key} is ${sayDocument(its)}`),
+  labelFor(Took, ({ order }) => `accepts ${order}`),
   sayLog,
 ]

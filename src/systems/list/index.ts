@@ -30,12 +30,12 @@ import {
   defineSystem,
   deliveries,
   eventually,
+  formatPlainData,
   journal,
   labels,
   memory,
   merge,
   pile,
-  sayThing,
   serve,
 } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
@@ -296,7 +296,7 @@ export const list = defineSystem({
   },
   labels: [
     labels(Buffer, {}, { read: ({ queued, stored }) => `${queued.length} queued, ${stored.length} stored` }),
-    labels(List, { run: sayThing }),
+    labels(List, { run: formatPlainData }),
   ],
   // One node may be down at a time. No data is replicated, so disk damage is not tolerated.
   tolerates: { absent: 1, drift: 200_000, jump: 10_000_000 },

@@ -3,7 +3,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Schema from "effect/Schema"
-import { add, Cohort, chanceOf, client, count, isFailed, monotonicClock, Served } from "#kit"
+import { add, Cohort, client, count, hashToUnit, isFailed, monotonicClock, Served } from "#kit"
 import { hashText, join, Network, Processor, type Tracer } from "#world"
 import type { NodeSelf } from "./design.ts"
 import { Collector, type LogLine, nameOf } from "./protocol.ts"
@@ -127,7 +127,7 @@ export const agent = Effect.fnUntraced(function* (
     wall: () => clock.currentTimeMillisUnsafe(),
     isSampled: (request) => {
       const drawn = design.sampling === "head" ? hashText(request) : join(seed, draws++)
-      return chanceOf(join(drawn, 0)) < 1 / sample
+      return hashToUnit(join(drawn, 0)) < 1 / sample
     },
     keeps,
     tookSo,

@@ -11,11 +11,11 @@ import {
   type At,
   always,
   answers,
-  Course,
   calls,
   client,
   defineSystem,
   deliveries,
+  Evidence,
   facts,
   labels,
   latest,
@@ -222,10 +222,10 @@ export const monitoring = defineSystem({
     "no-false-alerts": always(
       "No alert fires unless a server has been unhealthy for 10 check intervals in a row.",
       (watch) => {
-        const courses = new Map<string, Course<boolean>>()
+        const courses = new Map<string, Evidence<boolean>>()
         const illFor = illness(watch, (name, isWell, at) => {
           const course =
-            courses.get(name) ?? new Course((isWell) => `${name} ${isWell ? "is healthy" : "looks unhealthy"}`)
+            courses.get(name) ?? new Evidence((isWell) => `${name} ${isWell ? "is healthy" : "looks unhealthy"}`)
           courses.set(name, course)
           course.add(isWell, at)
         })

@@ -4,7 +4,7 @@ import * as Random from "effect/Random"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { chanceOf, client, journal, recorder, serve } from "#kit"
+import { client, hashToUnit, journal, recorder, serve } from "#kit"
 import { join, Processor } from "#world"
 import { agent } from "./agent.ts"
 import type { NodeSelf } from "./design.ts"
@@ -27,7 +27,7 @@ export const server = (self: NodeSelf) =>
       const { usage } = yield* Processor
       const seed = yield* Random.nextInt
       let looks = 0
-      usage.push(() => least + (most - least) * chanceOf(join(seed, looks++)))
+      usage.push(() => least + (most - least) * hashToUnit(join(seed, looks++)))
       yield* Effect.forkScoped(agent(self, (took) => record(Took, took)))
       const next = client(Server, nodes.server[(index + 1) % nodes.server.length], { timeout: "1 second" })
       return {

@@ -1,5 +1,5 @@
 /** The parameters and design choices of the partitioned log. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 export const parameters = {
   clients: { description: "Number of producers", min: 1, max: 4, default: 2 },
@@ -53,4 +53,4 @@ export const designs = {
   },
 } as const
 
-export type Place = Self<keyof typeof parameters, typeof designs, "broker" | "database" | "reader">
+export type Place = NodeContext<keyof typeof parameters, typeof designs, "broker" | "database" | "reader">

@@ -4,7 +4,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { formatEntry } from "#consistency"
-import { journal, type Labels, labels, NotLeader, says } from "#kit"
+import { journal, type Labels, labelFor, labels, NotLeader } from "#kit"
 import { sayLog } from "#systems/replication"
 
 const partition = Schema.Int
@@ -80,15 +80,18 @@ export const words: readonly Labels[] = [
   labels(Database, {
     write: ({ entry, partition, offset }) => `write ${entry} of partition ${partition}, offset ${offset}`,
   }),
-  says(Appended, saved),
-  says(Batch, ({ partition, offset, entries }) => `partition ${partition} from offset ${offset}: ${entries.join(" ")}`),
-  says(Effect, ({ entry }) => entry),
-  says(Placed, ({ entry, partition, offset }) => `appends ${entry} to partition ${partition} at offset ${offset}`),
-  says(
+  labelFor(Appended, saved),
+  labelFor(
+    Batch,
+    ({ partition, offset, entries }) => `partition ${partition} from offset ${offset}: ${entries.join(" ")}`,
+  ),
+  labelFor(Effect, ({ entry }) => entry),
+  labelFor(Placed, ({ entry, partition, offset }) => `appends ${entry} to partition ${partition} at offset ${offset}`),
+  labelFor(
     Rebalanced,
     ({ generation, readers }) =>
       `assigns the partitions to ${readers.join(" ") || "no reader"}, generation ${generation}`,
   ),
-  says(Committed, ({ partition, offset }) => `commits partition ${partition} up to offset ${offset}`),
+  labelFor(Committed, ({ partition, offset }) => `commits partition ${partition} up to offset ${offset}`),
   sayLog,
 ]

@@ -1,5 +1,5 @@
 /** The choices of a store whose reads and writes are apart, each with the way the articles make it and the way that keeps the invariants. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 export const designs = {
   commit: {
@@ -320,7 +320,7 @@ export const parameters = {
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>
 
 /** What a node or an instance of the application knows of itself. */
-export type Place = Self<
+export type Place = NodeContext<
   keyof typeof parameters,
   typeof designs,
   "store" | "projection" | "sink" | "catalogue" | "migrator"

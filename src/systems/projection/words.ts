@@ -1,5 +1,5 @@
 /** Messages, answers and facts in a few words, where their names and what they hold would be too many. */
-import { type Labels, labels, says } from "#kit"
+import { type Labels, labelFor, labels } from "#kit"
 import type { Body, Event } from "./events.ts"
 import { type Fact, FactSchema } from "./facts.ts"
 import type { Step } from "./migration/plan.ts"
@@ -150,7 +150,7 @@ export const words: readonly Labels[] = [
   labels(Reports, { revenue: () => "run the report" }),
   labels(Copies, { copy: ({ event }) => `copy of ${formatEvent(event)}` }),
   labels(Products, { find: ({ product }) => `read ${product}` }),
-  says(Loaded, ({ version }) => `version ${version}`),
-  says(News, ({ events, head }) => formatEvents(events, head)),
-  says(FactSchema, formatFact),
+  labelFor(Loaded, ({ version }) => `version ${version}`),
+  labelFor(News, ({ events, head }) => formatEvents(events, head)),
+  labelFor(FactSchema, formatFact),
 ]

@@ -1,5 +1,5 @@
 /** The choices of a message queue and of those who use it, and what can be set. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 export const designs = {
   durability: {
@@ -147,8 +147,8 @@ export const parameters = {
   },
 } as const
 
-export type QueueDesign = Self<never, typeof designs, never>["design"]
-export type QueuePlace = Self<keyof typeof parameters, typeof designs, "broker" | "database" | "worker">
+export type QueueDesign = NodeContext<never, typeof designs, never>["design"]
+export type QueuePlace = NodeContext<keyof typeof parameters, typeof designs, "broker" | "database" | "worker">
 
 /** The groups that read the topic, each for a service. */
 export const groupsOf = ({ groups }: { readonly groups: number }): readonly string[] =>

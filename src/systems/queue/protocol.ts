@@ -4,7 +4,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import { formatEntry } from "#consistency"
-import { journal, type Labels, labels, NotLeader, says } from "#kit"
+import { journal, type Labels, labelFor, labels, NotLeader } from "#kit"
 import { sayLog } from "#systems/replication"
 
 export const Message = Schema.Struct({
@@ -121,18 +121,18 @@ export const queueLabels: readonly Labels[] = [
     ack: ({ id }) => `${id} is done`,
     nack: ({ id }) => `processing ${id} has failed`,
   }),
-  says(Accepted, ({ dropped, wrote }) => {
+  labelFor(Accepted, ({ dropped, wrote }) => {
     const instead = dropped.length === 0 ? "" : `, dropped ${dropped.join(" and ")}`
     return `saved as ${formatEntry(wrote)}${instead}`
   }),
-  says(Delivery, ({ group, attempt, message }) => of({ id: message.id, group, attempt })),
-  says(Effect, ({ op }) => op),
-  says(Taken, ({ id }) => `accepts ${id}`),
-  says(Refused, ({ id }) => `refuses ${id}: the queue is full`),
-  says(Moved, ({ id, group, to }) => `${id} for ${group} is ${sayState(to)}`),
-  says(Cleared, () => "resets its state"),
-  says(Tried, (attempt) => `processes ${of(attempt)}`),
-  says(Failed, (attempt) => `fails to process ${of(attempt)}`),
+  labelFor(Delivery, ({ group, attempt, message }) => of({ id: message.id, group, attempt })),
+  labelFor(Effect, ({ op }) => op),
+  labelFor(Taken, ({ id }) => `accepts ${id}`),
+  labelFor(Refused, ({ id }) => `refuses ${id}: the queue is full`),
+  labelFor(Moved, ({ id, group, to }) => `${id} for ${group} is ${sayState(to)}`),
+  labelFor(Cleared, () => "resets its state"),
+  labelFor(Tried, (attempt) => `processes ${of(attempt)}`),
+  labelFor(Failed, (attempt) => `fails to process ${of(attempt)}`),
   sayLog,
 ]
 

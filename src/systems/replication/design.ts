@@ -1,5 +1,5 @@
 /** The choices a replicated log must make, each with the way the articles make it and the way that keeps the invariants. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 const staleByDesign = { linearizable: "Reads from followers are allowed to be stale." } as const
 
@@ -167,7 +167,7 @@ export const parameters = {
 } as const
 
 /** What a node or a client of a replicated log knows of itself. */
-export type Place = Self<keyof typeof parameters, typeof designs, "replica">
+export type Place = NodeContext<keyof typeof parameters, typeof designs, "replica">
 export type ReplicationDesign = Place["design"]
 
 /** The design in which every choice is sound: the first of each. */

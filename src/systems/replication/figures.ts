@@ -1,6 +1,6 @@
 /** What a run of a replicated log measured besides: lag, staleness, and what a failover lost and took. */
 import { isBefore, type Returned, type Version } from "#consistency"
-import { answers, calls, type Figure, facts, hundredths, type Measure, returns, spread } from "#kit"
+import { answers, calls, type Figure, facts, hundredths, latencyPercentiles, type Measure, returns } from "#kit"
 import { majorityOf } from "./design.ts"
 import { Appended, Applied, Followed, Led, Recovered, Synced, Truncated } from "./facts.ts"
 import { observe } from "./invariants.ts"
@@ -111,7 +111,7 @@ export const measure: Measure = (on, { nodes = 1, apply = 0 }) => {
   })
 
   return () => [
-    ...spread("replica lag", micros(lags)),
+    ...latencyPercentiles("replica lag", micros(lags)),
     ...(apply === 0 ? [] : [{ name: "longest backlog", value: longestBacklog, unit: "entries to apply" }]),
     ...(acknowledged.length === 0
       ? []

@@ -1,6 +1,6 @@
 /** What must hold of a replicated log, judged by what nodes did to their logs and by what clients were told. */
 import { monotonicReads, type Observe, readYourWrites } from "#consistency"
-import { agreement, answers, available, facts, sometimes, type Unnamed } from "#kit"
+import { agreement, answers, available, facts, type InvariantSpec, sometimes } from "#kit"
 import { Appended, Followed, Led } from "./facts.ts"
 import { acknowledgedWritesSurvive } from "./invariants/acknowledged-writes-survive.ts"
 import { converges } from "./invariants/converges.ts"
@@ -72,4 +72,4 @@ export const invariants = {
   available: availableUnlessSlow,
   converges,
   "failover-under-load": failoverUnderLoad,
-} satisfies Readonly<Record<string, Unnamed>>
+} satisfies Readonly<Record<string, InvariantSpec>>

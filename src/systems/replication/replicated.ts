@@ -11,11 +11,11 @@ import {
   type Events,
   facts,
   type Handlers,
+  type InvariantSpec,
   type Machine,
   NotLeader,
   type StateView,
   serve,
-  type Unnamed,
 } from "#kit"
 import { Kind, type Network } from "#world"
 import { soundDesign } from "./design.ts"
@@ -117,7 +117,7 @@ export const logState: StateView = cells(
  * What clients were told to be permanent is in the log of every later leader. Answers say where the log holds it (`wrote`), and under
  * which request, where that is not the operation's own id.
  */
-export const acknowledgedWritesSurviveOn = (nodes: number, description: string): Unnamed => ({
+export const acknowledgedWritesSurviveOn = (nodes: number, description: string): InvariantSpec => ({
   ...acknowledgedWritesSurvive,
   description,
   judge: (context) => {

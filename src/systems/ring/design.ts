@@ -1,5 +1,5 @@
 /** The choices a sharded store must make, each with the way the articles make it and the way that keeps the invariants. */
-import type { Self } from "#kit"
+import type { NodeContext } from "#kit"
 
 export const designs = {
   placement: {
@@ -185,7 +185,7 @@ export const parameters = {
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>
 
 /** What a node or a client of the store knows of itself. */
-export type Place = Self<keyof typeof parameters, typeof designs, "coordinator" | "shard">
+export type Place = NodeContext<keyof typeof parameters, typeof designs, "coordinator" | "shard">
 export type RingDesign = Place["design"]
 
 /** Times in milliseconds, counts in rows. */

@@ -1,6 +1,6 @@
 /** Messages, answers and facts in a few words, where their names and what they hold would be too many. */
 import * as Schema from "effect/Schema"
-import { type Labels, labels, says } from "#kit"
+import { type Labels, labelFor, labels } from "#kit"
 import { sayLog } from "#systems/replication"
 import { Adopted, Dropped, Holds, Migrated, Moved, Published, SentAway, Served } from "./facts.ts"
 import { keyName } from "./keys.ts"
@@ -84,20 +84,22 @@ export const words: readonly Labels[] = [
     adopt: ({ map }) => `new shard map: ${formatMap(map)}`,
   }),
   labels(Coordinator, { reconfigure: ({ change }) => formatChange(change) }),
-  says(Found, ({ version, content }) => (content === null ? "nothing" : `${content._tag} ${formatVersion(version)}`)),
-  says(ShardMap, (map) => `shard map: ${formatMap(map)}`),
-  says(
+  labelFor(Found, ({ version, content }) =>
+    content === null ? "nothing" : `${content._tag} ${formatVersion(version)}`,
+  ),
+  labelFor(ShardMap, (map) => `shard map: ${formatMap(map)}`),
+  labelFor(
     Schema.TaggedStruct("WrongShard", { map: ShardMap }),
     ({ map }) => `wrong shard, use the map of ${formatMap(map)}`,
   ),
-  says(Published, ({ map, step }) => `publishes the shard map of ${formatMap(map)}: ${step}`),
-  says(Adopted, ({ map }) => `uses the shard map of ${formatMap(map)}`),
-  says(Migrated, ({ format, left }) => `writes in format ${format}, ${left} rows are in an older one`),
-  says(Holds, ({ key, version }) => `has ${key}, ${formatVersion(version)}`),
-  says(Served, ({ key, epoch }) => `answers for ${key} in epoch ${epoch}`),
-  says(SentAway, () => "refuses a request: too busy"),
-  says(Moved, ({ keys, to, by }) => `${by === "copy" ? "copies" : "forwards"} ${formatKeys(keys)} to ${to}`),
-  says(Dropped, ({ keys }) => `deletes ${keys.length} keys that have moved`),
+  labelFor(Published, ({ map, step }) => `publishes the shard map of ${formatMap(map)}: ${step}`),
+  labelFor(Adopted, ({ map }) => `uses the shard map of ${formatMap(map)}`),
+  labelFor(Migrated, ({ format, left }) => `writes in format ${format}, ${left} rows are in an older one`),
+  labelFor(Holds, ({ key, version }) => `has ${key}, ${formatVersion(version)}`),
+  labelFor(Served, ({ key, epoch }) => `answers for ${key} in epoch ${epoch}`),
+  labelFor(SentAway, () => "refuses a request: too busy"),
+  labelFor(Moved, ({ keys, to, by }) => `${by === "copy" ? "copies" : "forwards"} ${formatKeys(keys)} to ${to}`),
+  labelFor(Dropped, ({ keys }) => `deletes ${keys.length} keys that have moved`),
   sayLog,
-  says(Version, formatVersion),
+  labelFor(Version, formatVersion),
 ]

@@ -1,7 +1,7 @@
 /** The load generator for all visitors of the site, and the CDN caches in their cities. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
-import { client, monotonicClock, record, wholeOf } from "#kit"
+import { client, monotonicClock, record, roundRandomly } from "#kit"
 import { join } from "#world"
 import { dayMillis, hourMillis, lastDay, productOf, products, wishesOf } from "./growth.ts"
 import { type Design, planOf } from "./plan.ts"
@@ -31,7 +31,7 @@ export const customers = Effect.fnUntraced(function* (design: Design, firstDay: 
   const regions = planOf(design).regions.map((name) => ({ name, ...client(Region, name, { timeout: secondAddress }) }))
   const nearby = new Nearby()
   let [drawn, wanted] = [0, 0]
-  const whole = (average: number) => wholeOf(average, join(seed, drawn++))
+  const whole = (average: number) => roundRandomly(average, join(seed, drawn++))
   const isNearby = (hour: number) => nearby.want(join(~seed, wanted++) >>> 0, hour)
 
   /** The requests to one region in one slice. Counts are rounded to integers in a way that preserves the mean rate. */

@@ -3,15 +3,15 @@ import {
   always,
   answers,
   available,
-  Course,
   calls,
   type Events,
+  Evidence,
   ends,
   facts,
   faults,
+  type InvariantSpec,
   merge,
   starts,
-  type Unnamed,
 } from "#kit"
 import { ordersAreNumbered } from "#systems/web"
 import { type Cause, hourMillis } from "./growth.ts"
@@ -53,10 +53,10 @@ export const losses: Events<Loss> = merge(facts(Lost, Unserved), power).mapAccum
 )
 
 /** The invariant that `cause` loses fewer than `limit` requests a day. `tested` are the events that exercise it. */
-const withstands = (cause: Cause, because: string, tested: Events<unknown> = facts(Worked)): Unnamed =>
+const withstands = (cause: Cause, because: string, tested: Events<unknown> = facts(Worked)): InvariantSpec =>
   always(`Fewer than ${limit} requests a day are slow or fail because ${because}.`, ({ on, check }) => {
     const days = new Map<number, number>()
-    const course = new Course<string>((words) => words)
+    const course = new Evidence<string>((words) => words)
     on(losses, ({ day, hour, cause: why, requests }, at) => {
       if (why !== cause) return
       const lost = (days.get(day) ?? 0) + requests

@@ -1,5 +1,5 @@
 /** The cost model of a region: the work for each page, search and order, and how each scaling technique reduces it. */
-import { chanceOf, type Station } from "#kit"
+import { hashToUnit, type Station } from "#kit"
 import { join } from "#world"
 import { type Cause, causes, hourMillis, type Place, productOf, products, rateOf, releaseHour } from "./growth.ts"
 import { type Design, pageTime, planOf } from "./plan.ts"
@@ -169,7 +169,7 @@ export const workOf = ({ design, seed, stations, heldUntil }: Region) => {
         const at = from + ((nth + 0.5) * slice) / size
         let kind = 0
         // Pick the kind at random from the remaining requests.
-        for (let among = chanceOf(die(4)) * (size - nth); among >= (left[kind] as number); kind++)
+        for (let among = hashToUnit(die(4)) * (size - nth); among >= (left[kind] as number); kind++)
           among -= left[kind] as number
         left[kind] = (left[kind] as number) - 1
         const request =

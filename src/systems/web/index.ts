@@ -14,10 +14,10 @@ import {
   answers,
   available,
   bounded,
-  Course,
   calls,
   client,
   defineSystem,
+  Evidence,
   ends,
   eventually,
   everything,
@@ -170,7 +170,7 @@ export const web = defineSystem({
         on(everything(Kind.resume), (_, { node, time }) => {
           if (node.endsWith("server")) resumedAt = time
         })
-        const course = new Course<number>((millis) => `a static page waits for ${Math.round(millis)} ms`)
+        const course = new Evidence<number>((millis) => `a static page waits for ${Math.round(millis)} ms`)
         on(facts(Waited), ({ for: what, millis }, at) => {
           if (what !== "page" || ahead > taken(50) || at.time - millis < resumedAt) return
           course.add(millis, at)
@@ -182,7 +182,7 @@ export const web = defineSystem({
       },
     ),
     "customers-never-wait-for-reports": always("No customer waits for a worker that runs a report.", (watch) => {
-      const course = new Course<typeof Waited.Type>(({ for: what, millis, reports }) =>
+      const course = new Evidence<typeof Waited.Type>(({ for: what, millis, reports }) =>
         millis < 1
           ? `the ${what} request does not wait`
           : `the ${what} request waits ${Math.round(millis)} ms while ${reports} workers run a report`,
@@ -204,7 +204,7 @@ export const web = defineSystem({
     "checkouts-meet-their-deadline": always(
       "No request gets a connection after waiting for more than 250 ms.",
       ({ on, check }) => {
-        const course = new Course<number>((waited) => `a request gets a connection after ${Math.round(waited)} ms`)
+        const course = new Evidence<number>((waited) => `a request gets a connection after ${Math.round(waited)} ms`)
         on(facts(CheckedOut), ({ waited }, at) => {
           course.add(waited, at)
           check(waited <= checkoutTimeout, () => ({

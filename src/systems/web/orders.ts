@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Semaphore from "effect/Semaphore"
 import { operationName } from "#consistency"
-import { always, type Events, openJournal, type Unnamed } from "#kit"
+import { always, type Events, type InvariantSpec, openJournal } from "#kit"
 
 /** The number that a database has given to an order. Each database counts from 1. */
 export const Receipt = Schema.Struct({ database: Schema.String, order: Schema.String, number: Schema.Int })
@@ -28,7 +28,7 @@ export const ordersAreNumbered = (
   databases: readonly string[],
   calls: Events<{ readonly id: string }>,
   receipts: Events<{ readonly id: string; readonly answer: Receipt }>,
-): Unnamed =>
+): InvariantSpec =>
   always(
     "Each acknowledged order gets its own receipt. A database never reuses a number, numbers orders in real-time order, and counts only orders that were sent.",
     ({ on, check }) => {

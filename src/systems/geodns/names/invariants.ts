@@ -2,7 +2,7 @@
  * What must hold of a name server: it names no region that it was told is dead, gives up none that answers, does not flap, and gives
  * a region that returns its users back bit by bit.
  */
-import { type At, always, Course, facts, starts } from "#kit"
+import { type At, always, Evidence, facts, starts } from "#kit"
 import { parametersOf } from "../design.ts"
 import { regionsOf } from "../places.ts"
 import { Marked, Named, Published } from "../protocol.ts"
@@ -54,11 +54,12 @@ export const nameInvariants = {
     "A name server changes a region's health status at most once in each detection period.",
     ({ on, check, parameters }) => {
       const { hold } = detection(parametersOf(parameters))
-      const changes = new Map<string, Map<string, Course<string>>>()
+      const changes = new Map<string, Map<string, Evidence<string>>>()
       const latest = new Map<string, At>()
       on(starts, (_, { node }) => void changes.set(node, new Map()))
       on(facts(Marked), ({ region, as }, at) => {
-        const course = changes.get(at.node)?.get(region) ?? new Course((as, node) => `${node} marks ${region} as ${as}`)
+        const course =
+          changes.get(at.node)?.get(region) ?? new Evidence((as, node) => `${node} marks ${region} as ${as}`)
         const before = changes.get(at.node)?.has(region) ? latest.get(`${at.node} ${region}`) : undefined
         course.add(as, at)
         latest.set(`${at.node} ${region}`, at)

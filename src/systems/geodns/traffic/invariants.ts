@@ -7,7 +7,7 @@ import {
   type At,
   always,
   answers,
-  Course,
+  Evidence,
   eventually,
   everything,
   facts,
@@ -150,13 +150,13 @@ export const trafficInvariants = {
     "A region accepts as many requests as it can serve in time, and rejects only the excess.",
     ({ on, check, parameters }) => {
       const size = parametersOf(parameters)
-      const courses = new Map<string, Course<number>>()
+      const courses = new Map<string, Evidence<number>>()
       /** The earliest time at which each region can finish the requests that it has accepted. */
       const busyUntil = new Map<string, number>()
       on(starts, (_, { node }) => void busyUntil.delete(node))
       on(facts(Admission), ({ pages, user }, at) => {
         const { most, takes } = capacityAt(at.node, size)
-        const course = courses.get(at.node) ?? new Course((many, node) => `${many} requests wait at ${node}`)
+        const course = courses.get(at.node) ?? new Evidence((many, node) => `${many} requests wait at ${node}`)
         courses.set(at.node, course)
         course.add(pages, at)
         const isTurnedAway = user === "turned away"

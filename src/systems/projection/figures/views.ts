@@ -1,5 +1,5 @@
 /** How far views were behind: a lag is a backlog over the events that a view takes in meanwhile. */
-import { type Figure, millis, spread } from "#kit"
+import { type Figure, latencyPercentiles, millis } from "#kit"
 import type { Fact } from "../facts.ts"
 
 class Lag {
@@ -54,7 +54,7 @@ export class Lags {
     return [...this.#views]
       .filter(([, { lags }]) => lags.length > 0)
       .flatMap(([view, { lags, most, throughput }]) => [
-        ...spread(
+        ...latencyPercentiles(
           `${view}: lag`,
           lags.map((lag) => lag * 1000),
         ),

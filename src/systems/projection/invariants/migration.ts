@@ -1,5 +1,5 @@
 /** What must hold of a table that gets a new shape while it is used. */
-import { type At, always, calls, eventually, facts, returns, sometimes, type Unnamed, undisturbed } from "#kit"
+import { type At, always, calls, eventually, facts, type InvariantSpec, returns, sometimes, undisturbed } from "#kit"
 import { parameters as usual } from "../design.ts"
 import { did, Looked, opened, Stepped, Wrote } from "../facts.ts"
 import { lastRelease } from "../migration/plan.ts"
@@ -12,7 +12,7 @@ const format = ({ euros, cents }: Order): string => `${euros ?? "nothing"} euros
 const patience = 400
 
 /** Whoever is meant is shown what was written last. */
-const showsTheLatest = (description: string, whoIs: (release: number) => string | undefined): Unnamed =>
+const showsTheLatest = (description: string, whoIs: (release: number) => string | undefined): InvariantSpec =>
   always(description, ({ on, check }) => {
     const written = new Map<number, { readonly euros: number; readonly at: At }>()
     /** The last step of the migration. */

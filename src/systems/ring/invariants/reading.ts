@@ -1,6 +1,6 @@
 /** What must hold of what clients read: of one key, of many, and while rows come to have a new format. */
 import { isBefore, type Outcome, type Version } from "#consistency"
-import { type At, always, answers, calls, facts, returns, type Unnamed, undisturbed, type Watch } from "#kit"
+import { type At, always, answers, calls, facts, type InvariantSpec, returns, undisturbed, type Watch } from "#kit"
 import { limit, opening } from "../account.ts"
 import { timing } from "../design.ts"
 import { Holds, Migrated, Published, Served } from "../facts.ts"
@@ -15,7 +15,7 @@ interface Begun {
 }
 
 /** Nobody may read less of a key than somebody was told before the read began. */
-const nothingIsTakenBack = (description: string, told: typeof acknowledged, how: string): Unnamed =>
+const nothingIsTakenBack = (description: string, told: typeof acknowledged, how: string): InvariantSpec =>
   always(description, ({ on, check }) => {
     const newest = new Map<string, Newest>()
     /** When each read began, and what had been told by then. */
