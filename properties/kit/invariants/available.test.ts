@@ -33,6 +33,11 @@ describe("available", () => {
     expect(verdict(false, undefined, { mayFail: ({ call }) => !call.key })).toBe("unknown")
   })
 
+  it("does not check a call that begins while the nodes start", () => {
+    expect(verdict(false, undefined, { startup: "600 millis" })).toBe("unknown")
+    expect(verdict(false, undefined, { startup: "400 millis" })).toBe("violated")
+  })
+
   it("does not check a call that a fault overlaps", () => {
     expect(verdict(false, "crash:server@400+300", { recovery: 0 })).toBe("unknown")
     expect(verdict(false, "crash:server@500100us+10", { recovery: 0 })).toBe("unknown")

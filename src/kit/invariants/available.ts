@@ -10,6 +10,8 @@ import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 export interface AvailableOptions<R extends Rpc.Any> {
   /** How long the system may take to recover from a fault. Without it, only the calls before the first fault are checked. */
   readonly recovery?: Duration.Input
+  /** How long the nodes may take to start. Calls that begin earlier are not checked. The default is 0. */
+  readonly startup?: Duration.Input
   /** Whether a call may fail although nothing is wrong, for example because it withdraws more than an account has. */
   readonly mayFail?: (operation: Ended<R>, context: Pick<Watch, "design" | "parameters">) => boolean
 }
@@ -24,18 +26,18 @@ export interface AvailableOptions<R extends Rpc.Any> {
 export const available = <R extends Rpc.Any>(
   description: string,
   group: RpcGroup.RpcGroup<R>,
-  { recovery = Duration.infinity, mayFail = () => false }: AvailableOptions<R> = {},
+  { recovery = Duration.infinity, startup = 0, mayFail = () => false }: AvailableOptions<R> = {},
 ): InvariantSpec =>
   always(description, ({ on, check, design, parameters }) => {
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()
-    let recoveredAt = 0
+    let recoveredAt = Duration.toMillis(startup)
     /** The calls in progress that began in a healthy system, and that no fault has overlapped since. */
     const undisturbed = new Map<string, At>()
     on(everything(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
       if (kind === Kind.heal) inForce.delete(n)
       else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
-      recoveredAt = time + recoveryMillis
+      recoveredAt = Math.max(recoveredAt, time + recoveryMillis)
       undisturbed.clear()
     })
     on(calls(group), ({ id }, at) => {

@@ -4,9 +4,11 @@ import { Site } from "./protocol.ts"
 
 export const availability = {
   available: available(
-    "Without faults, every call succeeds, unless a region sheds load or must wait for the user's own changes.",
+    "Without faults, every call after the first 50 ms succeeds, unless a region sheds load or must wait for the user's own changes.",
     Site,
     {
+      // A region drops requests until it has opened its files.
+      startup: "50 millis",
       mayFail: ({ call, outcome }, { design: { address, merge, policy } }) => {
         if (outcome._tag !== "refused") return false
         // Routers have no route until the first announcement arrives.
