@@ -1,5 +1,6 @@
 /** A web server with a worker pool and a connection pool, and its database. */
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import { client, crowd, enter, leave, monotonicClock, record, serve, stations } from "#kit"
 import { Processor } from "#world"
 import { openOrders } from "./orders.ts"
@@ -27,7 +28,9 @@ export const database = serve(
   Database,
   Effect.gen(function* () {
     const processor = yield* Processor
-    const insert = yield* openOrders("db")
+    // The table opens in the background, so that the start of the database does not delay the load.
+    const orders = yield* Effect.forkScoped(openOrders("db"))
+    const insert = (order: string) => Effect.flatMap(Fiber.join(orders), (store) => store(order))
     let atWork = 0
     // Connections share the cores. Each connection beyond the number of cores slows all queries by a further 0.25 %.
     processor.usage.push(() => Math.min(1, atWork / cores))
