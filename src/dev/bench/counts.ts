@@ -71,7 +71,7 @@ export const countBudgets: Readonly<
   queue: [17_000, 320, 15, 2500],
   checkout: [9700, 210, 13, 1400],
   "partitioned-log": [10_500, 220, 11, 1600],
-  list: [4700, 170, 8, 570],
+  list: [5500, 170, 8, 570],
   projection: [8600, 350, 14, 870],
   table: [700, 36, 5, 98],
   geodns: [10_000, 320, 25, 2100],

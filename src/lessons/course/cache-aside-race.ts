@@ -42,7 +42,7 @@ export const cacheAsideRace: Lesson = {
       const player = orders.indexOf(order)
       if (player < 0) return { value: 0, says: "Nobody stores what they have not read, or deletes before they write." }
       const { violation } = invariantOf(result, "no-stale-entry-remains")
-      const isOld = violation?.because.includes(`score/${player},`) === true
+      const isOld = violation?.because.includes(`score/${player} =`) === true
       return { value: isOld ? 1 : 0, says: isOld ? "The old row stays in the cache." : "The cache has nothing old." }
     },
     par: "acdb",

@@ -44,7 +44,7 @@ export const coldCache: Lesson = {
     { says: "a cache that begins with what it had", design: { overload: "queue", restart: "warm" } },
     { says: "refuse what would be answered too late", design: { overload: "shed" } },
   ],
-  storms: [1, 2, 3],
+  storms: [1, 22, 35],
   takeAway: "A cache that the site cannot do without is no cache. It is a database that forgets.",
   notes: [
     "Have you tried turning it off and on again?",

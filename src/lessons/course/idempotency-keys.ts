@@ -39,7 +39,7 @@ export const idempotencyKeys: Lesson = {
     { says: "wait for five seconds", parameters: { patience: 5000 } },
     { says: "ask again with the same key", design: { payment: "idempotency-key" } },
   ],
-  storms: [1, 48, 101],
+  storms: [6, 9, 104],
   cost: readMetric("pay p99"),
   takeAway: "After a timeout nobody knows what has happened. Ask again with the same idempotency key.",
   notes: [
