@@ -4,26 +4,26 @@ import type { Counterexamples } from "#kit"
 export const counterexamples: Counterexamples = {
   "analytics=always": {
     available:
-      "sg1.i1bSLdNN9nbJc3UOLldAzm2JZYmZOdCsVp6aBA8nIyNTAwMFQxChW1iQXKyko5RvamKeVAoKKRPkQEkqrVQCWaako1ScWlSWWqSQkqRQWpxaVAyK6Zx8UFo1NdNRSsxLzKksyUwuVrKytAAnVISAUmJOeWJlsVJtLAAk4kJ",
+      "sg1.jZPLCsIwEEV_ZZh1A22TPnQn6kJ87BRBRJIYaCH2kdjWLvrvEhWpO2EYGGY1Z849IWmJXC8fkoQMxmnjLc_1J2qdEl9OIbUQWgiiAEhYZxFEaQokCISVQNpMsxe2y3aWsN1EFKvDvN5krNsvjg4lA0nBdVdjgkZVpXEOV9y4_1Lm4S3XOrc4jWlCR-eI5u3z_-PZQ_TQKtMqA1cBjVXGOt14wXV_z6XTx_c91KULUBQPvzvkuuO9xeH8BAKfPt",
   },
   "pool=no-timeout": {
     "recovers-after-faults":
-      "sg1.TZM9C8IwFEX_SnirCdiG2NJNR2cXKQ5J-yLF2Cf5Ev31khaKcOc73HNuD_R9XE7mfFXHO_t_m8eBMvogtI3ohdXJxQAc3mi2zepatpJVsi0Yl_Rb-WhW5fe7qlEKOAT0GT0bDUsBfSi0HRVfleKgZ-0-cRoCdM2yzYvIQQcziTg9kVJclbVVSvkAtx8WkEz",
+      "sg1.TZPBCsIwEER_JezVFGxDbOlN_0D0IsVD0m6hGLuym1T066UtFGHOc5j3pgH6Pq6nC5_97aj-38bY0oQsmesjcta7FKKAhjf6bbOiMJVRualmjEuarbzzq_L7XV5aCxoEeUJWnVdJkGWmHWj21VoNbnThE4dWoC6XbV5EAWoYKYvDEynFVdk-T2k6wP0HVrMU",
   },
   "reports=shared": {
     available:
-      "sg1.XZOxCgJBDER_JaTeIsspgt39goWNWOTuoi6s3pLoiYX_LtkTUQPThsybyQ5bnwNvdNvC97fxxCm_X-0u3YdTQysicMVZGLDECLpwYH3zR6bwUfDHSBnVu1pYPcclUcBzyjl5hERU78OAJjqJwtDBzUTNy8EXzo9r6q0yyKOXPVaj81bDNdqJVQZ87l8K0l8",
+      "sg1.XZMxC8JADIX_ypH5hhy1CG4dXXUUh1wb9OC0R6KVDv53yVVEDbw15H3v5QCdzT7G7a5z399GE6X8frUHxw-nBteIzhQWgYcSgpOVAeubPzKFTgw_Rsoo1tVCYjm2iB4uKedkESJivQ88KMvE4obo7sqiVg66Up5vqdfKII9W9lCNLlsVNqBnEh7geXwB0AIz",
   },
   "retry=backoff": {
     "recovers-after-faults":
-      "sg1.jVRdS8MwFP0rl7y6QPPRtH13KlhwwiY6kZG2qavL7Lxt103wv0s6XfswcZCH3IRzuR_nnGdy1Y6fJpeL6GY6g6Ha0KTl1mBFdV4bpLlubF2REWlNcpwZ97tZyUgB3a1UADSpDQfK9KdqgCkFdN-2GigPdlkGlBUiXAJlyuoEKGtUtQYWhAoo4-3aAVPRKOAykt3w4zkGM40YlFGNt_Fk0qLQ09muprGcJnbe3l-_LpvP_fzD8x_e7uJHXi64HW9-lia7wyEV0Ifs9_FwEcM1Js1BKadDNJsSncw2GjsKsmBE1oW1heOpkux8qJCyhzLmib-h_xXhiT4Tl1ydD-W-30N9waOzizgVHllVGdwaHFifCrwLP3RyOnxBlkBTGayc4G3pLCv0RkS_a7uvi9QV03WBpsa9S6_TVZnn5GtgfySPPMwy8vINhrae",
+      "sg1.jVRda8IwFP0rl7zOQPPRtH0W3cMKc6AyHWOkbaqddXW3rVVh_32kbrYPjgl5yE04l_txznkh42a0mAwXw_F8BX21oYmLvcGS6rQySFNd51VJBqQx0WVm3G1nJQMF9LBRHtCoMhwo0ydVA1MK6LFpNFDuHZIEKMuEvwbKVK4joKxW5RaY5yugjDdbC4xFrYDLQLbDD5fozTSiVwQVPoSTSYNCT2eHioZyGuXL5ul-ta5Px-Wn487fH8NnXrzxfLT7WZpsD4dYQBey38fzRfTXGNVnpVwP0ewKtDLbaWwpyLwB2WZ5nlmeKsluhwopOyhjjvgb-l8RjugyccnV7VDuuh3UFTy4uYhr4YVVpcG9wZ71Kc-5c30rp_MXJBHUpcHSCj4vrGX5zoDoD50fqyy2xbRdoKnwaNPreFOkKfnq2R9JAweThLx-AwUsrG",
   },
   "retry=circuit-breaker": {
     "retries-stay-within-budget":
-      "sg1.TVPLCsIwEPyVsFcT2FRKoSDo0bMXsfTQNItGRWU3sfbgv8t6EIe5zzCPDjaK_XnnD1vz_zamzInESR5mN6V8SjcXSjySDm2i8AuuWjaIxjeIYOHLrreg33Djo7QxrDy-1rioBCwI8ZPYxGCKEItWfr3raOtaDavoDC2MiceSsgtMw4UY3v0HcvF-",
+      "sg1.TVPLCsIwEPyVsFcT2FZKpSDoL3gtPTTJokGtspvY9uC_y3oQh7nPMI8ejorTfdlNaP7fxpQ5kTjJ4-rmlC9pcr7EM-nQZvK_4Opti2iqFhEsfNkPFvQbLjxLF_2-wuWAm1rAghC_iE30pgixaOW3h462adSwiq7QQUgcSsrOM41XYngPHwK50t",
   },
   "retry=immediate": {
     "recovers-after-faults":
-      "sg1.TZPBCoMwDIZfpeS6CmWzm_M8d95VZIdqUyhUhaQqvr1UQYTcAj_k-7808F2q-vdRVR1ycf02wm6ckTgzLiJlzkwhMkhYsD2Z3XViBRL2ac5gRpqRLvY_X-qmi0T0WAnbiomROHUexmRtoSWYwYQ1-o6hzB_pAMJIK5Tg-x6tNxEPcd1bkbXw3wABRN2",
+      "sg1.TZPBCoMwDIZfpeS6CrLZzXkVd_C065AdaptCoSokVfHtRyeIkFvgh3z_lw5ea_N512NLjRHnbyM004LEmXYRKXN6DpFBwor9weyqEiuQ8J_uCGakBelk__2RX1SZiO4rYXsxMxKnzsOUrC2VBD3qsEVvGKrilg4gjLRBBX4Y0HodcRfXPXOyFr4_U0t-",
   },
 }
