@@ -40,6 +40,15 @@ export const available = <R extends Rpc.Any>(
       recoveredAt = Math.max(recoveredAt, time + recoveryMillis)
       undisturbed.clear()
     })
+    // When the faults stop, the nodes outside the input's core go down permanently. The trace has no fault entry for that.
+    let haveFaultsStopped = false
+    on(everything(Kind.calm, Kind.crash), ({ kind }) => {
+      if (kind === Kind.calm) haveFaultsStopped = true
+      else if (haveFaultsStopped) {
+        recoveredAt = Number.POSITIVE_INFINITY
+        undisturbed.clear()
+      }
+    })
     on(calls(group), ({ id }, at) => {
       if (inForce.size === 0 && at.time >= recoveredAt) undisturbed.set(id, at)
     })
