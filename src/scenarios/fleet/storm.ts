@@ -19,5 +19,6 @@ export const fleetStorm = defineScenario({
     calmAt: 3 * minute,
     until: 9 * minute,
   },
-  storm: { millis: 3 * minute, settleMillis: 6 * minute, operations: 8, faults: 10, parameters: ["least"] },
+  // Two rollouts in a row to 5 servers take about 8 minutes.
+  storm: { millis: 3 * minute, settleMillis: 12 * minute, operations: 8, faults: 10, parameters: ["least"] },
 })
