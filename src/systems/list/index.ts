@@ -36,7 +36,10 @@ import {
   memory,
   merge,
   pile,
+  requests,
+  responses,
   serve,
+  starts,
 } from "#kit"
 import { counterexamples } from "./counterexamples.ts"
 import { Command, changes, type Lists, run, Values } from "./lists.ts"
@@ -159,6 +162,40 @@ const readsReturnPushedEvents = always(
   },
 )
 
+const movesReturnTheOldestEvent = always(
+  "RPOPLPUSH returns the event that it moves, which is the oldest one of its source list.",
+  ({ on, check }) => {
+    const lists: Lists = new Map()
+    // The server responds as soon as it has logged a command. Responses that it sends at the same time may be in any order.
+    let unreturned: { readonly event: string; readonly at: At }[] = []
+    // A command that the server recovers from its log gets no response.
+    let isServing = false
+    on(appended(Commands), (command, at) => {
+      const overdue = unreturned.find((move) => move.at.time < at.time)
+      check(overdue === undefined, () => `RPOPLPUSH moved ${overdue?.event}, but did not return it`, overdue?.at ?? at)
+      const event = command._tag === "RPOPLPUSH" ? lists.get(command.key)?.at(-1) : undefined
+      if (event !== undefined && isServing) unreturned.push({ event, at })
+      run(lists, command)
+    })
+    on(starts, (_, { node }) => {
+      if (node !== "list") return
+      unreturned = []
+      isServing = false
+    })
+    on(requests(List, "run"), () => {
+      isServing = true
+    })
+    on(responses(List, "run"), (responded) => {
+      if (!responded.isOk || responded.request._tag !== "RPOPLPUSH") return
+      for (const event of responded.response) {
+        const nth = unreturned.findIndex((move) => move.event === event)
+        check(nth >= 0, () => `RPOPLPUSH returns ${event} to ${responded.from}, but it has not moved that event`)
+        unreturned = unreturned.filter((_, other) => other !== nth)
+      }
+    })
+  },
+)
+
 export const list = defineSystem({
   name: "list",
   description: "A Redis-style list buffers events, and periodic jobs flush them to a database table.",
@@ -269,6 +306,7 @@ export const list = defineSystem({
       },
     ),
     "reads-return-pushed-events": readsReturnPushedEvents,
+    "moves-return-the-oldest-event": movesReturnTheOldestEvent,
     available: available("Without faults, every push and read succeeds.", Buffer),
     "the-list-drains": eventually("After faults stop, all lists become empty.", those("pushed"), ({ on }) => {
       // A push that arrives twice can put an event back after it has left.

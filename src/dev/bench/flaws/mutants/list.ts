@@ -48,4 +48,12 @@ export const mutants: readonly Mutant[] = [
     original: "Effect.succeed([...all])",
     mutated: "Effect.never",
   },
+  {
+    description: "RPOPLPUSH moves an event but returns nothing",
+    kind: "blatant",
+    violates: "moves-return-the-oldest-event",
+    file: "systems/list/lists.ts",
+    original: "answer: oldest,",
+    mutated: "answer: [],",
+  },
 ]
