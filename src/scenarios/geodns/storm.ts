@@ -24,7 +24,7 @@ export const geodnsStorm = defineStory(
         overstay: 50,
         negative: 4000,
         warm: 800,
-        documents: 1,
+        documents: 2,
         orders: 1,
         election: 250,
         rpo: 200,

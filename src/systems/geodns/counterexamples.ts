@@ -3,8 +3,6 @@ import type { Counterexamples } from "#kit"
 
 export const counterexamples: Counterexamples = {
   "address=static-anycast": {
-    available:
-      "sg1.TVPRisJADPyVkOcu1BYFfTvw-X7gOCRuc1bc25TNrtUH_11SK_YhzDBLYDLL_KC_lIMO--_h9gXLttGVzmGu2hzbO6rtuq7BpsYKZXPaNKb6dpmI7ymebHfsKeMONVMuar-d--kEDZInUmInuPujoGzWsMKiztoHRd3ImoHLCyP9s3K6cloteAOJVcKkvtlHa2FIcrS3FzYzthB5dHdJFwiizswGVggSO4lY1daXrkusOps_e0fx7kkzPn6fmpAZ",
     "traffic-follows-the-policy":
       "sg1.TZPBCoMwEER_ZcnZhUZv_YRCL4X2Ih7SuFppzEo2Kh767yVWqbAwj9nbMFOq6do-Lj3dan2H49piME3TWWzYOZ4F44twYNfZ1K0txz07rQVyUZlar6xWGAXThoBGnEkieNOTUJgo6APnEEjYre5Of6-AIfAz_X6ab1qApxkXDm9wLGh8S44EHPuavcpOqe11HUhEnZVEEzuLxi_WSFSf6gsML8c",
   },
@@ -14,7 +12,7 @@ export const counterexamples: Counterexamples = {
   },
   "empty=nxdomain": {
     available:
-      "sg1.TZNPC8IwDMW_Ssh5g_mHgbvp3asX8dC56IZdMprWbYjfXTon7lBeSGl5-YV3xmG4NseuPOSnPSzTZp6msXPUZmw_VLtVlkE8GSYoecj7PGLaLolca8P3-Lavjcci7uPWTJ-xr6cZ1IqfoASuBIubsUrRGyYYNI3xg6BpT-qBwlfZtKTknuRWi3oNjlTs1P1V_94GOidlvPvqetYNMPXpKO4BVjSNbi0pWOFKGJMseSG1nR-xQB4qaU3D-L58AA-NI5",
+      "sg1.TVNBCsJADPxKyLmFWrVg_-DBkwfxsLapLW4T2ezaivh32VqxhzBDQkIyYU44jlW3l2Pe1AdYus08TGdnq82y_aTarbIMYmwLTFCKUAyRVJulJFVr-Bqbh9Z4LONDmm6axr6djlArflIlcC1YNsYqxeUwwaBp9B8ETQdSDxS-yKYnJfcgt1rwHByp2Cn7Y__cGu5OLrH2xXzGNTAN6VPcDaxoGre1pGCFa2FMsuSF1N_9E0vksZbedIzv8wcQMi2",
   },
   "health=none": {
     "traffic-follows-the-policy":

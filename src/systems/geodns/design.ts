@@ -4,6 +4,7 @@ import type { Designs, NodeContext, Parameter } from "#kit"
 
 const withoutHealth = "Without health checks, a region is never marked as down or as recovered."
 const withoutNameServers = {
+  "resolvers-return-dns-records": "With anycast, clients send no DNS queries.",
   "dead-regions-are-not-named": "With anycast, routers choose the region, and DNS does not.",
   "returning-regions-are-eased-in": "An anycast route moves all users of a city together, so it has no slow start.",
 }

@@ -14,6 +14,7 @@ import {
   faults,
   merge,
   requests,
+  responses,
   starts,
   type Watch,
 } from "#kit"
@@ -24,7 +25,7 @@ import { type Seen, silent } from "../names/health.ts"
 import { cityOf, type Policy, rank } from "../names/policy.ts"
 import { reports } from "../names/probe-history.ts"
 import { distanceOf, plain, regionsOf } from "../places.ts"
-import { Admission, Arrived, Documents, Orders, Published, Site, Visited } from "../protocol.ts"
+import { Admission, Arrived, Documents, NameServer, Orders, Published, Resolver, Site, Visited } from "../protocol.ts"
 import { capacityOf } from "./admission.ts"
 import { FaultHistory } from "./fault-history.ts"
 
@@ -171,6 +172,27 @@ export const trafficInvariants = {
         }))
       })
       checkRejections(on, size, check)
+    },
+  ),
+  "resolvers-return-dns-records": always(
+    "A resolver returns only a record that a name server has sent to it.",
+    ({ on, check, design }) => {
+      const received = new Set<string>()
+      // Without the client's subnet in the query, a resolver has one record for all of its clients.
+      const keyOf = (resolver: string, subnet: string, region: string) =>
+        `${resolver} ${design.locate === "client" ? subnet : ""} ${region}`
+      on(responses(NameServer, "query"), (query) => {
+        if (query.isOk) received.add(keyOf(query.from, query.request.subnet, query.response.region))
+      })
+      on(responses(Resolver, "resolve"), (lookup, { node }) => {
+        // A TTL of 0 means that the lookup failed.
+        if (!lookup.isOk || lookup.response.ttl === 0) return
+        const { region } = lookup.response
+        check(
+          received.has(keyOf(node, lookup.request.subnet, region)),
+          () => `${node} returns region "${region}" for ${lookup.request.subnet}, which no name server has sent to it`,
+        )
+      })
     },
   ),
   "responses-name-their-region": always(

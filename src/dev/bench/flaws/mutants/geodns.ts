@@ -155,4 +155,19 @@ export const mutants: readonly Mutant[] = [
     original: "now - state.since < this.#hold",
     mutated: "true",
   },
+  {
+    description: "a resolver returns no region from its cache",
+    kind: "blatant",
+    violates: "resolvers-return-dns-records",
+    file: "systems/geodns/names/resolver.ts",
+    original: "region: known.region,",
+    mutated: 'region: "",',
+  },
+  {
+    description: "a client always reads the first document",
+    kind: "blatant",
+    file: "systems/geodns/client.ts",
+    original: "{nth}`, seen: made })",
+    mutated: "{0}`, seen: made })",
+  },
 ]
