@@ -192,9 +192,9 @@ describe("shake on a coin", () => {
     const piece = (from: number, to: number): Chunk => ({ from, to, swept: sweep(scenario, { seed: 1 }, from, to) })
     const sum = new Aggregate({}, 0, 30)
     for (const each of [piece(0, 10), piece(20, 30)]) sum.add(each)
-    expect(sum).toMatchObject({ isWhole: false, next: 10, swept: { tally: { runs: 20 } } })
+    expect(sum).toMatchObject({ isComplete: false, next: 10, swept: { tally: { runs: 20 } } })
     sum.add(lostRun(10, "it is gone"))
-    expect(sum).toMatchObject({ isWhole: true, swept: { tally: { runs: 10 }, findings: [{ run: 10, hung: true }] } })
+    expect(sum).toMatchObject({ isComplete: true, swept: { tally: { runs: 10 }, findings: [{ run: 10, hung: true }] } })
   })
 
   it("continues with keepGoing, and runs the corpus first", () => {
