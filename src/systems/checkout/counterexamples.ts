@@ -3,14 +3,10 @@ import type { Counterexamples } from "#kit"
 
 export const counterexamples: Counterexamples = {
   "outbox=enqueue-then-write": {
-    available:
-      "sg1.i1bK9TE1805z0q0MK1dAzm2JZYmZOdCslpyRmpydX1oCDywjM0NDSwUwNjBQ0lHKt6y0SDMGhxVysIBzopKOUkpqMijzFitZKRVnZBYogZygpKOUZKSQZKyQkqRQnJFfoFBuqFBuBEoDiPgG-SG_tCQpv0LJSik1DxyRuiUZqXm6EC_VxgIANizq",
     "row-and-event-agree":
       "sg1.bZPBCsIwEER_ZdlzA03EHvoBXqqXggcRkaZdmyImoU2NCP67bATtwcOelh2GtzNHvG3XRbWvq3rYwbJto4uisZ2gO9kgmn4klmgNtVc3hy82VUglIU2eg8xVonbwz8059he-YHRLVqmemGFHLTd6whJxYfbPejKDR7aNGWoFegWdhsk4D1FCVJybX0ZYys1BuweWSDY9XwRDVnwwvE5vA37N",
   },
   "outbox=write-then-enqueue": {
-    available:
-      "sg1.i1bK9TE1804xKPTStVBAzm2JZYmZOdCslpyRmpydX1oCDywjM0NzAwUwNrFU0lHKNy7NzAU5EDVYwDlRSUcpJTUZlHmLlayUlEDWK-koJRkpJBkrpCQpFGfkFyiUGyqUG4HiHxG_IPfnl5Yk5VfAfKBbkpGap5uaB45PpdpYAAam8S",
     "orders-settle":
       "sg1.TZNBC8IwDIX_Sgh4soWk22WCwx79A17ES7tCUVwH7Zwg_ndpQN01gffIy_vOaK21x_t4fZxaWNMmFGWdQymCm4_B39JcfoGZjonAtETARKgwsYS1zkVEUOEQfKU34w6x-v9x9Ub3OaZpz0SbA20bIlUrVme6d7Vgnag7BmfANTA4qEtYGBaDitQL01xcen4v1SWGUYdR_o7vywct6NP",
   },
