@@ -2,19 +2,37 @@ import { globSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { defaultExclude, defineConfig } from "vitest/config"
+import { BaseSequencer, type TestSpecification } from "vitest/node"
 
-/** The files that contain only slow tests. Vitest would import them just to skip their tests, so the fast tier excludes them. */
-const slowFiles = (): string[] =>
+const testFiles = (matches: (source: string) => boolean): string[] =>
   globSync("**/*.test.ts", { cwd: import.meta.dirname }).filter((file) =>
-    readFileSync(join(import.meta.dirname, file), "utf8").startsWith("// @module-tag slow"),
+    matches(readFileSync(join(import.meta.dirname, file), "utf8")),
   )
+
+/** The files that have no test of the selected tier. Vitest would import them just to skip their tests. */
+const filesOfOtherTier = (): string[] => {
+  if (!process.argv.includes("--tagsFilter")) return []
+  if (process.argv.includes("!slow")) return testFiles((source) => source.startsWith("// @module-tag slow"))
+  return process.argv.includes("slow") ? testFiles((source) => !source.includes("slow")) : []
+}
+
+/** Small files that take long. Vitest would start them last, and the other workers would be idle while they finish. */
+const startFirst = /\/(fingerprints|lessons\/proofs|dev\/mutants|package\/install)\.test\.ts$/
+
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => (startFirst.test(moduleId) ? 0 : 1)
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b))
+  }
+}
 
 export default defineConfig({
   root: import.meta.dirname,
   ssr: { resolve: { conditions: ["snowglobe-source"] } }, // subpath imports resolve to src, here and in worker threads
   test: {
     include: ["**/*.test.{ts,tsx}", "../demos/*.test.ts", "../demos/{tutorial/final,property-based}/*.test.ts"],
-    exclude: [...defaultExclude, ...(process.argv.includes("!slow") ? slowFiles() : [])],
+    exclude: [...defaultExclude, ...filesOfOtherTier()],
+    sequence: { sequencer: LongestFirst },
     tags: [{ name: "slow", description: "Runs in `npm run test:slow`, and not in `npm test`." }],
     globalSetup: "build.ts",
     setupFiles: "setup.ts",
