@@ -268,7 +268,7 @@ const outcomeOf = <Input>(term: Term<Input>, operation: Operation, dialect: Dial
       return value === true ? done : { _tag: "ok", value }
     }
     default:
-      return { _tag: "unknown", reason: reasonOf(completed, "nobody knows how it ended") }
+      return { _tag: "unknown", reason: reasonOf(completed, "its outcome is unknown") }
   }
 }
 

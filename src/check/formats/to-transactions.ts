@@ -110,7 +110,7 @@ const historyIn =
       if (completed === undefined) return record({ _tag: "unknown", reason: "it never returned" })
       if (completed.type === "fail") return record({ _tag: "refused", reason: reasonOf(completed, "it was aborted") })
       if (completed.type !== "ok") {
-        return record({ _tag: "unknown", reason: reasonOf(completed, "nobody knows how it ended") })
+        return record({ _tag: "unknown", reason: reasonOf(completed, "its outcome is unknown") })
       }
       const value = transactionOf(vocabulary, completed, true, dialect)
       const isSame =
@@ -186,6 +186,6 @@ export const logHistory = (operations: Operations, dialect: Dialect): History<Lo
       const value = isAround ? true : messagesOf(completed, true, dialect)
       return { ...record, outcome: { _tag: "ok", value } }
     }
-    const reason = completed === undefined ? "it never returned" : reasonOf(completed, "nobody knows how it ended")
+    const reason = completed === undefined ? "it never returned" : reasonOf(completed, "its outcome is unknown")
     return { ...record, outcome: { _tag: completed?.type === "fail" ? "refused" : "unknown", reason } }
   })

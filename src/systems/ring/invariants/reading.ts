@@ -8,24 +8,24 @@ import { isPlain } from "../keys.ts"
 import { type Pages, Store } from "../protocol.ts"
 import { acknowledged, format, learn, type Newest, readCalls, seen } from "./newest.ts"
 
-/** When a client asked, and what had been told by then. */
+/** The start of a read, and the newest versions that clients had received by then. */
 interface Begun {
   readonly at: At
   readonly known: ReadonlyMap<string, Newest>
 }
 
-/** Nobody may read less of a key than somebody was told before the read began. */
-const nothingIsTakenBack = (description: string, told: typeof acknowledged, how: string): InvariantSpec =>
+/** A read returns at least the newest of the `versions` of its key that any client had received before the read began. */
+const readsAreAtLeast = (description: string, versions: typeof acknowledged, how: string): InvariantSpec =>
   always(description, ({ on, check }) => {
     const newest = new Map<string, Newest>()
-    /** When each read began, and what had been told by then. */
+    /** The reads in progress, by operation id. */
     const begun = new Map<string, Begun>()
     let snapshot: ReadonlyMap<string, Newest> | undefined
     on(calls(Store, ...readCalls), ({ id }, at) => {
       snapshot ??= new Map(newest)
       begun.set(id, { at, known: snapshot })
     })
-    on(told, ({ id, key, version }, at) => {
+    on(versions, ({ id, key, version }, at) => {
       if (learn(newest, key, { version, id, at })) snapshot = undefined
     })
     on(seen, ({ id, key, version }, at) => {
@@ -165,12 +165,12 @@ export const reading = {
       })
     },
   ),
-  "acknowledged-writes-are-read": nothingIsTakenBack(
+  "acknowledged-writes-are-read": readsAreAtLeast(
     "A read returns the newest write of its key that was acknowledged before the read began, or a later write.",
     acknowledged,
     "wrote",
   ),
-  "reads-do-not-go-back": nothingIsTakenBack(
+  "reads-do-not-go-back": readsAreAtLeast(
     "After a read returns a version of a key, no later read by any client returns an older version.",
     seen,
     "read",
