@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { dirname, join, posix } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { scenarios } from "#scenarios"
-import { siteFiles } from "../../src/dev/tools/site/site.ts"
+import { siteFiles } from "../tools/site/site.ts"
 import { type Browser, chromium, openBrowser, type Page } from "./browser.ts"
 import { accessibilityViolations, expectFit, press, untilLessonShows, windows } from "./page-checks.ts"
 

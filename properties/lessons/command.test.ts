@@ -8,7 +8,7 @@ import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
 import { lessons } from "#lessons"
 import { invoke } from "../../src/cli/main.ts"
-import { openPty } from "../../src/dev/tools/pty.ts"
+import { openPty } from "../tools/pty.ts"
 
 const runCommand = async (...args: readonly string[]) => {
   const out: string[] = []

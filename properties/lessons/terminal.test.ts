@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
-import { openPty } from "../../src/dev/tools/pty.ts"
+import { openPty } from "../tools/pty.ts"
 import { isThorough } from "../thorough/scale.ts"
 
 const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))

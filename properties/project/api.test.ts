@@ -1,7 +1,7 @@
 /** The public API is small and documented, each thing has one name, and the main entry point loads only what a user's test needs. */
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
-import { publicModules } from "../../src/dev/tools/docs/api.ts"
+import { publicModules } from "../tools/docs/api.ts"
 
 const root = new URL("../..", import.meta.url)
 const modules = publicModules()

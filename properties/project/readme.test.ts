@@ -13,8 +13,8 @@ import { systems } from "#systems"
 import { faultKinds } from "#world"
 import { deposits } from "../../demos/deposits/system.ts"
 import { oneNode } from "../../demos/register.ts"
-import { publicModules } from "../../src/dev/tools/docs/api.ts"
-import { pages, pageUrl, read, regenerated } from "../../src/dev/tools/docs/sections.ts"
+import { publicModules } from "../tools/docs/api.ts"
+import { pages, pageUrl, read, regenerated } from "../tools/docs/sections.ts"
 import { runCli } from "../cli/run-cli.ts"
 
 const { scripts } = JSON.parse(read("package.json"))

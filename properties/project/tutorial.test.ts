@@ -7,8 +7,8 @@ import { holds } from "#testing"
 import { findAndShrink, survivesOneCrash } from "../../demos/property-based/properties.ts"
 import { stock } from "../../demos/property-based/stock.ts"
 import { invoices } from "../../demos/tutorial/final/invoices.ts"
-import { failureAfter, fix, pagesWithOutput, withOutput } from "../../src/dev/tools/docs/guide-output.ts"
-import { read } from "../../src/dev/tools/docs/sections.ts"
+import { failureAfter, fix, pagesWithOutput, withOutput } from "../tools/docs/guide-output.ts"
+import { read } from "../tools/docs/sections.ts"
 
 it.each(pagesWithOutput)("%s shows the output that `npm run readme` generates", async (page) => {
   expect(await withOutput(page)).toBe(read(page))

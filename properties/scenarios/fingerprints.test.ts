@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"
-import { fingerprintFile, scriptedFingerprint } from "../../src/dev/tools/fingerprints.ts"
+import { fingerprintFile, scriptedFingerprint } from "../tools/fingerprints.ts"
 
 const linesOf = (text: string): readonly string[] => text.trimEnd().split("\n")
 const committed = linesOf(readFileSync(fingerprintFile, "utf8"))
@@ -21,7 +21,7 @@ it.each(scenarios.filter(({ name }) => name.endsWith("/storm")))(
 it("a new process in another time zone and locale computes all fingerprints", { tags: "slow" }, () => {
   const printed = execFileSync(
     process.execPath,
-    ["--conditions=snowglobe-source", "--min-semi-space-size=32", "src/dev/tools/fingerprints.ts", "--print"],
+    ["--conditions=snowglobe-source", "--min-semi-space-size=32", "properties/tools/fingerprints.ts", "--print"],
     {
       cwd: new URL("../..", import.meta.url),
       encoding: "utf8",

@@ -7,7 +7,7 @@ import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
-import { mutants } from "../../src/dev/bench/flaws/mutants/index.ts"
+import { mutants } from "../tools/flaws/mutants.ts"
 import { isLong, isThorough, runs, sample } from "../thorough/scale.ts"
 import { withoutStacks } from "./play.ts"
 

@@ -6,7 +6,7 @@
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { expect, it } from "vitest"
-import { openPty } from "../../src/dev/tools/pty.ts"
+import { openPty } from "../tools/pty.ts"
 
 const bin = new URL("../../src/bin/snowglobe", import.meta.url).pathname
 const shown = "confirmed-orders-are-shown"

@@ -11,7 +11,7 @@ import {
   shrinkCases,
   shrinkSeed,
   smallStorm,
-} from "../../../src/dev/bench/shrinking/cases.ts"
+} from "../../tools/bench/shrinking/cases.ts"
 import { withoutStacks } from "../../systems/play.ts"
 import { isThorough, sample } from "../../thorough/scale.ts"
 

@@ -1,7 +1,7 @@
 /** Tests of colour detection, palette conversion, theme contrast and the encoding of style changes. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { paletteColour } from "../../../src/dev/tools/pty.ts"
+import { paletteColour } from "../../tools/pty.ts"
 import {
   ansiEncoder,
   type ColourLevel,

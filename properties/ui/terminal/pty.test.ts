@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { openPty, type Pty, type PtyOptions } from "../../../src/dev/tools/pty.ts"
+import { openPty, type Pty, type PtyOptions } from "../../tools/pty.ts"
 
 const fixture = fileURLToPath(new URL("fixture.ts", import.meta.url))
 

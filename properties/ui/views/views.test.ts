@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Card, View } from "#run"
-import { paletteColour } from "../../../src/dev/tools/pty.ts"
+import { paletteColour } from "../../tools/pty.ts"
 import { ansiEncoder, type ColourLevel, to256 } from "../../../src/ui/terminal/ansi.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { backgroundOf, colourOf, has, type Token, themes, tokenOf } from "../../../src/ui/terminal/theme.ts"

@@ -1,0 +1,34 @@
+/** The mutants of `npm run flaws` still apply to the sources, and `shake` reports each blatant one as a violation. */
+import { describe, expect, it } from "vitest"
+import { systems } from "#systems"
+import { blatantRuns, mutatedSource, search, searchFor } from "../tools/flaws/mutant.ts"
+import { mutants } from "../tools/flaws/mutants.ts"
+
+describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
+  const all = mutants[name] ?? []
+  const blatant = all.filter(({ kind }) => kind === "blatant")
+
+  it("apply to the sources, and include a blatant one", () => {
+    for (const mutant of all) {
+      expect(() => mutatedSource(mutant)).not.toThrow()
+      expect(mutant.mutated).not.toBe(mutant.original)
+      if (mutant.violates !== undefined) expect(invariants.map((each) => each.name)).toContain(mutant.violates)
+    }
+    expect(blatant).not.toEqual([])
+  })
+})
+
+// One test, because one child process for all mutants is several times faster than one for each system.
+it("every blatant mutant violates an invariant of its system", { tags: "slow", timeout: 600_000 }, async () => {
+  const blatant = systems.flatMap((system) =>
+    (mutants[system.name] ?? []).filter(({ kind }) => kind === "blatant").map((mutant) => ({ system, mutant })),
+  )
+  const results = await search(blatant.map(({ system, mutant }) => searchFor(system.name, mutant, 1, blatantRuns)))
+  const missed = blatant.flatMap(({ system, mutant }, nth) => {
+    const { found, error = "it survives" } = results[nth] ?? {}
+    // A crash of the mutated code (`no-defects`) would say nothing about the invariants.
+    const isCaught = system.invariants.some(({ name }) => name === found?.invariant)
+    return isCaught ? [] : [`${system.name}: ${mutant.description}: ${found?.invariant ?? error}`]
+  })
+  expect(missed).toEqual([])
+})

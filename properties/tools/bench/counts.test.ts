@@ -1,0 +1,28 @@
+// @module-tag slow
+/** Performance budgets on counts, which are the same on every machine. A system that exceeds one has become slower. */
+import { describe, expect, it } from "vitest"
+import { scenarios } from "#scenarios"
+import { countBudgets, countsOf } from "./counts.ts"
+import { isLong, isThorough } from "../../thorough/scale.ts"
+
+const storms = scenarios.filter(({ name }) => name.endsWith("/storm"))
+
+describe("the storm scenario", () => {
+  it("of each system has a budget", () => {
+    expect(Object.keys(countBudgets).sort()).toEqual(storms.map(({ name }) => name.split("/")[0]).sort())
+  })
+
+  it.each(storms.filter(({ name }) => isThorough || !isLong(name)))(
+    "$name stays within its budget of operations, fibers, contexts and events, and uses over half of it",
+    (storm) => {
+      const [operations = 0, fibers = 0, contexts = 0, events = 0] = countBudgets[storm.name.split("/")[0] ?? ""] ?? []
+      const counts = countsOf(storm)
+      expect(counts.operations).toBeLessThanOrEqual(operations)
+      expect(counts.fibers).toBeLessThanOrEqual(fibers)
+      expect(counts.contexts).toBeLessThanOrEqual(contexts)
+      expect(counts.events).toBeLessThanOrEqual(events)
+      // A budget that is far too generous would catch no regression.
+      expect(counts.operations).toBeGreaterThan(operations / 2)
+    },
+  )
+})

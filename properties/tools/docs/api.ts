@@ -1,0 +1,253 @@
+/** Generates the API reference from the docstrings of the package's entry points. It parses the sources, and does not infer types. */
+import { readFileSync } from "node:fs"
+import { type ESTree, parseSync } from "rolldown/utils"
+import { wrap } from "#text"
+
+const root = new URL("../../../", import.meta.url)
+
+/** A public value or type. A Schema and its type share a name, and count as one. */
+interface ApiExport {
+  /** The name as a user writes it, such as `holds` or `Events.calls`. */
+  readonly name: string
+  /** The file and the name of the declaration. */
+  readonly origin: string
+  readonly isType: boolean
+  /** The docstring without its example. It is empty if the declaration has none. */
+  readonly description: string
+  readonly example: string | undefined
+  readonly signature: string | undefined
+  /** The fields of an interface. */
+  readonly fields: readonly { readonly signature: string; readonly description: string }[]
+}
+
+/** An entry point or a namespace. */
+export interface ApiModule {
+  /** The import specifier of an entry point, or the name of a namespace. */
+  readonly name: string
+  readonly description: string
+  readonly exports: readonly ApiExport[]
+}
+
+/** A parsed source file. */
+class Source {
+  static readonly #parsed = new Map<string, Source>()
+  readonly url: URL
+  readonly statements: ESTree.Program["body"]
+  readonly #text: string
+  readonly #docstrings: readonly { readonly start: number; readonly end: number; readonly text: string }[]
+
+  static at(url: URL): Source {
+    const source = Source.#parsed.get(url.href) ?? new Source(url)
+    Source.#parsed.set(url.href, source)
+    return source
+  }
+
+  private constructor(url: URL) {
+    this.url = url
+    this.#text = readFileSync(url, "utf8")
+    const { program, comments } = parseSync(url.pathname, this.#text)
+    this.statements = program.body
+    this.#docstrings = comments
+      .filter(({ type, value }) => type === "Block" && value.startsWith("*"))
+      .map(({ start, end, value }) => ({ start, end, text: value.replace(/^ *\* ?/gm, "").trim() }))
+  }
+
+  /** The docstring at the top of the file. */
+  get header(): string {
+    return this.#docstrings.find(({ start }) => start === 0)?.text ?? ""
+  }
+
+  /** The docstring directly above a node, or "". Line comments may stand between them. The file's header does not count. */
+  docstringOf(node: ESTree.Span): string {
+    const last = this.#docstrings.findLast(({ start, end }) => start > 0 && end <= node.start)
+    return last !== undefined && /^(\s|\/\/.*\n)*$/.test(this.#text.slice(last.end, node.start)) ? last.text : ""
+  }
+
+  /** The source text of a range on one line, without comments and `readonly` modifiers. */
+  code({ start, end }: ESTree.Span): string {
+    return this.#text
+      .slice(start, end)
+      .replace(/\/\*.*?\*\/|\/\/[^\n]*/gs, "")
+      .replace(/(?<=[^\s{,])\s*\n\s*(?=readonly \w+\??:)/g, "; ")
+      .replace(/\breadonly (?=\w+\??:)/g, "")
+      .replace(/\s+/g, " ")
+      .replace(/(?<=[(<]) |,? (?=[)]|>(?!=))/g, "")
+  }
+
+  /** The source of a module that this file imports. */
+  resolve(specifier: string): Source {
+    return Source.at(
+      specifier.startsWith("#") ? new URL(`src/${specifier.slice(1)}/index.ts`, root) : new URL(specifier, this.url),
+    )
+  }
+}
+
+const nameOf = (name: ESTree.ModuleExportName): string => (name.type === "Literal" ? name.value : name.name)
+
+const declaredName = (declaration: ESTree.Declaration): string | undefined => {
+  const { id } = declaration.type === "VariableDeclaration" ? (declaration.declarations[0] ?? {}) : declaration
+  return id?.type === "Identifier" ? id.name : undefined
+}
+
+interface Declared {
+  readonly source: Source
+  readonly statement: ESTree.Span
+  readonly declaration: ESTree.Declaration
+}
+
+/** Follows re-exports to the first declaration of an exported name. Throws if there is none. */
+const findDeclaration = (source: Source, name: string): Declared => {
+  for (const statement of source.statements) {
+    if (statement.type !== "ExportNamedDeclaration") continue
+    const { declaration, specifiers, source: from } = statement
+    if (declaration !== null && declaredName(declaration) === name) return { source, statement, declaration }
+    const specifier = specifiers.find(({ exported }) => nameOf(exported) === name)
+    if (specifier !== undefined && from !== null)
+      return findDeclaration(source.resolve(from.value), nameOf(specifier.local))
+  }
+  throw new Error(`${source.url.pathname} neither declares ${name} nor re-exports it with \`export { … } from\`.`)
+}
+
+/** The function that an initializer defines, also inside a wrapper such as `Effect.fnUntraced`. */
+const functionIn = (
+  value: ESTree.Argument | null | undefined,
+): ESTree.ArrowFunctionExpression | ESTree.Function | undefined => {
+  if (value?.type === "ArrowFunctionExpression" || value?.type === "FunctionExpression") return value
+  const [first] = value?.type === "CallExpression" ? value.arguments : []
+  return first?.type === "FunctionExpression" ? first : undefined
+}
+
+/** Names a destructured parameter after the last word of its type, as in `options: RunOptions` or `station: Station`. */
+const nameOfDestructured = (type: string): string =>
+  /^(?:Omit<|Pick<)?\w*?([A-Z][a-z]+)(?:[<,]|$)/.exec(type)?.[1]?.toLowerCase() ?? "options"
+
+/** A parameter as a caller sees it: a default value becomes `?`. */
+const formatParameter = (source: Source, parameter: ESTree.ParamPattern): string => {
+  const hasDefault = parameter.type === "AssignmentPattern"
+  const pattern = hasDefault ? parameter.left : parameter
+  if (pattern.type !== "Identifier" && pattern.type !== "ObjectPattern") return source.code(parameter)
+  if (!pattern.typeAnnotation) return source.code(parameter)
+  const type = source.code(pattern.typeAnnotation.typeAnnotation)
+  const name = pattern.type === "Identifier" ? pattern.name : nameOfDestructured(type)
+  return `${name.replace(/^_(?=\w)/, "")}${hasDefault || pattern.optional ? "?" : ""}: ${type}`
+}
+
+const maxCodeWidth = 120
+
+/** The signature of a declaration, or undefined if the source does not spell out its type. */
+const signatureOf = (name: string, { source, declaration }: Declared): string | undefined => {
+  if (declaration.type === "TSInterfaceDeclaration")
+    return `interface ${name}${source.code({ start: declaration.id.end, end: declaration.body.start }).trimEnd()}`
+  if (declaration.type === "TSTypeAliasDeclaration")
+    return `type ${name}${source.code({ start: declaration.id.end, end: declaration.end })}`
+  if (declaration.type !== "VariableDeclaration") return undefined
+  const { id, init } = declaration.declarations[0] ?? {}
+  const type = id?.typeAnnotation?.typeAnnotation
+  if (type?.type === "TSTypeLiteral" && type.members.every((each) => each.type === "TSCallSignatureDeclaration"))
+    return type.members.map((overload) => `function ${name}${source.code(overload)}`).join("\n")
+  if (id?.typeAnnotation) return `const ${name}${source.code(id.typeAnnotation)}`
+  const defined = functionIn(init)
+  if (defined === undefined) return undefined
+  const [generics, result] = [defined.typeParameters, defined.returnType].map((node) => (node ? source.code(node) : ""))
+  const parameters = defined.params.map((parameter) => formatParameter(source, parameter))
+  const withList = (list: string) => `function ${name}${generics}(${list})${result?.replace(".fn.Return", ".Effect")}`
+  const oneLine = withList(parameters.join(", "))
+  return oneLine.length <= maxCodeWidth ? oneLine : withList(`\n${parameters.map((each) => `  ${each},\n`).join("")}`)
+}
+
+/** The members of an interface. For an intersection, they are the members of the interfaces that it names in its own file. */
+const membersOf = ({ source, declaration }: Declared): readonly ESTree.Span[] => {
+  if (declaration.type === "TSInterfaceDeclaration") return declaration.body.body
+  if (declaration.type !== "TSTypeAliasDeclaration" || declaration.typeAnnotation.type !== "TSIntersectionType")
+    return []
+  const named: readonly string[] = source.code(declaration.typeAnnotation).match(/\w+/g) ?? []
+  return source.statements.flatMap((statement) => {
+    const other = statement.type === "ExportNamedDeclaration" ? statement.declaration : statement
+    return other?.type === "TSInterfaceDeclaration" && named.includes(other.id.name) ? other.body.body : []
+  })
+}
+
+const exportOf = (module: Source, name: string, prefix: string, isType: boolean): ApiExport => {
+  const declared = findDeclaration(module, name)
+  const { source, statement, declaration } = declared
+  const [description = "", example] = source
+    .docstringOf(statement)
+    .replace(/^@(returns|throws) (.)/gm, (_, tag, first) => `It ${tag} ${first.toLowerCase()}`)
+    .split(/\s*^@example\n/m)
+  return {
+    name: prefix + name,
+    origin: `${source.url.href.slice(root.href.length)} ${declaredName(declaration)}`,
+    isType,
+    description,
+    example,
+    signature: signatureOf(name, declared),
+    fields: membersOf(declared).map((member) => ({
+      signature: source.code(member),
+      description: source.docstringOf(member).split("@example")[0] ?? "",
+    })),
+  }
+}
+
+/** A module, followed by the namespaces that it exports. */
+const modulesIn = (source: Source, name: string, prefix = ""): readonly ApiModule[] => {
+  const exports = source.statements.flatMap((statement) =>
+    statement.type === "ExportNamedDeclaration"
+      ? statement.specifiers.map(({ exported, exportKind }) =>
+          exportOf(source, nameOf(exported), prefix, exportKind === "type" || statement.exportKind === "type"),
+        )
+      : [],
+  )
+  const namespaces = source.statements.flatMap((statement) => {
+    if (statement.type !== "ExportAllDeclaration") return []
+    if (statement.exported === null) throw new Error(`${source.url.pathname} must list its exports by name.`)
+    const namespace = nameOf(statement.exported)
+    return modulesIn(source.resolve(statement.source.value), namespace, `${namespace}.`)
+  })
+  return [{ name, description: source.header, exports }, ...namespaces]
+}
+
+/** The entry points of package.json and their namespaces. */
+export const publicModules = (): readonly ApiModule[] => {
+  const manifest = JSON.parse(readFileSync(new URL("package.json", root), "utf8"))
+  return Object.entries<{ readonly "snowglobe-source": string }>(manifest.exports).flatMap(([path, files]) =>
+    modulesIn(Source.at(new URL(files["snowglobe-source"], root)), manifest.name + path.slice(1)),
+  )
+}
+
+const fenced = (code: string): string => `\`\`\`ts\n${code}\n\`\`\``
+const oneLine = (text: string): string => text.replace(/\s+/g, " ")
+
+const formatExport = ({ name, signature, description, fields, example }: ApiExport): string =>
+  [
+    `### ${name}`,
+    description,
+    signature && fenced(signature),
+    fields.map((field) => `- \`${field.signature}\` ${oneLine(field.description)}`.trimEnd()).join("\n"),
+    example && `Example:\n\n${fenced(example)}`,
+  ]
+    .filter(Boolean)
+    .join("\n\n")
+
+const anchorOf = (heading: string): string => heading.toLowerCase().replace(/[^\w-]/g, "")
+
+const formatModule = ({ name, description, exports }: ApiModule): string => {
+  const valuesFirst = exports.toSorted(
+    (a, b) => Number(a.isType) - Number(b.isType) || a.name.localeCompare(b.name, "en"),
+  )
+  const names = valuesFirst.map((each) => `\`${each.name.replace(`${name}.`, "")}\``)
+  return [
+    `## ${name}`,
+    description,
+    wrap(`It exports ${names.join(", ")}.`, 150).join("\n"),
+    ...valuesFirst.map(formatExport),
+  ].join("\n\n")
+}
+
+/** The reference in Markdown: a table of the modules, then a section for each. */
+export const apiReference = (): string => {
+  const modules = publicModules()
+  const rows = modules.map(
+    ({ name, description }) => `| [\`${name}\`](#${anchorOf(name)}) | ${oneLine(description.split("\n\n")[0] ?? "")} |`,
+  )
+  return [["| Module | Contents |", "|---|---|", ...rows].join("\n"), ...modules.map(formatModule)].join("\n\n")
+}

@@ -1,0 +1,111 @@
+/** The generated parts of the README and the guide. Each function returns Markdown. */
+import { globSync, readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+import { inputOfBatch, shake } from "#explore"
+import { articles, chapters, lessons } from "#lessons"
+import { formatReport, reportOf } from "#report"
+import { type Scenario, versions } from "#run"
+import { scenarios } from "#scenarios"
+import { wrap } from "#text"
+import { helpLines } from "#ui/headless"
+
+const fenced = (language: string, lines: readonly string[]): string => [`\`\`\`${language}`, ...lines, "```"].join("\n")
+
+const scenarioNamed = (name: string): Scenario => {
+  const scenario = scenarios.find((each) => each.name === name)
+  if (scenario === undefined) throw new Error(`The guide uses the scenario ${name}, which does not exist.`)
+  return scenario
+}
+
+const example = { scenario: "replication/storm", choice: "ack", value: "local" }
+
+/** Runs the example search, and returns its report without the search time and the tokens. */
+const findReport = (): string => {
+  const scenario = scenarioNamed(example.scenario)
+  const [seed, design] = [1, { [example.choice]: example.value }]
+  const { violation, runs, exercised, faultsFired } = shake(scenario, { seed, design, runs: 1000 })
+  if (violation === undefined) throw new Error(`The example search in ${scenario.name} found no violation.`)
+  const { input, result, invariant, shrinks: steps } = violation
+  // The time is fixed so that the lines always wrap in the same places.
+  const batch = { ...violation, seed, runs, millis: 1100, steps, exercised, faultsFired }
+  return formatReport(reportOf({ scenario, input, result, invariant, batch }), { version: versions.snowglobe })
+    .join("\n")
+    .replace(/(?<=^ FOUND.*?)\b1\.1\b/ms, "…")
+    .replace(/\bsg1\.\S+/g, "sg1.…")
+}
+
+let found: string | undefined
+
+const withCommand = (excerpt: (report: string) => string): string => {
+  found ??= findReport()
+  const command = `$ npx snowglobe shake ${example.scenario} --design ${example.choice}=${example.value}`
+  return fenced("text", [command, excerpt(found)])
+}
+
+/** The example search with its whole report. The first call takes several seconds. */
+export const fullReport = (): string => withCommand((report) => report)
+
+/** The example search with the first two paragraphs of its report: the card, and the counterexample. */
+export const shortReport = (): string => withCommand((report) => report.split("\n\n").slice(0, 2).join("\n\n"))
+
+export const keyList = (): string => fenced("text", helpLines())
+
+/** The syllabus: a table of lessons for each chapter, after its parts of the 2 standard courses. */
+export const lessonTable = (): string =>
+  chapters
+    .flatMap(({ title, lessons: members, book, lectures }) => [
+      `### ${title}`,
+      wrap(`Read ${book} of DDIA.${lectures === undefined ? "" : ` In 6.5840, see ${lectures}.`}`, 150).join("\n"),
+      [
+        "| Lesson | Name | Concepts | Scenario |",
+        "|---|---|---|---|",
+        ...members.map((lesson) => {
+          const { name, concepts, scenario } = lesson
+          const cells = [
+            `${lessons.indexOf(lesson) + 1}. ${lesson.title}`,
+            `\`${name}\``,
+            Object.keys(concepts).join(", "),
+            `\`${scenario}\``,
+          ]
+          return `| ${cells.join(" | ")} |`
+        }),
+      ].join("\n"),
+    ])
+    .join("\n\n")
+
+/** A table of the faults that drop, delay and duplicate one message of a real run. */
+export const messageFaults = (): string => {
+  const scenario = scenarioNamed("replication/lost-write")
+  const [drop] = inputOfBatch(scenario, { seed: 1, every: "drop" }, 1).faults
+  if (drop === undefined) throw new Error(`${scenario.name} has no message to drop.`)
+  return [
+    "| Example | Effect |",
+    "|---|---|",
+    `| \`drop:${drop.target}@0\` | The message is lost. |`,
+    `| \`late:${drop.target}=300ms@0\` | The message takes 300 ms longer, so later messages can overtake it. |`,
+    `| \`twice:${drop.target}@0\` | The message arrives twice. |`,
+  ].join("\n")
+}
+
+/** The scenarios whose source cites an article. A citation belongs to the next scenario in its file, or to all of them if it is in the header. */
+const citing = (article: string): readonly string[] => {
+  const citation = RegExp(`\\b${article}:\\d|article ${article}\\b`, "i")
+  const files = globSync("*/scenarios.ts", { cwd: fileURLToPath(new URL("../../../src/systems", import.meta.url)) })
+  return files.flatMap((file) => {
+    const source = readFileSync(new URL(`../../../src/systems/${file}`, import.meta.url), "utf8")
+    const header = source.slice(0, source.indexOf("\nimport "))
+    const parts = source.split(/\bname: "([\w-]+\/[\w-]+)"/)
+    const names = parts.filter((_, index) => index % 2 === 1)
+    return names.filter((_, index) => citation.test(header + parts[2 * index]))
+  })
+}
+
+/** A sentence that lists the scenarios that cite an article or test its claims. */
+export const scenariosOfArticle = (number: string): string => {
+  const tested = (articles.find((each) => each.number === number)?.claims ?? []).flatMap(
+    ({ asStated, variation = asStated }) => [asStated.scenario, variation.scenario],
+  )
+  const related = new Set([...citing(number), ...tested])
+  const names = scenarios.filter(({ name }) => related.has(name) && !name.endsWith("/storm"))
+  return wrap(`Its scenarios are ${names.map(({ name }) => `\`${name}\``).join(", ")}.`, 150).join("\n")
+}

@@ -1,0 +1,76 @@
+/**
+ * Fingerprints record what every scenario and every design value does, so that a refactoring can prove that it changes nothing.
+ *
+ * A fingerprint is one line with 4 tab-separated columns: the run, the digest of its trace, its verdict, and a hash of its metrics.
+ * The hash covers only verdicts and numbers, so descriptions, messages and the names of metrics can change freely.
+ *
+ * `npm run fingerprints` rewrites properties/scenarios/fingerprints.tsv. With `--print` it prints the lines instead.
+ */
+import { createHash } from "node:crypto"
+import { writeFileSync } from "node:fs"
+import { inputOfRun, withBatchDesign } from "#explore"
+import { type Input, run, type Scenario } from "#run"
+import { scenarios } from "#scenarios"
+import { inBatch } from "#sim"
+
+export const fingerprintFile = new URL("../scenarios/fingerprints.tsv", import.meta.url)
+
+/** The last 3 columns of a fingerprint. */
+const columnsOf = (scenario: Scenario, input: Input): string => {
+  const { digest, verdict, invariants, metrics, events, virtualMicros } = run(scenario, input, { keep: "nothing" })
+  const numbers = [
+    events,
+    virtualMicros,
+    invariants.map(({ verdict, exercised, violation }) => [verdict, exercised, violation?.at, violation?.entry]),
+    metrics.map(({ value }) => value),
+  ]
+  return [digest, verdict, createHash("sha256").update(JSON.stringify(numbers)).digest("hex").slice(0, 12)].join("\t")
+}
+
+/** Caches the columns by the input's JSON, because the script of `SYSTEM/storm` appears in two fingerprints. */
+const known = new Map<string, string>()
+
+const fingerprint = (name: string, scenario: Scenario, input: Input): string => {
+  const key = JSON.stringify(input)
+  const columns = known.get(key) ?? columnsOf(scenario, input)
+  known.set(key, columns)
+  return `${name}\t${columns}`
+}
+
+/** The fingerprint of a scenario's scripted run. */
+export const scriptedFingerprint = (scenario: Scenario): string =>
+  fingerprint(scenario.name, scenario, scenario.script(1))
+
+/** Of 20 random inputs, the one with the most faults, because most designs differ only when something fails. */
+const faultyInput = (storm: Scenario, seed: number): Input =>
+  Array.from({ length: 20 }, (_, nth) => inputOfRun(storm, seed, nth + 1))
+    .filter(({ operations }) => operations.length >= Math.min(10, storm.script(1).operations.length))
+    .reduce((worst, input) => (input.faults.length > worst.faults.length ? input : worst))
+
+/** All designs of a system get the same 2 inputs: the script, and a random one whose fibers are forced to yield. */
+const designFingerprints = (storm: Scenario): readonly string[] => {
+  const inputs: readonly Input[] = [storm.script(1), { ...faultyInput(storm, 1), strategy: "yield/8" }]
+  const others = Object.entries(storm.parts[""]?.system.designs ?? {}).flatMap(
+    ([choice, { values, default: defaultValue }]) =>
+      Object.keys(values).flatMap((value) =>
+        value === defaultValue ? [] : [{ name: `${choice}=${value}`, design: { [choice]: value } }],
+      ),
+  )
+  return [{ name: "default", design: {} }, ...others].flatMap(({ name, design }) =>
+    inputs.map((input, nth) =>
+      fingerprint(`${storm.name} ${name} #${nth + 1}`, storm, withBatchDesign(storm, input, design)),
+    ),
+  )
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const lines = inBatch(() =>
+    scenarios.flatMap((scenario) => [
+      scriptedFingerprint(scenario),
+      ...(scenario.name.endsWith("/storm") ? designFingerprints(scenario) : []),
+    ]),
+  )
+  const text = `${lines.join("\n")}\n`
+  if (process.argv.includes("--print")) process.stdout.write(text)
+  else writeFileSync(fingerprintFile, text)
+}

@@ -1,0 +1,75 @@
+/** The child process of `search`: it reads a list of `Search` from stdin, and prints a list of `SearchResult` as JSON. */
+import { readFileSync } from "node:fs"
+import { enableCompileCache, registerHooks, stripTypeScriptTypes } from "node:module"
+import { isInSystem, mutatedSource, type Search, type SearchResult, urlOf } from "./mutant.ts"
+
+const searches = JSON.parse(readFileSync(0, "utf8")) as readonly Search[]
+const src = new URL("../../../src/", import.meta.url).href
+
+/**
+ * The search in progress. `query` is appended to the URLs of the modules under `prefixes`, so that Node loads them again.
+ */
+let current: { readonly query: string; readonly prefixes: readonly string[]; readonly search: Search } | undefined
+
+/** Caches the JavaScript for each TypeScript source, so that types are not stripped again for every copy of a module. */
+const stripped = new Map<string, string>()
+const withoutTypes = (source: string): string => {
+  const code = stripped.get(source) ?? stripTypeScriptTypes(source)
+  stripped.set(source, code)
+  return code
+}
+
+// The cache compares source texts, so it never serves a mutated module in place of the original.
+enableCompileCache()
+registerHooks({
+  resolve: (specifier, context, next) => {
+    const resolved = next(specifier, context)
+    const isCopied = current?.prefixes.some((prefix) => resolved.url.startsWith(src + prefix))
+    return isCopied ? { ...resolved, url: resolved.url + current?.query } : resolved
+  },
+  load: (url, context, next) => {
+    const loaded = next(url, context)
+    if (current === undefined || !url.endsWith(`.ts${current.query}`)) return loaded
+    const { mutant } = current.search
+    const isMutated = mutant !== undefined && url === urlOf(mutant).href + current.query
+    return { format: "module", source: withoutTypes(isMutated ? mutatedSource(mutant) : String(loaded.source)) }
+  },
+})
+
+/** The modules that must be loaded again for a mutant. Sharing the simulator and Effect saves seconds for each one. */
+const prefixesOf = ({ scenario, mutant }: Search): readonly string[] => {
+  if (mutant === undefined) return []
+  if (!isInSystem(mutant)) return [mutant.file]
+  const [system = ""] = scenario.split("/")
+  // The prefix has no trailing slash, because scenarios named `cache/…` are also in cache-eviction and cache-load.
+  return ["scenarios/index.ts", `systems/${system}`, `systems/${mutant.file.split("/")[1]}/`]
+}
+
+Error.stackTraceLimit = 0
+const results: SearchResult[] = []
+for (const [nth, search] of searches.entries()) {
+  current = { query: `?search=${nth}`, prefixes: prefixesOf(search), search }
+  const { shrinkFound, sweep } = await import("#explore")
+  const { run, scenariosIn, tokenOfRun } = await import("#run")
+  // Add the query to the specifier, because Node would otherwise return the module of an earlier search.
+  const { scenarios }: typeof import("#scenarios") = await import(`${src}scenarios/index.ts?${nth}`)
+  const isNamed = ({ name }: { readonly name: string }) => name === search.scenario
+  const scenario =
+    scenarios.find(isNamed) ?? scenariosIn(await import("../../../demos/published-bugs/index.ts")).find(isNamed)
+  if (scenario === undefined) throw new Error(`there is no scenario ${search.scenario}`)
+  const { seed, design, invariant, runs } = search
+  const options = { seed, design, ...(invariant !== undefined && { invariant }) }
+  const before = process.cpuUsage()
+  const [first] = sweep(scenario, options, 0, runs).findings
+  const { user, system } = process.cpuUsage(before)
+  const input = search.shrinks && first?._tag === "violation" && shrinkFound(scenario, options, first).input
+  results.push({
+    ...(input && {
+      shrunk: { faults: input.faults.length, calls: input.operations.length, token: tokenOfRun(run(scenario, input)) },
+    }),
+    ...(first?._tag === "violation" && { found: { run: first.run + 1, invariant: first.invariant } }),
+    ...(first?._tag === "defect" && { error: first.line }),
+    cpuSeconds: (user + system) / 1e6,
+  })
+}
+process.stdout.write(JSON.stringify(results))

@@ -1,0 +1,152 @@
+/**
+ * The mutation score: how many small bugs `shake` finds, in which run, and at what cost.
+ *
+ *     npm run flaws -- [--only SYSTEM]... [--kind blatant|subtle] [--match REGEXP] [--runs 400] [--seeds 1] [--first-seed 1]
+ *                      [--jobs N] [--shrink] [--designs | --published [--write]]
+ *
+ * `--designs` measures the flawed designs instead of the mutants, and `--published` the bugs in demos/published-bugs. `--shrink`
+ * also prints each minimal counterexample. `--write` shrinks them too, and replaces the table in that folder's README.
+ * The exit code is 1 if a blatant mutant survives 100 runs.
+ */
+import { availableParallelism } from "node:os"
+import { parseArgs } from "node:util"
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import { variantsOf } from "#explore"
+import { spellDesign } from "#kit"
+import { systems } from "#systems"
+import * as published from "../../../demos/published-bugs/index.ts"
+import { blatantRuns, type Search, type SearchResult, search, searchFor } from "./mutant.ts"
+import { mutants } from "./mutants.ts"
+
+const { values: flags } = parseArgs({
+  options: {
+    only: { type: "string", multiple: true },
+    kind: { type: "string" },
+    match: { type: "string", default: "" },
+    runs: { type: "string", default: "400" },
+    seeds: { type: "string", default: "1" },
+    jobs: { type: "string", default: String(availableParallelism()) },
+    "first-seed": { type: "string", default: "1" },
+    shrink: { type: "boolean", default: false },
+    designs: { type: "boolean", default: false },
+    published: { type: "boolean", default: false },
+    write: { type: "boolean", default: false },
+  },
+})
+
+const refuse = (line: string): never => {
+  console.error(line)
+  process.exit(3)
+}
+
+const positive = (name: "runs" | "seeds" | "first-seed" | "jobs"): number =>
+  /^[1-9]\d*$/.test(flags[name])
+    ? Number(flags[name])
+    : refuse(`--${name} must be a positive whole number, not "${flags[name]}"`)
+
+const runs = positive("runs")
+const seeds = Array.from({ length: positive("seeds") }, (_, nth) => positive("first-seed") + nth)
+if (flags.write && !flags.published) refuse("--write needs --published")
+
+const patternOf = (text: string): RegExp => {
+  try {
+    return new RegExp(text)
+  } catch {
+    return refuse(`--match must be a regular expression, not "${text}"`)
+  }
+}
+const pattern = patternOf(flags.match)
+
+/** A bug to search for: a mutant, or an invariant that a flawed design violates. */
+interface Flaw {
+  readonly system: string
+  readonly kind: string
+  readonly description: string
+  readonly search: (seed: number) => Search
+}
+
+const mutantFlaws = Object.entries(mutants).flatMap(([system, all]) =>
+  all.map((mutant): Flaw => {
+    const { kind, description } = mutant
+    return {
+      system,
+      kind,
+      description,
+      search: (seed) => searchFor(system, mutant, seed, kind === "blatant" ? blatantRuns : runs),
+    }
+  }),
+)
+
+const designFlaws = (flags.published ? Object.values(published) : systems).flatMap((system) =>
+  variantsOf(system).flatMap(({ design, declared }) =>
+    Object.keys(declared)
+      .filter((invariant) => declared[invariant] === "violated")
+      .map(
+        (invariant): Flaw => ({
+          system: system.name,
+          kind: "design",
+          description: spellDesign(design),
+          search: (seed) => ({ scenario: `${system.name}/storm`, design, invariant, seed, runs }),
+        }),
+      ),
+  ),
+)
+
+const flaws = (flags.designs || flags.published ? designFlaws : mutantFlaws).filter(
+  ({ system, kind, description }) =>
+    (flags.only?.includes(system) ?? true) && kind === (flags.kind ?? kind) && pattern.test(description),
+)
+if (flaws.length === 0) refuse("no mutant matches; --only takes a system's name, and --kind takes blatant or subtle")
+
+const row = (kind: string, run: string, cpu: string, what: string): string =>
+  `${kind.padEnd(8)}${run.padStart(Math.max(8, 5 * seeds.length))}${cpu.padStart(9)}  ${what}`
+
+const format = ({ system, kind, description }: Flaw, results: readonly SearchResult[]): string => {
+  const cpu = results.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) / results.length
+  const by = new Set(
+    results.map(({ found, error }) => found?.invariant ?? (error === undefined ? "SURVIVED" : `ERROR: ${error}`)),
+  )
+  const inRuns = results.map(({ found }) => String(found?.run ?? "–").padStart(5)).join("")
+  const counterexamples = results.flatMap(({ shrunk }) =>
+    shrunk === undefined ? [] : row("", "", "", `${shrunk.faults} faults + ${shrunk.calls} calls: ${shrunk.token}`),
+  )
+  const summary = row(kind, inRuns, `${cpu.toFixed(1)} s`, `${system}: ${description} → ${[...by].join(", ")}`)
+  return [summary, ...counterexamples].join("\n")
+}
+
+console.log(row("kind", "in run", "CPU", "bug → violated invariant"))
+// Each group gets one process. A published bug takes long enough to deserve its own.
+const groups = Map.groupBy(flaws, (flaw) => (flags.published ? flaw : flaw.system))
+const shrinks = flags.shrink || flags.write
+const measured = await Stream.fromIterable(groups.values()).pipe(
+  Stream.mapEffect(
+    (group) =>
+      Effect.promise(async () => {
+        const all = await search(group.flatMap((flaw) => seeds.map((seed) => ({ ...flaw.search(seed), shrinks }))))
+        return group.map((flaw, nth) => ({ flaw, results: all.slice(nth * seeds.length, (nth + 1) * seeds.length) }))
+      }),
+    { concurrency: positive("jobs") },
+  ),
+  Stream.flattenIterable,
+  Stream.tap(({ flaw, results }) => Effect.sync(() => console.log(format(flaw, results)))),
+  Stream.runCollect,
+  Effect.runPromise,
+)
+
+console.log()
+for (const [kind, some] of Map.groupBy(measured, ({ flaw }) => flaw.kind)) {
+  const results = some.flatMap((each) => each.results)
+  const found = results.filter((each) => each.found !== undefined).length
+  console.log(`${kind}: ${found} of ${results.length} found within ${kind === "blatant" ? blatantRuns : runs} runs`)
+  if (kind === "blatant" && found < results.length) process.exitCode = 1
+}
+
+if (flags.write) {
+  const { writeTable } = await import("./published.ts")
+  writeTable(
+    measured.map(({ flaw, results }) => ({ bug: flaw.description, results })),
+    seeds,
+    runs,
+  )
+}

@@ -1,0 +1,27 @@
+// @module-tag slow
+/** Tests the replicated log as three real processes with real disks and sockets, which are killed in turn with `kill -9`. */
+import { spawnSync } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import { expect, it } from "vitest"
+import { isThorough } from "../../thorough/scale.ts"
+
+const script = fileURLToPath(new URL("./index.ts", import.meta.url))
+const runCluster = (seconds: number, ...more: readonly string[]) => {
+  const { status, stdout } = spawnSync(process.execPath, [script, "--seconds", String(seconds), ...more], {
+    encoding: "utf8",
+  })
+  return { status, stdout }
+}
+
+it("stays linearizable while its processes are killed", () => {
+  const { status, stdout } = runCluster(isThorough ? 30 : 1)
+  expect(stdout).toMatch(/^[1-9]\d* operations answered, [1-9]\d* times kill -9$/m)
+  expect(stdout).toMatch(/^LINEARIZABLE$/m)
+  expect(status).toBe(0)
+})
+
+it.runIf(isThorough)("returns stale reads on real hardware too under read=any", () => {
+  const { status, stdout } = runCluster(30, "--design", "read=any")
+  expect(stdout).toContain("stale read")
+  expect(status).toBe(1)
+})
