@@ -107,7 +107,7 @@ describe("a talk", () => {
 })
 
 describe("a custom lesson", () => {
-  const file = fileURLToPath(new URL("../../demos/lost-write.ts", import.meta.url))
+  const file = fileURLToPath(new URL("../../demos/guide/lost-write.ts", import.meta.url))
 
   it("is loaded with --load and passes --prove", async () => {
     const { code, out } = await runLesson("--load", file, "--prove")

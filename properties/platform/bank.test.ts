@@ -14,7 +14,7 @@ import { expect, it } from "vitest"
 import { defineScenario, run } from "#run"
 import { outsidePromises } from "#sim"
 import { breaks, holds } from "#testing"
-import { bank } from "../../demos/bank/simulation.ts"
+import { bank } from "../../demos/services/bank/simulation.ts"
 import { isThorough, runs } from "../thorough/scale.ts"
 
 it("is found to charge a customer twice when a client retries", () =>
@@ -72,7 +72,7 @@ const freePort = async (): Promise<number> => {
 
 it("runs for real, and an acknowledged transfer survives SIGKILL", async () => {
   const folder = mkdtempSync(join(tmpdir(), "snowglobe-bank-"))
-  const main = fileURLToPath(new URL("../../demos/bank/main.ts", import.meta.url))
+  const main = fileURLToPath(new URL("../../demos/services/bank/main.ts", import.meta.url))
   const port = await freePort()
   const url = `http://127.0.0.1:${port}`
   const start = async () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { run, type Scenario } from "#run"
 import { Kind, outsidePromises } from "#sim"
 import { breaks, holds } from "#testing"
-import { frozenRunner, slowTakeover, storm } from "../../demos/cluster/simulation.ts"
+import { frozenRunner, slowTakeover, storm } from "../../demos/services/cluster/simulation.ts"
 import { findPostgres } from "../../src/platform/postgres/supervisor.ts"
 import { isThorough } from "../thorough/scale.ts"
 

@@ -17,7 +17,7 @@ import { defineNodeSystem, type NodeSystemSpec } from "#platform/node"
 import { defineScenario, run, scenarioOf } from "#run"
 import { type Entry, Kind, outsidePromises } from "#sim"
 import { holds } from "#testing"
-import { deposits } from "../../demos/deposits/system.ts"
+import { deposits } from "../../demos/services/deposits/system.ts"
 import { missingInternal } from "../../src/platform/node/internals.ts"
 import { probes } from "../fixtures/node/probes.ts"
 

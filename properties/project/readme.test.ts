@@ -11,8 +11,8 @@ import { scenarios } from "#scenarios"
 import { outsidePromises } from "#sim"
 import { systems } from "#systems"
 import { faultKinds } from "#world"
-import { deposits } from "../../demos/deposits/system.ts"
 import { oneNode } from "../../demos/register.ts"
+import { deposits } from "../../demos/services/deposits/system.ts"
 import { publicModules } from "../tools/docs/api.ts"
 import { pages, pageUrl, read, regenerated } from "../tools/docs/sections.ts"
 import { runCli } from "../cli/run-cli.ts"
@@ -221,8 +221,9 @@ describe("the page on faults", () => {
 
 describe("the page on defining systems", () => {
   it("names every example", () => {
-    const examples = globSync("*.ts", { cwd: pageUrl("demos/") })
-    expect(examples.filter((file) => !manual.includes(`(${file})`))).toEqual([])
+    const examples = globSync(["*.ts", "{protocols,services}/*"], { cwd: pageUrl("demos/") })
+    expect(examples).toContain("protocols/tickets.ts")
+    expect(examples.filter((file) => !manual.includes(`[${posix.basename(file)}](`))).toEqual([])
   })
 
   it("names functions that the library has", () => {

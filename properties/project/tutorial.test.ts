@@ -4,9 +4,9 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { drawValues, run, scenarioOf } from "#run"
 import { holds } from "#testing"
-import { findAndShrink, survivesOneCrash } from "../../demos/property-based/properties.ts"
-import { stock } from "../../demos/property-based/stock.ts"
-import { invoices } from "../../demos/tutorial/final/invoices.ts"
+import { findAndShrink, survivesOneCrash } from "../../demos/guide/property-based/properties.ts"
+import { stock } from "../../demos/guide/property-based/stock.ts"
+import { invoices } from "../../demos/guide/tutorial/final/invoices.ts"
 import { failureAfter, fix, pagesWithOutput, withOutput } from "../tools/docs/guide-output.ts"
 import { read } from "../tools/docs/sections.ts"
 
@@ -21,8 +21,10 @@ describe("the tutorial", () => {
 
   it("has blocks that add up to both versions of the system", () => {
     const start = ["imports", "calls", "disk"]
-    expect(code(...start, "server", "invariant", "system")).toBe(read("demos/tutorial/first/invoices.ts"))
-    expect(code(...start, "final-server", "invariant", "final-system")).toBe(read("demos/tutorial/final/invoices.ts"))
+    expect(code(...start, "server", "invariant", "system")).toBe(read("demos/guide/tutorial/first/invoices.ts"))
+    expect(code(...start, "final-server", "invariant", "final-system")).toBe(
+      read("demos/guide/tutorial/final/invoices.ts"),
+    )
   })
 
   it("finds a counterexample of two calls and one fault", async () => {

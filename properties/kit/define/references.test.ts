@@ -9,7 +9,7 @@ import { defineNodeSystem } from "#platform/node"
 import { formatReport, reportOf } from "#report"
 import { type RunResult, run, scenarioOf } from "#run"
 import { Kind, outsidePromises } from "#sim"
-import { refunds } from "../../../demos/property-based/refunds.ts"
+import { refunds } from "../../../demos/guide/property-based/refunds.ts"
 import { sample } from "../../thorough/scale.ts"
 import { runScript } from "../helpers.ts"
 

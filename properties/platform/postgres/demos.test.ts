@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The demos in demos/postgres: each stored counterexample violates its flawed design and no fix, and runs repeat exactly. */
+/** The demos in demos/services/postgres: each stored counterexample violates its flawed design and no fix, and runs repeat exactly. */
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
@@ -7,16 +7,16 @@ import { inputOfRun } from "#explore"
 import type { Design } from "#kit"
 import { type Input, readSaved, run } from "#run"
 import { outsidePromises } from "#sim"
-import { listAppend } from "../../../demos/postgres/list-append/system.ts"
-import { lostUpdate } from "../../../demos/postgres/lost-update/system.ts"
-import { outbox } from "../../../demos/postgres/outbox/system.ts"
-import { writeSkew } from "../../../demos/postgres/write-skew/system.ts"
+import { listAppend } from "../../../demos/services/postgres/list-append/system.ts"
+import { lostUpdate } from "../../../demos/services/postgres/lost-update/system.ts"
+import { outbox } from "../../../demos/services/postgres/outbox/system.ts"
+import { writeSkew } from "../../../demos/services/postgres/write-skew/system.ts"
 import { raceTwoOperations } from "../../../src/explore/shrink/operations.ts"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
 
 const stored = (name: string): Input => {
-  const file = new URL(`../../../demos/postgres/counterexamples/${name}.json`, import.meta.url)
+  const file = new URL(`../../../demos/services/postgres/counterexamples/${name}.json`, import.meta.url)
   return Result.getOrThrow(readSaved(fileURLToPath(file))).input
 }
 

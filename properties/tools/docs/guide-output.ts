@@ -20,7 +20,7 @@ export const failureAfter = async (...edits: readonly Edit[]): Promise<string | 
   const edited = edits.reduce((code, [from, to]) => {
     if (!code.includes(from)) throw new Error(`The tutorial's system does not contain ${from}.`)
     return code.replace(from, to)
-  }, read("demos/tutorial/first/invoices.ts"))
+  }, read("demos/guide/tutorial/first/invoices.ts"))
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "snowglobe-tutorial-")))
   const file = join(folder, "invoices.ts")
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }')
@@ -69,7 +69,7 @@ const mistake =
 
 const shrinking = async (): Promise<string> => {
   const demo: { findAndShrink: () => Promise<Record<string, Input>> } = await import(
-    pageUrl("demos/property-based/properties.ts").href
+    pageUrl("demos/guide/property-based/properties.ts").href
   )
   const rows = Object.entries(await demo.findAndShrink()).map(
     ([name, { operations, faults }]) => `| \`${name}\` | ${operations.length} | ${faults.length} |`,

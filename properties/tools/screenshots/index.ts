@@ -1,5 +1,5 @@
 /**
- * `npm run record` renders the screenshots and animations in demos/pictures from real UI sessions. The main one is the first minute: a
+ * `npm run record` renders the screenshots and animations in demos/guide/pictures from real UI sessions. The main one is the first minute: a
  * running cluster, a violated invariant, its card, and a design that survives it.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
@@ -77,7 +77,7 @@ const recordTalk = (): readonly Frame[] => {
   return film
 }
 
-const folder = new URL("../../../demos/pictures/", import.meta.url)
+const folder = new URL("../../../demos/guide/pictures/", import.meta.url)
 const size = { columns: 120, rows: 40 }
 
 /** The time between animation frames. It is long because each frame adds to the file size. */
@@ -130,7 +130,7 @@ mkdirSync(folder, { recursive: true })
 const save = (name: string, shown: Canvas | readonly Frame[]): void => {
   const svg = renderSvg(shown instanceof Canvas ? [{ canvas: shown, millis: 0 }] : shown, "snowglobe")
   writeFileSync(new URL(name, folder), svg)
-  process.stdout.write(`demos/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
+  process.stdout.write(`demos/guide/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
 }
 
 /** The first 4 claims that `claims 003` prints. */

@@ -6,10 +6,10 @@ import { assertCount } from "../measure.ts"
 
 /** Loads the demos. That bundles their programs, which the other benchmarks should not wait for. */
 export const postgresDemos = async (): Promise<readonly Scenario[]> => [
-  (await import("../../../../demos/postgres/lost-update/system.ts")).lostUpdate,
-  (await import("../../../../demos/postgres/write-skew/system.ts")).writeSkew,
-  (await import("../../../../demos/postgres/outbox/system.ts")).outbox,
-  (await import("../../../../demos/postgres/list-append/system.ts")).listAppend,
+  (await import("../../../../demos/services/postgres/lost-update/system.ts")).lostUpdate,
+  (await import("../../../../demos/services/postgres/write-skew/system.ts")).writeSkew,
+  (await import("../../../../demos/services/postgres/outbox/system.ts")).outbox,
+  (await import("../../../../demos/services/postgres/list-append/system.ts")).listAppend,
 ]
 
 /** How many runs a search completes per second. An earlier run creates the template database, which takes seconds. */

@@ -4,7 +4,7 @@ import { register } from "#consistency"
 import { copying, defineSystem, durable, linearizable, majority } from "#kit"
 import { drawValues, type Input, run, type Scenario, scenarioOf } from "#run"
 import { Network } from "#world"
-import { isNewer, quorum, Register, Row } from "../../../../demos/quorum.ts"
+import { isNewer, quorum, Register, Row } from "../../../../demos/protocols/quorum.ts"
 import type { Workload } from "../measure.ts"
 
 const replica = Effect.gen(function* () {

@@ -1,6 +1,6 @@
-/** A custom lesson about the register. `npx snowglobe lesson --load demos/lost-write.ts` starts it, and `--prove` verifies it. */
+/** A custom lesson about the register. `npx snowglobe lesson --load demos/guide/lost-write.ts` starts it, and `--prove` verifies it. */
 import { type Lesson, violations } from "snowglobe/lessons"
-import { oneNode } from "./register.ts"
+import { oneNode } from "../register.ts"
 
 export { oneNode }
 
