@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { exampleOf, formatDesign, formatOverview, loadSource, type Subject, textOf } from "#explain"
 import { type System, violatedBy } from "#kit"
-import { scenarios } from "#scenarios"
-import { replication, systems } from "#systems"
+import { scenarios, systems, topics } from "#scenarios"
+import { replication } from "#systems/replication"
 import { widthOf } from "#text"
 import { extractSystem } from "../../src/explain/extract.ts"
 import { runCli } from "../cli/run-cli.ts"
@@ -38,6 +38,11 @@ describe("extraction", () => {
     ])
   })
 
+  it("finds the methods that a variant of an extension overrides", () => {
+    const overridden = designs["limit=none"]?.flatMap(({ overrides }) => overrides.map(({ lines }) => lines.at(-3)))
+    expect(overridden).toEqual(["isFull(): boolean {", "increment(): void {"])
+  })
+
   it("finds the conditions in which a value differs from the default", () => {
     const marked = (design: string) => designs[design]?.flatMap(({ line, marked }) => marked.map((row) => line + row))
     expect([marked("reset=daily"), marked("reset=hourly")]).toEqual([[41, 43], [43]])
@@ -45,7 +50,7 @@ describe("extraction", () => {
   })
 })
 
-const mainSystems = ["replication", "ring", "dynamo", "queue", "projection", "geodns"]
+const mainSystems = topics[0]?.entries.map(({ system }) => system.name) ?? []
 
 describe.each(systems.map((system) => [system.name, system] as const))("%s", (name, system) => {
   it("has code for every design, and its text fits the terminal", async () => {

@@ -7,15 +7,14 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { lessons } from "#lessons"
 import { applyDesign, run, type Scenario, scenarioOf, withFaults } from "#run"
-import { scenarios } from "#scenarios"
+import { scenarios, systems } from "#scenarios"
 import { outsidePromises } from "#sim"
-import { systems } from "#systems"
 import { faultKinds } from "#world"
 import { oneNode } from "../../demos/register.ts"
 import { deposits } from "../../demos/services/deposits/system.ts"
+import { runCli } from "../cli/run-cli.ts"
 import { publicModules } from "../tools/docs/api.ts"
 import { pages, pageUrl, read, regenerated } from "../tools/docs/sections.ts"
-import { runCli } from "../cli/run-cli.ts"
 
 const { scripts } = JSON.parse(read("package.json"))
 const readme = read("README.md")

@@ -14,8 +14,7 @@ import {
   variantsOf,
 } from "#explore"
 import { drawValues, type Scenario } from "#run"
-import { scenarios } from "#scenarios"
-import { systems } from "#systems"
+import { scenarios, systems } from "#scenarios"
 import { isThorough, millisLeft, seed, shuffled } from "./scale.ts"
 
 /** A check yields the number of cases that it has just completed. It throws if it finds a bug. */

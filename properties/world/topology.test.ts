@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Kind } from "#sim"
-import { earth } from "#systems"
+import { earth } from "#systems/geodns"
 import { type Coordinates, fibreMicrosPerKilometre, kilometresBetween, Network } from "#world"
 import { eventBudget, listener, second, testWorld } from "./test-world.ts"
 

@@ -6,5 +6,4 @@ import { wrapPlatform } from "#sim"
 wrapPlatform()
 
 export type { System } from "#kit"
-export { scenarios } from "#scenarios"
-export { systems } from "#systems"
+export { scenarios, systems } from "#scenarios"

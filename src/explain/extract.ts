@@ -87,7 +87,19 @@ const excerptOf = (file: SourceFile, { start, end }: ESTree.Node): Excerpt =>
 
 // Designs that are implemented as subclasses
 
-type Classes = ReadonlyMap<string, { readonly file: SourceFile; readonly node: ESTree.Class }>
+/** The named classes of a system. `base` is the name of the class or extension that each one builds on. */
+type Classes = ReadonlyMap<
+  string,
+  { readonly file: SourceFile; readonly node: ESTree.Class; readonly base: string | undefined }
+>
+
+/** A mixin extends the first argument of the `variant` or `extension` around it. Any other class extends its superclass. */
+const baseOf = (node: ESTree.Class, ancestors: readonly ESTree.Node[]): string | undefined => {
+  const call = ancestors.find(
+    (each) => each.type === "CallExpression" && ["variant", "extension"].includes(nameOf(each.callee) ?? ""),
+  )
+  return nameOf(call?.type === "CallExpression" ? call.arguments[0] : node.superClass)
+}
 
 const memberName = (member: ESTree.ClassElement): string | undefined =>
   "key" in member ? nameOf(member.key) : undefined
@@ -97,7 +109,7 @@ const inherited = (classes: Classes, className: string | undefined, name: string
   const found = classes.get(className ?? "")
   if (found === undefined) return undefined
   const member = found.node.body.body.find((each) => memberName(each) === name)
-  return member ? excerptOf(found.file, member) : inherited(classes, nameOf(found.node.superClass), name)
+  return member ? excerptOf(found.file, member) : inherited(classes, found.base, name)
 }
 
 /** A top-level declaration, with the methods that its classes override. */
@@ -105,9 +117,7 @@ const declarationSource = (classes: Classes, file: SourceFile, declaration: ESTr
   const source = excerptOf(file, declaration)
   const overrides = descendants(file, declaration).flatMap(({ node, ancestors }) => {
     if ((node.type !== "MethodDefinition" && node.type !== "PropertyDefinition") || !node.override) return []
-    const call = ancestors.find((each) => each.type === "CallExpression" && nameOf(each.callee) === "variant")
-    const base = call?.type === "CallExpression" ? call.arguments[0] : (ancestors[1] as ESTree.Class).superClass
-    const original = inherited(classes, nameOf(base), nameOf(node.key))
+    const original = inherited(classes, baseOf(ancestors[1] as ESTree.Class, ancestors), nameOf(node.key))
     return original ? [{ ...original, row: excerptOf(file, node).line - source.line }] : []
   })
   return { ...source, kind: "declaration", overrides, marked: [] }
@@ -208,8 +218,10 @@ export const extractSystem = (folder: string): SystemSource => {
     })
   const nodes = files.flatMap((file) => file.body.flatMap((node) => descendants(file, node)))
   const classes: Classes = new Map(
-    nodes.flatMap(({ node, file }) =>
-      node.type === "ClassDeclaration" && node.id ? [[node.id.name, { file, node }]] : [],
+    nodes.flatMap(({ node, ancestors, file }) =>
+      (node.type === "ClassDeclaration" || node.type === "ClassExpression") && node.id
+        ? [[node.id.name, { file, node, base: baseOf(node, ancestors) }]]
+        : [],
     ),
   )
 

@@ -1,6 +1,6 @@
 /** Adds monitoring to any scenario: `web/retry-storm+monitoring` is `web/retry-storm` with a dashboard. */
 import type { Input, Operation, Part, Scenario } from "#run"
-import { monitoring } from "#systems"
+import { monitoring } from "#systems/monitoring"
 import { defaultTopology } from "#world"
 
 const as = "monitoring"

@@ -9,7 +9,12 @@ import { build, root } from "./build.js"
 
 build()
 // Emit the declarations without checking types, which `npm run types` does.
-const tsc = [join(root, "node_modules/typescript/bin/tsc"), "-p", join(root, "src"), "--noCheck"]
+const tsc = [
+  join(root, "node_modules/typescript/bin/tsc"),
+  "-p",
+  join(root, "src/setup/declarations.json"),
+  "--noCheck",
+]
 execFileSync(process.execPath, tsc, { stdio: ["ignore", 2, 2] })
 const { scenarios } = await import("../../dist/scenarios/index.js")
 const { scriptFor } = await import("../../dist/export/page/bundle.js")

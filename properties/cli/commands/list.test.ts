@@ -2,9 +2,8 @@
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { scenarios } from "#scenarios"
-import { systems } from "#systems"
-import { formatOverview, formatSystem, scenariosOf, topics } from "../../../src/cli/commands/list.ts"
+import { scenarios, systems } from "#scenarios"
+import { formatOverview, formatSystem, scenariosOf } from "../../../src/cli/commands/list.ts"
 import { listJson } from "../../../src/cli/output/json.ts"
 import { runCli, runCliJson } from "../run-cli.ts"
 
@@ -12,10 +11,6 @@ const all = listJson(scenarios, systems)
 const flat = (text: string): string => text.replace(/\s+/g, " ")
 
 describe("list", () => {
-  it("has every built-in system in exactly one topic", () => {
-    expect(topics.flatMap(([, names]) => names).sort()).toEqual(systems.map(({ name }) => name).sort())
-  })
-
   it("shows every scenario once, with its mark, on two screens", () => {
     const lines = formatOverview(all, 120)
     expect(lines.length).toBeLessThanOrEqual(80)

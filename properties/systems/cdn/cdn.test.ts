@@ -1,7 +1,7 @@
 /** The CDN scenarios: each shows what it claims, and its latencies follow from the distance to the origins. */
 import { describe, expect, it } from "vitest"
 import type { Input } from "#run"
-import { cdn } from "#systems"
+import { cdn } from "#systems/cdn"
 import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 
 const { named: scenario, play } = playing("cdn")

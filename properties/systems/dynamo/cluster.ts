@@ -3,10 +3,9 @@ import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { CallTimeout, Network } from "#world"
 import type { Context } from "../../../src/systems/dynamo/designs.ts"
-import type { Tombstones } from "../../../src/systems/dynamo/extensions/tombstones.ts"
 import type { Host } from "../../../src/systems/dynamo/host.ts"
 import { type Hint, NodeRpcs } from "../../../src/systems/dynamo/messages.ts"
-import { handlersOf, startNode } from "../../../src/systems/dynamo/node.ts"
+import { type DynamoNode, handlersOf, startNode } from "../../../src/systems/dynamo/node.ts"
 import type { Row, VersionVector } from "../../../src/systems/dynamo/versions.ts"
 
 interface Disk {
@@ -38,7 +37,7 @@ export class Cluster {
   readonly ids: readonly string[]
   readonly #parameters: Context["parameters"]
   readonly #design: Context["design"]
-  readonly #nodes = new Map<string, { readonly node: Tombstones; readonly disk: Disk }>()
+  readonly #nodes = new Map<string, { readonly node: DynamoNode; readonly disk: Disk }>()
   readonly #inFlight: (() => void)[] = []
   /** In milliseconds. */
   now = 0

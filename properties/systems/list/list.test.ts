@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
 import { findByName, type Input } from "#run"
 import { scenarios } from "#scenarios"
-import { list } from "#systems"
+import { list } from "#systems/list"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
 const { named: scenario, play } = playing("list")

@@ -2,7 +2,7 @@
 /** The projection scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import { type Input, run } from "#run"
-import { projection } from "#systems"
+import { projection } from "#systems/projection"
 import { Kind } from "#world"
 import { faults, figure, playing, testFlawedScenarios, violated, withoutStacks } from "../play.ts"
 

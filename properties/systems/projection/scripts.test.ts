@@ -9,7 +9,7 @@
  *     check                          ends the faults, finishes the run, and prints the violated invariants
  */
 import { defineScenario, entryFormatter, type Input, Run, run } from "#run"
-import { projection } from "#systems"
+import { projection } from "#systems/projection"
 import { type Entry, Kind } from "#world"
 import { goldenScripts } from "../golden.ts"
 import { faults } from "../play.ts"

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { type Input, type RunResult, run } from "#run"
 import { scenarios } from "#scenarios"
-import { queue } from "#systems"
+import { queue } from "#systems/queue"
 import { faults, figure, playing, violated } from "../play.ts"
 
 const { named } = playing("queue")

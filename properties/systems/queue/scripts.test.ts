@@ -4,7 +4,7 @@
  */
 import { appended, type Events, facts, listen, merge, requests, returns } from "#kit"
 import { defineScenario, type Input, run } from "#run"
-import { queue } from "#systems"
+import { queue } from "#systems/queue"
 import { leadership } from "#systems/replication"
 import { AttemptStarted, BrokerApi, Effects, ProducerApi, StateChanged } from "../../../src/systems/queue/messages.ts"
 import { type Commands, goldenScripts } from "../golden.ts"

@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from "vitest"
 import { type Input, run, type Scenario } from "#run"
-import { ring } from "#systems"
+import { ring } from "#systems/ring"
 import { defaultTopology, Kind } from "#world"
 import { crashedAt, type Point, pointsOf } from "../crash-points.ts"
 import { withoutStacks } from "../play.ts"

@@ -2,7 +2,7 @@
 /** The row-locks scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import type { Input } from "#run"
-import { rowLocks } from "#systems"
+import { rowLocks } from "#systems/row-locks"
 import { figure, playing, testFlawedScenarios, violated, withoutStacks } from "../play.ts"
 
 const { named, play } = playing("row-locks")

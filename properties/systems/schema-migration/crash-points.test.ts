@@ -1,7 +1,7 @@
 /** Crash points of a schema migration: it completes and loses nothing, whichever node crashes when. */
 import { describe } from "vitest"
 import { defineScenario } from "#run"
-import { schemaMigration } from "#systems"
+import { schemaMigration } from "#systems/schema-migration"
 import { defaultTopology } from "#world"
 import { baselineOf, calls, testCrashPoints } from "../crash-points.ts"
 import { withoutStacks } from "../play.ts"

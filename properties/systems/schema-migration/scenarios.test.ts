@@ -2,7 +2,7 @@
 /** The schema-migration scenarios: each shows what it claims, and its metrics respond to its parameters. */
 import { describe, expect, it } from "vitest"
 import type { Input } from "#run"
-import { schemaMigration } from "#systems"
+import { schemaMigration } from "#systems/schema-migration"
 import { faults, figure, playing, testFlawedScenarios, violated, withoutStacks } from "../play.ts"
 
 const { play } = playing("schema-migration")

@@ -2,8 +2,7 @@
 import { exampleOf, loadSource } from "#explain"
 import { type Declaration, type Design, type System, spellDesign, violatedBy } from "#kit"
 import type { Scenario } from "#run"
-import { scenarios, targetedFaults } from "#scenarios"
-import { systems } from "#systems"
+import { scenarios, systems, targetedFaults } from "#scenarios"
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
 

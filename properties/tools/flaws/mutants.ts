@@ -3,7 +3,7 @@
  * `@ FILE [scenario:NAME] [violates:INVARIANT] [CHOICE=VALUE…]`, then the edit as `-` and `+` lines.
  */
 import { readFileSync } from "node:fs"
-import { systems } from "#systems"
+import { systems } from "#scenarios"
 import type { Mutant } from "./mutant.ts"
 
 const parse = (paragraph: string): Mutant => {

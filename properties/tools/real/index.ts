@@ -14,7 +14,7 @@ import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
 import { applyDesign, resolve, scenarioOf } from "#run"
-import { replication } from "#systems"
+import { replication } from "#systems/replication"
 import { machine, type Ports } from "./machine.ts"
 
 const { values } = parseArgs({

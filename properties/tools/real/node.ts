@@ -1,7 +1,7 @@
 /** Runs one node of the replicated log as a process: `node.ts BOOT PORTS FOLDER`. It prints a line when it starts. */
 import * as Effect from "effect/Effect"
 import type { Boot } from "#kit"
-import { replication } from "#systems"
+import { replication } from "#systems/replication"
 import { machine, type Ports } from "./machine.ts"
 
 const [boot = "", ports = "", folder = ""] = process.argv.slice(2)

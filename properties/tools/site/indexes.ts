@@ -1,9 +1,8 @@
 /** The 2 index pages of the site: the syllabus, which is the home page, and the scenarios by topic. */
-import { topics } from "#cli"
 import { escapeXml } from "#export"
 import { type Chapter, chapters, type Lesson, lessons } from "#lessons"
 import type { Scenario } from "#run"
-import { folderOf } from "#scenarios"
+import { folderOf, topics } from "#scenarios"
 import { articleOf } from "./article.ts"
 import {
   documentPath,
@@ -112,9 +111,11 @@ const systemSection = (name: string, entries: readonly ScenarioEntry[]): string 
 /** The index of scenarios, with the topics of `snowglobe list` and a thumbnail for each scenario. */
 export const scenariosPage = (entries: readonly ScenarioEntry[]): SiteFile => {
   const groups = topics
-    .map(([title, systems]) => ({
-      title: escapeXml(title),
-      names: systems.filter((name) => entries.some((entry) => systemOf(entry)?.name === name)),
+    .map((topic) => ({
+      title: escapeXml(topic.title),
+      names: topic.entries
+        .map(({ system }) => system.name)
+        .filter((name) => entries.some((entry) => systemOf(entry)?.name === name)),
     }))
     .filter(({ names }) => names.length > 0)
   const contents = groups.map(

@@ -5,7 +5,7 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { asciiOnly } from "#run"
-import { systems } from "#systems"
+import { systems, topics } from "#scenarios"
 import { beside, listed, printable, widthOf, wrap } from "#text"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
@@ -16,19 +16,6 @@ import { root } from "./root.ts"
 type Listing = ReturnType<typeof listJson>
 type ListedScenario = Listing["scenarios"][number]
 type ListedSystem = Listing["systems"][number]
-
-/** The built-in systems in teaching order. */
-export const topics: readonly (readonly [title: string, systems: readonly string[]])[] = [
-  [
-    "The main systems: replication, sharding, quorums, queues, CQRS, GeoDNS",
-    ["replication", "ring", "dynamo", "queue", "projection", "geodns"],
-  ],
-  ["Messaging patterns", ["checkout", "partitioned-log", "list"]],
-  ["Databases", ["row-locks", "schema-migration", "table", "backup"]],
-  ["Caching", ["cache", "cache-eviction", "cache-load", "cdn"]],
-  ["Load and operations", ["web", "balancer", "fleet", "monitoring"]],
-  ["Whole architectures", ["site", "shop"]],
-]
 
 const legend = ["✗ violates an invariant", "✔ holds", "* fails only after a fault that you inject"]
 
@@ -66,7 +53,8 @@ const table = (entries: readonly (readonly [string, string])[], indent: number, 
 
 /** Every system with its scenarios, in lines of `width` columns. */
 export const formatOverview = ({ scenarios, systems }: Listing, width: number): readonly string[] => {
-  const builtIn = new Set(topics.flatMap(([, names]) => names))
+  const groups = topics.map(({ title, entries }) => [title, entries.map(({ system }) => system.name)] as const)
+  const builtIn = new Set(groups.flatMap(([, names]) => names))
   const loaded = [...new Set(systems.map(({ name }) => name))].filter((name) => !builtIn.has(name))
   const section = (name: string): readonly string[] => [
     ...paragraph(`${name}: ${systems.find((each) => each.name === name)?.description}`, 2, width),
@@ -77,7 +65,7 @@ export const formatOverview = ({ scenarios, systems }: Listing, width: number): 
     ),
   ]
   return [
-    ...[...topics, ...(loaded.length === 0 ? [] : [["Loaded systems", loaded] as const])].flatMap(([title, names]) => [
+    ...[...groups, ...(loaded.length === 0 ? [] : [["Loaded systems", loaded] as const])].flatMap(([title, names]) => [
       ...paragraph(title.toUpperCase(), 0, width),
       ...names.flatMap(section),
       "",

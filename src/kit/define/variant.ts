@@ -2,15 +2,13 @@
  * Variants: a design as its difference from a correct algorithm. The algorithm is a class without design conditions, and a variant
  * is a subclass that overrides a few of its methods.
  */
+import { type Class, type Extension, isMadeOf } from "./extension.ts"
 import type { Design } from "./system.ts"
-
-// biome-ignore lint/suspicious/noExplicitAny: TypeScript requires this signature for a class that a mixin extends
-type Class = abstract new (...args: any[]) => object
 
 /** The overrides that a design makes in one class. Create one with `variant`. */
 export interface Variant {
-  /** The class that it overrides. It also applies to the subclasses of this class. */
-  readonly of: Class
+  /** The class or extension that it overrides. It applies to every class that includes this one. */
+  readonly of: Class | Extension
   readonly extend: (Base: never) => Class
 }
 
@@ -23,7 +21,7 @@ export interface Variant {
  *   override mayAcknowledge(lsn: number) { return this.log.synced >= lsn }
  * })
  */
-export const variant = <C extends Class>(of: C, extend: (Base: C) => C): Variant => ({ of, extend })
+export const variant = <C extends Class>(of: C | Extension<C>, extend: (Base: C) => C): Variant => ({ of, extend })
 
 /** The part of a design table that names the variants. */
 type VariantTable = Readonly<
@@ -43,7 +41,7 @@ type VariantTable = Readonly<
  */
 export const withVariants = <C extends Class>(Base: C, designs: VariantTable): ((design: Design) => C) => {
   const built = new Map<string, C>()
-  const applies = ({ of }: Variant) => Base === of || Base.prototype instanceof of
+  const applies = ({ of }: Variant) => isMadeOf(Base, of)
   const choices = Object.entries(designs)
   return (design) => {
     const key = choices.map(([choice]) => design[choice]).join()

@@ -2,22 +2,28 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import { client, type Handlers, recorder, serve, withVariants } from "#kit"
+import { client, combine, type Handlers, recorder, serve, withVariants } from "#kit"
 import { named } from "#world"
 import { timing } from "./config.ts"
 import { type Context, designs } from "./designs.ts"
+import { Replica } from "./dynamo.ts"
+import { AntiEntropy } from "./extensions/anti-entropy.ts"
+import { HintedHandoff } from "./extensions/hinted-handoff.ts"
+import { FailureDetection } from "./extensions/membership.ts"
+import { ReadRepair } from "./extensions/read-repair.ts"
 import { Tombstones } from "./extensions/tombstones.ts"
 import type { Host, Steps } from "./host.ts"
 import { HintsFile, HorizonFile, NodeRpcs, RowsFile } from "./messages.ts"
 import { add, emptyRow } from "./versions.ts"
 
-/** The extensions subclass each other in the order Replica, ReadRepair, HintedHandoff, AntiEntropy, Tombstones. */
-const classOf = withVariants(Tombstones, designs)
+const DynamoNode = combine(Replica, ReadRepair, FailureDetection, HintedHandoff, AntiEntropy, Tombstones)
+export type DynamoNode = InstanceType<typeof DynamoNode>
+const classOf = withVariants(DynamoNode, designs)
 
 const archivedRow = add(emptyRow, { value: 0, node: "backup", counter: 1 })
 
 /** Starts a node from its disk. It also gets its share of `archived` keys, as if all nodes had been restored from one backup. */
-export const startNode = (design: Context["design"], host: Host, archived: number): Tombstones => {
+export const startNode = (design: Context["design"], host: Host, archived: number): DynamoNode => {
   const node = new (classOf(design))(host)
   for (let nth = 1; nth <= archived; nth++)
     if (node.owners(`k${nth}`).includes(host.id)) node.apply(`k${nth}`, archivedRow)
@@ -25,7 +31,7 @@ export const startNode = (design: Context["design"], host: Host, archived: numbe
   return node
 }
 
-export const handlersOf = (node: Tombstones): Handlers<RpcGroup.Rpcs<typeof NodeRpcs>> => ({
+export const handlersOf = (node: DynamoNode): Handlers<RpcGroup.Rpcs<typeof NodeRpcs>> => ({
   read: ({ key }) => Effect.gen(() => node.read(key)),
   write: (write) => Effect.gen(() => node.write(write)),
   fetch: ({ key }) => Effect.succeed(node.fetch(key)),

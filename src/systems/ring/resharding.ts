@@ -246,6 +246,10 @@ export class Shard {
     return newOwner === this.host.name ? "retry later" : "wrong shard"
   }
 
+  owns(key: string): boolean {
+    return ownershipOf(this.host.cluster.placement, this.map, key).owner === this.host.name
+  }
+
   admit(admission: Admission): Reply {
     if (admission === "serve") return Effect.void
     return admission === "retry later" ? retryLater : Effect.fail(new WrongShard({ map: this.map }))

@@ -3,7 +3,7 @@
  * again.
  */
 import { type Input, Run, type RunResult, type Scenario } from "#run"
-import { type Cause, type DayStats, lastDay, SiteStatistics } from "#systems"
+import { type Cause, type DayStats, lastDay, SiteStatistics } from "#systems/site"
 import { canBuild, designOf, type Remedy, remediesOf } from "./remedies.ts"
 
 /** Whether a scenario opens as this game. */

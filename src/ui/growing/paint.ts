@@ -9,7 +9,7 @@ import {
   planOf,
   type Resource,
   rateOf,
-} from "#systems"
+} from "#systems/site"
 import { plural, wrapHard } from "#text"
 import { faultKeys } from "../controls/menus.ts"
 import { paintHints } from "../panels/bars.ts"

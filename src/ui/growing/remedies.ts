@@ -1,5 +1,5 @@
 /** The remedies that the player can build, in display order, and their mapping to a site design. */
-import type { SiteDesign } from "#systems"
+import type { SiteDesign } from "#systems/site"
 
 export const remedies = [
   "index",

@@ -1,5 +1,5 @@
 /** The game's text for each remedy and symptom. All numbers come from the simulated day. */
-import { type Cause, type DayStats, machinesOf, type Resource, type SitePlan } from "#systems"
+import { type Cause, type DayStats, machinesOf, type Resource, type SitePlan } from "#systems/site"
 import { formatInteger } from "../panels/format.ts"
 import type { Remedy } from "./remedies.ts"
 

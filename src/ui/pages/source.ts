@@ -2,7 +2,7 @@
 import { formatDesign, type Line, loadSource, type Style } from "#explain"
 import { parseDesign } from "#kit"
 import { type Card, inPart, type Scenario } from "#run"
-import { systems } from "#systems"
+import { systems } from "#scenarios"
 import type { DetailPage } from "../controls/overlays.ts"
 import type { Token } from "../terminal/theme.ts"
 

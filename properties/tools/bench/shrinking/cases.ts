@@ -5,8 +5,7 @@
 
 import { shrinkFound, sweep, type ViolationFound } from "#explore"
 import { defaultStormOptions, type Scenario, storm } from "#run"
-import { scenarios } from "#scenarios"
-import { systems } from "#systems"
+import { scenarios, systems } from "#scenarios"
 import { firstViolations } from "./first-violations.ts"
 
 const defaultStorm = scenarios.find(({ name }) => name === "replication/storm") as Scenario

@@ -17,7 +17,7 @@ import {
 } from "#kit"
 import { defineScenario, type Input, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
-import { site } from "#systems"
+import { site } from "#systems/site"
 import { assertCount, type Workload } from "../measure.ts"
 
 export interface Service {

@@ -5,24 +5,29 @@
  * W owners have its result, which is the write-back of the ABD algorithm (Attiya, Bar-Noy and Dolev 1995, "Sharing Memory Robustly in
  * Message-Passing Systems").
  */
+import { extension } from "#kit"
 import { quorum, Replica, type Reply } from "../dynamo.ts"
 import type { Steps } from "../host.ts"
 import { haveSameSiblings, type Row } from "../versions.ts"
 
-export class ReadRepair extends Replica {
-  override *reconcile(key: string, replies: readonly Reply[]): Steps<Row> {
-    const row = yield* super.reconcile(key, replies)
-    const current = replies.filter((reply) => haveSameSiblings(reply.row, row)).map(({ owner }) => owner)
-    const missing = this.copiesBeforeResponse() - current.length
-    if (missing > 0 || current.length < replies.length) {
-      const others = this.owners(key).filter((owner) => !current.includes(owner))
-      yield* quorum(missing, this.storeRequests(key, row, others))
-    }
-    return row
-  }
+export const ReadRepair = extension(
+  Replica,
+  (Base) =>
+    class ReadRepair extends Base {
+      override *reconcile(key: string, replies: readonly Reply[]): Steps<Row> {
+        const row = yield* super.reconcile(key, replies)
+        const current = replies.filter((reply) => haveSameSiblings(reply.row, row)).map(({ owner }) => owner)
+        const missing = this.copiesBeforeResponse() - current.length
+        if (missing > 0 || current.length < replies.length) {
+          const others = this.owners(key).filter((owner) => !current.includes(owner))
+          yield* quorum(missing, this.storeRequests(key, row, others))
+        }
+        return row
+      }
 
-  /** The number of owners that must have the result of a read before the client receives it. */
-  copiesBeforeResponse(): number {
-    return this.host.parameters.w
-  }
-}
+      /** The number of owners that must have the result of a read before the client receives it. */
+      copiesBeforeResponse(): number {
+        return this.host.parameters.w
+      }
+    },
+)

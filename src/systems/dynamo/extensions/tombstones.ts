@@ -7,35 +7,40 @@
  * the node's *horizon*: a write below it that the node does not have must have been deleted. The horizon can thus serve as the vector
  * of every missing row, and replaces all tombstones that it covers. No step depends on a timeout.
  */
+import { extension } from "#kit"
 import type { Steps } from "../host.ts"
 import { descends, type Row, union, type VersionVector } from "../versions.ts"
 import { AntiEntropy } from "./anti-entropy.ts"
 
-export class Tombstones extends AntiEntropy {
-  override recover(): void {
-    super.recover()
-    // The row with this node's last dot may have been collected.
-    this.counter = Math.max(this.counter, this.host.horizon.value[this.host.id] ?? 0)
-  }
+export const Tombstones = extension(
+  AntiEntropy,
+  (Base) =>
+    class Tombstones extends Base {
+      override recover(): void {
+        super.recover()
+        // The row with this node's last dot may have been collected.
+        this.counter = Math.max(this.counter, this.host.horizon.value[this.host.id] ?? 0)
+      }
 
-  /** Only owners coordinate writes, so the other entries of the horizon do not concern this key. */
-  override absent(key: string): Row {
-    const owners = this.owners(key)
-    const entries = Object.entries(this.host.horizon.value).filter(([node]) => owners.includes(node))
-    return { vector: Object.fromEntries(entries), siblings: [] }
-  }
+      /** Only owners coordinate writes, so the other entries of the horizon do not concern this key. */
+      override absent(key: string): Row {
+        const owners = this.owners(key)
+        const entries = Object.entries(this.host.horizon.value).filter(([node]) => owners.includes(node))
+        return { vector: Object.fromEntries(entries), siblings: [] }
+      }
 
-  *collectTombstones(): Steps<void> {
-    const horizon = union(this.host.horizon.value, { ...this.synced, [this.host.id]: this.counter })
-    const isDue = (key: string, row: Row) => row.siblings.length === 0 && this.mayCollect(key, row, horizon)
-    const keys = [...this.rows].flatMap(([key, row]) => (isDue(key, row) ? key : []))
-    if (keys.length === 0) return
-    // The horizon must be durable before the tombstones are gone.
-    yield* this.host.horizon.set(horizon)
-    for (const key of keys) yield* this.update(key, (row) => (isDue(key, row) ? null : row))
-  }
+      *collectTombstones(): Steps<void> {
+        const horizon = union(this.host.horizon.value, { ...this.synced, [this.host.id]: this.counter })
+        const isDue = (key: string, row: Row) => row.siblings.length === 0 && this.mayCollect(key, row, horizon)
+        const keys = [...this.rows].flatMap(([key, row]) => (isDue(key, row) ? key : []))
+        if (keys.length === 0) return
+        // The horizon must be durable before the tombstones are gone.
+        yield* this.host.horizon.set(horizon)
+        for (const key of keys) yield* this.update(key, (row) => (isDue(key, row) ? null : row))
+      }
 
-  mayCollect(_key: string, tombstone: Row, horizon: VersionVector): boolean {
-    return descends(horizon, tombstone.vector)
-  }
-}
+      mayCollect(_key: string, tombstone: Row, horizon: VersionVector): boolean {
+        return descends(horizon, tombstone.vector)
+      }
+    },
+)
