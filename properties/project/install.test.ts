@@ -132,11 +132,6 @@ const expectToWork = async (folder: string): Promise<void> => {
   const declarations = Object.values<{ readonly types: string }>(exports).map(({ types }) => types)
   expect(declarations.filter((file) => !existsSync(join(folder, "node_modules/snowglobe", file)))).toEqual([])
 
-  // The guide's example of a model for `check`.
-  cpSync(join(folder, "node_modules/snowglobe/demos/guide/account"), folder, { recursive: true, dereference: true })
-  const checked = await attempt(folder, "npx", "--no", "--", "snowglobe", "check", "history.edn", "--load", "model.ts")
-  expect(checked).toMatchObject({ code: 1, out: expect.stringContaining("withdraw 10 → 40"), err: "" })
-
   const flawed = register.replace('design.write === "durable"', "false")
   writeFileSync(join(folder, "register.ts"), flawed)
   // Only the first test runs, because each failure takes seconds to shrink.

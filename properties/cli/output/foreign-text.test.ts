@@ -155,21 +155,6 @@ describe("wide characters", () => {
     expect(columnsOf(lines, /\(always\)/).size).toBe(1)
   })
 
-  it("check aligns the operations of processes with wide names", async () => {
-    const events = [
-      { process: "東京", type: "invoke", f: "write", value: 1 },
-      { process: "東京", type: "ok", f: "write", value: 1 },
-      { process: "p", type: "invoke", f: "read", value: null },
-      { process: "p", type: "ok", f: "read", value: null },
-    ]
-    const history = (name: string) => events.map((each) => JSON.stringify(each).replace("東京", name)).join("\n")
-    const check = async (name: string) => (await runCli("check", file("history.jsonl", history(name)))).out
-    const drawing = (out: string) => narrowed(out).filter((line) => line.includes("│"))
-    const expected = drawing(await check("WWWW"))
-    expect(expected.join()).toContain("WWWW")
-    expect(drawing(await check("東京"))).toEqual(expected)
-  })
-
   const text = fc.string({ unit: fc.constantFrom("a", " ", "東", "👩‍💻", "e\u0301") })
 
   it("cut fills the columns without splitting a character", () =>

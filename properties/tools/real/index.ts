@@ -1,27 +1,28 @@
 /**
- * `npm run real [-- --seconds 60] [--design read=any]... [--save FILE]` runs the replicated log as three processes on real disks and
- * sockets. Clients write and read while the processes are killed in turn with `kill -9`. `snowglobe check` then checks the history.
+ * `npm run real [-- --seconds 60] [--design read=any]...` runs the replicated log as three processes on real disks and
+ * sockets. Clients write and read while the processes are killed in turn with `kill -9`. Their history must be linearizable.
  */
 
-import { type ChildProcess, spawn, spawnSync } from "node:child_process"
+import { type ChildProcess, spawn } from "node:child_process"
 import { createSocket } from "node:dgram"
 import { once } from "node:events"
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
+import { checkLinearizable, ok, type Recorded, type RegisterInput, register } from "#consistency"
 import { applyDesign, resolve, scenarioOf } from "#run"
 import { replication } from "#systems/replication"
+import type { Response } from "../../../src/systems/replication/messages.ts"
 import { machine, type Ports } from "./machine.ts"
 
 const { values } = parseArgs({
   options: {
     seconds: { type: "string", default: "60" },
     design: { type: "string", multiple: true, default: [] },
-    save: { type: "string" },
   },
 })
 
@@ -57,8 +58,6 @@ const ports: Ports = Object.fromEntries(
 )
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-real-"))
-const history = values.save ?? join(folder, "history.jsonl")
-writeFileSync(history, `${JSON.stringify({ model: "register" })}\n`)
 
 const running = new Map<string, ChildProcess>()
 const start = async (id: string, bootstrap: boolean): Promise<void> => {
@@ -88,23 +87,25 @@ process.on("exit", () => {
 
 let isOver = false
 let completed = 0
-
-const logEvent = (event: object): void =>
-  appendFileSync(history, `${JSON.stringify({ ...event, time: performance.now() })}\n`)
+const history: Recorded<RegisterInput>[] = []
 
 /** Writes and reads until the test ends, and then reads each key a last time. */
 const client = (id: string): Promise<void> => {
   const session = replication.session({ id, peers, parameters, design })
-  const send = Effect.fnUntraced(function* (f: "write" | "read", key: number, nth: number) {
+  const send = Effect.fnUntraced(function* (_tag: "write" | "read", key: number, nth: number) {
     const operation = `${id}-${nth}`
-    logEvent({ process: id, type: "invoke", f, key, ...(f === "write" && { value: operation }) })
-    const call = f === "write" ? { _tag: f, key } : { _tag: f, key, replica: Math.floor(Math.random() * peers.length) }
+    const call = _tag === "write" ? { _tag, key } : { _tag, key, replica: Math.floor(Math.random() * peers.length) }
+    const calledAt = performance.now()
     const outcome = yield* replication.perform(call, session, operation)
     if (outcome._tag === "ok") completed++
-    const response =
-      outcome._tag === "ok" ? (outcome.value as { readonly saw?: { readonly value: string | null } }) : {}
-    const type = { ok: "ok", refused: "fail", unknown: "info" }[outcome._tag]
-    logEvent({ process: id, type, ...(response.saw && { value: response.saw.value }) })
+    history.push({
+      id: operation,
+      process: id,
+      calledAt,
+      returnedAt: performance.now(),
+      input: _tag === "write" ? { _tag, key: `${key}`, value: operation } : { _tag, key: `${key}` },
+      outcome: outcome._tag === "ok" ? ok((outcome.value as Response).saw?.value) : outcome,
+    })
   })
   const keys = parameters.keys ?? 1
   const program = Effect.gen(function* () {
@@ -130,8 +131,15 @@ for (; performance.now() < until; kills++) {
 await sleep(healthyMillis)
 isOver = true
 await Promise.all(clientRuns)
-process.stdout.write(`${completed} operations answered, ${kills} times kill -9\n`)
+console.log(`${completed} operations completed, and kill -9 ended ${kills} processes.`)
 
-const command = fileURLToPath(new URL("../../../src/bin/snowglobe", import.meta.url))
-const { status } = spawnSync(process.execPath, [command, "check", history], { stdio: "inherit" })
-process.exit(status ?? 4)
+const model = register()
+const result = checkLinearizable(model, history)
+if (result.verdict === "holds") console.log("The history is linearizable.")
+else if (result.verdict === "unknown") console.log(`The verdict is unknown: ${result.reason}.`)
+else {
+  console.log(`Key ${result.key} is not linearizable (${result.anomaly}):`)
+  for (const { process, calledAt, returnedAt, input, outcome } of result.evidence)
+    console.log(`  ${process} from ${calledAt.toFixed(1)} to ${returnedAt.toFixed(1)} ms: ${model.format(input, outcome)}`)
+}
+process.exit({ holds: 0, violated: 1, unknown: 2 }[result.verdict])

@@ -15,8 +15,8 @@ const runCluster = (seconds: number, ...more: readonly string[]) => {
 
 it("stays linearizable while its processes are killed", () => {
   const { status, stdout } = runCluster(isThorough ? 30 : 1)
-  expect(stdout).toMatch(/^[1-9]\d* operations answered, [1-9]\d* times kill -9$/m)
-  expect(stdout).toMatch(/^LINEARIZABLE$/m)
+  expect(stdout).toMatch(/^[1-9]\d* operations completed, and kill -9 ended [1-9]\d* processes\.$/m)
+  expect(stdout).toContain("The history is linearizable.")
   expect(status).toBe(0)
 })
 

@@ -51,11 +51,11 @@ export const exitWithVerdict = Effect.fnUntraced(function* (result: RunResult) {
 const usageCode = 3
 
 /** Prints help to the unfiltered console. Help is trusted text, and escaping would break its colours. */
-const presenter = (terminal: Console.Console): CliOutput.Presenter => ({
+const presenter = (terminal: Console.Console, commands: readonly string[]): CliOutput.Presenter => ({
   present: (event) =>
     event._tag === "InvalidInvocation"
       ? printError(
-          `${event.errors[0] === undefined ? "invalid command" : formatCliError(event.errors[0])} (try --help)`,
+          `${event.errors[0] === undefined ? "invalid command" : formatCliError(event.errors[0], commands)} (try --help)`,
         )
       : Effect.provideService(CliOutput.defaultPresenter.present(event), Console.Console, terminal),
 })
@@ -66,11 +66,11 @@ const nodeServices = Layer.provideMerge(
   Layer.mergeAll(NodeFileSystem.layer, NodePath.layer, NodeStdio.layer, NodeTerminal.layer),
 )
 
-const settings = (terminal: Console.Console) =>
+const settings = (terminal: Console.Console, commands: readonly string[]) =>
   Layer.mergeAll(
     Layer.succeed(Console.Console, escapingConsole(terminal)),
     nodeServices,
-    CliOutput.layerPresenter(presenter(terminal)),
+    CliOutput.layerPresenter(presenter(terminal, commands)),
     CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
   )
 
@@ -79,6 +79,7 @@ export const invocationOf = <Name extends string, Input, Shared>(
   command: Command.Command<Name, Input, Shared, UsageError, ExitStatus | Command.Environment>,
 ) => {
   const execute = Command.runWith(command, { version: versions.snowglobe })
+  const commands = command.subcommands.flatMap((group) => group.commands.map(({ name }) => name))
   return (args: readonly string[]) =>
     Console.consoleWith((terminal) =>
       Effect.gen(function* () {
@@ -98,6 +99,6 @@ export const invocationOf = <Name extends string, Input, Shared>(
           }),
         )
         return ended ?? status.code
-      }).pipe(Effect.provide(settings(terminal))),
+      }).pipe(Effect.provide(settings(terminal, commands))),
     )
 }
