@@ -74,6 +74,8 @@ export interface Checker {
   see(entry: Entry): Violation | undefined
   /** How often the invariant was checked so far. At 0 the verdict is unknown. */
   exercised(): number
+  /** Why the checker could not finish, if it gave up. The verdict is then unknown, unless it saw a violation. */
+  undecided?(): string | undefined
   /**
    * For `eventually`: describes the unmet condition, or returns undefined if it is met. Called after faults have
    * stopped.

@@ -40,6 +40,8 @@ export const Tally = Schema.Struct({
   calls: Schema.Struct({ started: Schema.Int, succeeded: Schema.Int }),
   /** If no call succeeded: for each reason, the number of runs whose last call failed with it. */
   failures: Schema.optionalKey(Counts),
+  /** For each check that could not finish, as `invariant: reason`, the number of runs in which that happened. */
+  undecided: Schema.optionalKey(Counts),
   /** How close each invariant came to a violation, if its checker measures that. */
   closest: Schema.Record(
     Schema.String,
@@ -133,6 +135,7 @@ export const addTallies = (left: Tally, right: Tally): Tally => {
     survivable: left.survivable + right.survivable,
     calls,
     ...(hasOnlyFailures && { failures: sumCounts(left.failures ?? {}, right.failures ?? {}) }),
+    ...((left.undecided ?? right.undecided) && { undecided: sumCounts(left.undecided ?? {}, right.undecided ?? {}) }),
     closest: nearestOf(left.closest, right.closest),
     steps: sumCounts(left.steps, right.steps),
     ...(planned !== undefined && { planned }),
@@ -181,13 +184,16 @@ export const rarelyChecked = (
  */
 export const whyInconclusive = (
   scenario: Scenario,
-  tally: Pick<Tally, "exercised" | "runs" | "planned" | "calls" | "failures">,
+  tally: Pick<Tally, "exercised" | "runs" | "planned" | "calls" | "failures" | "undecided">,
   invariant?: string,
 ): string | undefined => {
   const { runs, planned, calls } = tally
   const leaked = formatModuleState(scenario)
   if (leaked !== undefined) return leaked
   if (planned !== undefined && runs < planned) return `the search stopped after ${runs} of ${planned} runs`
+  // A checker gives up most often where no valid order exists, so the other runs cannot make up for this one.
+  const [undecided] = Object.entries(tally.undecided ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))
+  if (undecided !== undefined) return `${undecided[1]} of ${runs} runs could not decide ${undecided[0]}`
   if (calls.started > 0 && calls.succeeded === 0) {
     const [commonest] = Object.entries(tally.failures ?? {}).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1))
     const example = commonest === undefined ? "" : `; a typical error is “${commonest[0]}”`
@@ -209,7 +215,9 @@ const tallyOf = (result: RunResult): Tally => {
   const { calls, lastFailure } = result
   const exercised: Record<string, number> = {}
   const closest: Record<string, Margin> = {}
+  const undecided: Record<string, number> = {}
   for (const each of result.invariants) {
+    if (each.undecided !== undefined) undecided[`${inPart(each.part, each.name)}: ${each.undecided}`] = 1
     if (each.closest !== undefined) closest[inPart(each.part, each.name)] = each.closest
     exercised[inPart(each.part, each.name)] = each.exercised > 0 && each.verdict !== "unknown" ? 1 : 0
   }
@@ -221,6 +229,7 @@ const tallyOf = (result: RunResult): Tally => {
     survivable: result.invariants.every(({ waits, verdict }) => verdict !== "unknown" || waits === undefined) ? 1 : 0,
     calls,
     ...(calls.succeeded === 0 && lastFailure !== undefined && { failures: { [lastFailure]: 1 } }),
+    ...(Object.keys(undecided).length > 0 && { undecided }),
     closest,
     steps: {},
   }

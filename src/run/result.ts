@@ -21,6 +21,8 @@ export interface InvariantResult {
   readonly tested?: { readonly at: number; readonly entry: number }
   /** Why the verdict is unknown, or what an `eventually` invariant was still waiting for. */
   readonly waits?: string
+  /** Why the checker gave up, if it did. The run may then contain a violation that the checker did not see. */
+  readonly undecided?: string
   /** How close the run came to a violation, if the checker measures that. */
   readonly closest?: Margin
 }

@@ -67,6 +67,11 @@ export interface Watch {
    * if it is true. `explain` is called only for a violation.
    */
   readonly check: (holds: boolean, explain?: () => string | Explanation, ...evidence: readonly At[]) => void
+  /**
+   * Records that a check could not finish, for example because a search exhausted its budget. `reason` is one clause. The
+   * verdict of the run, and of any batch that contains it, is then unknown, unless there is a violation.
+   */
+  readonly giveUp: (reason: string) => void
   /** Records the margin to a violation, in the unit `of`. Reports show the smallest margin. */
   readonly near: (value: number, of: string, what: () => string) => void
   /** The nodes that are healed when the faults stop. */
@@ -118,6 +123,7 @@ class Watcher {
   #violation: Violation | undefined = undefined
   tests = 0
   nearest: Margin | undefined = undefined
+  undecided: string | undefined = undefined
 
   constructor(kind: InvariantKind, context: CheckerContext) {
     this.#kind = kind
@@ -129,6 +135,9 @@ class Watcher {
     return {
       on: (events, handle) => this.#on(events, handle),
       check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
+      giveUp: (reason) => {
+        this.undecided ??= reason
+      },
       near: (value, of, what) => {
         if (this.nearest !== undefined && value >= this.nearest.value) return
         this.nearest = { value, of, what: what(), at: now() }
@@ -184,6 +193,7 @@ const makeChecker =
       facts: watcher.facts,
       see: (entry) => watcher.see(entry),
       exercised: () => watcher.tests,
+      undecided: () => watcher.undecided,
       closest: () => watcher.nearest,
       ...(missing && {
         waits: () => {

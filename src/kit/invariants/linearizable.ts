@@ -16,7 +16,8 @@ export interface Modelled<Input, Output> {
 /**
  * Linearizability: each operation appears to take effect atomically between its call and its return (Herlihy and Wing,
  * 1990). `read` translates an operation for the model, or returns undefined to skip it. It is called at the invocation,
- * with an unknown outcome, and again at the return.
+ * with an unknown outcome, and again at the return. The verdict is unknown if so many calls overlap or time out that the
+ * search exhausts its budget.
  *
  * @example
  * const linearizable = Invariant.linearizable(Model.register(), Register)
@@ -34,8 +35,8 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
 ): InvariantSpec =>
   always(
     `The ${model.name} is linearizable: each operation appears to take effect atomically between its call and its return.`,
-    ({ on, check, parameters }) => {
-      const monitor = new LinearizabilityMonitor(model)
+    ({ on, check, giveUp, parameters }) => {
+      const monitor = new LinearizabilityMonitor(model, giveUp)
       const ended = new Map<string, At>()
       on(calls(group), ({ id, call }, { node, time }) => {
         const operation = read(
@@ -50,7 +51,7 @@ export const linearizable = <R extends Rpc.Any, State, Input, Output>(
         const { id } = returned as { readonly id: string }
         ended.set(id, at)
         const violation = monitor.returned(id, at.time, operation.outcome)
-        if (operation.outcome._tag === "ok")
+        if (operation.outcome._tag === "ok" || violation !== undefined)
           check(violation === undefined, () => ({
             because: `${violation?.anomaly}: no order of the calls explains "${model.format(operation.input, operation.outcome)}" of ${at.node}`,
             reason: `${violation?.anomaly}`,

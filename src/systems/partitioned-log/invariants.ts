@@ -182,8 +182,8 @@ const commits = facts(HighWatermark).filter(({ partition }) => partition !== gro
 /** The model is one list for each partition. This invariant reads only calls and responses. */
 const partitionsAreLinearizable = always(
   "A partition's processed entries, followed by its backlog, form a linearizable list of the entries appended to it.",
-  ({ on, check, parameters: { partitions = 1 } }) => {
-    const monitor = new LinearizabilityMonitor(listAppend())
+  ({ on, check, giveUp, parameters: { partitions = 1 } }) => {
+    const monitor = new LinearizabilityMonitor(listAppend(), giveUp)
     const steps = new Map<string, Step>()
     on(calls(ProducerApi), ({ id, call }, { node, time }) => {
       const key = `${call.key % partitions}`

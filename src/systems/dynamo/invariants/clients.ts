@@ -62,9 +62,9 @@ export const readsAreFresh = always(
  */
 export const linearizable = always(
   "If R + W > N, a key that was never deleted is a linearizable register, whose value is its largest sibling.",
-  ({ on, check, parameters }) => {
+  ({ on, check, giveUp, parameters }) => {
     if (!quorumsOverlap(parameters)) return
-    const monitor = new LinearizabilityMonitor(register())
+    const monitor = new LinearizabilityMonitor(register(), giveUp)
     const deleted = new Set<string>()
     /** A put chooses its value after it has begun, so the model uses the id of the operation instead. */
     const writers = new Map<number, string>()
@@ -88,7 +88,7 @@ export const linearizable = always(
         steps.set(id, [at, `${at.node} reads ${formatValues(call.key, largest)}`])
       }
       const violation = monitor.returned(id, at.time, outcome)
-      if (outcome._tag !== "ok") return
+      if (outcome._tag !== "ok" && violation === undefined) return
       check(violation === undefined, () => ({
         because: `${steps.get(id)?.[1]}, which no order of the reads and writes explains`,
         reason: `${violation?.anomaly}`,

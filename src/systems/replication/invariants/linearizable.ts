@@ -1,16 +1,20 @@
 /** Linearizability of each key, against the model of a register with compare-and-set. Log positions are ignored. */
-import { type CasRegisterInput, casRegister, LinearizabilityMonitor, type Outcome, ok } from "#consistency"
+import { type CasRegisterInput, casRegister, LinearizabilityMonitor, type Outcome, ok, type Value } from "#consistency"
 import { type At, always, calls, returns, type Step, sends, type Watch } from "#kit"
 import { Calls, isRequest, keyName } from "../messages.ts"
 
 /** The operations on one key. */
 class History {
-  readonly monitor = new LinearizabilityMonitor(casRegister())
+  readonly monitor: LinearizabilityMonitor<Value, CasRegisterInput, unknown>
   readonly steps = new Map<string, Step>()
   /** The operations that may still take effect. */
   readonly open = new Set<string>()
   /** The latest write, if no other operation has overlapped it. */
   alone: { readonly id: string; readonly at: At; readonly input: CasRegisterInput } | undefined = undefined
+
+  constructor(giveUp: Watch["giveUp"]) {
+    this.monitor = new LinearizabilityMonitor(casRegister(), giveUp)
+  }
 
   begin(id: string, at: At, input: CasRegisterInput): void {
     this.alone = input._tag === "write" && this.open.size === 0 ? { id, at, input } : undefined
@@ -19,10 +23,10 @@ class History {
   }
 }
 
-const checkHistories = ({ on, check }: Watch, { withReads }: { readonly withReads: boolean }): void => {
+const checkHistories = ({ on, check, giveUp }: Watch, { withReads }: { readonly withReads: boolean }): void => {
   const histories = new Map<string, History>()
   const historyOf = (key: string): History => {
-    if (!histories.has(key)) histories.set(key, new History())
+    if (!histories.has(key)) histories.set(key, new History(giveUp))
     return histories.get(key) as History
   }
   /** What each compare-and-set in progress expects. Only the client's first request shows that. */
@@ -78,7 +82,7 @@ const checkHistories = ({ on, check }: Watch, { withReads }: { readonly withRead
     // A write that overlaps nothing determines the value, so a long run can forget what came before it. With reads, the
     // earlier operations stay, because they explain a stale read.
     if (withReads || alone?.id !== id || outcome._tag !== "ok") return
-    const rest = new History()
+    const rest = new History(giveUp)
     rest.begin(id, alone.at, alone.input)
     rest.monitor.returned(id, at.time, outcome)
     rest.open.clear()

@@ -1,0 +1,76 @@
+/** A linearizability check that did not finish, or that ended at a refusal, must not count as a pass. */
+import { Effect, Schema } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { expect, it } from "vitest"
+import { illegal, type Model, register } from "#consistency"
+import { shake } from "#explore"
+import { always, client, defineSystem, linearizable, Refused, returns, serve } from "#kit"
+import { scenarioOf } from "#run"
+import { runScript, verdictOf } from "../helpers.ts"
+
+const Counter = RpcGroup.make(Rpc.make("add", { payload: { amount: Schema.Int }, success: Schema.Int }))
+const counter: Model<number, { readonly amount: number }, number> = {
+  name: "counter",
+  initial: 0,
+  step: (sum, { amount }, response) => (response === sum + amount ? response : illegal),
+  stepUnknown: (sum, { amount }) => sum + amount,
+  format: ({ amount }) => `add ${amount}`,
+}
+
+/** Responds correctly to the first call. Later additions time out, and a later read (`add 0`) returns -1. */
+const stalling = {
+  name: "stalling",
+  description: "A counter stops responding to additions.",
+  nodes: {
+    server: serve(Counter, {
+      add: ({ amount }) => (amount === 100 ? Effect.succeed(100) : amount === 0 ? Effect.succeed(-1) : Effect.never),
+    }),
+  },
+  calls: Counter,
+  client: client(Counter, "server"),
+}
+
+it("is unknown, with the reason, if the search exhausts its budget", { tags: "slow" }, () => {
+  const system = defineSystem({ ...stalling, invariants: { linearizable: linearizable(counter, Counter) } })
+  const amounts = [100, ...Array.from({ length: 28 }, (_, nth) => nth + 1), 0]
+  const calls = amounts.map((amount, nth) => [100 + nth, { _tag: "add", amount }] as const)
+  const result = runScript(system, { calls, settles: 600_000 })
+  expect(result.verdict).toBe("unknown")
+  expect(result.invariants.find(({ name }) => name === "linearizable")).toMatchObject({
+    verdict: "unknown",
+    waits: expect.stringContaining("exhausted its budget"),
+  })
+})
+
+it("makes a batch unknown if an invariant gives up in some of its runs", () => {
+  const picky = always("Every call returns.", ({ on, check, giveUp }) => {
+    let count = 0
+    on(returns(Counter), () => (++count === 8 ? giveUp("the history is too long") : check(true)))
+  })
+  const nodes = { server: serve(Counter, { add: () => Effect.succeed(0) }) }
+  const outcome = shake(scenarioOf(defineSystem({ ...stalling, nodes, invariants: { picky } })), { seed: 1, runs: 30 })
+  expect(outcome.exercised.picky).toBeGreaterThan(2)
+  expect(outcome).toMatchObject({ verdict: "unknown" })
+  expect(JSON.stringify(outcome)).toMatch(/\d+ of 30 runs could not decide picky: the history is too long/)
+})
+
+it("is violated if a write is refused after a client has read it", () => {
+  const Register = RpcGroup.make(
+    Rpc.make("write", { payload: { value: Schema.Int }, error: Refused }),
+    Rpc.make("read", { success: Schema.Int }),
+  )
+  const refuseLater = Effect.delay(Effect.fail(new Refused({ reason: "busy" })), "100 millis")
+  const system = defineSystem({
+    name: "dirty",
+    description: "A register shows a write that it then refuses.",
+    nodes: { server: serve(Register, { write: () => refuseLater, read: () => Effect.succeed(7) }) },
+    calls: Register,
+    client: client(Register, "server"),
+    invariants: { linearizable: linearizable(register(), Register) },
+  })
+  const calls = [
+    [100, { _tag: "write", value: 7 }, "c1"],
+    [120, { _tag: "read" }, "c2"],
+  ] as const
+  expect(verdictOf(runScript(system, { calls }), "linearizable")).toBe("violated")
+})
