@@ -1,9 +1,6 @@
 /** The output and the exit codes of the command line. Most commands run in this process. Tests of pipes, signals and process exit start the built binary. */
 import { spawn } from "node:child_process"
-import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { createServer } from "node:http"
-import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -345,30 +342,5 @@ describe("the built binary", () => {
     child.stdout.destroy()
     const { code, errText } = await ended
     expect({ code, errText }).toEqual({ code: 0, errText: "" })
-  })
-})
-
-describe("run --otlp", () => {
-  const run = (port: number) => runCli("run", "list/storm", "--otlp", `http://localhost:${port}/`)
-
-  it("sends traces and metrics to the collector, and prints their counts", async () => {
-    const bodies = new Map<string | undefined, number>()
-    const server = createServer((request, response) => {
-      request.on("data", (chunk: Buffer) => bodies.set(request.url, (bodies.get(request.url) ?? 0) + chunk.length))
-      request.on("end", () => response.end())
-    })
-    server.listen(0)
-    await once(server, "listening")
-    const { port } = server.address() as AddressInfo
-    const { code, err } = await run(port)
-    expect({ code, err }).toEqual({
-      code: 0,
-      err: [expect.stringMatching(/^snowglobe: sent [1-9]\d+ spans and the metrics of \d+ services to http/)],
-    })
-    expect([...bodies.keys()]).toEqual(["/v1/traces", "/v1/metrics"])
-    expect(Math.min(...bodies.values())).toBeGreaterThan(1000)
-    server.close()
-    await once(server, "close")
-    expect(await run(port)).toEqual({ code: 3, out: "", err: [expect.stringContaining("is unreachable")] })
   })
 })

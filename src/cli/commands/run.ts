@@ -36,11 +36,6 @@ export const run = Command.make(
     save: flags.save,
     trace: flags.trace,
     ...flags.limits,
-    otlp: flags.text(
-      "otlp",
-      "URL",
-      "Send traces and metrics to an OpenTelemetry collector, such as http://localhost:4318",
-    ),
     tui: flags.tui,
     json: flags.json,
   },
@@ -63,11 +58,6 @@ export const run = Command.make(
 
     const result = yield* runWithLimits(scenario, input, typed)
     if (result.verdict === "violated") yield* refuseUntuned(original, scenario, seed, 2 * result.events)
-    if (Option.isSome(typed.otlp)) {
-      // Loaded on demand, to keep startup fast.
-      const { sendTelemetry } = yield* Effect.promise(() => import("../output/otlp.ts"))
-      yield* sendTelemetry(result, typed.otlp.value)
-    }
     const report = buildReport(result, load)
     const card = report === undefined ? buildPassCard(result) : undefined
     yield* save(typed.save, { result, report, load })
