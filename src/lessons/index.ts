@@ -1,15 +1,4 @@
-/** The lessons, and the code that runs, grades and verifies them. It also tests the claims of the project's 5 source articles. */
-
-export { articles } from "./claims/articles.ts"
-export {
-  type CheckedClaim,
-  checkClaim,
-  claimsAt,
-  formatArticle,
-  formatClaim,
-  formatClaimEvidence,
-  formatClaimSummary,
-} from "./claims/check.ts"
+/** The lessons, and the code that runs, grades and verifies them. */
 
 export { byChapter, chapters, lessons } from "./course/index.ts"
 export {

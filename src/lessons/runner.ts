@@ -23,7 +23,7 @@ export interface Runnable {
   readonly input: Input
 }
 
-/** The owner of a run: a lesson or a claim. */
+/** The owner of a run, such as a lesson. */
 type Subject = RunSpec & Pick<Lesson, "title" | "scenario">
 
 /** The result of a trial. Both fields are absent if the run meets all requirements. */

@@ -38,7 +38,6 @@ describe("control characters", () => {
     ["diff", ["diff", tokenOf(noisy, "polite"), tokenOf(noisy, controls), ...load]],
     ["list", ["list", ...load]],
     ["list SYSTEM", ["list", "noisy", ...load]],
-    ["claims", ["claims", controls]],
     ["--load", ["list", "--load", controls]],
     ["present", ["present", file(`talk${controls}`, controls), "--rehearse"]],
   ])("%s prints none", async (_, args) => {

@@ -2,12 +2,13 @@
 import { globSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { inputOfBatch, shake } from "#explore"
-import { articles, chapters, lessons } from "#lessons"
+import { chapters, lessons } from "#lessons"
 import { formatReport, reportOf } from "#report"
 import { type Scenario, versions } from "#run"
 import { scenarios } from "#scenarios"
 import { wrap } from "#text"
 import { helpLines } from "#ui/headless"
+import type { Article } from "../claims/claim.ts"
 
 const fenced = (language: string, lines: readonly string[]): string => [`\`\`\`${language}`, ...lines, "```"].join("\n")
 
@@ -100,12 +101,20 @@ const citing = (article: string): readonly string[] => {
   })
 }
 
-/** A sentence that lists the scenarios that cite an article or test its claims. */
-export const scenariosOfArticle = (number: string): string => {
-  const tested = (articles.find((each) => each.number === number)?.claims ?? []).flatMap(
-    ({ asStated, variation = asStated }) => [asStated.scenario, variation.scenario],
-  )
+/** A sentence that lists the scenarios that cite an article or test its claims, and a table of those claims with their verdicts. */
+export const articleSection = ({ number, claims }: Article): string => {
+  const tested = claims.flatMap(({ asStated, variation = asStated }) => [asStated.scenario, variation.scenario])
   const related = new Set([...citing(number), ...tested])
   const names = scenarios.filter(({ name }) => related.has(name) && !name.endsWith("/storm"))
-  return wrap(`Its scenarios are ${names.map(({ name }) => `\`${name}\``).join(", ")}.`, 150).join("\n")
+  const rows = claims.map(({ at, claims, verdict, variation, because, asStated }) => {
+    const exception = verdict === "imprecise" ? `It is false if ${variation?.when}. ` : ""
+    return `| ${at} | ${claims} | ${verdict} | ${exception}${because} | \`${asStated.scenario}\` |`
+  })
+  return [
+    ...wrap(`Its scenarios are ${names.map(({ name }) => `\`${name}\``).join(", ")}.`, 150),
+    "",
+    "| Line | Claim | Verdict | Reason | Scenario |",
+    "|---|---|---|---|---|",
+    ...rows,
+  ].join("\n")
 }

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { parseTalk, tenMinutes } from "#cli"
 import { type Frame, renderSvg } from "#export"
 import type { Design } from "#kit"
-import { articles, checkClaim, claimsAt, formatClaim, LessonRunner, lessons, noProgress } from "#lessons"
+import { LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import {
   Controller,
@@ -133,14 +133,7 @@ const save = (name: string, shown: Canvas | readonly Frame[]): void => {
   process.stdout.write(`demos/guide/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
 }
 
-/** The first 4 claims that `claims 003` prints. */
 const runner = new LessonRunner(scenarios)
-const claimLines = claimsAt(articles, "003")
-  .flatMap(({ claims }) => claims.slice(0, 4))
-  .flatMap((claim) => formatClaim(checkClaim(runner, claim)))
-const page = new Canvas(82, claimLines.length)
-for (const [row, line] of claimLines.entries()) page.text(0, row, line)
-save("claims.svg", page)
 
 /** A lesson, after a wrong answer. */
 const lesson = lessons.find(({ name }) => name === "async-replication")

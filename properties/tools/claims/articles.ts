@@ -1,5 +1,5 @@
 /** The 5 source articles, and those of their claims that a run can test. */
-import { readMetric } from "../lesson.ts"
+import { readMetric } from "#lessons"
 import { type Article, about, atLeast, atMost, type Claim, exactly } from "./claim.ts"
 
 /** Measures a metric, and puts its value in front of a text. */

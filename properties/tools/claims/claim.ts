@@ -3,7 +3,7 @@
  * article's own conditions. Advice, anecdotes and arithmetic are not claims.
  */
 
-import type { Measure, RunSpec } from "../lesson.ts"
+import type { Measure, RunSpec } from "../../../src/lessons/lesson.ts"
 
 /** The condition that a measured value must meet for a claim to be right. */
 export interface Expected {
