@@ -250,7 +250,6 @@ describe("list", () => {
     for (const scenario of json.scenarios) {
       expect(Object.keys(scenario)).toEqual([
         "name",
-        "aliases",
         "system",
         "summary",
         "design",

@@ -277,11 +277,11 @@ describe("errors", () => {
 })
 
 describe("closestName", () => {
-  const names = ["replication/storm", "replication/promise", "ring/join"]
+  const names = ["replication/storm", "replication/lost-write", "ring/join"]
   it.each([
     ["replication/stom", "replication/storm"],
-    ["promise", "replication/promise"],
-    ["replication/p", "replication/promise"],
+    ["promise", "replication/lost-write"],
+    ["replication/p", "replication/lost-write"],
     ["Ring/Join", "ring/join"],
     ["rign/join", "ring/join"],
     ["zebra", undefined],

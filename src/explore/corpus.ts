@@ -7,7 +7,6 @@ import { mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
 import {
-  findByName,
   formatFileError,
   type Input,
   quote,
@@ -46,8 +45,8 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     const path = join(folder, name)
     const read = readSaved(path)
     if (Result.isFailure(read)) return Result.fail(read.failure)
-    if (findByName([scenario], read.success.input.scenario) === undefined) continue
-    const input = { ...read.success.input, scenario: scenario.name, design: {} }
+    if (read.success.input.scenario !== scenario.name) continue
+    const input = { ...read.success.input, design: {} }
     all.push({ path, input, wrong: validateInput(scenario, input) })
   }
   return Result.succeed(all)

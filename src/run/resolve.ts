@@ -37,10 +37,6 @@ const ofPart = <A>(as: string, all: Readonly<Record<string, A>>): Record<string,
   return own
 }
 
-/** The current name of a design value, which may be given by an alias. It is undefined if the choice has no such value. */
-const currentName = ({ values }: Choice, name: string): string | undefined =>
-  Object.hasOwn(values, name) ? name : Object.keys(values).find((value) => values[value]?.aliases?.includes(name))
-
 /** The parts of a scenario, with an input's overrides of the design and the parameters applied. */
 export const resolve = (
   scenario: Pick<Scenario, "parts">,
@@ -50,10 +46,7 @@ export const resolve = (
     const { system, topology } = part
     const chosen = { ...part.design, ...ofPart(as, input.design) }
     const design = Object.fromEntries(
-      Object.entries(system.designs).map(([name, choice]) => {
-        const value = chosen[name] ?? choice.default
-        return [name, currentName(choice, value) ?? value]
-      }),
+      Object.entries(system.designs).map(([name, choice]) => [name, chosen[name] ?? choice.default]),
     )
     const size = {
       ...Object.fromEntries(
@@ -122,16 +115,13 @@ export const applyDesign = (
       Object.entries(part.system.designs).map(([choice, values]) => [inPart(as, choice), values] as const),
     ),
   )
-  const applied = { ...input.design }
   for (const [name, given] of Object.entries(design)) {
     const choice = known.get(name)
     if (choice === undefined) return { _tag: "bad", line: formatUnknownName(name, [...known.keys()], "choice") }
-    const value = currentName(choice, given)
-    if (value === undefined)
+    if (!Object.hasOwn(choice.values, given))
       return { _tag: "bad", line: formatUnknownName(given, Object.keys(choice.values), `value of ${name}`) }
-    applied[name] = value
   }
-  return { _tag: "ok", input: { ...input, design: applied } }
+  return { _tag: "ok", input: { ...input, design: { ...input.design, ...design } } }
 }
 
 /** Checks an input's design and parameters against a scenario. Returns a one-line error, or undefined. */

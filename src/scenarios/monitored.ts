@@ -35,7 +35,6 @@ export const monitored = (scenario: Scenario): Scenario => {
   return {
     ...scenario,
     name,
-    aliases: (scenario.aliases ?? []).map((alias) => `${alias}+${as}`),
     isListed: false,
     get parts() {
       const interval = pause(scenario.script(1)) / soonest

@@ -1,8 +1,7 @@
 /** The list system: the events that the article's flush loses depend on how long a flush takes. */
 import { describe, expect, it } from "vitest"
 import { shake } from "#explore"
-import { findByName, type Input } from "#run"
-import { scenarios } from "#scenarios"
+import type { Input } from "#run"
 import { list } from "#systems/list"
 import { figure, playing, violated, withoutStacks } from "../play.ts"
 
@@ -85,9 +84,5 @@ describe("a flush with LRANGE and LTRIM", () => {
     const { operations, faults } = violation?.result.input ?? { operations: [], faults: [] }
     expect(operations.length + faults.length).toBeLessThanOrEqual(5)
     expect(operations.length).toBeGreaterThan(0)
-  })
-
-  it("is found by its alias queue/stopgap", () => {
-    expect(findByName(scenarios, "queue/stopgap")).toBe(scenario("trim-race"))
   })
 })

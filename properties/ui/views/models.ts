@@ -122,7 +122,7 @@ export const views = { chart, lanes, logs, ring, sequence, map }
 
 /** Returns a card that has these views on both sides. */
 export const cardWith = (...shown: readonly View[]): Card & { readonly fix: CardSide } => ({
-  scenario: "queue/done-twice",
+  scenario: "queue/duplicate-delivery",
   concept: "At-least-once delivery",
   hook: "the job that runs twice",
   question: "An acknowledgement is lost. Does the job run again?",

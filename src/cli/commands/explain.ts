@@ -28,7 +28,7 @@ const colours: Readonly<Record<Style, Parameters<typeof styleText>[0]>> = {
 const paint = (line: Line): Styled =>
   new Styled(line.map(([style, text]) => styleText(colours[style], text, { validateStream: false })).join(""))
 
-/** Resolves `CHOICE=VALUE`, in which the value may be an alias. */
+/** Parses `CHOICE=VALUE`. */
 const parseValue = ({ name, designs }: System, text: string): Result.Result<readonly [string, string], string> => {
   const [first] = Object.entries(designs)
   if (first === undefined) return Result.fail(`${name} has no designs; run \`explain ${name}\` for its overview`)
@@ -39,17 +39,10 @@ const parseValue = ({ name, designs }: System, text: string): Result.Result<read
     )
   if (!Object.hasOwn(designs, choice))
     return Result.fail(formatUnknownName(choice, Object.keys(designs), "design choice"))
-  const values = Object.entries(designs[choice]?.values ?? {})
-  const found = values.find(([name, { aliases }]) => name === value || aliases?.includes(value))
-  return found
-    ? Result.succeed([choice, found[0]])
-    : Result.fail(
-        formatUnknownName(
-          value,
-          values.map(([name]) => name),
-          `value of ${choice}`,
-        ),
-      )
+  const values = Object.keys(designs[choice]?.values ?? {})
+  return values.includes(value)
+    ? Result.succeed([choice, value])
+    : Result.fail(formatUnknownName(value, values, `value of ${choice}`))
 }
 
 /** The width in columns: at least the minimum, and the default if the output is not a terminal. */

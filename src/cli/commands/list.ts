@@ -114,10 +114,7 @@ export const formatSystem = (system: ListedSystem, scenarios: readonly ListedSce
     ...section(
       ["SCENARIOS", ...legend],
       table(
-        scenarios.map((each) => [
-          `${markOf(each)} ${each.name}`,
-          each.aliases.length === 0 ? each.summary : `${each.summary} (Alias: ${each.aliases.join(", ")})`,
-        ]),
+        scenarios.map((each) => [`${markOf(each)} ${each.name}`, each.summary]),
         2,
         width,
       ),

@@ -42,7 +42,6 @@ type AnySystem = System<any, any>
 export const listJson = (scenarios: readonly Scenario[], systems: readonly AnySystem[]) => ({
   scenarios: scenarios.map((scenario) => ({
     name: scenario.name,
-    aliases: scenario.aliases ?? [],
     system: systemsOf(scenario),
     summary: scenario.summary,
     design: designOf(scenario, {}),

@@ -108,7 +108,7 @@ export const designsOf = (
         value !== defaultValue || isCorrect(declaration),
         `designs.${name}.default is ${defaultValue}, which violates ${violatedBy(declaration).join(", ")}; the default must be a correct design`,
       )
-      return [value, { description: own.description, ...declaration, ...(own.aliases && { aliases: own.aliases }) }]
+      return [value, { description: own.description, ...declaration }]
     })
     return [name, { description, default: defaultValue, values: Object.fromEntries(values) }]
   })

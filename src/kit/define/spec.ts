@@ -51,8 +51,6 @@ export interface DesignValueSpec {
    * unspecified: { linearizable: "A replica may serve a stale value to another client." }
    */
   readonly unspecified?: Readonly<Record<string, string>>
-  /** Earlier names of this value. Commands, tokens and saved inputs may still use them. */
-  readonly aliases?: readonly string[]
   /** The overrides that implement this value: one for each class that it changes. `withVariants` applies them. */
   readonly variant?: Variant | readonly Variant[]
 }
@@ -91,7 +89,7 @@ export type Counterexamples = Readonly<Record<string, Readonly<Record<string, st
  * A combination of design values that violates invariants that none violates alone. List only these additional
  * violations.
  */
-export interface PairSpec<D extends Designs> extends Omit<DesignValueSpec, "description" | "aliases" | "variant"> {
+export interface PairSpec<D extends Designs> extends Omit<DesignValueSpec, "description" | "variant"> {
   readonly values: Partial<ChosenDesign<D>>
 }
 

@@ -35,8 +35,6 @@ export interface Declaration {
 export interface DesignValue extends Declaration {
   /** What the design does, as one sentence. */
   readonly description: string
-  /** Earlier names of this value. */
-  readonly aliases?: readonly string[]
 }
 
 export interface Choice {

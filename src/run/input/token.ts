@@ -249,7 +249,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
           `the script of ${quote(whole.scenario)} up to ${formatTime(whole.calmAt)} is unknown or too long; load your own scenario with --load FILE`,
         )
       : Result.succeed({
-          input: { ...whole, scenario: known?.name ?? whole.scenario, operations },
+          input: { ...whole, operations },
           digest: bytes.subarray(4).toString("hex"),
           ...origin.success,
         })

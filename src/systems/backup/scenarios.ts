@@ -50,7 +50,6 @@ const missingSegment = defineScenario({
 const overlappingDumps = defineScenario({
   system: backup,
   name: "backup/overlapping-dumps",
-  aliases: ["backup/slow-backup", "backup/fourteen-hours"],
   summary: "Overlapping backups: a nightly backup takes 25 hours, and the next one starts before it ends.",
   design: { overlap: "start", verify: "none" },
   parameters: { days: 1, hours: 25 },

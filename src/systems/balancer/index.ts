@@ -83,7 +83,6 @@ export const balancer = defineSystem({
       values: {
         idempotent: {
           description: "The database recognizes a duplicate order by its idempotency key and ignores it.",
-          aliases: ["keyed"],
         },
         plain: { description: "The database executes a duplicate order again.", breaks: ["orders-happen-once"] },
       },
@@ -94,7 +93,6 @@ export const balancer = defineSystem({
         versioned: "A session store holds the cart and rejects stale writes (optimistic locking).",
         "last-write-wins": {
           description: "A session store holds the cart, and the last write wins.",
-          aliases: ["last-wins"],
           breaks: ["cart-changes-are-kept"],
         },
         sticky: {

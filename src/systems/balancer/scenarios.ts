@@ -45,7 +45,6 @@ const deadServer = defineScenario({
 const lostCartUpdate = defineScenario({
   system: balancer,
   name: "balancer/lost-cart-update",
-  aliases: ["balancer/busy-carts"],
   summary: "Lost update: two browser tabs fill two carts, and once they add to the same cart concurrently.",
   design: { cart: "last-write-wins" },
   parameters: { servers: 2, clients: 2 },

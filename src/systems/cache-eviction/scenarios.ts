@@ -14,7 +14,6 @@ const slowDisks: Partial<Topology> = { sync: [1000, 20_000] }
 const scanPollution = defineScenario({
   system: cacheEviction,
   name: "cache/scan-pollution",
-  aliases: ["cache/scan"],
   summary: "Cache pollution: a scan makes up 50 % of requests, and evicts the popular keys from an LRU cache.",
   design: { evict: "lru" },
   // Both clients have the same latency to the cache, so they have the same request rate.
@@ -45,7 +44,6 @@ const scanPollution = defineScenario({
 const lruThrashing = defineScenario({
   system: cacheEviction,
   name: "cache/lru-thrashing",
-  aliases: ["cache/loop"],
   summary: "LRU thrashing: a client loops over 110 keys, and a cache of 100 always evicts the next one needed.",
   design: { evict: "lru" },
   parameters: { keys: 110, room: 100 },

@@ -14,11 +14,9 @@ const designs = {
     values: {
       versioned: {
         description: "The cache refuses to store a row if it already knows of a newer version of that row.",
-        aliases: ["current"],
       },
       unconditional: {
         description: "The cache stores every row that a web server sends after a miss, even an outdated row.",
-        aliases: ["anyone"],
         breaks: ["no-stale-entry-remains"],
       },
     },
@@ -28,7 +26,6 @@ const designs = {
     values: {
       "change-feed": {
         description: "The cache polls a change feed to invalidate rows, and serves nothing if polling fails.",
-        aliases: ["follow"],
       },
       "delete-after": {
         description: "The web server deletes the cache entry after it writes to the database.",
@@ -41,7 +38,6 @@ const designs = {
       "write-through": "The web server writes through to the cache, which also polls for missed changes.",
       "dual-write": {
         description: "The web server writes to the database and the cache, and nothing repairs a missed write.",
-        aliases: ["write-both"],
         breaks: ["no-stale-entry-remains"],
       },
       ttl: {
@@ -78,7 +74,6 @@ const designs = {
       empty: "The cache restarts empty.",
       "snapshot-only": {
         description: "The cache restores its snapshot and misses the changes made since.",
-        aliases: ["as-it-was"],
         breaks: ["no-stale-entry-remains"],
       },
     },

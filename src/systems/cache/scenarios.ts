@@ -71,7 +71,6 @@ const writeOrders = [
 const dualWrite = defineScenario({
   system: cache,
   name: "cache/dual-write",
-  aliases: ["cache/two-writers"],
   summary: "Dual write: two writes reach the database and the cache in all 6 orders, and 2 leave a stale entry.",
   design: { fill: "unconditional", update: "dual-write" },
   parameters: { players: writeOrders.length, caches: 1, servers: 1 },

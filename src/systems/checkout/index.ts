@@ -41,7 +41,6 @@ const designs = {
       compensate: "A saga undoes its completed steps when a later step is declined.",
       "no-compensation": {
         description: "A saga stops at a declined step and does not undo the earlier steps.",
-        aliases: ["stop-short"],
         breaks: ["orders-settle"],
       },
       "fire-and-forget": {

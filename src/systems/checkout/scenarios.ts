@@ -11,7 +11,6 @@ import { checkout } from "./index.ts"
 const chargedTwice = defineScenario({
   system: checkout,
   name: "checkout/charged-twice",
-  aliases: ["queue/charged-twice"],
   summary: "Idempotency key: a payment succeeds just after the 1 s timeout, and the retry charges again.",
   design: { payment: "timeout-is-failure" },
   parameters: { timeout: 1000 },
@@ -41,7 +40,6 @@ const order = (client: number) => (at: number) => ({ at, client, call: { _tag: "
 const outbox = defineScenario({
   system: checkout,
   name: "checkout/outbox",
-  aliases: ["queue/outbox"],
   summary: "Dual write: without a transactional outbox, the shop saves an order but its event is lost.",
   design: { outbox: "write-then-enqueue" },
   topology: { sync: [5000, 15_000] },

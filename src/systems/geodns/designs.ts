@@ -29,7 +29,6 @@ export const designs = {
       none: {
         description: "DNS uses no health checks and always returns the same regions.",
         variant: variants.noHealthChecks,
-        aliases: ["nobody"],
         breaks: ["dns-omits-dead-regions", "users-reach-a-live-region"],
         unspecified: {
           "no-false-failover": withoutHealth,
@@ -67,12 +66,10 @@ export const designs = {
         description:
           "One resolver caches records beyond their TTL, by a known margin that the parameter overstay sets.",
         variant: variants.extendedTtl,
-        aliases: ["declared"],
       },
       "ignore-ttl": {
         description: "One resolver caches for 10× the TTL, and the failover plan does not allow for that.",
         variant: variants.ignoredTtl,
-        aliases: ["secret"],
         breaks: ["users-reach-a-live-region"],
       },
     },
@@ -82,7 +79,6 @@ export const designs = {
     values: {
       unicast: {
         description: "Each region has its own address, and DNS chooses between them.",
-        aliases: ["of-a-region"],
       },
       anycast: {
         description: "Live regions announce one anycast address, and the network routes to the nearest of them.",
@@ -91,7 +87,6 @@ export const designs = {
       "static-anycast": {
         description: "Anycast routes are never withdrawn, even when a region is down.",
         variant: variants.staticRoutes,
-        aliases: ["announced-for-ever"],
         breaks: ["users-reach-a-live-region"],
         unspecified: withoutNameServers,
       },
@@ -102,12 +97,10 @@ export const designs = {
     values: {
       ttl: {
         description: "The device honors the remaining TTL that the resolver returns.",
-        aliases: ["what-is-left"],
       },
       forever: {
         description: "The device caches a DNS record forever, until the program exits.",
         variant: variants.resolveOnce,
-        aliases: ["for-ever"],
         breaks: ["users-reach-a-live-region"],
         unspecified: {
           "failback-is-gradual": "A device queries DNS only once, so DNS cannot move it back.",
@@ -120,12 +113,10 @@ export const designs = {
     values: {
       "fail-open": {
         description: "DNS treats all regions as healthy when none is healthy (fail open).",
-        aliases: ["all"],
       },
       nxdomain: {
         description: "DNS returns NXDOMAIN when no region is healthy, and resolvers cache that response.",
         variant: [variants.failClosed, variants.downAtStart],
-        aliases: ["nothing"],
         breaks: ["users-reach-a-live-region"],
       },
     },
@@ -215,7 +206,6 @@ export const designs = {
     values: {
       "until-acked": {
         description: "A region resends a change until each other region acknowledges it.",
-        aliases: ["until-heard"],
       },
       once: {
         description: "A region sends a change once and never retries.",

@@ -105,7 +105,6 @@ const drill = defineScenario({
 const ignoredTtl = defineScenario({
   system: geodns,
   name: "geodns/ignored-ttl",
-  aliases: ["geodns/resolver-overstays"],
   summary: "Ignored TTL: one resolver keeps sending its users to a failed region for 10 minutes.",
   design: { cache: "ignore-ttl" },
   parameters: { users: 20, pace: 4000, room: 300 },
@@ -134,7 +133,6 @@ const ignoredTtl = defineScenario({
 const anycastBlackHole = defineScenario({
   system: geodns,
   name: "geodns/anycast-black-hole",
-  aliases: ["geodns/announced-for-ever"],
   summary: "Anycast black hole: a region's servers are down, but its routers still announce the address.",
   design: { address: "static-anycast" },
   parameters: { users: 20, pace: 1000, timeout: 500, probe: 1000, ttl: 5000, warm: 5000 },
@@ -193,7 +191,6 @@ const flapping = defineScenario({
 const cascadingFailure = defineScenario({
   system: geodns,
   name: "geodns/cascading-failure",
-  aliases: ["geodns/thundering-failover"],
   summary: "Cascading failure: a failed region's users overload the next region, which has no load shedding.",
   design: { overload: "queue" },
   parameters: { users: 40, pace: 1000, ttl: 10_000, probe: 2000, warm: 10_000 },
@@ -223,7 +220,6 @@ const cascadingFailure = defineScenario({
 const splitBrain = defineScenario({
   system: geodns,
   name: "geodns/split-brain",
-  aliases: ["geodns/two-actives"],
   summary: "Split brain: during a partition, regions promote themselves and take orders at the same time.",
   design: { promote: "at-once", ack: "async" },
   parameters: { users: 0, clients: 4, orders: 1 },
@@ -284,7 +280,6 @@ const lastWriteWins = defineScenario({
 const staleProfile = defineScenario({
   system: geodns,
   name: "geodns/stale-profile",
-  aliases: ["geodns/profile-follows-user"],
   summary: "Stale read after failover: a user moves to a region that lacks their latest profile update.",
   design: { session: "local" },
   parameters: { users: 0, documents: 1, ttl: 1000, probe: 500, timeout: 1000 },

@@ -11,7 +11,6 @@ import { list } from "./index.ts"
 const trimRace = defineScenario({
   system: list,
   name: "list/trim-race",
-  aliases: ["list/stopgap", "queue/stopgap"],
   summary: "Race condition: events pushed between LRANGE and LTRIM are trimmed before they are stored.",
   design: { flush: "lrange-ltrim" },
   parameters: { batch: 10, flush: 5000 },

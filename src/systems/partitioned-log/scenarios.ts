@@ -92,7 +92,6 @@ const lateConsumer = defineScenario({
 const rebalance = defineScenario({
   system: partitionedLog,
   name: "partitioned-log/rebalance",
-  aliases: ["queue/rebalance"],
   summary: "Zombie consumer: a paused consumer resumes its batch after its partition was reassigned.",
   design: { fence: "none" },
   parameters: { work: 60 },

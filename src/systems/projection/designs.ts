@@ -72,7 +72,6 @@ export const designs = {
       "on-arrival": {
         description: "A projection applies every delivery, including duplicates and out-of-order events.",
         variant: variants.applyOnArrival,
-        aliases: ["as-it-comes"],
         breaks: ["each-event-once", "views-are-folds"],
       },
     },
@@ -95,7 +94,6 @@ export const designs = {
       none: {
         description: "Old events are read unconverted, as if they had the current schema.",
         variant: variants.noUpcasting,
-        aliases: ["as-it-is"],
         breaks: ["views-are-folds"],
       },
     },
@@ -121,7 +119,6 @@ export const designs = {
     values: {
       "blue-green": {
         description: "A new view replaces the live view after it has caught up (blue-green rebuild).",
-        aliases: ["beside"],
       },
       "in-place": {
         description: "The live view is emptied and then refilled from the log.",
@@ -135,7 +132,6 @@ export const designs = {
       "no-catch-up": {
         description: "A new view replaces the live view without the events that arrived during the rebuild.",
         variant: variants.dropTail,
-        aliases: ["without-tail"],
         breaks: ["rebuild-equals-live", "each-event-once"],
       },
     },
@@ -207,7 +203,6 @@ export const designs = {
       unchecked: {
         description: "Items keep dangling references to withdrawn products, because no foreign key spans both stores.",
         variant: variants.uncheckedReferences,
-        aliases: ["assumed"],
         breaks: ["no-reference-dangles", "references-dangle-briefly"],
       },
     },

@@ -91,7 +91,6 @@ const rebuildLive = defineScenario({
 const reportOnOltp = defineScenario({
   system: projection,
   name: "projection/report-on-oltp",
-  aliases: ["projection/report-at-nine"],
   summary: "Analytics on the OLTP store: a report saturates the CPU and delays payments.",
   design: { report: "operational" },
   parameters: { views: 0, sink: 1, clients: 3, query: 2, report: 800 },

@@ -125,7 +125,6 @@ export const designs = {
     values: {
       "queue-per-group": {
         description: "Each service has its own queue, which gets every message (publish-subscribe).",
-        aliases: ["group-each"],
       },
       "one-queue": {
         description: "All services compete for one queue, so each message reaches only one service.",

@@ -76,7 +76,6 @@ const poisonMessage = defineScenario({
 const duplicateDelivery = defineScenario({
   system: queue,
   name: "queue/duplicate-delivery",
-  aliases: ["queue/done-twice"],
   summary: "At-least-once delivery: a worker's ack is lost, and a second worker processes the message again.",
   design: { dedupe: "memory" },
   parameters: { work: 30 },
@@ -104,7 +103,6 @@ const duplicateDelivery = defineScenario({
 const competingConsumers = defineScenario({
   system: queue,
   name: "queue/competing-consumers",
-  aliases: ["queue/four-services"],
   summary: "Competing consumers: 4 services share one queue, so each order reaches only one of them.",
   design: { fanout: "one-queue" },
   parameters: { groups: 4, workers: 1, work: 20 },

@@ -33,7 +33,6 @@ const makeLearners = (at: number, client: number, ...nodes: readonly number[]): 
 const lostWrite = defineScenario({
   system: replication,
   name: "replication/lost-write",
-  aliases: ["replication/promise"],
   summary: "Asynchronous replication: replicas lag by 200 ms, so a primary crash loses acknowledged writes.",
   design: { ack: "local", promote: "latest" },
   parameters: { lag: 200 },
@@ -83,7 +82,6 @@ const failover = defineScenario({
 const readYourWrites = defineScenario({
   system: replication,
   name: "replication/read-your-writes",
-  aliases: ["replication/own-write"],
   summary: "Read-your-writes: after 2 s on the primary, a client reads from a replica that lacks its write.",
   design: { read: "cookie" },
   expects: "violated",
@@ -110,7 +108,6 @@ const readYourWrites = defineScenario({
 const expiredLease = defineScenario({
   system: replication,
   name: "replication/expired-lease",
-  aliases: ["replication/old-lease"],
   summary: "Leader lease: a partitioned primary's clock jumps back, so it serves reads on an expired lease.",
   design: { read: "wall-clock-lease" },
   expects: "violated",
@@ -201,7 +198,6 @@ const slowReplicas = defineScenario({
 const splitBrain = defineScenario({
   system: replication,
   name: "replication/split-brain",
-  aliases: ["replication/two-primaries"],
   summary: "Split brain: during a partition, nodes promote themselves to primary without a quorum.",
   design: { promote: "latest" },
   expects: "violated",

@@ -78,7 +78,6 @@ export const designs = {
         description:
           "Each router keeps its own list of celebrity keys, and sends requests for those keys to a dedicated shard.",
         variant: [variants.celebrityList, variants.trustingDedicatedShard],
-        aliases: ["if-in-list"],
         breaks: ["acknowledged-writes-are-read", "one-owner-per-epoch", "keys-are-linearizable"],
       },
     },
@@ -166,7 +165,6 @@ export const designs = {
         description:
           "A worker copies posts to every inbox, but keeps its progress only in memory, where a crash loses it.",
         variant: [variants.pushAll, variants.atMostOnceDelivery],
-        aliases: ["forgetful"],
         breaks: ["posts-reach-followers"],
       },
     },

@@ -146,7 +146,6 @@ const flipFirst = defineScenario({
 const staleCopy = defineScenario({
   system: ring,
   name: "ring/stale-copy",
-  aliases: ["ring/copy-overtaken"],
   summary: "Resharding race: without versions, a late copy overwrites a newer write on the new shard.",
   design: { reshard: "unversioned" },
   parameters: { shards: 2, spare: 1, keys: 24, pace: 60, clients: 4 },
@@ -331,7 +330,6 @@ const taken = 750
 const hotShard = defineScenario({
   system: ring,
   name: "ring/hot-shard",
-  aliases: ["ring/newest-users"],
   summary: "Hot shard: with range sharding and sequential ids, the last shard gets every new user.",
   design: { placement: "range" },
   parameters: { shards: 4, spare: 1, keys: ids, clients: 8 },
@@ -421,7 +419,6 @@ const scan = (at: number, client: number) => ({ at, client, call: { _tag: "scan"
 const scatterGather = defineScenario({
   system: ring,
   name: "ring/scatter-gather",
-  aliases: ["ring/scatter"],
   summary: "Scatter-gather: one shard does not respond, and a scan returns a partial result as if complete.",
   design: { gather: "silent" },
   parameters: { shards: 4, spare: 1, keys: 40, clients: 3 },
@@ -446,7 +443,6 @@ const scatterGather = defineScenario({
 const offlineReshard = defineScenario({
   system: ring,
   name: "ring/offline-reshard",
-  aliases: ["ring/moved-offline"],
   summary: "Offline resharding: 2 shards become 3, and reads of moving keys wait until all keys have moved.",
   design: { reshard: "offline" },
   parameters: { shards: 2, spare: 1, keys: 96, pace: 100, clients: 4 },
@@ -474,7 +470,6 @@ const offlineReshard = defineScenario({
 const readSkew = defineScenario({
   system: ring,
   name: "ring/read-skew",
-  aliases: ["ring/audit"],
   summary: "Read skew: an audit sums balances during cross-shard transfers and finds the wrong total.",
   design: { audit: "balances" },
   parameters: { shards: 3, spare: 1, people: 6, clients: 4 },

@@ -12,7 +12,6 @@ const act = (at: number, client: number, users: number): ScriptCall => ({ at, cl
 const hotCounter = defineScenario({
   system: rowLocks,
   name: "row-locks/hot-counter",
-  aliases: ["projection/hot-counter"],
   summary: "Lock contention: every action increments the same row and holds its lock for 6 ms.",
   design: { count: "one-row" },
   parameters: { clients: 4, hold: 6 },
@@ -40,7 +39,6 @@ const hotCounter = defineScenario({
 const deadlock = defineScenario({
   system: rowLocks,
   name: "row-locks/deadlock",
-  aliases: ["projection/deadlock"],
   summary: "Deadlock: 2 transactions lock the same 2 rows in opposite order and wait for each other.",
   design: { locks: "wait", count: "one-row" },
   parameters: { hold: 12 },

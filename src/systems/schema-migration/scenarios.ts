@@ -13,7 +13,6 @@ const request = (at: number, client: number, call: ScriptCall["call"]): ScriptCa
 const backfillBehindTheCursor = defineScenario({
   system: schemaMigration,
   name: "schema-migration/backfill-behind-the-cursor",
-  aliases: ["projection/backfill-behind-the-cursor"],
   summary: "Backfill race: without dual writes, rows that change after their backfill keep a stale new column.",
   design: { migrate: "backfill-first" },
   parameters: { orders: 200, batch: 10, fill: 10, pause: 1000 },
@@ -43,7 +42,6 @@ const backfillBehindTheCursor = defineScenario({
 const notNull = defineScenario({
   system: schemaMigration,
   name: "schema-migration/not-null",
-  aliases: ["projection/not-null"],
   summary: "Table lock: adding a NOT NULL constraint blocks all writes while the database scans every row.",
   design: { constraint: "at-once" },
   parameters: { orders: 200, batch: 10, fill: 10, pause: 50 },
@@ -74,7 +72,6 @@ const notNull = defineScenario({
 const sharedTable = defineScenario({
   system: schemaMigration,
   name: "schema-migration/shared-table",
-  aliases: ["projection/shared-table"],
   summary: "Shared database: a schema migration breaks another team's service that reads the old column.",
   design: { neighbour: "table" },
   parameters: { clients: 3, pause: 200 },

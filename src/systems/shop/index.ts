@@ -49,11 +49,9 @@ export const shop = defineSystem({
       values: {
         "same-session": {
           description: "The session that wrote the order's event also reads the view (read-your-writes).",
-          aliases: ["who-wrote"],
         },
         "other-session": {
           description: "Another server's session reads the view, which may not include the order yet.",
-          aliases: ["anybody"],
           breaks: ["confirmed-orders-are-shown"],
         },
       },

@@ -33,7 +33,6 @@ const proxies = cities.length
  */
 const endToEnd = defineScenario({
   name: "shop/end-to-end",
-  aliases: ["shop/grown-up"],
   summary: "End to end: orders pass through GeoDNS, a server, a sharded store, a queue and a projection.",
   parts: {
     "": { system: shop, topology: worldwide },

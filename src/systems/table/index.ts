@@ -31,7 +31,6 @@ export const table = defineSystem({
         },
         async: {
           description: "The database updates the index asynchronously, 400 ms after the insert.",
-          aliases: ["later"],
           breaks: ["acknowledged-actions-are-found"],
         },
       },

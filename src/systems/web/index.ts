@@ -34,7 +34,6 @@ export const web = defineSystem({
         bounded: "A request waits at most 250 ms for one of 20 pooled connections, then fails.",
         "no-timeout": {
           description: "A request waits for one of 20 pooled connections, with no timeout.",
-          aliases: ["patient"],
           breaks: ["checkouts-meet-their-deadline", "static-pages-stay-fast"],
         },
         "per-request": {
@@ -78,7 +77,6 @@ export const web = defineSystem({
       values: {
         degrade: {
           description: "The server skips analytics while all connections are busy (graceful degradation).",
-          aliases: ["first-to-go"],
         },
         always: {
           description: "The server always computes analytics, even while requests wait.",
