@@ -248,15 +248,7 @@ describe("list", () => {
     expect(json.scenarios.map(({ name }: { name: string }) => name)).toEqual(scenarios.map(({ name }) => name))
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(systems.map(({ name }) => name))
     for (const scenario of json.scenarios) {
-      expect(Object.keys(scenario)).toEqual([
-        "name",
-        "system",
-        "summary",
-        "design",
-        "expects",
-        "about",
-        "needsFault",
-      ])
+      expect(Object.keys(scenario)).toEqual(["name", "system", "summary", "design", "expects", "about", "needsFault"])
     }
     for (const system of json.systems) {
       for (const { default: defaultValue, values } of system.designs) {

@@ -6,8 +6,8 @@ import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import { encodeToken, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { scenarios } from "#scenarios"
-import { openPty, type PtyOptions } from "../tools/pty.ts"
 import { turnstile } from "../fixtures/turnstile.ts"
+import { openPty, type PtyOptions } from "../tools/pty.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-screen-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

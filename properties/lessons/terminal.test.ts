@@ -11,8 +11,8 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { isPuzzle, type Lesson, LessonRunner, lessons, letterOf } from "#lessons"
 import { scenarios } from "#scenarios"
-import { openPty } from "../tools/pty.ts"
 import { isThorough } from "../thorough/scale.ts"
+import { openPty } from "../tools/pty.ts"
 
 const bin = fileURLToPath(new URL("../../src/bin/snowglobe", import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-lessons-"))

@@ -7,8 +7,8 @@ import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf
 import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
-import { mutants } from "../tools/flaws/mutants.ts"
 import { isLong, isThorough, runs, sample } from "../thorough/scale.ts"
+import { mutants } from "../tools/flaws/mutants.ts"
 import { withoutStacks } from "./play.ts"
 
 withoutStacks()

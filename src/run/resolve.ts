@@ -1,5 +1,5 @@
 /** Resolves a scenario and an input to concrete parts: their systems, designs, parameters and node names. */
-import type { Choice, Design, Neighbours, NodeSpec, ParameterValues, RealServer, System } from "#kit"
+import type { Design, Neighbours, NodeSpec, ParameterValues, RealServer, System } from "#kit"
 import type { Topology } from "#world"
 import { formatUnknownName, type Targets } from "./input/fault-syntax.ts"
 import type { Input } from "./input/input.ts"

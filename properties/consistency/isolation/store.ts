@@ -2,8 +2,14 @@
  * A toy list-append store that interleaves the transactions of a few clients. It implements an isolation level, with
  * optional planted bugs. All random choices come from the seed.
  */
-import type { Element, MicroOperation, RecordedTransaction, Transaction, TransactionHistory } from "#consistency"
-import type { Outcome } from "#consistency"
+import type {
+  Element,
+  MicroOperation,
+  Outcome,
+  RecordedTransaction,
+  Transaction,
+  TransactionHistory,
+} from "#consistency"
 import { below, draw, hashText } from "#sim"
 
 /**

@@ -34,7 +34,9 @@ describe("a violation", () => {
   })
 
   it("among 4,000 operations is shrunk to 3", () => {
-    const correct = times(2000, (i) => write(i, 4 * i, 4 * i + 1)).concat(times(2000, (i) => read(i, 4 * i + 2, 4 * i + 3)))
+    const correct = times(2000, (i) => write(i, 4 * i, 4 * i + 1)).concat(
+      times(2000, (i) => read(i, 4 * i + 2, 4 * i + 3)),
+    )
     expect(violationIn([...correct, read(1998, 9000, 9001)])).toBe("stale read: write 1998, write 1999, read → 1998")
   })
 
@@ -55,7 +57,8 @@ it("finds the order of 30 appends that timed out, from one read", () => {
 })
 
 describe("an exhausted budget", () => {
-  const verdictOf = (operations: readonly Spec[]) => checkLinearizable(model, buildHistory(operations), { budget: 1000 })
+  const verdictOf = (operations: readonly Spec[]) =>
+    checkLinearizable(model, buildHistory(operations), { budget: 1000 })
 
   it("gives the verdict unknown, with the reason", () => {
     expect(verdictOf(hardCasHistory("x"))).toEqual({ verdict: "unknown", reason: expect.stringContaining("budget") })

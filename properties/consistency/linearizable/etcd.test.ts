@@ -8,7 +8,10 @@ import { describe, expect, it } from "vitest"
 import { type CasRegisterInput, casRegister, checkLinearizable, ok, type Recorded, unknown } from "#consistency"
 
 const folder = process.env.SNOWGLOBE_HISTORIES
-const linesOf = (file: string): readonly string[] => readFileSync(join(folder ?? "", file), "utf8").trim().split("\n")
+const linesOf = (file: string): readonly string[] =>
+  readFileSync(join(folder ?? "", file), "utf8")
+    .trim()
+    .split("\n")
 
 /** Parses lines such as `INFO jepsen.util - 3 :invoke :cas [1 4]`. The line number is the time. */
 const parse = (lines: readonly string[]): readonly Recorded<CasRegisterInput>[] => {

@@ -4,6 +4,8 @@ import { expect, it } from "vitest"
 import { shake, type ViolationFound } from "#explore"
 import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
+import { withoutStacks } from "../../systems/play.ts"
+import { isThorough, sample } from "../../thorough/scale.ts"
 import {
   linesOf,
   minLines,
@@ -12,8 +14,6 @@ import {
   shrinkSeed,
   smallStorm,
 } from "../../tools/bench/shrinking/cases.ts"
-import { withoutStacks } from "../../systems/play.ts"
-import { isThorough, sample } from "../../thorough/scale.ts"
 
 withoutStacks()
 

@@ -5,15 +5,11 @@ import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
+import { isThorough } from "../../thorough/scale.ts"
 import { groupNames } from "./groups.ts"
 import { median, medianRatio, quick, type Rounds, sideBySide, type Workload } from "./measure.ts"
 import { formatNumber, formatTable, type Report, reachedOf, row } from "./table.ts"
-import {
-  callsOnBareEffect,
-  rawHeap,
-  ringOnBareEffect,
-  sleepersOnBareEffect,
-} from "./workloads/baselines.ts"
+import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/baselines.ts"
 import {
   busyNodes,
   Countdown,
@@ -28,15 +24,7 @@ import {
   sleepersOnKernel,
   sleepersOnTestClock,
 } from "./workloads/kernel.ts"
-import {
-  largeRuns,
-  passes,
-  runOptions,
-  shakeOptions,
-  smallRuns,
-  withoutFaults,
-} from "./workloads/replication.ts"
-import { isThorough } from "../../thorough/scale.ts"
+import { largeRuns, passes, runOptions, shakeOptions, smallRuns, withoutFaults } from "./workloads/replication.ts"
 
 const ring = { nodes: 10, peers: 1, record: "all" } as const
 

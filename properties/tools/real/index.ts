@@ -140,6 +140,8 @@ else if (result.verdict === "unknown") console.log(`The verdict is unknown: ${re
 else {
   console.log(`Key ${result.key} is not linearizable (${result.anomaly}):`)
   for (const { process, calledAt, returnedAt, input, outcome } of result.evidence)
-    console.log(`  ${process} from ${calledAt.toFixed(1)} to ${returnedAt.toFixed(1)} ms: ${model.format(input, outcome)}`)
+    console.log(
+      `  ${process} from ${calledAt.toFixed(1)} to ${returnedAt.toFixed(1)} ms: ${model.format(input, outcome)}`,
+    )
 }
 process.exit({ holds: 0, violated: 1, unknown: 2 }[result.verdict])

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { parseTalk, tenMinutes } from "#cli"
 import { type Frame, renderSvg } from "#export"
 import type { Design } from "#kit"
-import { LessonRunner, lessons, noProgress } from "#lessons"
+import { lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import {
   Controller,
@@ -132,8 +132,6 @@ const save = (name: string, shown: Canvas | readonly Frame[]): void => {
   writeFileSync(new URL(name, folder), svg)
   process.stdout.write(`demos/guide/pictures/${name}  ${Math.round(svg.length / 1000)} kB\n`)
 }
-
-const runner = new LessonRunner(scenarios)
 
 /** A lesson, after a wrong answer. */
 const lesson = lessons.find(({ name }) => name === "async-replication")

@@ -1,7 +1,6 @@
 /** Tests of colour detection, palette conversion, theme contrast and the encoding of style changes. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { paletteColour } from "../../tools/pty.ts"
 import {
   ansiEncoder,
   type ColourLevel,
@@ -11,6 +10,7 @@ import {
   to256,
 } from "../../../src/ui/terminal/ansi.ts"
 import { type Attribute, hue, on, style, type Theme, type ThemeName, themes } from "../../../src/ui/terminal/theme.ts"
+import { paletteColour } from "../../tools/pty.ts"
 import { contrast } from "./contrast.ts"
 
 const themeNames = Object.keys(themes) as readonly ThemeName[]

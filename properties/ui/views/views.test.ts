@@ -2,12 +2,12 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Card, View } from "#run"
-import { paletteColour } from "../../tools/pty.ts"
 import { ansiEncoder, type ColourLevel, to256 } from "../../../src/ui/terminal/ansi.ts"
 import { Canvas } from "../../../src/ui/terminal/canvas.ts"
 import { backgroundOf, colourOf, has, type Token, themes, tokenOf } from "../../../src/ui/terminal/theme.ts"
 import { paintCard, type SideName } from "../../../src/ui/views/card.ts"
 import { lastChange, viewAt } from "../../../src/ui/views/growing.ts"
+import { paletteColour } from "../../tools/pty.ts"
 import { contrast } from "../terminal/contrast.ts"
 import { cardWith, views } from "./models.ts"
 

@@ -11,11 +11,11 @@
  * problem is NP-complete (Biswas & Enea, 2019). If no witness is found, the level is unknown.
  */
 import type { Verdict } from "../invariant.ts"
-import { Edges, type Graph, strongComponents } from "./graph.ts"
 import { type Anomaly, type AnomalyName, anomalyNames } from "./anomaly.ts"
 import { cycleOf, eventsOf, findCycles } from "./cycles.ts"
 import { type DependencyGraph, dependenciesOf, EdgeKind } from "./dependencies.ts"
 import { anomaliesOfReads, anomaliesOfTransactions } from "./direct-anomalies.ts"
+import { Edges, type Graph, strongComponents } from "./graph.ts"
 import { forbiddenAt, type IsolationLevel, impliedBy, isolationLevels } from "./level.ts"
 import { isValidWitness, type WitnessEvent } from "./replay.ts"
 import type { TransactionHistory } from "./transaction.ts"

@@ -12,9 +12,9 @@
  * and rw edges from a begin to a commit.
  */
 
-import { type Components, Edges, type Graph, strongComponents } from "./graph.ts"
 import type { Cycle, CycleName, Dependency } from "./anomaly.ts"
 import { type DependencyGraph, EdgeKind } from "./dependencies.ts"
+import { type Components, Edges, type Graph, strongComponents } from "./graph.ts"
 import type { Element } from "./transaction.ts"
 import {
   type Append,
