@@ -26,7 +26,7 @@ const violationIn = (operations: readonly Spec[]) => {
 describe("a violation", () => {
   it.each([
     ["stale read: write 1, write 2, read → 1", [write(1, 0, 1), write(2, 2, 3), read(2, 4, 5), read(1, 6, 7)]],
-    ["stale read: write 1, read → 1, read → 0", [write(1, 0), read(1, 1, 2), read(0, 3, 4)]],
+    ["stale read: write 1 → ?, read → 1, read → 0", [write(1, 0), read(1, 1, 2), read(0, 3, 4)]],
     ["thin-air read: read → 9", [write(1, 0, 1), read(9, 2, 3)]],
     ["conflicting updates: cas 0 1 → true, cas 0 2 → true", [cas(0, 1, 0, 2), cas(0, 2, 1, 3)]],
   ])("is named and shrunk, as in %s", (expected, operations) => {

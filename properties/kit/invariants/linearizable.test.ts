@@ -34,7 +34,7 @@ it("is unknown, with the reason, if the search exhausts its budget", { tags: "sl
   const system = defineSystem({ ...stalling, invariants: { linearizable: linearizable(counter, Counter) } })
   const amounts = [100, ...Array.from({ length: 28 }, (_, nth) => nth + 1), 0]
   const calls = amounts.map((amount, nth) => [100 + nth, { _tag: "add", amount }] as const)
-  const result = runScript(system, { calls, settles: 600_000 })
+  const result = runScript(system, { calls, calmAt: 600_000 })
   expect(result.verdict).toBe("unknown")
   expect(result.invariants.find(({ name }) => name === "linearizable")).toMatchObject({
     verdict: "unknown",
@@ -45,7 +45,7 @@ it("is unknown, with the reason, if the search exhausts its budget", { tags: "sl
 it("makes a batch unknown if an invariant gives up in some of its runs", () => {
   const picky = always("Every call returns.", ({ on, check, giveUp }) => {
     let count = 0
-    on(returns(Counter), () => (++count === 8 ? giveUp("the history is too long") : check(true)))
+    on(returns(Counter), () => (++count === 50 ? giveUp("the history is too long") : check(true)))
   })
   const nodes = { server: serve(Counter, { add: () => Effect.succeed(0) }) }
   const outcome = shake(scenarioOf(defineSystem({ ...stalling, nodes, invariants: { picky } })), { seed: 1, runs: 30 })
