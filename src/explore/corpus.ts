@@ -6,16 +6,7 @@
 import { mkdirSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Result from "effect/Result"
-import {
-  findByName,
-  formatFileError,
-  type Input,
-  quote,
-  readSaved,
-  type Scenario,
-  saveInput,
-  validateInput,
-} from "#run"
+import { formatFileError, type Input, quote, readSaved, type Scenario, saveInput, validateInput } from "#run"
 
 /** A corpus file is named after the scenario, the violated invariant and the digest. */
 const nameOf = (input: Input, invariant: string, digest: string): string =>
@@ -46,8 +37,8 @@ export const readCorpus = (folder: string, scenario: Scenario): Result.Result<re
     const path = join(folder, name)
     const read = readSaved(path)
     if (Result.isFailure(read)) return Result.fail(read.failure)
-    if (findByName([scenario], read.success.input.scenario) === undefined) continue
-    const input = { ...read.success.input, scenario: scenario.name, design: {} }
+    if (read.success.input.scenario !== scenario.name) continue
+    const input = { ...read.success.input, design: {} }
     all.push({ path, input, wrong: validateInput(scenario, input) })
   }
   return Result.succeed(all)
