@@ -6,8 +6,9 @@
 import { describe, expect, it } from "vitest"
 import { type BatchOptions, inputOfBatch, sizeOfBatch, variantsOf } from "#explore"
 import { run, type Scenario } from "#run"
-import { scenarios, targetedFaults } from "#scenarios"
+import { scenarios } from "#scenarios"
 import { isLong, isThorough, sample } from "../thorough/scale.ts"
+import { targetedFaults } from "./targeted-faults.ts"
 
 const named = (name: string): Scenario => {
   const found = scenarios.find((each) => each.name === name)

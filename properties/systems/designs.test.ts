@@ -8,7 +8,7 @@ import { declarationOf, spellDesign, violatedBy } from "#kit"
 import { scenarios } from "#scenarios"
 import { type FaultKind, faultShape } from "#world"
 import { isLong, isThorough, runs, sample } from "../thorough/scale.ts"
-import { mutants } from "../tools/flaws/mutants.ts"
+import { mutantsOf } from "../tools/flaws/mutants.ts"
 import { withoutStacks } from "./play.ts"
 
 withoutStacks()
@@ -37,7 +37,7 @@ describe.each(systems)("$name", ({ system, storm }) => {
     const violated = new Set([
       ...others.flatMap(({ design }) => violatedBy(declarationOf(system, design))),
       ...scripted.flatMap(({ about }) => about),
-      ...(mutants[system.name] ?? []).map(({ violates }) => violates),
+      ...mutantsOf(system.name).map(({ violates }) => violates),
     ])
     const promises = system.invariants.filter(({ kind }) => kind !== "sometimes").map(({ name }) => name)
     expect(promises.filter((name) => !violated.has(name))).toEqual([])

@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest"
 import { systems } from "#scenarios"
 import { blatantRuns, mutatedSource, search, searchFor } from "../tools/flaws/mutant.ts"
-import { mutants } from "../tools/flaws/mutants.ts"
+import { mutantsOf } from "../tools/flaws/mutants.ts"
 
 describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
-  const all = mutants[name] ?? []
+  const all = mutantsOf(name)
   const blatant = all.filter(({ kind }) => kind === "blatant")
 
   it("apply to the sources, and include a blatant one", () => {
@@ -21,7 +21,9 @@ describe.each(systems)("the mutants of $name", ({ name, invariants }) => {
 // One test, because one child process for all mutants is several times faster than one for each system.
 it("every blatant mutant violates an invariant of its system", { tags: "slow", timeout: 600_000 }, async () => {
   const blatant = systems.flatMap((system) =>
-    (mutants[system.name] ?? []).filter(({ kind }) => kind === "blatant").map((mutant) => ({ system, mutant })),
+    mutantsOf(system.name)
+      .filter(({ kind }) => kind === "blatant")
+      .map((mutant) => ({ system, mutant })),
   )
   const results = await search(blatant.map(({ system, mutant }) => searchFor(system.name, mutant, 1, blatantRuns)))
   const missed = blatant.flatMap(({ system, mutant }, nth) => {

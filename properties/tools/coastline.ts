@@ -7,7 +7,7 @@
  * The map is for terminals: points lie on a grid of half degrees, and islands smaller than a dot are left out.
  */
 import { readFileSync, writeFileSync } from "node:fs"
-import { alphabet, maxStep, westernmost } from "#ui/headless"
+import { alphabet, maxStep, westernmost } from "../../src/ui/panels/earth/map.ts"
 
 type Point = readonly [east: number, north: number]
 

@@ -7,9 +7,9 @@ import { expect, it } from "vitest"
 import { inPart } from "#run"
 import { scenarios } from "#scenarios"
 import { Controller } from "../../src/ui/controls/controller.ts"
-import { frameOf } from "../../src/ui/headless/index.ts"
 import { Session } from "../../src/ui/session/session.ts"
 import { isLong, isThorough, sample } from "../thorough/scale.ts"
+import { frameOf } from "../tools/headless.ts"
 import { finishCard } from "./scenes.ts"
 
 /** The time limit for the outcome, in wall milliseconds. */

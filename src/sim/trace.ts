@@ -182,7 +182,7 @@ export class Trace {
   #b = 0x5851f42d
   /** Called for each appended entry. The object is reused, so the callback must copy what it keeps. */
   watch: ((entry: Entry) => void) | undefined = undefined
-  /** Only benchmarks turn this off, to measure the digest's cost. */
+  /** Whether entries are added to the digest. A search turns this off, because it does not need the digest. */
   digesting = true
   /** The source of discarded entries. */
   recall: Recall | undefined = undefined

@@ -6,14 +6,7 @@ import { encodeToken, type Input, inPart, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { withoutStacks } from "../../systems/play.ts"
 import { isThorough, sample } from "../../thorough/scale.ts"
-import {
-  linesOf,
-  minLines,
-  seedsInTests,
-  shrinkCases,
-  shrinkSeed,
-  smallStorm,
-} from "../../tools/bench/shrinking/cases.ts"
+import { linesOf, minLines, seedsInTests, shrinkCases, shrinkSeed, smallStorm } from "./cases.ts"
 
 withoutStacks()
 
@@ -70,10 +63,7 @@ const seeds = sample(Object.entries(seedsInTests), 2).flatMap(([name, many]) =>
 
 it("almost every counterexample of the replicated log is as small as the smallest known", () => {
   const larger = seeds.filter(([name, seed]) => {
-    const { violation } = shrinkSeed(
-      shrinkCases.find((each) => each.name === name) as (typeof shrinkCases)[number],
-      seed,
-    )
+    const violation = shrinkSeed(shrinkCases.find((each) => each.name === name) as (typeof shrinkCases)[number], seed)
     expectMinimal(smallStorm, violation)
     const lines = linesOf(violation)
     if (lines <= 3) expect(encodeToken(violation.input, "0".repeat(8), smallStorm)?.length).toBeLessThan(200)

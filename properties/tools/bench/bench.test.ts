@@ -4,29 +4,25 @@
 import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
-import { beforeAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { isThorough } from "../../thorough/scale.ts"
-import { groupNames } from "./groups.ts"
-import { median, medianRatio, quick, type Rounds, sideBySide, type Workload } from "./measure.ts"
-import { formatNumber, formatTable, type Report, reachedOf, row } from "./table.ts"
-import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./workloads/baselines.ts"
+import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
+import { groups } from "./groups.ts"
 import {
-  busyNodes,
   Countdown,
   callsOnKernel,
   callsOnTestClock,
-  heartbeats,
-  idleNodes,
-  messagesPerHour,
   ringOnKernel,
   ringOnTestClock,
   ringWorld,
   sleepersOnKernel,
   sleepersOnTestClock,
-} from "./workloads/kernel.ts"
-import { largeRuns, passes, runOptions, shakeOptions, smallRuns, withoutFaults } from "./workloads/replication.ts"
+} from "./kernel.ts"
+import { type Effort, median, medianRatio, sideBySide, type Workload } from "./measure.ts"
+import { formatTable } from "./table.ts"
 
-const ring = { nodes: 10, peers: 1, record: "all" } as const
+/** Enough to execute every workload, and too little for meaningful times. */
+const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 2 }
 
 /** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
 const exact: readonly Workload[] = [
@@ -36,10 +32,7 @@ const exact: readonly Workload[] = [
   sleepersOnBareEffect,
   ringOnBareEffect,
   callsOnBareEffect,
-  heartbeats,
-  ringOnKernel("ring", ring),
-  ringOnKernel("ring with plain handlers", { ...ring, isPlain: true }),
-  ringOnKernel("wide ring", { nodes: 40, peers: 8, record: "nothing" }),
+  ringOnKernel,
 ]
 
 /** Workloads that split their operations equally among 10 fibers. */
@@ -64,47 +57,15 @@ describe("a workload", () => {
     )
   })
 
-  it("with many nodes wakes each node once per timer period", () => {
-    expect(idleNodes(20).run(2)).toBe(2)
-    expect(busyNodes(20).run(2)).toBe(2)
-  })
-
-  it.each([false, true])("has one trace entry for each message sent and delivered (plain handlers: %s)", (isPlain) => {
+  it("has one trace entry for each message sent and delivered", () => {
     const countdown = new Countdown()
-    const world = ringWorld({ ...ring, isPlain }, countdown)
+    const world = ringWorld(countdown)
     countdown.run(world, 500)
     const kinds = [...world.simulation.trace].map(({ kind }) => kind)
     const count = (kind: number) => kinds.filter((each) => each === kind).length
     expect(count(8)).toBe(500)
     // Ten messages are always in flight, and the last one delivered is forwarded too.
     expect(count(7)).toBe(510)
-  })
-
-  it("of five nodes with heartbeats has 1.44 million messages an hour", () => {
-    expect(messagesPerHour).toBe(1_440_000)
-  })
-})
-
-describe("runs of the replicated log", () => {
-  const small = smallRuns(2)
-  const large = largeRuns(2)
-
-  it("have the stated numbers of nodes, clients and operations", () => {
-    for (const { operations, calmAt, size } of small.inputs) {
-      expect(operations.length).toBe(50)
-      expect(calmAt).toBeLessThanOrEqual(5_000_000)
-      expect(size).toEqual({})
-    }
-    expect(small.scenario.parts[""]?.parameters).toMatchObject({ nodes: 3, clients: 2 })
-    expect(large.scenario.parts[""]?.parameters).toMatchObject({ nodes: 5, clients: 4 })
-    expect(large.inputs.some(({ faults }) => faults.length > 0)).toBe(true)
-    expect(withoutFaults(large).inputs.every(({ faults }) => faults.length === 0)).toBe(true)
-  })
-
-  it("are counted as runs or as virtual seconds", async () => {
-    expect(await passes("runs", small, shakeOptions, "run").run(1)).toBe(2)
-    const seconds = (await passes("seconds", small, runOptions, "virtual second").run(1)) / 2
-    expect(seconds).toBeGreaterThanOrEqual(4.8)
   })
 })
 
@@ -115,16 +76,11 @@ describe("a measurement", () => {
       name,
       run: (size) => {
         order.push(name)
-        for (const until = performance.now() + 2; performance.now() < until; );
         return size
       },
     })
-    const rounds: Readonly<Record<"a" | "b", Rounds>> = await sideBySide(
-      { a: workload("a"), b: workload("b") },
-      { ...quick, rounds: 3, roundMillis: 1 },
-    )
-    expect(rounds.a.length).toBe(3)
-    expect(rounds.b.length).toBe(3)
+    const rounds = await sideBySide([workload("a"), workload("b")], { ...minimal, rounds: 3 })
+    expect(rounds.map(({ length }) => length)).toEqual([3, 3])
     expect(order.slice(-6)).toEqual(["a", "b", "a", "b", "a", "b"])
   })
 
@@ -135,84 +91,44 @@ describe("a measurement", () => {
   })
 })
 
-describe("the table", () => {
-  it("shows which target a value meets, for both lower and upper bounds", () => {
-    expect([1.5, 1.2, 1].map((value) => reachedOf(value, 1.25, 1.1))).toEqual(["no", "first", "goal"])
-    expect([0.05, 0.1, 0.2].map((value) => reachedOf(value, 0.1, 0.18))).toEqual(["no", "first", "goal"])
-    expect(row("free", 1, "ns").reached).toBe(null)
-    expect(row("of raw", 300, "ns", { ofRaw: 0.2, budget: [0.1, 0.18] }).reached).toBe("goal")
-  })
+it.each(Object.entries(groups))("the group %s runs to its end, with a number in every cell", async (_, group) => {
+  const { rows } = await group(minimal)
+  expect(rows.filter(({ ratio }) => ratio !== undefined).length).toBeGreaterThanOrEqual(3)
+  for (const number of rows.flatMap(({ value, ratio }) => [value, ...Object.values(ratio ?? {})])) {
+    expect(number).toSatisfy((each: number) => Number.isFinite(each) && each > 0)
+  }
+})
 
-  it("marks a value that falls below its regression limit", () => {
-    const rows = [0.04, 0.05].map((ofRaw) => row("kernel", 300, "ns", { ofRaw, limit: 0.05 }))
-    const lines = formatTable({ machine: { node: "24", cpus: 2, model: "any" }, rows }).split("\n")
-    expect(lines.slice(3, 5)).toEqual([
-      expect.stringMatching(/0\.0400 +≥ 0\.05 +no$/),
-      expect.stringMatching(/0\.0500 +≥ 0\.05 +limit$/),
-    ])
-  })
-
-  it("formats numbers with three significant digits", () => {
-    expect([0, 0.0512, 0.512, 5.123, 51.23, 512.3, 51_234.5].map(formatNumber)).toEqual([
-      "0",
-      "0.0512",
-      "0.512",
-      "5.12",
-      "51.2",
-      "512",
-      "51,235",
-    ])
-  })
+it("a table has three significant digits, and marks a ratio that is over its limit", () => {
+  const rows = [
+    { name: "kernel", value: 51_234.5 },
+    { name: "within", value: 51.23, ratio: { value: 0.05123, limit: 0.06 } },
+    { name: "over", value: 5, ratio: { value: 2.1, limit: 2 } },
+  ]
+  expect(formatTable({ title: "Title", unit: "ns", rows }).split("\n")).toEqual([
+    "Title",
+    "                                  ns     ratio     limit",
+    "  kernel                      51,200",
+    "  within                        51.2    0.0512      0.06",
+    "  over                             5       2.1         2  over the limit",
+  ])
 })
 
 describe("the command", () => {
-  let report: Report
-  /** These groups take most of the time, and other tests cover them too. */
-  const slow = ["counts", "memory", "exploring", "postgres", "commands", "screen"]
-  const groups = groupNames.filter((name) => isThorough || !slow.includes(name))
+  const script = fileURLToPath(new URL("index.ts", import.meta.url))
+  const bench = (...args: readonly string[]) =>
+    spawnSync(process.execPath, ["--conditions=snowglobe-source", script, ...args], { encoding: "utf8" })
 
-  beforeAll(() => {
-    const { stdout, stderr, status } = spawnSync(
-      process.execPath,
-      [
-        "--conditions=snowglobe-source",
-        "properties/tools/bench/index.ts",
-        "--quick",
-        "--json",
-        ...groups.map((name) => `--only=${name}`),
-      ],
-      { cwd: fileURLToPath(new URL("../../..", import.meta.url)), encoding: "utf8" },
-    )
-    expect(stderr).toMatch(/^(skipped the group postgres, .*\n)?$/)
-    expect(status).toBe(0)
-    report = JSON.parse(stdout)
+  it("refuses an unknown group in one line", () => {
+    expect(bench("--only", "disks")).toMatchObject({
+      status: 3,
+      stdout: "",
+      stderr: expect.stringMatching(/^there is no group "disks"; .* timers, .*\n$/),
+    })
   })
 
-  it("prints all measurements as one JSON object", () => {
-    expect(report.machine.node).toBe(process.version.slice(1))
-    expect(report.rows.length).toBeGreaterThan(25)
-    expect(new Set(report.rows.map(({ name }) => name)).size).toBe(report.rows.length)
-    for (const { name, value, first, limit, reached } of report.rows) {
-      // A paused UI writes 0 bytes, and a short sample may use no measurable CPU time.
-      if (name.startsWith("screen")) expect(value).toBeGreaterThanOrEqual(0)
-      else expect(value).toBeGreaterThan(0)
-      expect(reached === null).toBe(first === undefined && limit === undefined)
-    }
-  })
-
-  it("prints the cost of bare Effect below each kernel measurement, which has a regression limit", () => {
-    for (const id of ["W1", "W2", "W3"]) {
-      const [kernel, bare] = report.rows.filter(({ name }) => name.startsWith(id))
-      expect(kernel?.limit).toBeGreaterThan(0)
-      expect(bare).toMatchObject({ name: `${id} on bare Effect`, unit: "ns" })
-    }
-  })
-
-  it("prints plain text with one line per row", () => {
-    const text = formatTable(report)
-    for (const { name } of report.rows) expect(text).toContain(`\n${name} `)
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: that there are none is the point
-    expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/)
-    expect(Math.max(...text.split("\n").map((line) => line.length))).toBeLessThanOrEqual(110)
+  it.runIf(isThorough)("prints the selected group as JSON", () => {
+    const { groups } = JSON.parse(bench("--json", "--only", "timers").stdout)
+    expect(groups).toEqual({ timers: expect.objectContaining({ unit: "ns" }) })
   })
 })

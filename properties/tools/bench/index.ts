@@ -1,13 +1,15 @@
 /**
- * `npm run bench [-- --json] [--quick] [--only GROUP]...` runs the benchmarks and prints a table.
+ * `npm run bench [-- --json] [--only GROUP]...` runs the benchmarks, and prints a table for each group.
  *
- * A missed budget is not an error. A workload throws only if it does not do the work that it reports.
+ * A ratio over its limit is marked, but it is not an error, because a busy machine can cause it. A workload throws only if it does not
+ * do the work that it reports.
  */
+import { spawnSync } from "node:child_process"
 import { availableParallelism, cpus } from "node:os"
+import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
-import { bench, groupNames } from "./groups.ts"
-import { quick, thorough } from "./measure.ts"
-import { formatTable, type Report } from "./table.ts"
+import { groups } from "./groups.ts"
+import { formatTable, type Table } from "./table.ts"
 
 const usageError = (line: string): never => {
   console.error(line)
@@ -16,31 +18,31 @@ const usageError = (line: string): never => {
 
 const parseFlags = () => {
   try {
-    const options = {
-      json: { type: "boolean" },
-      quick: { type: "boolean" },
-      only: { type: "string", multiple: true },
-    } as const
-    return parseArgs({ options }).values
+    return parseArgs({ options: { json: { type: "boolean" }, only: { type: "string", multiple: true } } }).values
   } catch {
-    return usageError("bench takes --json, --quick and --only GROUP, and nothing else")
+    return usageError("bench takes only the options --json and --only GROUP")
   }
 }
 
-const values = parseFlags()
-const unknownGroup = values.only?.find((each) => !groupNames.includes(each))
-if (unknownGroup !== undefined) usageError(`--only ${unknownGroup} is no group; there are ${groupNames.join(", ")}`)
-
-const printProgress = (group: string) => {
-  if (process.stderr.isTTY) process.stderr.write(`measuring ${group}\n`)
+/** Each group gets its own process, because V8 optimises shared code for the workloads that it has already seen. */
+const measure = (group: string): Table => {
+  const script = fileURLToPath(new URL("group.ts", import.meta.url))
+  const { status, stdout } = spawnSync(process.execPath, [...process.execArgv, script, group], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "inherit"],
+  })
+  return status === 0 ? (JSON.parse(stdout) as Table) : process.exit(4)
 }
 
-const report: Report = {
-  machine: {
-    node: process.version.slice(1),
-    cpus: availableParallelism(),
-    model: cpus()[0]?.model.trim() ?? "unknown",
-  },
-  rows: await bench(values.quick ? quick : thorough, printProgress, values.only),
+const names = Object.keys(groups)
+const { json, only = names } = parseFlags()
+const unknown = only.find((each) => !names.includes(each))
+if (unknown !== undefined) usageError(`there is no group "${unknown}"; --only takes one of ${names.join(", ")}`)
+
+const machine = `Node ${process.version.slice(1)} on ${availableParallelism()} × ${cpus()[0]?.model.trim() ?? "unknown CPU"}`
+if (json) {
+  console.log(JSON.stringify({ machine, groups: Object.fromEntries(only.map((name) => [name, measure(name)])) }))
+} else {
+  console.log(`${machine}. Times are medians of the main thread's CPU time.`)
+  for (const name of only) console.log(`\n${name}: ${formatTable(measure(name))}`)
 }
-process.stdout.write(values.json ? `${JSON.stringify(report)}\n` : formatTable(report))

@@ -9,8 +9,6 @@ export interface Workload {
   readonly name: string
   /** Does `size` units of work, and returns the number of operations. The cost of an operation must not depend on `size`. */
   readonly run: (size: number) => number | Promise<number>
-  /** The minimum size of a round, for workloads that need more than the minimum CPU time. */
-  readonly minSize?: number
 }
 
 export interface Effort {
@@ -19,12 +17,9 @@ export interface Effort {
   readonly roundMillis: number
   /** The minimum warm-up CPU time, in milliseconds. V8 is slow to optimise a program of many small functions. */
   readonly warmMillis: number
-  /** Whether to use full-size workloads, including each workload's `minSize`. */
-  readonly thorough: boolean
+  /** The number of runs of each system in one pass. */
+  readonly runs: number
 }
-
-export const thorough: Effort = { rounds: 7, roundMillis: 150, warmMillis: 1200, thorough: true }
-export const quick: Effort = { rounds: 2, roundMillis: 4, warmMillis: 0, thorough: false }
 
 /** Nanoseconds per operation, for each round. */
 export type Rounds = readonly number[]
@@ -44,7 +39,7 @@ const timed = async (workload: Workload, size: number): Promise<{ micros: number
 
 /** Grows the size until a round is long enough and the warm-up time has passed. Returns that size. */
 const warmUp = async (workload: Workload, effort: Effort): Promise<number> => {
-  let size = effort.thorough ? (workload.minSize ?? 1) : 1
+  let size = 1
   let spent = 0
   for (;;) {
     const { micros } = await timed(workload, size)
@@ -55,22 +50,14 @@ const warmUp = async (workload: Workload, effort: Effort): Promise<number> => {
   }
 }
 
-/** Measures workloads in alternation, so that rounds with the same index are comparable. */
-export const sideBySide = async <Name extends string>(
-  workloads: Readonly<Record<Name, Workload>>,
-  effort: Effort,
-): Promise<Readonly<Record<Name, Rounds>>> => {
-  const all = Object.entries(workloads) as [Name, Workload][]
-  const rounds = Object.fromEntries(all.map(([name]) => [name, [] as number[]])) as Record<Name, number[]>
-  const sizes = new Map<Name, number>()
-  for (const [name, workload] of all) sizes.set(name, await warmUp(workload, effort))
+/** Measures workloads in alternation, so that rounds with the same index are comparable. Returns the rounds of each workload. */
+export const sideBySide = async (workloads: readonly Workload[], effort: Effort): Promise<readonly Rounds[]> => {
+  const all: { readonly workload: Workload; readonly size: number; readonly rounds: number[] }[] = []
+  for (const workload of workloads) all.push({ workload, size: await warmUp(workload, effort), rounds: [] })
   for (let round = 0; round < effort.rounds; round++) {
-    for (const [name, workload] of all) {
-      const { nanos } = await timed(workload, sizes.get(name) as number)
-      rounds[name].push(nanos)
-    }
+    for (const { workload, size, rounds } of all) rounds.push((await timed(workload, size)).nanos)
   }
-  return rounds
+  return all.map(({ rounds }) => rounds)
 }
 
 export const median = (values: readonly number[]): number => {
@@ -87,5 +74,5 @@ export const medianRatio = (slow: Rounds, fast: Rounds): number =>
 
 /** Throws if a workload did not do the work that it reports, because its timing would be meaningless. */
 export const assertCount = (what: string, actual: number, expected: number): void => {
-  if (actual !== expected) throw new Error(`${what}: ${actual}, claimed were ${expected}`)
+  if (actual !== expected) throw new Error(`${what}: ${actual}, expected ${expected}`)
 }

@@ -2,7 +2,8 @@
 import { exampleOf, loadSource } from "#explain"
 import { type Declaration, type Design, type System, spellDesign, violatedBy } from "#kit"
 import type { Scenario } from "#run"
-import { scenarios, systems, targetedFaults } from "#scenarios"
+import { scenarios, systems } from "#scenarios"
+import { targetedFaults } from "../../scenarios/targeted-faults.ts"
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ")
 

@@ -7,7 +7,7 @@ import { formatReport, reportOf } from "#report"
 import { type Scenario, versions } from "#run"
 import { scenarios } from "#scenarios"
 import { wrap } from "#text"
-import { helpLines } from "#ui/headless"
+import { helpLines } from "../../../src/ui/controls/keys.ts"
 import type { Article } from "../claims/claim.ts"
 
 const fenced = (language: string, lines: readonly string[]): string => [`\`\`\`${language}`, ...lines, "```"].join("\n")

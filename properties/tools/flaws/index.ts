@@ -11,34 +11,39 @@
 import { availableParallelism } from "node:os"
 import { parseArgs } from "node:util"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { variantsOf } from "#explore"
 import { spellDesign } from "#kit"
 import { systems } from "#scenarios"
 import * as published from "../../../demos/published-bugs/index.ts"
 import { blatantRuns, type Search, type SearchResult, search, searchFor } from "./mutant.ts"
-import { mutants } from "./mutants.ts"
-
-const { values: flags } = parseArgs({
-  options: {
-    only: { type: "string", multiple: true },
-    kind: { type: "string" },
-    match: { type: "string", default: "" },
-    runs: { type: "string", default: "400" },
-    seeds: { type: "string", default: "1" },
-    jobs: { type: "string", default: String(availableParallelism()) },
-    "first-seed": { type: "string", default: "1" },
-    shrink: { type: "boolean", default: false },
-    designs: { type: "boolean", default: false },
-    published: { type: "boolean", default: false },
-    write: { type: "boolean", default: false },
-  },
-})
+import { mutantsOf } from "./mutants.ts"
 
 const refuse = (line: string): never => {
   console.error(line)
   process.exit(3)
 }
+
+const options = {
+  only: { type: "string", multiple: true },
+  kind: { type: "string" },
+  match: { type: "string", default: "" },
+  runs: { type: "string", default: "400" },
+  seeds: { type: "string", default: "1" },
+  jobs: { type: "string", default: String(availableParallelism()) },
+  "first-seed": { type: "string", default: "1" },
+  shrink: { type: "boolean", default: false },
+  designs: { type: "boolean", default: false },
+  published: { type: "boolean", default: false },
+  write: { type: "boolean", default: false },
+} as const
+
+const flags = Result.getOrElse(
+  Result.try(() => parseArgs({ options }).values),
+  (error) =>
+    refuse(`${(error as Error).message.split(/\.\s/)[0]}; the options are --${Object.keys(options).join(", --")}`),
+)
 
 const positive = (name: "runs" | "seeds" | "first-seed" | "jobs"): number =>
   /^[1-9]\d*$/.test(flags[name])
@@ -66,8 +71,14 @@ interface Flaw {
   readonly search: (seed: number) => Search
 }
 
-const mutantFlaws = Object.entries(mutants).flatMap(([system, all]) =>
-  all.map((mutant): Flaw => {
+const readMutants = (system: string) =>
+  Result.getOrElse(
+    Result.try(() => mutantsOf(system)),
+    (error) => refuse((error as Error).message),
+  )
+
+const mutantFlaws = systems.flatMap(({ name: system }) =>
+  readMutants(system).map((mutant): Flaw => {
     const { kind, description } = mutant
     return {
       system,

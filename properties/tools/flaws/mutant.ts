@@ -18,8 +18,8 @@ export interface Mutant {
   readonly kind: "blatant" | "subtle"
   /** The scenario to search, if `SYSTEM/storm` does not run the edited code. */
   readonly scenario?: string
-  /** The correct design that runs the edited code, if the default design does not. */
-  readonly design?: Design
+  /** The correct design that runs the edited code, if the default design does not. Otherwise it is empty. */
+  readonly design: Design
   /** The invariant that must catch the mutant. By default, any invariant counts. */
   readonly violates?: string
   /** The edited file, relative to `src`. */
@@ -101,7 +101,7 @@ export const search = async (searches: readonly Search[]): Promise<readonly Sear
 /** The search for a mutant of a system. */
 export const searchFor = (system: string, mutant: Mutant, seed: number, runs: number): Search => ({
   scenario: mutant.scenario ?? `${system}/storm`,
-  design: mutant.design ?? {},
+  design: mutant.design,
   ...(mutant.violates !== undefined && { invariant: mutant.violates }),
   mutant,
   seed,

@@ -1,32 +1,52 @@
 /**
- * Reads properties/systems/SYSTEM/mutants.txt. A mutant is a paragraph: `KIND: DESCRIPTION`, then
- * `@ FILE [scenario:NAME] [violates:INVARIANT] [CHOICE=VALUE…]`, then the edit as `-` and `+` lines.
+ * Reads the mutants of a system from properties/systems/SYSTEM/mutants.txt. Each mutant is a paragraph:
+ *
+ *     blatant: the database never responds to a query
+ *     @ systems/list/reliable-queue.ts violates:available
+ *     - Effect.succeed([...all])
+ *     + Effect.never
+ *
+ * The first line has the kind (`blatant` or `subtle`) and the bug. The second has the file, relative to `src`, and optionally
+ * `scenario:NAME`, `violates:INVARIANT` and a design as `CHOICE=VALUE`. `Mutant` describes these fields.
+ * The text of the `-` lines must occur exactly once in the file, and may begin or end inside a line. The `+` lines replace it.
  */
 import { readFileSync } from "node:fs"
-import { systems } from "#scenarios"
 import type { Mutant } from "./mutant.ts"
 
-const parse = (paragraph: string): Mutant => {
-  const [title = "", place = "", ...edit] = paragraph.split("\n")
-  const [, kind, description = ""] = /^(blatant|subtle): (.*)$/.exec(title) ?? []
-  const [, file = "", ...words] = place.split(" ")
-  const pairs = (separator: string) => words.map((word) => word.split(separator)).filter(({ length }) => length === 2)
-  const side = (mark: string) => edit.flatMap((line) => (line.startsWith(mark) ? line.slice(2) : [])).join("\n")
-  const design = pairs("=").length > 0 && { design: Object.fromEntries(pairs("=")) }
-  return {
-    kind,
-    description,
-    file,
-    original: side("-"),
-    mutated: side("+"),
-    ...design,
-    ...Object.fromEntries(pairs(":")),
-  }
-}
+/**
+ * Parses the text of a mutants.txt.
+ *
+ * @throws If a line is malformed. The message starts with `path` and the line's number.
+ */
+export const parseMutants = (text: string, path: string): readonly Mutant[] =>
+  [...text.matchAll(/.+(?:\r?\n.+)*/g)].map(({ 0: paragraph, index }) => {
+    const expected = (nth: number, what: string): never => {
+      throw new Error(`${path}:${text.slice(0, index).split("\n").length + nth}: expected ${what}`)
+    }
+    const [title = "", place = "", ...edit] = paragraph.split(/\r?\n/)
+    const [, kind, description = ""] =
+      /^(blatant|subtle): (.+)$/.exec(title) ?? expected(0, '"blatant: BUG" or "subtle: BUG"')
+    const [, file = "", options = ""] =
+      /^@ (\S+)((?: (?:scenario:|violates:|[\w-]+=)\S+)*)$/.exec(place) ??
+      expected(1, '"@ FILE [scenario:NAME] [violates:INVARIANT] [CHOICE=VALUE]..."')
+    for (const [nth, line] of edit.entries()) {
+      if (!/^[-+]( |$)/.test(line)) expected(2 + nth, '"- ORIGINAL", "+ MUTATED" or an empty line')
+    }
+    const side = (mark: string) => edit.flatMap((line) => (line.startsWith(mark) ? line.slice(2) : [])).join("\n")
+    const pairs = (pattern: RegExp) => Object.fromEntries([...options.matchAll(pattern)].map(([, ...pair]) => pair))
+    return {
+      kind: kind as Mutant["kind"],
+      description,
+      file,
+      ...pairs(/ (scenario|violates):(\S+)/g),
+      design: pairs(/ ([\w-]+)=(\S+)/g),
+      original: side("-") || expected(2, '"- ORIGINAL"'),
+      mutated: side("+"),
+    }
+  })
 
-const mutantsOf = (system: string): readonly Mutant[] => {
-  const file = new URL(`../../systems/${system}/mutants.txt`, import.meta.url)
-  return readFileSync(file, "utf8").replace(/\n$/, "").split("\n\n").map(parse)
+/** The mutants of a built-in system. Throws if its file is missing or malformed. */
+export const mutantsOf = (system: string): readonly Mutant[] => {
+  const path = `properties/systems/${system}/mutants.txt`
+  return parseMutants(readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8"), path)
 }
-
-export const mutants = Object.fromEntries(systems.map(({ name }) => [name, mutantsOf(name)]))

@@ -30,7 +30,7 @@ const tableOf = (measured: readonly Measured[], seeds: readonly number[], runs: 
   ].join("\n")
 }
 
-/** Replaces the table in the benchmark's README. `runs` is the limit of each search. */
+/** Replaces the table in that README. `runs` is the limit of each search. */
 export const writeTable = (measured: readonly Measured[], seeds: readonly number[], runs: number): void => {
   const page = "demos/published-bugs/README.md"
   writeFileSync(pageUrl(page), withSection(page, read(page), "results", tableOf(measured, seeds, runs)))

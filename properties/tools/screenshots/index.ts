@@ -3,23 +3,19 @@
  * running cluster, a violated invariant, its card, and a design that survives it.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
-import { parseTalk, tenMinutes } from "#cli"
 import { type Frame, renderSvg } from "#export"
 import type { Design } from "#kit"
 import { lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
-import {
-  Controller,
-  frameOf,
-  Game,
-  Guide,
-  growingFrameOf,
-  lessonFrameOf,
-  Player,
-  Presenter,
-  Session,
-} from "#ui/headless"
 import { Canvas } from "#ui/terminal"
+import { parseTalk, tenMinutes } from "../../../src/cli/lesson/talk.ts"
+import { Controller } from "../../../src/ui/controls/controller.ts"
+import { Game } from "../../../src/ui/growing/game.ts"
+import { Player } from "../../../src/ui/growing/player.ts"
+import { Guide } from "../../../src/ui/lesson/guide.ts"
+import { Presenter } from "../../../src/ui/lesson/presenter.ts"
+import { Session } from "../../../src/ui/session/session.ts"
+import { frameOf, growingFrameOf, lessonFrameOf } from "../headless.ts"
 
 /** The size that a talk is laid out for, plus 2 rows for the speaker's notes. */
 const talkSize = { columns: 80, rows: 24, spoken: 2 }

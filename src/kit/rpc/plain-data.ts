@@ -38,15 +38,11 @@ const copyOf = (value: unknown, depth = 0): unknown => {
   }
 }
 
-/** Benchmarks turn copying off to measure its cost. */
-export const copying = { isOn: true }
-
 /** Deep-copies plain data. */
-export const copied = (value: unknown): unknown => (copying.isOn ? copyOf(value) : value)
+export const copied = (value: unknown): unknown => copyOf(value)
 
 /** Deep-copies a value, or returns `otherwise(value)` if it is not plain data. */
 export const copiedOr = (value: unknown, otherwise: (value: unknown) => unknown): unknown => {
-  if (!copying.isOn) return value
   sawNonJson = false
   const copy = copyOf(value)
   return sawNonJson ? otherwise(value) : copy

@@ -356,7 +356,7 @@ export const abortAfter: Replacement = (_, [millis]) => {
  * Streams a blob as one chunk. Node returns to the event loop between chunks, and a simulation cannot wait for that. File uploads
  * use this.
  */
-export const streamOfBlob = (blob: Blob): ReadableStream<Uint8Array<ArrayBuffer>> =>
+export const streamOfBlob = (blob: Blob): ReadableStream<Uint8Array> =>
   new ReadableStream({
     type: "bytes",
     async start(controller) {

@@ -2,6 +2,7 @@
  * Replacements for the functions of `node:crypto` and `node:zlib` that use Node's thread pool, and would therefore finish after the run.
  * Each does the same work synchronously, and delivers its result in a later task at the same simulated time.
  */
+import type { webcrypto } from "node:crypto"
 import type { Transform } from "node:stream"
 import type { AnyFunction, Replacement } from "./node-builtins.ts"
 
@@ -81,10 +82,10 @@ const asBytes = (data: unknown): Uint8Array =>
 const nodeCrypto = () => process.getBuiltinModule("node:crypto")
 
 const hmac = (method: string, [, key, ...rest]: readonly unknown[], refuse: (name: string) => never): Buffer => {
-  const { name, hash } = (key as CryptoKey).algorithm as { readonly name: string; readonly hash?: unknown }
+  const { name, hash } = (key as webcrypto.CryptoKey).algorithm as { readonly name: string; readonly hash?: unknown }
   if (name !== "HMAC") refuse(`crypto.subtle.${method} with ${name}`)
   const { createHmac, KeyObject } = nodeCrypto()
-  return createHmac(hashName(hash), KeyObject.from(key as CryptoKey))
+  return createHmac(hashName(hash), KeyObject.from(key as webcrypto.CryptoKey))
     .update(asBytes(rest.at(-1)))
     .digest()
 }

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { inputOfRun } from "#explore"
 import { run, type Scenario } from "#run"
 
-export interface Counts {
+interface Counts {
   readonly operations: number
   readonly fibers: number
   readonly contexts: number

@@ -1,5 +1,5 @@
 /**
- * The baselines that the simulator is compared with: a raw timer heap, bare Effect, and a minimal Raft.
+ * The baselines that the simulator is compared with: a raw timer heap, and bare Effect.
  *
  * The raw heap is a binary heap of timers that drive plain callbacks, without fibers, nodes or a trace. It is separate from the
  * timeline of `#sim`, so that it stays the same when that changes. Its delays are fractions, like random latencies. With integers it
@@ -13,7 +13,7 @@ import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import * as Ref from "effect/Ref"
 import * as Scheduler from "effect/Scheduler"
-import { assertCount, type Workload } from "../measure.ts"
+import { assertCount, type Workload } from "./measure.ts"
 
 /** How many fibers, messages or calls are active at a time. */
 export const inFlight = 10
@@ -102,8 +102,7 @@ class Heap {
 }
 
 export const rawHeap: Workload = {
-  name: "raw heap",
-  minSize: 4_000_000,
+  name: "callbacks on a heap",
   run: (events) => {
     const heap = new Heap()
     const delays = new Delays()
@@ -202,7 +201,7 @@ const onBareEffect = (name: string, programOf: (loop: Loop) => (nth: number) => 
   },
 })
 
-export const sleepersOnBareEffect = onBareEffect("W1", (loop) =>
+export const sleepersOnBareEffect = onBareEffect("timers", (loop) =>
   Effect.fnUntraced(function* (nth) {
     for (let round = nth; ; round++) {
       yield* Effect.sleep(sleepMillis(round))
@@ -211,7 +210,7 @@ export const sleepersOnBareEffect = onBareEffect("W1", (loop) =>
   }),
 )
 
-export const ringOnBareEffect = onBareEffect("W2", (loop) => {
+export const ringOnBareEffect = onBareEffect("messages", (loop) => {
   const send = (token: { readonly hops: number }): Effect.Effect<void> =>
     Effect.sync(() => loop.afterLatency(() => loop.fork(handle(token))))
   const handle = Effect.fnUntraced(function* ({ hops }: { readonly hops: number }) {
@@ -221,7 +220,7 @@ export const ringOnBareEffect = onBareEffect("W2", (loop) => {
   return () => send({ hops: 0 })
 })
 
-export const callsOnBareEffect = onBareEffect("W3", (loop) => {
+export const callsOnBareEffect = onBareEffect("calls", (loop) => {
   const served = Ref.makeUnsafe(0)
   const handle = Effect.fnUntraced(function* ({ ask }: { readonly ask: number }) {
     const before = yield* Ref.getAndUpdate(served, (n) => n + 1)
@@ -239,157 +238,4 @@ export const callsOnBareEffect = onBareEffect("W3", (loop) => {
       loop.completed++
     }
   })
-})
-
-// Raft (Ongaro and Ousterhout, 2014) as plain callbacks on the raw heap, with only elections, replication and commits. It has no
-// fibers, disks, faults, invariants or trace, so the ratio to it shows what those cost.
-
-/** The heartbeat interval and the election timeout, in milliseconds. */
-const [heartbeat, election] = [50, 250]
-
-interface Entry {
-  readonly term: number
-  readonly request: number
-}
-
-class Cluster {
-  readonly heap = new Heap()
-  readonly delays = new Delays()
-  readonly nodes: readonly Replica[]
-  now = 0
-  answered = 0
-
-  constructor(size: number) {
-    this.nodes = Array.from({ length: size }, (_, id) => new Replica(this, id))
-  }
-
-  after(millis: number, callback: () => void): void {
-    this.heap.set(this.now + millis, callback)
-  }
-
-  send(callback: () => void): void {
-    this.after(this.delays.next(), callback)
-  }
-
-  runUntil(millis: number): void {
-    while (this.now < millis) {
-      const timer = this.heap.take()
-      const { callback } = timer
-      this.now = timer.at
-      this.heap.release(timer)
-      callback?.()
-    }
-  }
-}
-
-class Replica {
-  readonly #cluster: Cluster
-  readonly #id: number
-  readonly #log: Entry[] = []
-  readonly #known: number[] = []
-  #term = 0
-  #votes = 0
-  #votedIn = 0
-  #committed = 0
-  #receivedAt = 0
-  isLeader = false
-
-  constructor(cluster: Cluster, id: number) {
-    this.#cluster = cluster
-    this.#id = id
-    this.#watch()
-  }
-
-  #watch(): void {
-    const { after, delays } = this.#cluster
-    after.call(this.#cluster, election + 40 * delays.next(), () => {
-      if (!this.isLeader && this.#cluster.now - this.#receivedAt > election) this.#stand()
-      this.#watch()
-    })
-  }
-
-  #others(act: (node: Replica) => void): void {
-    for (const node of this.#cluster.nodes) if (node !== this) act(node)
-  }
-
-  get #majority(): number {
-    return (this.#cluster.nodes.length >> 1) + 1
-  }
-
-  #stand(): void {
-    const term = ++this.#term
-    this.#votedIn = term
-    this.#votes = 1
-    const last = this.#log.length
-    this.#others((node) =>
-      this.#cluster.send(() => {
-        if (term <= node.#votedIn || last < node.#log.length) return
-        node.#votedIn = term
-        node.#term = term
-        this.#cluster.send(() => {
-          if (term !== this.#term || ++this.#votes !== this.#majority) return
-          this.isLeader = true
-          this.#known.length = 0
-          this.#beat(term)
-        })
-      }),
-    )
-  }
-
-  #beat(term: number): void {
-    if (!this.isLeader || term !== this.#term) return
-    this.#others((node) => this.#replicate(node))
-    this.#cluster.after(heartbeat, () => this.#beat(term))
-  }
-
-  #replicate(node: Replica): void {
-    const [term, from, committed] = [this.#term, this.#known[node.#id] ?? 0, this.#committed]
-    const entries = this.#log.slice(from)
-    this.#cluster.send(() => {
-      if (term < node.#term) return
-      node.#term = term
-      node.isLeader = false
-      node.#receivedAt = this.#cluster.now
-      node.#log.length = from
-      node.#log.push(...entries)
-      node.#committed = committed
-      const has = node.#log.length
-      this.#cluster.send(() => this.#onAck(node.#id, has))
-    })
-  }
-
-  #onAck(id: number, has: number): void {
-    this.#known[id] = Math.max(this.#known[id] ?? 0, has)
-    const ranked = [...this.#known].map((known = 0) => known).sort((a, b) => b - a)
-    const committed = ranked[this.#majority - 2] ?? 0
-    for (; this.#committed < committed; this.#committed++) this.#cluster.send(() => this.#cluster.answered++)
-  }
-
-  write(request: number): void {
-    this.#log.push({ term: this.#term, request })
-    this.#others((node) => this.#replicate(node))
-  }
-}
-
-/** A cluster that elects a leader and then takes `writes` writes per second. An operation is a virtual second. */
-export const bareRaft = (nodes: number, writes: number): Workload => ({
-  name: "bare Raft",
-  run: (seconds) => {
-    const cluster = new Cluster(nodes)
-    let requested = 0
-    const ask = () => {
-      cluster.nodes.find(({ isLeader }) => isLeader)?.write(requested++)
-      cluster.after(1000 / writes, ask)
-    }
-    // The first election takes less than a second.
-    cluster.after(1000, ask)
-    cluster.runUntil((seconds + 1) * 1000)
-    const lately = Math.ceil(writes / 20)
-    assertCount(
-      "writes of the bare Raft that were answered, but for the last",
-      Number(requested - cluster.answered <= lately),
-      1,
-    )
-    return seconds
-  },
 })

@@ -1,37 +1,26 @@
 /**
- * Micro-benchmarks of the kernel: timers (W1), messages (W2), calls (W3), heartbeats (W4) and many nodes. W1 to W3 also have a version
- * on Effect's TestClock. All nodes run the same program, and links have a latency of 1 to 7 ms.
+ * Micro-benchmarks of timers, messages and calls, each on the kernel and on Effect's TestClock. The kernel records a full trace and a
+ * digest. All nodes run the same program, and links have a latency of 1 to 7 ms.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Queue from "effect/Queue"
 import * as Ref from "effect/Ref"
 import * as TestClock from "effect/testing/TestClock"
-import type { Keep } from "#sim"
 import { Network, named, type Program, World } from "#world"
-import { assertCount, type Workload } from "../measure.ts"
 import { inFlight, maxDelay, sleepMillis } from "./baselines.ts"
-
-/** What a world records: the whole trace as `snowglobe run` does, the trace without messages, or neither trace nor digest. */
-export type Tracing = "all" | "rows" | "nothing"
-
-const keepOf: { readonly [R in Tracing]: Keep } = { all: "everything", rows: "rows", nothing: "nothing" }
+import { assertCount, type Workload } from "./measure.ts"
 
 const idsOf = (nodes: number): readonly string[] => Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
 
-const worldOf = (
-  ids: readonly string[],
-  program: (nth: number) => ReturnType<Program>,
-  record: Tracing = "all",
-): World => {
+const worldOf = (ids: readonly string[], program: (nth: number) => ReturnType<Program>): World => {
   const topology = { local: [1000, 7000], remote: [1000, 7000], clients: ["east"], sync: [1000, 6000] } as const
-  const world = new World({
+  return new World({
     seed: 1,
     strategy: "fifo",
     calmAt: Number.MAX_SAFE_INTEGER,
-    keep: keepOf[record],
+    keep: "everything",
     nodes: ids.map((id, nth) => ({
       id,
       region: "east",
@@ -41,8 +30,6 @@ const worldOf = (
       program: () => program(nth),
     })),
   })
-  world.simulation.trace.digesting = record !== "nothing"
-  return world
 }
 
 /** Counts operations, and halts the simulation after the last one. */
@@ -71,12 +58,12 @@ const perActivity = (operations: number): number => Math.ceil(operations / inFli
 
 const delayOf = (nth: number, round: number): number => sleepMillis(nth + round)
 
-// W1: 10 fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up.
+// Timers: 10 fibers, each sleeping 1 to 7 virtual milliseconds in a loop. An operation is a wake-up.
 
 const sleepers = Array.from({ length: 10 }, (_, nth) => nth)
 
 export const sleepersOnKernel: Workload = {
-  name: "W1 sleepers",
+  name: "timers on the kernel",
   run: (wakes) => {
     const countdown = new Countdown()
     const sleeper = Effect.fnUntraced(function* (nth: number) {
@@ -96,7 +83,7 @@ export const sleepersOnKernel: Workload = {
 }
 
 export const sleepersOnTestClock: Workload = {
-  name: "W1 on TestClock",
+  name: "timers on TestClock",
   run: async (wakes) => {
     const share = perActivity(wakes)
     let seen = 0
@@ -117,59 +104,41 @@ export const sleepersOnTestClock: Workload = {
   },
 }
 
-// W2: 10 messages circulate in a ring of nodes, each of which forwards what it receives. An operation is a delivery.
-
-export interface Ring {
-  readonly nodes: number
-  /** The number of neighbours that a node sends to, in rotation. */
-  readonly peers: number
-  readonly record: Tracing
-  /** Whether handlers are plain functions that return an `Exit`. The kernel starts no fiber for those. */
-  readonly isPlain?: boolean
-}
+// Messages: 10 messages circulate in a ring of nodes, each of which forwards what it receives. An operation is a delivery.
 
 interface Token {
   readonly hops: number
 }
 
 /** A booted world in which the messages circulate until the countdown halts it. */
-export const ringWorld = ({ nodes, peers, record, isPlain }: Ring, countdown: Countdown): World => {
-  const ids = idsOf(nodes)
+export const ringWorld = (countdown: Countdown): World => {
+  const ids = idsOf(inFlight)
   const program = Effect.fnUntraced(function* (nth: number) {
     const network = yield* Network
-    const next = Array.from({ length: peers }, (_, i) => ids[(nth + 1 + i) % nodes] as string)
+    const next = ids[(nth + 1) % ids.length] as string
     const handle = Effect.fnUntraced(function* (message: unknown) {
       const { hops } = message as Token
       countdown.count(world)
-      yield* network.send(next[hops % peers] as string, { hops: hops + 1 } satisfies Token)
+      yield* network.send(next, { hops: hops + 1 } satisfies Token)
     })
-    const plainHandler = (message: unknown) => {
-      const { hops } = message as Token
-      countdown.count(world)
-      network.sendUnsafe(next[hops % peers] as string, { hops: hops + 1 } satisfies Token)
-      return Exit.void
-    }
-    yield* network.serve(isPlain === true ? plainHandler : handle)
-    for (let token = 0; token < inFlight; token++) {
-      const start = Math.floor((token * nodes) / inFlight)
-      if (start === nth) yield* network.send(next[0] as string, { hops: 0 } satisfies Token)
-    }
+    yield* network.serve(handle)
+    yield* network.send(next, { hops: 0 } satisfies Token)
   })
-  const world: World = worldOf(ids, program, record)
+  const world: World = worldOf(ids, program)
   world.boot()
   return world
 }
 
-export const ringOnKernel = (name: string, ring: Ring): Workload => ({
-  name,
+export const ringOnKernel: Workload = {
+  name: "messages on the kernel",
   run: (deliveries) => {
     const countdown = new Countdown()
-    return countdown.run(ringWorld(ring, countdown), deliveries)
+    return countdown.run(ringWorld(countdown), deliveries)
   },
-})
+}
 
 export const ringOnTestClock: Workload = {
-  name: "W2 on TestClock",
+  name: "messages on TestClock",
   run: async (deliveries) => {
     const hopsEach = perActivity(deliveries)
     let seen = 0
@@ -196,7 +165,7 @@ export const ringOnTestClock: Workload = {
   },
 }
 
-// W3: 10 clients each call the next node in a loop, with a timeout of 100 ms that never expires. An operation is a call.
+// Calls: 10 clients each call the next node in a loop, with a timeout of 100 ms that never expires. An operation is a call.
 
 const clients = inFlight
 const deadline = 100
@@ -206,7 +175,7 @@ interface CallRequest {
 }
 
 export const callsOnKernel: Workload = {
-  name: "W3 calls",
+  name: "calls on the kernel",
   run: (calls) => {
     const countdown = new Countdown()
     const ids = idsOf(clients)
@@ -232,7 +201,7 @@ export const callsOnKernel: Workload = {
 }
 
 export const callsOnTestClock: Workload = {
-  name: "W3 on TestClock",
+  name: "calls on TestClock",
   run: async (calls) => {
     const share = perActivity(calls)
     let seen = 0
@@ -264,77 +233,3 @@ export const callsOnTestClock: Workload = {
     return seen
   },
 }
-
-// W4: 5 nodes send each other a heartbeat every 50 ms. An operation is a delivery.
-
-const heartbeatNodes = 5
-const heartbeatMillis = 50
-
-/** The number of heartbeats in one virtual hour. */
-export const messagesPerHour = ((3600 * 1000) / heartbeatMillis) * heartbeatNodes * (heartbeatNodes - 1)
-
-export const heartbeats: Workload = {
-  name: "W4 heartbeats",
-  run: (messages) => {
-    const countdown = new Countdown()
-    const ids = idsOf(heartbeatNodes)
-    const program = Effect.fnUntraced(function* (nth: number) {
-      const network = yield* Network
-      const lastBeat = new Map<string, number>()
-      yield* network.serve((message, from) =>
-        Effect.sync(() => {
-          lastBeat.set(from, (message as { readonly beat: number }).beat)
-          countdown.count(world)
-        }),
-      )
-      const others = ids.filter((_, other) => other !== nth)
-      for (let beat = 0; ; beat++) {
-        for (const other of others) yield* network.send(other, { beat })
-        yield* Effect.sleep(heartbeatMillis)
-      }
-    })
-    const world: World = worldOf(ids, program)
-    world.boot()
-    return countdown.run(world, messages)
-  },
-}
-
-// Many nodes run for 10 virtual seconds, idle or with one timer each. An operation is one such run, including the boot.
-
-const crowdMillis = 10_000
-
-const manyNodes =
-  (nodes: number, program: (wake: () => void) => Effect.Effect<void>, wakes: number): Workload["run"] =>
-  (repeats) => {
-    for (let repeat = 0; repeat < repeats; repeat++) {
-      let seen = 0
-      const same = program(() => seen++)
-      const world = worldOf(idsOf(nodes), () => same)
-      world.boot()
-      world.advance(crowdMillis * 1000, Number.MAX_SAFE_INTEGER)
-      assertCount("wake-ups of a crowd", seen, nodes * wakes)
-    }
-    return repeats
-  }
-
-export const idleNodes = (nodes: number): Workload => ({
-  name: "nodes that sleep",
-  run: manyNodes(nodes, () => Effect.sleep("1 hour"), 0),
-})
-
-const timerMillis = 50
-
-export const busyNodes = (nodes: number): Workload => ({
-  name: "nodes with a timer",
-  run: manyNodes(
-    nodes,
-    (wake) =>
-      Effect.gen(function* () {
-        while (true) {
-          yield* Effect.sleep(timerMillis)
-          wake()
-        }
-      }),
-    crowdMillis / timerMillis,
-  ),
-})

@@ -1,5 +1,5 @@
 /**
- * The cases that test and benchmark shrinking: flawed designs of the replicated log, each with the size of its smallest known
+ * The cases that test shrinking: flawed designs of the replicated log, each with the size of its smallest known
  * counterexample that does not depend on the seed. The size is counted in lines: operations plus faults.
  */
 
@@ -80,61 +80,11 @@ export const findViolatingRun = ({ design, invariant }: FlawedDesign, seed: numb
 const violatingRun = (value: FlawedDesign, seed: number): number =>
   findViolatingRun(value, seed, firstViolations[value.name]?.[seed - 1] ?? 1)
 
-/** Shrinks the first violation under a seed. Returns the result and the wall-clock milliseconds of the shrinking. */
-export const shrinkSeed = (
-  value: FlawedDesign,
-  seed: number,
-): { readonly violation: ViolationFound; readonly millis: number } => {
+/** Shrinks the first violation under a seed. */
+export const shrinkSeed = (value: FlawedDesign, seed: number): ViolationFound => {
   const { design, invariant } = value
   const run = violatingRun(value, seed)
-  const started = performance.now()
-  const violation = shrinkFound(
-    smallStorm,
-    { seed, design, invariant },
-    { _tag: "violation", run, invariant, reason: "" },
-  )
-  return { violation, millis: performance.now() - started }
+  return shrinkFound(smallStorm, { seed, design, invariant }, { _tag: "violation", run, invariant, reason: "" })
 }
 
 export const linesOf = ({ input }: ViolationFound): number => input.operations.length + input.faults.length
-
-export interface ShrinkStatistics {
-  /** For each flawed design, how many seeds shrank to each size (operations plus faults). */
-  readonly distribution: readonly {
-    readonly name: string
-    readonly lines: readonly (readonly [lines: number, seeds: number])[]
-  }[]
-  /** The fraction of seeds that reached the smallest known size. */
-  readonly minimalShare: number
-  /** The duration of each shrink in milliseconds, sorted. */
-  readonly millis: readonly number[]
-}
-
-/** Shrinks `seeds` violations, taking the flawed designs in turn. */
-export const shrinkSeeds = (seeds: number): ShrinkStatistics => {
-  const ends = shrinkCases.map(() => new Map<number, number>())
-  const millis: number[] = []
-  let minimal = 0
-  for (let nth = 0; nth < seeds; nth++) {
-    const which = nth % shrinkCases.length
-    const value = shrinkCases[which] as (typeof shrinkCases)[number]
-    const { lines, took } = timed(value, 1 + Math.floor(nth / shrinkCases.length))
-    const counts = ends[which] as Map<number, number>
-    counts.set(lines, (counts.get(lines) ?? 0) + 1)
-    millis.push(took)
-    if (lines <= (minLines[value.name] ?? 0)) minimal++
-  }
-  return {
-    distribution: shrinkCases.map(({ name }, which) => ({
-      name,
-      lines: [...(ends[which] as Map<number, number>)].sort(([a], [b]) => a - b),
-    })),
-    minimalShare: minimal / seeds,
-    millis: millis.sort((a, b) => a - b),
-  }
-}
-
-const timed = (value: (typeof shrinkCases)[number], seed: number) => {
-  const found = shrinkSeed(value, seed)
-  return { lines: linesOf(found.violation), took: found.millis }
-}

@@ -1,0 +1,5 @@
+/** The child process of `npm run bench`: it measures the group that its argument names, and prints the table as JSON. */
+import { groups } from "./groups.ts"
+
+const table = await groups[process.argv[2] ?? ""]?.({ rounds: 7, roundMillis: 150, warmMillis: 1200, runs: 50 })
+process.stdout.write(JSON.stringify(table))
