@@ -5,7 +5,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { type Frame, renderSvg } from "#export"
 import type { Design } from "#kit"
-import { lessons, noProgress } from "#lessons"
+import { LessonRunner, lessons, noProgress } from "#lessons"
 import { scenarios } from "#scenarios"
 import { Canvas } from "#ui/terminal"
 import { parseTalk, tenMinutes } from "../../../src/cli/lesson/talk.ts"
