@@ -9,20 +9,40 @@ declare module "vitest" {
   }
 }
 
-/** Names every test of the fast tier that took more than 1 CPU second. Unlike wall time, CPU time hardly depends on the machine's load. */
+interface Measured {
+  readonly name: string
+  readonly seconds: number
+}
+
+/** Prints the entries that took more than 1 CPU second, longest first. */
+const printLongest = (heading: string, all: readonly Measured[]): void => {
+  const lines = all
+    .filter(({ seconds }) => seconds > 1)
+    .sort((a, b) => b.seconds - a.seconds)
+    .map(({ name, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${name}`)
+  if (lines.length > 0) console.log([` ${heading}`, ...lines, ""].join("\n"))
+}
+
+/**
+ * Prints the CPU time of the files that ran slow tests, and names every other test that is too long for the fast tier. CPU time includes
+ * child processes, and depends much less on the machine's load than wall time does.
+ */
 export default class CpuReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
-    const lines = modules
-      .flatMap((module) => [...module.children.allTests()])
-      .filter(({ tags }) => !tags.includes("slow"))
-      .map((test) => ({ test, seconds: test.meta().cpuSeconds ?? 0 }))
-      .filter(({ seconds }) => seconds > 1)
-      .sort((a, b) => b.seconds - a.seconds)
-      .map(
-        ({ test, seconds }) =>
-          `${seconds.toFixed(1).padStart(7)} s  ${test.module.relativeModuleId} > ${test.fullName}`,
-      )
-    if (lines.length > 0)
-      console.log([' Tests over 1 CPU second (shorten them, or tag them "slow")', ...lines, ""].join("\n"))
+    const passed = modules.flatMap((module) => [...module.children.allTests("passed")])
+    const { slow = [], fast = [] } = Object.groupBy(passed, ({ tags }) => (tags.includes("slow") ? "slow" : "fast"))
+    const files = [...new Set(slow.map(({ module }) => module))].map((module) => ({
+      name: module.relativeModuleId,
+      seconds: module.meta().cpuSeconds ?? 0,
+    }))
+    const total = files.reduce((sum, { seconds }) => sum + seconds, 0)
+    printLongest(`Files with slow tests took ${Math.round(total)} CPU seconds. These took over 1:`, files)
+    printLongest(
+      'Tests over 1 CPU second (shorten them, or tag them "slow")',
+      fast.map((test) => ({
+        name: `${test.module.relativeModuleId} > ${test.fullName}`,
+        seconds: test.meta().cpuSeconds ?? 0,
+      })),
+    )
   }
 }

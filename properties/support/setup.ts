@@ -1,7 +1,7 @@
-/** Runs before every test file: it fixes fast-check's seed, and measures the CPU time of each test. */
+/** Runs before every test file: it fixes fast-check's seed, and measures the CPU time of the file and of each test. */
 import { existsSync, readFileSync } from "node:fs"
 import * as fc from "fast-check"
-import { beforeEach } from "vitest"
+import { afterAll, beforeEach } from "vitest"
 import { seed } from "../thorough/scale.ts"
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed })
@@ -29,4 +29,11 @@ beforeEach(({ task }) => {
   return () => {
     task.meta.cpuSeconds = cpuSeconds() - start
   }
+})
+
+// The file has not been imported yet, so its time includes loading.
+const fileStart = cpuSeconds()
+// biome-ignore lint/correctness/noEmptyPattern: vitest reads the names of fixtures from this pattern
+afterAll(({}, file) => {
+  file.meta.cpuSeconds = cpuSeconds() - fileStart
 })
