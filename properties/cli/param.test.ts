@@ -17,7 +17,7 @@ import {
 } from "#run"
 import { monitored, scenarios } from "#scenarios"
 import { Session } from "../../src/ui/session/session.ts"
-import { runCli, runCliJson } from "./run-cli.ts"
+import { runCli, runCliInline, runCliInlineJson, runCliJson } from "./run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-param-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -83,8 +83,10 @@ describe("a value that the scenario is not tuned for", { tags: "slow" }, () => {
 
   it("does not hide the violation of a flawed design, and shake warns about it", async () => {
     const args = ["replication/split-brain", "--param", "keys=3"]
-    expect(await runCli("run", ...args)).toMatchObject({ code: 1, err: [] })
-    expect(await runCli("shake", "list/trim-race", "--param", "batch=11", "--runs", "1", "--jobs", "1")).toMatchObject({
+    expect(await runCliInline("run", ...args)).toMatchObject({ code: 1, err: [] })
+    expect(
+      await runCliInline("shake", "list/trim-race", "--param", "batch=11", "--runs", "1", "--jobs", "1"),
+    ).toMatchObject({
       code: 1,
       err: [expect.stringContaining("tuned for batch=10; with batch=11")],
     })
@@ -113,12 +115,12 @@ describe("shake --param", () => {
 
   it("does not shrink the value, in one process or in shards", { tags: "slow" }, async () => {
     const batch = ["shake", "replication/staleness", "--param", "nodes=4", "--runs", "2", "--jobs", "1"]
-    const { code, json } = await runCliJson(...batch)
+    const { code, json } = await runCliInlineJson(...batch)
     expect([code, inputOf(json.violation.token).size.nodes]).toEqual([1, 4])
     const out = join(folder, "shard.json")
-    await runCli(...batch, "--shard", "1/1", "--out", out)
+    await runCliInline(...batch, "--shard", "1/1", "--out", out)
     expect(JSON.parse(readFileSync(out, "utf8")).batch.parameters).toEqual({ nodes: 4 })
-    expect((await runCliJson("merge", out)).json.violation.token).toBe(json.violation.token)
+    expect((await runCliInlineJson("merge", out)).json.violation.token).toBe(json.violation.token)
   })
 })
 

@@ -6,7 +6,7 @@ import { type Cell, checkVariant, type Variant, variantsOf } from "#explore"
 import type { Choice, Declaration, DesignValue } from "#kit"
 import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
 import { oneNode } from "../../demos/register.ts"
-import { runCliJson } from "../cli/run-cli.ts"
+import { runCliInlineJson, runCliJson } from "../cli/run-cli.ts"
 
 const storm = scenarioOf(oneNode)
 
@@ -112,9 +112,8 @@ describe("the matrix", () => {
 
   it("gives the same result with any number of processes", { tags: "slow" }, async () => {
     const load = new URL("../../demos/register.ts", import.meta.url).pathname
-    const outputs = await Promise.all(
-      ["1", "2"].map((jobs) => runCliJson("matrix", "register", "--load", load, "--runs", "40", "--jobs", jobs)),
-    )
+    const args = ["matrix", "register", "--load", load, "--runs", "40"]
+    const outputs = [await runCliInlineJson(...args, "--jobs", "1"), await runCliJson(...args, "--jobs", "2")]
     expect(outputs[0]?.json).toMatchObject({ agrees: true, runs: 40 })
     expect(outputs[1]?.json).toEqual(outputs[0]?.json)
     expect(outputs.map(({ code }) => code)).toEqual([0, 0])

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { scenarioOf } from "#run"
 import { holds } from "#testing"
 import { moduleStateIn } from "../../src/explore/module-state.ts"
-import { runCli, runCliJson } from "../cli/run-cli.ts"
+import { runCliInline, runCliJson } from "../cli/run-cli.ts"
 import { badge } from "../fixtures/badge.ts"
 
 const found = (...lines: readonly string[]) =>
@@ -52,7 +52,7 @@ describe("module-level state", () => {
   it("turns a pass into unknown, even if no run differs", async () => {
     const load = ["--load", fileURLToPath(new URL("../fixtures/badge.ts", import.meta.url))]
     const warning = /`badges` \(badge\.ts:10\) is defined outside the nodes: it survives crashes/
-    const { code, out } = await runCli("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)
+    const { code, out } = await runCliInline("shake", "badge/storm", "--runs", "40", "--jobs", "1", ...load)
     expect({ code, out: out.replace(/\s+/g, " ") }).toEqual({ code: 2, out: expect.stringMatching(warning) })
     await expect(holds(badge, { numRuns: 20 })).rejects.toThrow(warning)
     await holds(badge, { numRuns: 20, unknown: "allow" })

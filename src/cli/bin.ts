@@ -1,5 +1,6 @@
 /** The entry point of the command, after the check of Node's version. It sets the time zone and the compile cache before it loads anything else. */
 import { enableCompileCache } from "node:module"
+import { withCachedResolution } from "./load/resolution-cache.ts"
 
 process.env.NODE_ENV ??= "production"
 // Simulated nodes must see the same local time on every machine.
@@ -9,5 +10,5 @@ const { directory } = enableCompileCache()
 if (directory !== undefined) process.env.NODE_COMPILE_CACHE ??= directory
 const { installErrorHandlers } = await import("./process/events.ts")
 installErrorHandlers()
-const { main } = await import("./main.ts")
+const { main } = await withCachedResolution(() => import("./main.ts"))
 await main(process.argv.slice(2))

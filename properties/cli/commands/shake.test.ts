@@ -14,7 +14,7 @@ import { formatProgress } from "../../../src/cli/output/progress.ts"
 import { type Progress, shakeInPool } from "../../../src/cli/pool/pool.ts"
 import { emptyTally } from "../../../src/explore/sweep.ts"
 import { isThorough } from "../../thorough/scale.ts"
-import { runCli, runCliJson } from "../run-cli.ts"
+import { runCli, runCliInline, runCliInlineJson, runCliJson } from "../run-cli.ts"
 
 const register = scenarioOf(oneNode)
 
@@ -22,7 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), "snowglobe-shake-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const storm = "replication/storm"
-/** For tests in which the number of processes does not matter. Each process takes 1 s to start. */
+/** For tests in which the number of workers does not matter. */
 const oneJob = ["--jobs", "1"]
 const codes = { holds: 0, violated: 1, unknown: 2 } as const
 const fixture = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
@@ -30,27 +30,26 @@ const fixture = (path: string): string => fileURLToPath(new URL(path, import.met
 describe("shake", () => {
   it("finds a counterexample for a flawed design, which the correct design passes", async () => {
     const saved = join(folder, "found.json")
-    const { code, json } = await runCliJson("shake", storm, "--design", "read=any", "--save", saved, ...oneJob)
+    const { code, json } = await runCliInlineJson("shake", storm, "--design", "read=any", "--save", saved, ...oneJob)
     expect(json).toMatchObject({ verdict: "violated", violation: { shrinks: expect.any(Number) } })
     expect(code).toBe(1)
     const { token, operations, faults, invariant } = json.violation
     expect(operations + faults).toBe(1)
     expect(token.length).toBeLessThan(200)
     for (const what of [token, saved]) {
-      const again = await runCliJson("replay", what)
+      const again = await runCliInlineJson("replay", what)
       expect(again).toMatchObject({ code: 1, err: [], json: { verdict: "violated", changed: false } })
       expect(again.json.invariants).toContainEqual(expect.objectContaining({ name: invariant, verdict: "violated" }))
     }
-    expect((await runCliJson("replay", token, "--design", "read=session")).json.verdict).not.toBe("violated")
+    expect((await runCliInlineJson("replay", token, "--design", "read=session")).json.verdict).not.toBe("violated")
   })
 
   it("gives the same result with any number of workers, and in this process", async () => {
     const design = { write: "in-memory" }
     const load = ["--load", fixture("../../../demos/register.ts")]
     const args = ["shake", "register/storm", "--design", "write=in-memory", "--seed", "5", "--runs", "40", ...load]
-    const results = await Promise.all(
-      (isThorough ? ["1", "2", "3"] : ["1", "2"]).map((jobs) => runCliJson(...args, "--jobs", jobs)),
-    )
+    const results = [await runCliInlineJson(...args, ...oneJob)]
+    for (const jobs of isThorough ? ["1", "2", "3"] : ["2"]) results.push(await runCliJson(...args, "--jobs", jobs))
     expect(results[0]?.json.violation).toBeDefined()
     // Ignore the wall-clock durations.
     const untimed = (json: unknown): unknown =>
@@ -62,7 +61,7 @@ describe("shake", () => {
   })
 
   it("counts the runs and the exercised invariants", async () => {
-    const { code, json, err } = await runCliJson("shake", storm, "--runs", "7", "--jobs", "2")
+    const { code, json, err } = await runCliInlineJson("shake", storm, "--runs", "7", "--jobs", "2")
     expect(json).toMatchObject({ runs: 7, verdict: expect.stringMatching(/^(holds|unknown)$/) })
     expect(Object.keys(json.exercised).length).toBeGreaterThan(0)
     expect(code).toBe(codes[json.verdict as keyof typeof codes])
@@ -105,13 +104,9 @@ describe("shake", () => {
   })
 
   it("repeats a counterexample in a fresh process, and reports state that leaks between runs", async () => {
-    const { code, out, err } = await runCli(
-      "shake",
-      "guest/storm",
-      "--load",
-      fixture("../../fixtures/guest.ts"),
-      ...oneJob,
-    )
+    // The file imports the system through a TypeScript-style path, which every process must resolve.
+    const load = ["--load", fixture("../../fixtures/imports.ts")]
+    const { code, out, err } = await runCli("shake", "guest/storm", ...load, ...oneJob)
     expect(code).toBe(1)
     expect(out).toContain("and not in a fresh process")
     expect(err.join()).toMatch(
@@ -121,7 +116,7 @@ describe("shake", () => {
 
   it("reports each violated invariant with --keep-going", async () => {
     const args = ["shake", storm, "--design", "promote=latest", "--keep-going", "--runs", "60", ...oneJob]
-    const { json, code } = await runCliJson(...args)
+    const { json, code } = await runCliInlineJson(...args)
     expect(code).toBe(1)
     expect(json.runs).toBe(60)
     const names = json.violations.map(({ invariant }: { invariant: string }) => invariant)
@@ -144,13 +139,13 @@ describe("shake", () => {
       corpus,
       ...oneJob,
     ]
-    const first = await runCliJson(...args, "--design", "write=in-memory")
+    const first = await runCliInlineJson(...args, "--design", "write=in-memory")
     expect(first.json.violation.run).toBeGreaterThan(0)
     expect(readdirSync(corpus)).toEqual([expect.stringMatching(/^register-storm\.linearizable\..*\.json$/)])
-    const again = await runCliJson(...args, "--design", "write=in-memory", "--seed", "99")
+    const again = await runCliInlineJson(...args, "--design", "write=in-memory", "--seed", "99")
     expect(again.json.violation).toMatchObject({ run: -1, invariant: first.json.violation.invariant })
     expect(again.json.violation.operations).toBeLessThanOrEqual(first.json.violation.operations)
-    const correct = await runCliJson(...args, "--runs", "5")
+    const correct = await runCliInlineJson(...args, "--runs", "5")
     expect(correct.json).toMatchObject({ runs: 5 + readdirSync(corpus).length })
     expect(correct.code).not.toBe(1)
 
@@ -158,7 +153,7 @@ describe("shake", () => {
     const input = JSON.parse(readFileSync(kept, "utf8"))
     const operations = input.operations.map((each: object) => ({ ...each, call: { _tag: "rename" } }))
     writeFileSync(kept, JSON.stringify({ ...input, operations }))
-    const { err } = await runCli(...args, "--runs", "5")
+    const { err } = await runCliInline(...args, "--runs", "5")
     expect(err).toEqual([
       expect.stringMatching(/skipping \S+register-storm\S+\.json: operation .* is not a valid call for/),
     ])
@@ -179,16 +174,15 @@ describe("shake", () => {
     })
   })
 
-  it("resolves TypeScript-style import paths in every process", async () => {
+  it("resolves TypeScript-style import paths", async () => {
     const load = ["--load", fixture("../../fixtures/imports.ts")]
     const { json } = await runCliJson("list", ...load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toEqual(expect.arrayContaining(["guest", "hermit"]))
-    expect((await runCli("shake", "guest/storm", ...load, ...oneJob)).out).toContain("and not in a fresh process")
   })
 
   it("runs loaded scenarios, and rejects a file that exports none", async () => {
     const load = fixture("../../../demos/register.ts")
-    const violated = await runCliJson(
+    const violated = await runCliInlineJson(
       "shake",
       "register/storm",
       "--load",
@@ -200,13 +194,20 @@ describe("shake", () => {
     expect(violated).toMatchObject({ code: 1, json: { violation: { invariant: "linearizable", operations: 2 } } })
     for (const { replay } of [violated.json.report, violated.json.report.nearest])
       expect(replay).toContain(`--load ${load}`)
-    const again = await runCliJson("replay", violated.json.violation.token, "--load", load)
+    const again = await runCliInlineJson("replay", violated.json.violation.token, "--load", load)
     expect(again).toMatchObject({ code: 1, err: [], json: { changed: false } })
     expect(decodeToken(violated.json.violation.token)).toMatchObject({ success: { invariant: "linearizable" } })
-    const kept = await runCliJson("replay", violated.json.violation.token, "--load", load, "--design", "write=durable")
+    const kept = await runCliInlineJson(
+      "replay",
+      violated.json.violation.token,
+      "--load",
+      load,
+      "--design",
+      "write=durable",
+    )
     expect(kept.code).not.toBe(1)
-    expect((await runCliJson("shake", "register/storm", "--load", load, "--runs", "60", ...oneJob)).code).toBe(0)
-    const { json } = await runCliJson("list", "--load", load)
+    expect((await runCliInlineJson("shake", "register/storm", "--load", load, "--runs", "60", ...oneJob)).code).toBe(0)
+    const { json } = await runCliInlineJson("list", "--load", load)
     expect(json.systems.map(({ name }: { name: string }) => name)).toContain("register")
     const none = join(folder, "none.mjs")
     writeFileSync(none, "export const nothing = 1\n")
@@ -220,7 +221,7 @@ describe("shake", () => {
       [missing, `cannot load ${missing}: there is no such file`],
       [path, `missing.js' imported from ${lost}`],
     ] as const) {
-      const { code, err } = await runCli("list", "--load", file)
+      const { code, err } = await runCliInline("list", "--load", file)
       expect(code).toBe(3)
       expect(err).toEqual([expect.stringContaining(line)])
     }

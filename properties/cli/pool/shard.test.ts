@@ -9,7 +9,7 @@ import type { Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { shakeJson } from "../../../src/cli/output/json.ts"
 import { isThorough } from "../../thorough/scale.ts"
-import { runCli, runCliJson, withoutTimings } from "../run-cli.ts"
+import { runCliInline, runCliInlineJson, withoutTimings } from "../run-cli.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "snowglobe-shard-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -20,7 +20,7 @@ const batch = ["shake", storm.name, "--runs", `${runs}`, "--jobs", "1"]
 const fileOf = (name: string): string => join(folder, `${name}.json`)
 
 const runShard = async (nth: number, of: number, args: readonly string[], name = `${nth}`): Promise<string> => {
-  const { code, out } = await runCli(...args, "--shard", `${nth}/${of}`, "--out", fileOf(name))
+  const { code, out } = await runCliInline(...args, "--shard", `${nth}/${of}`, "--out", fileOf(name))
   expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/saved to .* for snowglobe merge$/) })
   return fileOf(name)
 }
@@ -32,7 +32,7 @@ describe("shards", () => {
 
   it("merge to the result of a single process", async () => {
     const whole = shake(storm, { seed: 1, runs })
-    const { out, err } = await runCliJson("merge", fileOf("2"), fileOf("1"))
+    const { out, err } = await runCliInlineJson("merge", fileOf("2"), fileOf("1"))
     expect(err).toEqual([])
     expect(out).toBe(JSON.stringify(shakeJson(storm, 1, whole, [])))
   })
@@ -56,15 +56,15 @@ describe("shards", () => {
       [[...batch, "--shard", "4/3", "--out", cut], /--shard .4\/3. must be N\/M with N from 1 to M, such as 3\/8/],
       [[...batch, "--shard", "1/3"], /--shard needs --out FILE/],
     ] as const) {
-      expect(await runCli(...args)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })
+      expect(await runCliInline(...args)).toMatchObject({ code: 3, err: [expect.stringMatching(line)] })
     }
   })
 
   it.runIf(isThorough)("merge to the same counterexample without the shards after it", async () => {
     // The first violation is in run 14.
     const flawed = ["shake", storm.name, "--runs", "30", "--design", "recover=trust-length", "--jobs", "1"]
-    const merged = await runCliJson("merge", await runShard(1, 3, flawed, "a"), await runShard(2, 3, flawed, "b"))
-    const whole = await runCliJson(...flawed)
+    const merged = await runCliInlineJson("merge", await runShard(1, 3, flawed, "a"), await runShard(2, 3, flawed, "b"))
+    const whole = await runCliInlineJson(...flawed)
     expect(merged).toMatchObject({ code: 1, err: whole.err })
     expect(withoutTimings(merged.out)).toBe(withoutTimings(whole.out))
   })
@@ -72,8 +72,8 @@ describe("shards", () => {
   it.runIf(isThorough)("merge to the same result with --every", async () => {
     const every = ["shake", "replication/lost-write", "--every", "crash", "--keep-going", "--jobs", "2"]
     const files = [await runShard(1, 2, every, "a"), await runShard(2, 2, every, "b")]
-    expect(withoutTimings((await runCliJson("merge", ...files)).out)).toBe(
-      withoutTimings((await runCliJson(...every)).out),
+    expect(withoutTimings((await runCliInlineJson("merge", ...files)).out)).toBe(
+      withoutTimings((await runCliInlineJson(...every)).out),
     )
   })
 })

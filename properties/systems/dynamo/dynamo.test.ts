@@ -5,7 +5,7 @@ import { inputOfBatch, inputOfRun } from "#explore"
 import { cardOf } from "#report"
 import { type Input, resolve, run, validateInput, withParameters } from "#run"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
-import { runCli } from "../../cli/run-cli.ts"
+import { runCliInline } from "../../cli/run-cli.ts"
 import { figure, playing, violated } from "../play.ts"
 
 const { named, play } = playing("dynamo")
@@ -86,7 +86,7 @@ describe("N, R and W", () => {
   })
 
   it("are refused if a quorum is larger than N, on the command line and in a token", async () => {
-    expect(await runCli("run", "dynamo/stale-read", "--param", "r=4")).toMatchObject({
+    expect(await runCliInline("run", "dynamo/stale-read", "--param", "r=4")).toMatchObject({
       code: 3,
       err: [expect.stringContaining("R and W cannot exceed N, but the parameters are n=3 r=4 w=1")],
     })
@@ -102,7 +102,7 @@ describe("N, R and W", () => {
 
   it("may be chosen with R + W ≤ N, and shake then reports a stale read", { tags: "slow" }, async () => {
     const quorums = ["n=3", "r=1", "w=1"].flatMap((pair) => ["--param", pair])
-    const { code, out } = await runCli("shake", "dynamo/storm", ...quorums, "--jobs", "1")
+    const { code, out } = await runCliInline("shake", "dynamo/storm", ...quorums, "--jobs", "1")
     expect(code).toBe(1)
     expect(out).toMatch(/✗ reads-are-fresh.*stale\s+read.*WHY +r=1 w=1: R \+ W ≤ N.*FIX +r=2 w=2: R \+ W > N/s)
   })

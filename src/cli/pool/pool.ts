@@ -2,6 +2,7 @@
  * The pool of worker processes, and its three uses: shaking a scenario, checking the rows of a matrix, and repeating a counterexample in a
  * fresh process. A run cannot be interrupted, but a process can be killed, so a watchdog kills any worker that stops reporting progress.
  */
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import {
   type Aggregate,
@@ -16,7 +17,15 @@ import {
 } from "#explore"
 import type { Input, Scenario } from "#run"
 import { awaitSignal } from "../process/events.ts"
-import { type Batch, type FromWorker, type Task, WorkerProcess, type WorkerSetup } from "./worker-process.ts"
+import {
+  type Batch,
+  type FromWorker,
+  type Listener,
+  type Task,
+  type Worker,
+  WorkerProcess,
+  type WorkerSetup,
+} from "./worker-process.ts"
 
 /** Decides which tasks a pool runs, and collects their results. */
 interface Scheduler {
@@ -41,12 +50,20 @@ interface PoolOptions {
 /** A worker takes about this long to start, in real milliseconds, so a shorter search gains nothing from more workers. */
 const growAfterMillis = 1000
 
+/** Starts a worker. Tests replace it to run tasks in their own process. */
+export const StartWorker = Context.Reference("snowglobe/StartWorker", {
+  defaultValue:
+    () =>
+    (setup: WorkerSetup, listener: Listener): Worker =>
+      new WorkerProcess(setup, listener),
+})
+
 /** Runs the scheduler's tasks until none is left. Dies if a worker is lost before its first run, or while it is idle. */
 const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }: PoolOptions): Effect.Effect<void> =>
-  Effect.suspend(() => {
-    const workers = new Set<WorkerProcess>()
+  StartWorker.use((startWorker) => {
+    const workers = new Set<Worker>()
     const timers: NodeJS.Timeout[] = []
-    const remove = (worker: WorkerProcess): void => {
+    const remove = (worker: Worker): void => {
       worker.kill()
       workers.delete(worker)
     }
@@ -55,7 +72,7 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
       for (const worker of workers) remove(worker)
     }
     const finished = Effect.callback<void>((resume) => {
-      const assign = (worker: WorkerProcess): void => {
+      const assign = (worker: Worker): void => {
         worker.task = undefined
         const next = scheduler.next(workers.size)
         const running = [...workers].flatMap(({ task }) => task ?? [])
@@ -66,7 +83,7 @@ const runPool = (scheduler: Scheduler, { setup, initialWorkers, watchdogMillis }
         } else if (running.length === 0) resume(Effect.void)
       }
       const spawn = (): void => {
-        const worker = new WorkerProcess(setup, {
+        const worker = startWorker(setup, {
           onMessage: (from, message) => {
             if (from.task !== undefined) scheduler.onMessage(from.task, message)
             if (message._tag !== "alive") assign(from)

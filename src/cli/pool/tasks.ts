@@ -1,0 +1,89 @@
+/** Executes the tasks of a worker. */
+import * as Result from "effect/Result"
+import { checkVariant, determinismCheck, inputOfBatch, scriptsOfVariant, shrinkFound, sweep } from "#explore"
+import { DefinitionError } from "#kit"
+import { run, type Scenario, withParameters } from "#run"
+import { loadScenarios } from "../load/catalogue.ts"
+import type { Batch, FromWorker, Task, WorkerSetup } from "./worker-process.ts"
+
+/** The minimum time between throttled heartbeats, in milliseconds. A heartbeat for each shrink candidate would cost more than running it. */
+const heartbeatMillis = 20
+
+/** For each batch, checks that the scripted run gives the same trace as it did before the worker ran anything else. */
+const repeats = new WeakMap<Batch, () => boolean>()
+
+/** Executes a task and returns the response. */
+const execute = (
+  task: Task,
+  scenarios: readonly Scenario[],
+  named: (name: string | undefined) => Scenario,
+  batch: Batch | undefined,
+  isLoaded: boolean,
+  alive: (run: number) => boolean,
+): FromWorker => {
+  let sentAt = performance.now()
+  const throttledAlive = (run: number): void => {
+    const now = performance.now()
+    if (now - sentAt < heartbeatMillis) return
+    sentAt = now
+    alive(run)
+  }
+  if (task._tag === "checkRow") {
+    const { keepGoing, variant, seed, runs } = task
+    alive(0)
+    const storm = named(task.scenario)
+    const known = scriptsOfVariant(scenarios, storm, variant)
+    return {
+      _tag: "checkedRow",
+      result: checkVariant(storm, variant, {
+        seed,
+        runs,
+        known,
+        keepGoing,
+        shrinksLongInputs: true,
+        onRun: throttledAlive,
+      }),
+    }
+  }
+  if (task._tag === "replay") {
+    const { input, invariant } = task
+    const { verdict } = run(named(task.scenario), input, { keep: "nothing", only: invariant, toleratedOnly: true })
+    return { _tag: "replayed", isBroken: verdict === "violated" }
+  }
+  const scenario = named(batch?.scenario)
+  if (task._tag === "repeat") return { _tag: "repeated", isSame: repeats.get(batch as Batch)?.() ?? true }
+  if (task._tag === "sweep") {
+    alive(task.from)
+    if (isLoaded && !repeats.has(batch as Batch))
+      repeats.set(batch as Batch, determinismCheck(scenario, inputOfBatch(scenario, batch as Batch, 0)))
+    return { _tag: "swept", swept: sweep(scenario, { ...(batch as Batch), onRun: alive }, task.from, task.to) }
+  }
+  const { found } = task
+  alive(found.run)
+  return { _tag: "shrunk", violation: shrinkFound(scenario, batch as Batch, found, () => throttledAlive(found.run)) }
+}
+
+/** Loads a worker's files, and returns the function that executes its tasks. That function calls `alive` for each heartbeat. */
+export const taskExecutor = async (
+  { load, batch }: WorkerSetup,
+  alive: (run: number) => boolean,
+): Promise<(task: Task) => FromWorker> => {
+  const scenarios = await loadScenarios(load)
+  const original = (name: string | undefined): Scenario => {
+    const scenario = scenarios.find((each) => each.name === name)
+    if (scenario === undefined) throw new Error(`There is no scenario ${name}.`)
+    return scenario
+  }
+  // Built once, because recordings and planned faults are cached per scenario.
+  const batchScenario = batch && Result.getOrThrow(withParameters(original(batch.scenario), batch.parameters))
+  const named = (name: string | undefined): Scenario =>
+    batchScenario && name === batchScenario.name ? batchScenario : original(name)
+  return (task) => {
+    try {
+      return execute(task, scenarios, named, batch, load.length > 0, alive)
+    } catch (error) {
+      if (!(error instanceof DefinitionError)) throw error
+      return { _tag: "mistaken", line: error.message }
+    }
+  }
+}
