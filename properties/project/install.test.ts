@@ -38,6 +38,8 @@ const env = {
     .filter((folder) => !folder.endsWith(".bin"))
     .join(delimiter),
   NO_COLOR: "1",
+  // `npm ci` has just cached the locked versions. Only a test of the newest versions needs the registry's current lists.
+  ...(!isThorough && { npm_config_prefer_offline: "true", pnpm_config_prefer_offline: "true" }),
 }
 
 const attempt = (cwd: string, command: string, ...args: readonly string[]) =>
@@ -74,7 +76,7 @@ const project = (name: string, manifest: object): string => {
   return folder
 }
 
-/** A git repository with the working tree, so that packing leaves this repository's dist/ alone. */
+/** A copy of the working tree, so that packing leaves this repository's dist/ alone. A thorough test also installs it by its git URL. */
 const clone = join(scratch, "clone")
 let packed: Promise<string> | undefined
 
@@ -82,9 +84,11 @@ beforeAll(async () => {
   const files = await run(root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
   for (const file of files.split("\0"))
     if (file !== "" && existsSync(join(root, file))) cpSync(join(root, file), join(clone, file))
-  await run(clone, "git", "init")
-  await run(clone, "git", "add", ".")
-  await run(clone, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-m", "Snapshot")
+  if (isThorough) {
+    await run(clone, "git", "init")
+    await run(clone, "git", "add", ".")
+    await run(clone, "git", "-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "-m", "Snapshot")
+  }
   // The build writes to .bin and .snowglobe, so those are not shared.
   mkdirSync(join(clone, "node_modules/.bin"), { recursive: true })
   for (const name of readdirSync(join(root, "node_modules")))
@@ -107,43 +111,44 @@ const effectCopies = (folder: string): readonly string[] =>
     cwd: folder,
   }).filter((path) => realpathSync(join(folder, path)) === join(folder, path))
 
-const readmeTests = async (folder: string, ...flags: readonly string[]): Promise<readonly { title: string }[]> => {
-  await attempt(folder, "npx", "--no", "--", "vitest", "run", "--reporter=json", "--outputFile=results.json", ...flags)
-  const [{ assertionResults }] = readJson(folder, "results.json").testResults
-  rmSync(join(folder, "results.json"))
-  return assertionResults
+/** Runs the README's tests, and the first of them again on a flawed copy of the system. One process runs both files, to load the package once. */
+const expectReadmeTestsToWork = async (folder: string): Promise<void> => {
+  mkdirSync(join(folder, "flawed"))
+  writeFileSync(join(folder, "flawed/register.ts"), register.replace('design.write === "durable"', "false"))
+  // Only the first test runs, because each failure takes seconds to shrink.
+  writeFileSync(join(folder, "flawed/register.test.ts"), snippet("test").replace(/^test\(/m, "test.only("))
+  const options = ["--allowOnly", "--no-isolate", "--maxWorkers=1", "--reporter=json", "--outputFile=results.json"]
+  await attempt(folder, "npx", "--no", "--", "vitest", "run", ...options)
+  const files: readonly { name: string; assertionResults: unknown[] }[] = readJson(folder, "results.json").testResults
+  const resultsOf = (file: string) => files.find(({ name }) => name === join(folder, file))?.assertionResults
+  expect(resultsOf("register.test.ts")).toMatchObject(Array(3).fill({ status: "passed" }))
+  expect(resultsOf("flawed/register.test.ts")?.[0]).toMatchObject({
+    status: "failed",
+    failureMessages: [expect.stringContaining("linearizable")],
+  })
 }
 
 const expectToWork = async (folder: string): Promise<void> => {
   expect(effectCopies(folder)).toHaveLength(1)
   expect(readFileSync(join(folder, "node_modules/snowglobe/demos/register.ts"), "utf8")).toBe(register)
-  const tests = await readmeTests(folder)
-  expect(tests).toMatchObject(Array(3).fill({ status: "passed" }))
+  const declarations = Object.values<{ readonly types: string }>(exports).map(({ types }) => types)
+  expect(declarations.filter((file) => !existsSync(join(folder, "node_modules/snowglobe", file)))).toEqual([])
+  await expectReadmeTestsToWork(folder)
 
-  const runWith = async (...load: readonly string[]) =>
-    JSON.parse(await run(folder, "npx", "--no", "--", "snowglobe", "run", "replication/storm", "--json", ...load))
-  const { digest } = await runWith()
-  expect(digest).toMatch(/^[0-9a-f]+$/)
-
+  const runWith = async (...flags: readonly string[]) =>
+    JSON.parse(await run(folder, "npx", "--no", "--", "snowglobe", "run", "replication/storm", "--json", ...flags))
   // `--load` fails if an entry point resolves to another copy than the command's.
   const entryPoints = Object.keys(exports).map((path) => `import "snowglobe${path.slice(1)}"\n`)
   writeFileSync(join(folder, "entry-points.ts"), `${entryPoints.join("")}export * from "./register.ts"`)
-  expect(await runWith("--load", "entry-points.ts")).toMatchObject({ digest })
-  const declarations = Object.values<{ readonly types: string }>(exports).map(({ types }) => types)
-  expect(declarations.filter((file) => !existsSync(join(folder, "node_modules/snowglobe", file)))).toEqual([])
-
-  const flawed = register.replace('design.write === "durable"', "false")
-  writeFileSync(join(folder, "register.ts"), flawed)
-  // Only the first test runs, because each failure takes seconds to shrink.
-  const [holds] = await readmeTests(folder, "-t", tests[0]?.title ?? "")
-  expect(holds).toMatchObject({ status: "failed", failureMessages: [expect.stringContaining("linearizable")] })
+  const { digest } = await runWith("--load", "entry-points.ts")
+  expect(digest).toMatch(/^[0-9a-f]+$/)
 
   // Mark the project's copy of Effect, to check that the command uses that copy and not one of its own.
   const file = join(folder, "node_modules/effect/dist/internal/version.js")
   // pnpm links the file to its store, so it is replaced, not edited.
   rmSync(file)
   writeFileSync(file, 'export const version = "4.0.0-marked"')
-  await run(folder, "npx", "--no", "--", "snowglobe", "run", "replication/storm", "--save", "saved.json")
+  expect(await runWith("--save", "saved.json")).toMatchObject({ digest })
   expect(readJson(folder, "saved.json").versions).toEqual({ snowglobe: version, effect: "4.0.0-marked" })
 }
 
