@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import { declarationOf, violatedBy } from "#kit"
-import { decodeToken, inPart, type ResolvedPart, readSaved, resolve, run } from "#run"
+import { decodeToken, findByName, inPart, type ResolvedPart, readSaved, resolve, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 
 /** Maps each test's title to the invariant that was violated, and the token of the run. */
@@ -65,6 +65,33 @@ test.for(Object.entries(found))("%s", ([, [invariant, token]]) => {
   const { invariants } = run(scenario, input)
   expect(invariants.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)).toEqual([])
   expect(invariants.find(({ name }) => name === invariant)?.verdict).toBe("holds")
+})
+
+/** Runs in which the effect of a fault outlasts its end, or from which the system cannot recover. The invariant must not apply. */
+const excused = {
+  "a call that waits behind a sync that a slow disk began": [
+    "available",
+    "sg1.i1ZKczaJCEhNsnTJdFRAzm2JZYmZOdCslpyYnJGqm1qWmYwSZEYW5gYGCkZgwsTAQMHUwAAcZuEFZT6Rrl5eIJ3oIZVUlF9enKqE5LqCzDwlHaX0ovzSAqjrwPkKbKethUEFKIlZgk0GCynpGIChUlpZUaK5UiwADg5l",
+  ],
+  "a write that waits behind a slow sync for longer than the recovery time": [
+    "available",
+    "sg1.XVPRCsIwDPyV0Ff3kFTXDkFwH-CDvg0RSdfOicVJB-r-XtoNmRK4g4SQ48gdha_y_WF36yWWME8bP_nqp6jVXLfu65TUSiugBIhAhJisogLLRlXnuPBv0CXwPX7ow_Pgwq-8vu6Cm8-yqbWmqDWlzJpNod9bQlzk6Zw1MJkASR2NJEdawssZiiDBO7YumI6DFRmmEs2qz5tBnD4iyot",
+  ],
+  "a write that is sent while the store restarts": [
+    "migration-does-not-block-writes",
+    "sg1.VVNBCsIwEPxK2HMCaUrS5qbgTfAiPYkHjVGrxo2J8f2yQYplYQ_DMgwzOzvYrjer26sMy8_A_tsWxkuqDokT-iye-BbHB7q7qGwZOGR39eEgpsPJStV1UrKGlgjozsABVU9OzkyLaXQkq_a1Ju1LQkqyIY2_ryJSv-iV7bUpmc_QRmqjjS1VDSEMYwYu60BUNrHYtgn2XwAeKb",
+  ],
+  "a reshard after one of 3 coordinators loses its disk and another never returns": [
+    "resharding-settles",
+    "sg1.nVXbbuIwEP2VUV4LksdjOw5Pqy5lgRa2qPuw21WFAiRcSi7EiVrx9ZXDZV1RirYvR8qZ8Tgzczzz1_tZ9IbRy_g27P0B97UVkVmExWyZzpsmKst1ZKzAbBEPFePaADeA0gckXwEiIaAkBqilBi4k-MSBNAhOgMxHQNIBaA4ohQZUwgciDgGTgIEQwH0C1EoBlwJQawJUTINPQFoBkgD0hQTp-4CCSwhQ1k361Y7TzlSN7qPRbMhXd-PJ9W0_mHdvhs0y7W9V5_6B9R4WOh6Iu_yFJtnrOJTV9nk023Sb4vdYDCdsM-jQ90G5je_0dtBer4KMP3avNz-ebxadSD2Wqcg77dXgtTfvb-IlplYYBP-0gbD_dHVCjvVoogOS43A0kaursJotS89pZV6Vh0a6EppH5UeNd7z_j34vYbPcWvnUerBP8ss3mGmYnslGOHQcRbP9NIuK9xGcRMXlQI43fkzzy_mvl_VsrYtwLnf-Wb2kYzxp6In319M68z9lEaYmjgqv4cVFltRzqMx28zLJqrT0WkJfrs5JGH4SBvXnsnlqeLu9mOA3rohJqswVN4f9kfAdKyrTqBdvQjtCVuYKq6Of2Z9WDrU_6jsUOdu3NmrHKHZrqeYDh5c1pVhlp13CISEwCIaDITACjKw3bziNvBayhmfSMDeLrPRa2m5U1vByljLIWYoWuAWyICxIC8qC7z29AQgyYr",
+  ],
+} as const
+
+test.for(Object.entries(excused))("%s is no violation", ([, [invariant, token]]) => {
+  const { input } = Result.getOrThrow(decodeToken(token))
+  const { invariants } = run(findByName(scenarios, input.scenario) as Scenario, input)
+  expect(invariants.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)).toEqual([])
+  expect(invariants.find(({ name }) => name === invariant)?.verdict).toBe("unknown")
 })
 
 const folder = fileURLToPath(new URL("./", import.meta.url))

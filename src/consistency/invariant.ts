@@ -97,6 +97,8 @@ export interface CheckerContext {
   readonly parameters: Readonly<Record<string, number>>
   /** The chosen value of each design option. */
   readonly design?: Readonly<Record<string, string>>
+  /** The longest time that a sync takes on a healthy disk, in microseconds. */
+  readonly longestSync?: number
   /** The simulated time, in microseconds since the start of the run. */
   readonly now: () => number
   /** The id of the operation that caused the current event, or "" if there is none. */

@@ -43,6 +43,14 @@ describe("available", () => {
     expect(verdict(false, "crash:server@500100us+10", { recovery: 0 })).toBe("unknown")
   })
 
+  it("waits for the syncs and messages that a fault has delayed, and then checks calls again", () => {
+    // A sync takes at most 20 ms on a healthy disk.
+    expect(verdict(false, "slow:server=20x@100+100", { recovery: 0 })).toBe("unknown")
+    expect(verdict(false, "slow:server=10x@100+100", { recovery: 0 })).toBe("violated")
+    expect(verdict(false, "latency:c1->server=400ms@100+100", { recovery: 0 })).toBe("unknown")
+    expect(verdict(false, "latency:c1->server=200ms@100+100", { recovery: 0 })).toBe("violated")
+  })
+
   it("checks calls again once the system has had time to recover", () => {
     expect(verdict(false, "crash:server@100+100")).toBe("unknown")
     expect(verdict(false, "crash:server@100+100", { recovery: "400 millis" })).toBe("unknown")

@@ -3,13 +3,13 @@ import * as Duration from "effect/Duration"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type { Returned } from "#consistency"
-import { type Fault, faultShape, Kind, messageDelayOf } from "#world"
+import { type Fault, faultShape, Kind } from "#world"
 import { type At, type CompletedOperation, calls, returns, traceEntries } from "./events.ts"
 import { always, type InvariantSpec, type Watch } from "./invariant.ts"
 
 /** The options of `Invariant.available`. A plain number is a duration in milliseconds. */
 export interface AvailableOptions<R extends Rpc.Any> {
-  /** How long the system may take to recover from a fault. Without it, only the calls before the first fault are checked. */
+  /** How long the system may take to recover from a fault and its aftermath. Without it, only the calls before the first fault are checked. */
   readonly recovery?: Duration.Input
   /** How long the nodes may take to start. Calls that begin earlier are not checked. The default is 0. */
   readonly startup?: Duration.Input
@@ -29,7 +29,7 @@ export const available = <R extends Rpc.Any>(
   group: RpcGroup.RpcGroup<R>,
   { recovery = Duration.infinity, startup = 0, mayFail = () => false }: AvailableOptions<R> = {},
 ): InvariantSpec =>
-  always(description, ({ on, check, design, parameters }) => {
+  always(description, ({ on, check, aftermath, design, parameters }) => {
     const recoveryMillis = Duration.toMillis(recovery)
     const inForce = new Set<number>()
     let recoveredAt = Duration.toMillis(startup)
@@ -38,7 +38,7 @@ export const available = <R extends Rpc.Any>(
     on(traceEntries(Kind.fault, Kind.heal), ({ kind, n, value }, { time }) => {
       if (kind === Kind.heal) inForce.delete(n)
       else if (!faultShape((value as Fault).kind).instant) inForce.add(n)
-      recoveredAt = Math.max(recoveredAt, time + messageDelayOf(value as Fault) / 1000 + recoveryMillis)
+      recoveredAt = Math.max(recoveredAt, time + aftermath(value as Fault) + recoveryMillis)
       undisturbed.clear()
     })
     // When the faults stop, the nodes that are not in the input's `core` go down permanently. The trace has no fault entry

@@ -16,7 +16,7 @@ import type {
   Returned,
   Violation,
 } from "#consistency"
-import { type Entry, type Fault, faultShape, Kind, messageDelayOf } from "#world"
+import { type Entry, type Fault, faultShape, Kind } from "#world"
 import type { Machine } from "../define/system.ts"
 import type { Client } from "../rpc/client.ts"
 import {
@@ -80,6 +80,11 @@ export interface Watch {
   readonly parameters: Readonly<Record<string, number>>
   /** The chosen value of each design, for an invariant whose bound depends on what the design promises. */
   readonly design: Readonly<Record<string, string>>
+  /**
+   * How long the effect of a fault can outlast its end, in milliseconds. A delayed message may still be in flight then, and a
+   * slowed sync may still be in progress.
+   */
+  readonly aftermath: (fault: Fault) => number
   /** Milliseconds since the start of the run. */
   readonly now: () => number
 }
@@ -131,7 +136,7 @@ class Watcher {
   }
 
   get watch(): Watch {
-    const { core, parameters: size, design = {}, now } = this.#cursor.context
+    const { core, parameters: size, design = {}, longestSync = 0, now } = this.#cursor.context
     return {
       on: (events, handle) => this.#on(events, handle),
       check: (holds, explain, ...evidence) => this.#check(holds, explain, evidence),
@@ -145,6 +150,10 @@ class Watcher {
       core,
       parameters: size,
       design,
+      aftermath: ({ kind, value = 0 }) => {
+        if (kind === "slow") return (value * longestSync) / 1000
+        return kind === "late" || kind === "latency" || kind === "degrade" ? value / 1000 : 0
+      },
       now: () => now() / 1000,
     }
   }
@@ -265,25 +274,32 @@ export const eventually = (
 })
 
 /**
- * Returns a function that gives the milliseconds since the last fault ended, or 0 during a fault. It ignores faults
- * that `matters` rejects.
+ * Returns a function that gives the milliseconds since the last fault and its aftermath ended, or 0 until then. It ignores
+ * faults that `matters` rejects.
  */
 export const timeSinceFault = (
-  { on, now }: Omit<Watch, "check">,
+  { on, now, aftermath }: Omit<Watch, "check">,
   matters: (fault: Fault) => boolean = () => true,
 ): (() => number) => {
-  const inForce = new Set<number>()
+  const inForce = new Map<number, Fault>()
   let since = 0
+  const end = (fault: Fault, time: number) => {
+    since = Math.max(since, time + aftermath(fault))
+  }
   on(traceEntries(Kind.fault, Kind.heal, Kind.calm), ({ kind, n, value }, { time }) => {
-    if (kind === Kind.heal && !inForce.delete(n)) return
-    if (kind === Kind.calm) inForce.clear()
     if (kind === Kind.fault) {
       const fault = value as Fault
       if (!matters(fault)) return
-      if (!faultShape(fault.kind).instant) inForce.add(n)
-      since = Math.max(since, time + messageDelayOf(fault) / 1000)
+      if (faultShape(fault.kind).instant) end(fault, time)
+      else inForce.set(n, fault)
+      return
     }
-    since = Math.max(since, time)
+    if (kind === Kind.calm) since = Math.max(since, time)
+    for (const [number, fault] of inForce) {
+      if (kind === Kind.heal && number !== n) continue
+      inForce.delete(number)
+      end(fault, time)
+    }
   })
   return () => (inForce.size > 0 ? 0 : Math.max(0, now() - since))
 }

@@ -16,7 +16,7 @@ import {
   nodesOf,
   plannedLength,
 } from "#world"
-import type { ResolvedPart } from "../resolve.ts"
+import { inPart, type ResolvedPart } from "../resolve.ts"
 import type { Input } from "./input.ts"
 
 interface Absence {
@@ -172,17 +172,25 @@ export const canRecover = (part: ResolvedPart, { faults, core }: Pick<Input, "fa
   const gone = part.nodes.map(({ id }) => id).filter((id) => !core.includes(id))
   if (gone.length === 0) return true
   const unhealthy = new Set([...gone, ...damagesIn(part, faults).map(({ target }) => target)])
-  return unhealthy.size <= part.system.tolerates(part.parameters, part.design).absent
+  if (unhealthy.size > part.system.tolerates(part.parameters, part.design).absent) return false
+  // The budget counts all nodes together, but a replica group needs its own quorum. Its members are those that some core omits.
+  const cores = part.system.cores(part.parameters)
+  const isReplica = (id: string) => !cores.every((each) => each.includes(id))
+  return cores.some((each) => !each.some((id) => isReplica(id) && unhealthy.has(inPart(part.as, id))))
 }
 
 /** Whether random faults may take down more nodes at a time than the budget allows. All other faults always stay within it. */
 export type StormMode = "survivable" | "any-outage"
 
-/** Drops the faults that exceed the budget of any part. Earlier faults take precedence. */
+/**
+ * Drops the faults that exceed the budget of any part. Earlier faults take precedence. A disk may be damaged only if all nodes
+ * of its part return in the recovery phase, because the damaged node needs them to rebuild it.
+ */
 export const withinBudget = (parts: readonly ResolvedPart[], input: Input, mode: StormMode): readonly Fault[] => {
   const kept: Fault[] = []
   for (const fault of [...input.faults].sort((a, b) => a.at - b.at)) {
     const fits = parts.every((part) => {
+      if (damagesIn(part, [fault]).length > 0 && part.nodes.some(({ id }) => !input.core.includes(id))) return false
       const excess = faultsOverBudget(part, [...kept, fault], input.calmAt)
       return [...excess.keys()].every((exceeded) => exceeded === "absence" && mode === "any-outage")
     })
