@@ -83,6 +83,7 @@ export class Cluster {
         },
         set: (horizon) => Effect.sync(() => void Object.assign(disk, { horizon })),
       },
+      synced: new Map(),
       peer: (to) => Object.fromEntries(requestsTo(to)),
       record: () => {},
     }

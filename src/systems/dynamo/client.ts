@@ -37,20 +37,20 @@ export const clientProgram = ({ index, nodes, parameters }: Context): ClientHand
 
   /** Reads a key, and replaces all its siblings. The write is not retried, because a retry would be a duplicate. */
   const replace = Effect.fnUntraced(function* <Value extends number | null>(
-    key: string,
-    via: number,
+    { key, via, writeVia }: { readonly key: string; readonly via: number; readonly writeVia?: number },
     choose: (seen: readonly number[]) => Value,
   ) {
     const { owner, row } = yield* read(key, via)
     const value = choose(valuesOf(row))
     yield* record(Writing, { key, value, replaces: valuesOf(row) })
-    yield* coordinator(owner, true).write({ key, context: row.vector, value })
+    const writer = writeVia === undefined ? owner : (preferenceList(key)[writeVia % parameters.n] as string)
+    yield* coordinator(writer, true).write({ key, context: row.vector, value })
     return value
   })
 
   return {
     get: ({ key, via }) => Effect.map(read(key, via), ({ row }) => valuesOf(row)),
-    put: ({ key, via }) => replace(key, via, nextValue),
-    delete: ({ key, via }) => Effect.asVoid(replace(key, via, () => null)),
+    put: (call) => replace(call, nextValue),
+    delete: (call) => Effect.asVoid(replace(call, () => null)),
   }
 }

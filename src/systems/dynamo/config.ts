@@ -12,6 +12,9 @@ export const parameters = {
 
 export type Parameters = Readonly<Record<keyof typeof parameters, number>>
 
+export const nodeNames = ({ nodes = 0 }: Partial<Parameters>): readonly string[] =>
+  Array.from({ length: nodes }, (_, nth) => `n${nth + 1}`)
+
 export const quorumsOverlap = ({ n = 0, r = 0, w = 0 }: Partial<Parameters>): boolean => r + w > n
 
 export const constraints: readonly Constraint<keyof Parameters>[] = [

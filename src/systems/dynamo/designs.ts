@@ -3,6 +3,8 @@ import type { NodeContext } from "#kit"
 import type { Parameters } from "./config.ts"
 import * as variants from "./variants.ts"
 
+const withoutVectors = "Timestamps take the place of dots and version vectors, and any later one replaces a value."
+
 export const designs = {
   quorum: {
     description: "Which nodes count towards R and W?",
@@ -12,6 +14,7 @@ export const designs = {
         description: "Stand-ins count in place of unreachable owners (a sloppy quorum), as in Amazon's Dynamo.",
         variant: variants.sloppyQuorum,
         breaks: ["reads-are-fresh", "linearizable"],
+        unspecified: { "reads-are-written-back": "Stand-ins take the place of owners." },
       },
     },
   },
@@ -23,6 +26,7 @@ export const designs = {
         description: "A read responds at once, and repairs stale replicas in the background.",
         variant: variants.backgroundRepair,
         breaks: ["linearizable"],
+        unspecified: { "reads-are-written-back": "A read does not wait for any copy." },
       },
     },
   },
@@ -34,7 +38,12 @@ export const designs = {
         description: "The write with the latest wall-clock timestamp replaces all others.",
         variant: [variants.lastWriteWins, variants.keepTombstones],
         breaks: ["acknowledged-writes-survive", "reads-are-fresh"],
-        unspecified: { "tombstones-are-collected": "Without version vectors, no tombstone is safe to collect." },
+        unspecified: {
+          "tombstones-are-collected": "Without version vectors, no tombstone is safe to collect.",
+          "reads-are-written-back": withoutVectors,
+          "dots-are-unique": withoutVectors,
+          "covered-writes-are-present": withoutVectors,
+        },
       },
     },
   },

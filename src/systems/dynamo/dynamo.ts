@@ -7,7 +7,7 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
-import { Unknown } from "#kit"
+import { assert, Unknown } from "#kit"
 import { ring } from "#systems/ring/placement"
 import { vnodes } from "./config.ts"
 import type { Host, Remote, Steps } from "./host.ts"
@@ -71,6 +71,7 @@ export class Replica {
   *write(write: Write): Steps<void> {
     const { id, parameters } = this.host
     const { key } = write
+    assert(this.owners(key).includes(id), "only an owner coordinates a write, so its own copy counts towards W")
     const row = yield* this.update(key, (current) => this.written(current, write))
     const others = this.owners(key).filter((owner) => owner !== id)
     yield* quorum(parameters.w - 1, this.storeRequests(key, row, others))
@@ -90,6 +91,7 @@ export class Replica {
   /** A request carries the whole row, because its vector also covers the coordinator's earlier writes. */
   storeRequests(key: string, row: Row, owners: readonly string[]): readonly Remote<void>[] {
     const { host } = this
+    assert(new Set(owners).size === owners.length, "no owner counts twice towards a quorum")
     return owners.map((owner) => (owner === host.id ? this.store(key, row) : host.peer(owner).store({ key, row })))
   }
 

@@ -18,6 +18,8 @@ export interface Host {
   readonly rows: Pick<Table<string, Row | null>, "entries" | "set">
   readonly hints: Pick<Table<string, Hint>, "entries" | "update">
   readonly horizon: Pick<Durable<VersionVector>, "value" | "set">
+  /** In memory: for each other node, its counter at the start of the last complete round of anti-entropy. */
+  readonly synced: Map<string, number>
   /** The RPC client of another node. It does not retry. */
   peer(node: string): Client<RpcGroup.Rpcs<typeof NodeRpcs>>
   readonly record: Effect.Success<typeof recorder>

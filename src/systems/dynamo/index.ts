@@ -2,13 +2,14 @@
 import * as fc from "fast-check"
 import { defineSystem, facts, sentRequests, successes } from "#kit"
 import { clientProgram } from "./client.ts"
-import { constraints, parameters } from "./config.ts"
+import { constraints, nodeNames, parameters } from "./config.ts"
 import { counterexamples } from "./counterexamples.ts"
 import { designs } from "./designs.ts"
 import { Detected, Repaired } from "./facts.ts"
 import { callsSucceed, linearizable, readsAreFresh } from "./invariants/clients.ts"
 import { failuresAreDetected, membersAgree } from "./invariants/membership.ts"
 import * as replicas from "./invariants/replicas.ts"
+import { coveredWritesArePresent, dotsAreUnique, siblingsAreConcurrent } from "./invariants/versions.ts"
 import { Calls, NodeRpcs } from "./messages.ts"
 import { nodeProgram } from "./node.ts"
 import { allLabels } from "./view/labels.ts"
@@ -22,18 +23,27 @@ export const dynamo = defineSystem({
   designs,
   counterexamples,
   nodes: {
-    replica: { names: ({ nodes }) => Array.from({ length: nodes }, (_, nth) => `n${nth + 1}`), program: nodeProgram },
+    replica: { names: nodeNames, program: nodeProgram },
   },
   clients: "clients",
   calls: Calls,
   client: clientProgram,
   // Random runs never delete x, so that `linearizable` has a key to check.
-  arbitraries: { delete: ({ n }) => fc.record({ key: fc.constant("y"), via: fc.nat({ max: n - 1 }) }) },
+  arbitraries: {
+    delete: ({ n }) => {
+      const owner = fc.nat({ max: n - 1 })
+      return fc.record({ key: fc.constant("y"), via: owner, writeVia: owner }, { requiredKeys: ["key", "via"] })
+    },
+  },
   weights: { get: 5, put: 4, delete: 2 },
   invariants: {
     "reads-are-fresh": readsAreFresh,
     linearizable,
     "acknowledged-writes-survive": replicas.acknowledgedWritesSurvive,
+    "reads-are-written-back": replicas.readsAreWrittenBack,
+    "dots-are-unique": dotsAreUnique,
+    "covered-writes-are-present": coveredWritesArePresent,
+    "siblings-are-concurrent": siblingsAreConcurrent,
     "deleted-values-stay-deleted": replicas.deletedValuesStayDeleted,
     "replicas-converge": replicas.replicasConverge,
     "tombstones-are-collected": replicas.tombstonesAreCollected,

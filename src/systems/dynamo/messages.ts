@@ -2,7 +2,7 @@
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import { durable, intBelow, table, Unknown } from "#kit"
+import { durable, intBelow, memory, table, Unknown } from "#kit"
 import { Row, VersionVector } from "./versions.ts"
 
 const key = Schema.String
@@ -12,11 +12,14 @@ const Numbers = Schema.Array(Schema.Int)
 /** With only 2 keys, writes conflict often. `via` is the index of the owner that the client tries first as the coordinator. */
 const target = { key: Schema.Literals(["x", "y"]), via: intBelow("n") }
 
+/** A change reads the key first. With `writeVia`, the client then moves to that owner, which may lack what the client has read. */
+const change = { ...target, writeVia: Schema.optionalKey(intBelow("n")) }
+
 /** `get` returns all siblings. `put` chooses a unique value, and returns it. */
 export const Calls = RpcGroup.make(
   Rpc.make("get", { payload: target, success: Numbers }),
-  Rpc.make("put", { payload: target, success: Schema.Int }),
-  Rpc.make("delete", { payload: target }),
+  Rpc.make("put", { payload: change, success: Schema.Int }),
+  Rpc.make("delete", { payload: change }),
 )
 
 /** A write replaces the siblings that `context` covers. The value null is a delete. */
@@ -64,3 +67,5 @@ export const RowsFile = table("/rows", Schema.NullOr(Row), key)
 export const HintsFile = table("/hints", Hint, Schema.String)
 /** The summary of the tombstones that a node has collected. */
 export const HorizonFile = durable<VersionVector>("/horizon", VersionVector, {})
+/** The counters of other nodes that the next horizon will include. */
+export const Synced = memory<string, number>("synced")

@@ -13,7 +13,7 @@ import { FailureDetection } from "./extensions/membership.ts"
 import { ReadRepair } from "./extensions/read-repair.ts"
 import { Tombstones } from "./extensions/tombstones.ts"
 import type { Host, Steps } from "./host.ts"
-import { HintsFile, HorizonFile, NodeRpcs, RowsFile } from "./messages.ts"
+import { HintsFile, HorizonFile, NodeRpcs, RowsFile, Synced } from "./messages.ts"
 import { add, emptyRow } from "./versions.ts"
 
 const DynamoNode = combine(Replica, ReadRepair, FailureDetection, HintedHandoff, AntiEntropy, Tombstones)
@@ -66,6 +66,7 @@ export const nodeProgram = ({ id, nodes, parameters, design }: Context) =>
       rows: yield* RowsFile,
       hints: yield* HintsFile,
       horizon: yield* HorizonFile,
+      synced: yield* Synced,
       peer: (node) => peers.get(node) ?? connect(node),
       record: yield* recorder,
     }

@@ -25,8 +25,6 @@ export const AntiEntropy = extension(
     class AntiEntropy extends Base {
       readonly #trees = new Map(othersOf(this.host).map((peer) => [peer, new MerkleTree()]))
       #rounds = 0
-      /** For each other node, its counter at the start of the last complete round. This node reflects its writes up to there. */
-      readonly synced: Record<string, number> = {}
 
       override apply(key: string, row: Row | null): void {
         super.apply(key, row)
@@ -57,7 +55,8 @@ export const AntiEntropy = extension(
             if (!haveSameSiblings(before, this.fetch(key))) this.host.record(Repaired, { key, from: peer })
           }
         }
-        this.synced[peer] = counter
+        // This node now reflects the peer's writes up to the start of the round.
+        this.host.synced.set(peer, counter)
       }
 
       /** Descends from a root that differs, with one request for each level. */

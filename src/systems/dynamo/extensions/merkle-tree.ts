@@ -4,6 +4,7 @@
  * Each key belongs to one leaf, and each inner position has the hash of its children. If 2 trees agree at a position, they agree on
  * all keys below it. Positions are numbered level by level, from the root 0.
  */
+import { assert } from "#kit"
 import { hashText, join } from "#world"
 
 const fanOut = 4
@@ -26,7 +27,9 @@ export class MerkleTree {
   readonly #leaves = new Map<number, Map<string, number>>()
 
   hashAt(position: number): number {
-    return this.#hashes[position] ?? 0
+    const hash = this.#hashes[position]
+    assert(hash !== undefined, "the trees of all nodes have the same positions")
+    return hash
   }
 
   /** The keys in some leaves, with their hashes. */

@@ -30,7 +30,8 @@ export const Tombstones = extension(
       }
 
       *collectTombstones(): Steps<void> {
-        const horizon = union(this.host.horizon.value, { ...this.synced, [this.host.id]: this.counter })
+        const counters = { ...Object.fromEntries(this.host.synced), [this.host.id]: this.counter }
+        const horizon = union(this.host.horizon.value, counters)
         const isDue = (key: string, row: Row) => row.siblings.length === 0 && this.mayCollect(key, row, horizon)
         const keys = [...this.rows].flatMap(([key, row]) => (isDue(key, row) ? key : []))
         if (keys.length === 0) return

@@ -2,7 +2,7 @@
 import { type At, facts, merge, stored, successes, type Watch } from "#kit"
 import { Writing } from "../facts.ts"
 import { Calls, HintsFile, RowsFile } from "../messages.ts"
-import { valuesOf } from "../versions.ts"
+import { emptyRow, type Row, valuesOf } from "../versions.ts"
 
 /** A write that a client has sent. The links follow from the values that clients have read, not from version vectors. */
 export interface Write {
@@ -65,16 +65,17 @@ export class Writes {
 interface Copy {
   readonly key: string
   readonly owner: string
+  readonly row: Row
   readonly values: readonly number[]
   readonly at: At
 }
 
+const copyOf = (key: string, owner: string, row: Row, at: At): Copy => ({ key, owner, row, values: valuesOf(row), at })
+
 /** Each copy when it becomes durable, and again after a restart. */
 export const copies = merge(
-  stored(RowsFile).map(
-    ({ key, value }, at): Copy => ({ key, owner: at.node, values: value ? valuesOf(value) : [], at }),
-  ),
-  stored(HintsFile).map(({ value: { key, owner, row } }, at): Copy => ({ key, owner, values: valuesOf(row), at })),
+  stored(RowsFile).map(({ key, value }, at) => copyOf(key, at.node, value ?? emptyRow, at)),
+  stored(HintsFile).map(({ value: { key, owner, row } }, at) => copyOf(key, owner, row, at)),
 )
 
 /** Returns the latest copies on all disks, by key and then by place. */

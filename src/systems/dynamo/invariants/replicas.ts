@@ -36,6 +36,30 @@ export const acknowledgedWritesSurvive = always(
   },
 )
 
+export const readsAreWrittenBack = always(
+  "A read returns a value only once that value is on the disks of W owners, or a client has replaced it.",
+  (watch) => {
+    const { w = 0 } = watch.parameters
+    const [writes, disks] = [new Writes(watch), watchDisks(watch)]
+    watch.on(successes(Calls, "get"), ({ call: { key }, response }, at) => {
+      for (const value of response) {
+        if (writes.byValue.get(value)?.replacedBy.length !== 0) continue
+        const holding = [...(disks.get(key)?.values() ?? [])].filter(
+          ({ owner, values, at: { node } }) => owner === node && values.includes(value),
+        )
+        watch.check(holding.length >= w, () => ({
+          because: `${at.node} reads ${key} = ${value}, which is on ${holding.length} of the required ${w} disks`,
+          reason: "too few copies",
+          steps: [
+            ...holding.map((copy): Step => [copy.at, `${copy.at.node} stores ${key} = ${value}`]),
+            [at, `${at.node} reads ${key} = ${value}`],
+          ],
+        }))
+      }
+    })
+  },
+)
+
 export const deletedValuesStayDeleted = always(
   "A value that a replica has deleted or replaced never returns to that replica.",
   ({ on, check }) => {
