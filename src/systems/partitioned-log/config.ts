@@ -25,8 +25,8 @@ export const allPartitions = (count: number): readonly number[] => [
 export const formatPartition = (partition: number): string =>
   partition === groupPartition ? "the group's partition" : `partition ${partition}`
 
-/** The maximum number of entries in a response to a follower, and to a consumer. */
-export const batchSize = { follower: 64, consumer: 3 } as const
+/** The maximum number of entries in a response. It is small, so that faults can interrupt a follower or consumer that catches up. */
+export const batchSize = { follower: 4, consumer: 3 } as const
 
 /** Durations are in milliseconds. Kafka's are much longer. */
 export const timing = {

@@ -35,6 +35,8 @@ export const counterexamples: Counterexamples = {
   "truncate=high-watermark": {
     "committed-entries-agree":
       "sg1.bZTPCoMwDMZfpfS6FVIdju00n2G7jR2iDVr8U4kdnvbuI05EZL20JKH5-uvXPnUuo0wed5er7WsrQ9f5GMkZ6iN7Gg1WTLLNgBy9sCNn2lCtBO0lBVDWAgg9yEBMaBWehOGeGA4D9e6f2n1mlVtwaIjtLcngcAY4bqPJHLUgPZc6tWSWOVVl6COHtiVWDiMWOJISrsRWrLe11nrEcbk2qfqtp8CNvtpZceR3L5-OvuraV7WZMBJ3yI3-vL4--Vf",
+    "one-consumer-per-generation":
+      "sg1.TZTBDoIwDIZfZelVlsxNJXryYuLFg2fjYUAFAmxLN8LrmzFEDs3fpD20X_72BYf63twm_5DTk22vzRrkpTV-HJC4Q-I1GqSZGWTgNIU25ljx3tYrRXnKhWAxlIAMbH6u9GdmuMWlnUOz7qPiRIuHCrId0v4qpciVGn32s1oqqFQ4jn4nPWSwtLOkclHFSmsC2b5HYpUOutAeWUQYe5PKRWfX_R0WqQUaTXwlcIGmrRs-6YA0aOrS1ThhBHPCSHh_AQ1nd_",
     "read-to-the-end":
       "sg1.ZVRNC4MwDP0rpdetkKr7wNP2I8YOY4c4i4rOSszwtP8-UouI6yUlCX0vr6996Kus-42xzNT6tQmiYW-4dsb1Aj4gcSOaudJ0vlqUS0S1M4A6ACibAYj5UoWZaLdVCodhPu2P5bay0CzIt47s5QiwOwHs19kkZG3AjH0qVmJM1cv3TL7rHKkSGQscXZjOkRXLrS21jDjG65KueT95anVuA2OmTy-fjc513VS1mZAdvZFa_X3-AAHiUS",
     "replicas-catch-up":

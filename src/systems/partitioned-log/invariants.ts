@@ -2,8 +2,10 @@
 import { LinearizabilityMonitor, listAppend } from "#consistency"
 import {
   type At,
+  agreement,
   always,
   appended,
+  atMostOnce,
   available,
   calls,
   eventually,
@@ -18,7 +20,7 @@ import {
   type Watch,
 } from "#kit"
 import { allPartitions, formatPartition, groupPartition } from "./config.ts"
-import { elections, HighWatermark, logChanges, logWrites, ObservedLogs } from "./facts.ts"
+import { EpochBegan, elections, HighWatermark, logChanges, logWrites, ObservedLogs } from "./facts.ts"
 import { DatabaseApi, Effects, PartitionStates, type Position, ProducerApi } from "./messages.ts"
 
 // Replication
@@ -144,6 +146,72 @@ const committedEntriesAgree = always(
   },
 )
 
+/** Returns the committed entries of each partition, and calls `onCommit` when the first replica commits an entry. */
+const observeCommits = (on: Watch["on"], logs: ObservedLogs, onCommit: (partition: number, commit: Commit) => void) => {
+  const committed = new Map<number, Commit[]>()
+  on(facts(HighWatermark), ({ partition, offset: end }, at) => {
+    const entries = committed.get(partition) ?? []
+    committed.set(partition, entries)
+    for (let offset = entries.length; offset < end; offset++) {
+      const commit = { id: logs.of(at.node, partition)[offset], where: formatPlace(partition, offset), at }
+      entries.push(commit)
+      onCommit(partition, commit)
+    }
+  })
+  return committed
+}
+
+const inSyncReplicasAreComplete = always(
+  "Every in-sync or eligible replica has every committed entry on disk, except between a restart and its report to the controller.",
+  ({ on, check }) => {
+    const logs = observeLogs(on)
+    const states = new Map<number, { readonly members: readonly string[]; readonly at: At }>()
+    /** The brokers that have had a response from the controller since their start. Before that, it cannot know of a lost disk. */
+    const registered = new Set<string>()
+    const verify = (partition: number) => {
+      const [entries = [], state] = [committed.get(partition), states.get(partition)]
+      const last = entries.at(-1)
+      if (last === undefined) return
+      for (const broker of registered) {
+        if (state?.members.includes(broker) === false) continue
+        check(logs.of(broker, partition)[entries.length - 1] === last.id, () => ({
+          because: `the controller may elect ${broker}, which lacks the committed entry ${last.id} at ${last.where}`,
+          reason: "a candidate lacks a committed entry",
+          steps: [
+            [state?.at, `the in-sync and eligible replicas are ${state?.members.join(", ")}`],
+            [last.at, `${last.at.node} commits ${last.id} at ${last.where}`],
+          ],
+        }))
+      }
+    }
+    const committed = observeCommits(on, logs, verify)
+    on(starts, (_, { node }) => void registered.delete(node))
+    on(facts(EpochBegan), ({ partition }, { node }) => {
+      registered.add(node)
+      verify(partition)
+    })
+    on(logWrites, ({ partition, entries }) => void (entries.length === 0 && verify(partition)))
+    on(stored(PartitionStates), ({ key, value: { isr, eligible } }, at) => {
+      states.set(key, { members: [...isr, ...eligible], at })
+      verify(key)
+    })
+  },
+)
+
+const commitsHaveTwoCopies = always("An entry is committed only after 2 brokers have stored it.", ({ on, check }) => {
+  /** The brokers that have stored each entry. One that has lost its disk still counts, because its fetch may be in flight. */
+  const copies = new Map<string | undefined, Set<string>>()
+  on(logWrites, ({ entries }, { node }) => {
+    for (const { id } of entries) copies.set(id, (copies.get(id) ?? new Set<string>()).add(node))
+  })
+  observeCommits(on, observeLogs(on), (_, { id, where, at }) =>
+    check((copies.get(id)?.size ?? 0) >= 2, () => ({
+      because: `${at.node} commits ${id} at ${where}, which no other broker has stored`,
+      reason: "a single copy",
+    })),
+  )
+})
+
 const replicasCatchUp = eventually(
   "After faults stop, every live broker is an in-sync replica of every partition, and has the leader's log.",
   logWrites,
@@ -179,6 +247,24 @@ interface Progress {
 const effects = appended(Effects)
 const commits = facts(HighWatermark).filter(({ partition }) => partition !== groupPartition)
 
+const offsetsFollowEffects = always(
+  "The group stores an offset only after the effect of the entry before that offset is on the database's disk.",
+  ({ on, check }) => {
+    const done = new Set<string>()
+    on(effects, ({ partition, offset }) => void done.add(`${partition} ${offset}`))
+    on(logWrites, ({ entries }, { node }) => {
+      for (const { command } of entries) {
+        if (command?._tag !== "commit") continue
+        const { partition, offset } = command
+        check(done.has(`${partition} ${offset - 1}`), () => ({
+          because: `${node} stores the group's offset ${offset}, but the entry at ${formatPlace(partition, offset - 1)} has no effect yet`,
+          reason: "an early commit",
+        }))
+      }
+    })
+  },
+)
+
 /** The model is one list for each partition. This invariant reads only calls and responses. */
 const partitionsAreLinearizable = always(
   "A partition's processed entries, followed by its backlog, form a linearizable list of the entries appended to it.",
@@ -208,7 +294,22 @@ const partitionsAreLinearizable = always(
 export const invariants = {
   "acknowledged-writes-survive": acknowledgedWritesSurvive,
   "committed-entries-agree": committedEntriesAgree,
+  "in-sync-replicas-are-complete": inSyncReplicasAreComplete,
+  "commits-have-two-copies": commitsHaveTwoCopies,
+  "one-leader-per-epoch": atMostOnce(
+    "Each epoch of a partition has at most one leader, which does not resume that epoch after a restart.",
+    elections.map(({ partition, epoch }) => `a leader begins epoch ${epoch} of ${formatPartition(partition)}`),
+  ),
   "replicas-catch-up": replicasCatchUp,
+  "offsets-follow-effects": offsetsFollowEffects,
+  "one-consumer-per-generation": agreement(
+    "In each generation of the group, at most one consumer processes a partition.",
+    sentRequests(DatabaseApi, "write").map(({ from, request: { partition, generation } }) => ({
+      key: `partition ${partition} in generation ${generation}`,
+      value: from,
+    })),
+    (what, consumer) => `${consumer} processes ${what}`,
+  ),
   "consumed-in-order": always(
     "Each partition is consumed in order without gaps, and never by an older group generation after a newer one.",
     ({ on, check }) => {

@@ -7,7 +7,7 @@
  */
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
-import { NotLeader } from "#kit"
+import { assert, NotLeader } from "#kit"
 import type { CallTimeout, Network } from "#world"
 import { batchSize, minInSyncReplicas, timing } from "./config.ts"
 import { EpochBegan, HighWatermark } from "./facts.ts"
@@ -101,6 +101,7 @@ export class Replica {
 
   /** Replaces the entries from `offset` on. No other node sees the change before it is on disk. */
   *write(offset: number, entries: readonly Entry[]): Effect.gen.Return<void> {
+    assert(offset <= this.log.length, "a log has no gaps")
     if (offset === this.log.length && entries.length === 0) return
     this.setHighWatermark(Math.min(this.highWatermark, offset))
     yield* this.host.write({ partition: this.partition, offset, entries, highWatermark: this.highWatermark })
@@ -108,6 +109,7 @@ export class Replica {
   }
 
   setHighWatermark(offset: number): void {
+    assert(offset <= this.log.length, "a replica commits only entries that it has on disk")
     if (offset === this.highWatermark) return
     this.highWatermark = offset
     this.host.record(HighWatermark, { partition: this.partition, offset })
@@ -210,6 +212,7 @@ export class Replica {
    * because the controller may have accepted it (KIP-497). An ISR that is too small commits nothing (KIP-966).
    */
   advanceHighWatermark(): void {
+    assert(this.isLeader, "only the leader knows how far the followers are")
     if (this.state.isr.length < this.minInSync) return
     const ends = [...this.state.isr, ...(this.proposal?.isr ?? [])].map((replica) => this.endOf(replica))
     this.setHighWatermark(Math.max(this.highWatermark, Math.min(...ends)))
@@ -230,6 +233,7 @@ export class Replica {
 
   /** The broker's heartbeats carry the proposal. A leader that the controller has replaced cannot shrink its ISR. */
   propose(isr: readonly string[]): void {
+    assert(isr.includes(this.host.id), "a leader stays in its own ISR")
     this.proposal ??= { partition: this.partition, version: this.state.version, isr }
   }
 
@@ -276,6 +280,7 @@ export class Replica {
   }
 
   *onFetched({ entries, highWatermark }: Fetched): Effect.gen.Return<void> {
+    assert(this.isTruncated, "a follower appends only after it has truncated its log in this epoch")
     yield* this.write(this.log.length, entries)
     this.setHighWatermark(Math.max(this.highWatermark, Math.min(highWatermark, this.log.length)))
   }
