@@ -113,18 +113,18 @@ describe("a routing policy", () => {
 })
 
 describe("a recovered region", () => {
-  it("gets at most the share of its users that matches the elapsed share of its warm-up", async () => {
+  it("gets the share of a burst of queries that matches the elapsed share of its warm-up, whatever came before", async () => {
+    const burst = fc.record({ pause: fc.nat({ max: 200 }), queries: fc.nat({ max: 100 }) })
     await fc.assert(
-      fc.property(fc.array(fc.nat({ max: 30 }), { maxLength: 80 }), (pauses) => {
+      fc.property(fc.array(burst, { maxLength: 20 }), (bursts) => {
         const slowStart = new SlowStart(1000)
         slowStart.begin("us-east", 0)
-        let [now, sent] = [0, 0]
-        for (const [nth, pause] of pauses.entries()) {
+        let now = 0
+        for (const { pause, queries } of bursts) {
           now += pause
-          if (!slowStart.isCold("us-east", now)) return
-          if (slowStart.admit("us-east", now)) sent++
-          expect(sent).toBeLessThanOrEqual(Math.ceil(((nth + 1) * now) / 1000))
-          expect(sent).toBeGreaterThan(now === 0 ? -1 : 0)
+          const chosen = Array.from({ length: queries }, () => slowStart.choose(["us-east", "us-west"], "us-east", now))
+          const admitted = chosen.filter((region) => region === "us-east").length
+          expect(Math.abs(admitted - queries * Math.min(1, now / 1000))).toBeLessThan(1.001)
         }
       }),
     )
@@ -139,7 +139,7 @@ describe("slow start", () => {
     const slowStart = new SlowStart(1000)
     slowStart.begin("us-west", 0)
     const choose = (home: string, healthy = ["us-west", "eu-west"]) => slowStart.choose(healthy, home, 500)
-    expect([choose("us-west"), choose("us-west"), choose("us-west")]).toEqual(["us-west", "eu-west", "us-west"])
+    expect([choose("us-west"), choose("us-west"), choose("us-west")]).toEqual(["eu-west", "us-west", "eu-west"])
     expect([choose("us-east"), choose("us-east")]).toEqual(["eu-west", "eu-west"])
     expect(choose("us-east", ["us-west"])).toBe("us-west")
     expect(slowStart.choose(["us-west", "eu-west"], "us-east", 1000)).toBe("us-west")

@@ -4,7 +4,10 @@ import type { Parameters, Role } from "./config.ts"
 import * as variants from "./variants.ts"
 
 const withoutHealth = "Without health checks, a region is never marked as down or as recovered."
+const beforeCommit = { "acknowledged-orders-are-committed": "Orders are acknowledged before they are committed." }
+const lastWriteWins = { "covered-changes-are-present": "A merge discards one of 2 concurrent changes." }
 const withoutNameServers = {
+  "records-expire-in-time": "With anycast, clients cache no records.",
   "resolvers-return-dns-records": "With anycast, clients send no DNS queries.",
   "dns-omits-dead-regions": "With anycast, routers choose the region, and DNS does not.",
   "failback-is-gradual": "An anycast route moves all users of a city together, so it has no slow start.",
@@ -19,12 +22,14 @@ export const designs = {
         description: "Only one city's prober counts: its failed probes alone mark a region as down.",
         variant: variants.singleProber,
         breaks: ["no-false-failover"],
+        unspecified: { "status-changes-have-a-quorum": "One prober decides." },
       },
       "each-probe": {
         description:
           "A region is marked as down as soon as the latest probe fails for a majority of probers (no hysteresis).",
         variant: variants.noHysteresis,
         breaks: ["no-flapping"],
+        unspecified: { "status-changes-have-a-quorum": "One result of each prober is enough." },
       },
       none: {
         description: "DNS uses no health checks and always returns the same regions.",
@@ -32,6 +37,7 @@ export const designs = {
         breaks: ["dns-omits-dead-regions", "users-reach-a-live-region"],
         unspecified: {
           "no-false-failover": withoutHealth,
+          "status-changes-have-a-quorum": withoutHealth,
           "no-flapping": withoutHealth,
           "failback-is-gradual": withoutHealth,
         },
@@ -71,6 +77,7 @@ export const designs = {
         description: "One resolver caches for 10× the TTL, and the failover plan does not allow for that.",
         variant: variants.ignoredTtl,
         breaks: ["users-reach-a-live-region"],
+        unspecified: { "records-expire-in-time": "One resolver chooses its own TTL." },
       },
     },
   },
@@ -151,11 +158,13 @@ export const designs = {
         description:
           "Orders are acknowledged at once only while replication lag is within the recovery point objective.",
         variant: variants.boundedLag,
+        unspecified: beforeCommit,
       },
       async: {
         description: "Orders are always acknowledged at once, however large the replication lag is.",
         variant: variants.unboundedLag,
         breaks: ["losses-stay-within-the-rpo"],
+        unspecified: beforeCommit,
       },
     },
   },
@@ -182,11 +191,13 @@ export const designs = {
         description: "Hybrid logical clocks order changes, and the last write wins.",
         variant: variants.hybridClockWins,
         breaks: ["acknowledged-changes-are-kept"],
+        unspecified: lastWriteWins,
       },
       "wall-clock": {
         description: "Wall clocks order changes, and the last write wins.",
         variant: variants.wallClockWins,
         breaks: ["acknowledged-changes-are-kept", "replaced-values-never-return"],
+        unspecified: lastWriteWins,
       },
     },
   },
@@ -211,6 +222,7 @@ export const designs = {
         description: "A region sends a change once and never retries.",
         variant: variants.noRetry,
         breaks: ["regions-converge"],
+        unspecified: { "covered-changes-are-present": "A later sync reports the changes of a lost one as delivered." },
       },
     },
   },

@@ -65,7 +65,11 @@ export const geodns = defineSystem({
         slot: fc.nat({ max: 1 }),
         undo: fc.nat({ max: 3 }).map((draw) => draw === 3),
       }),
-    look: (parameters) => fc.record(document(parameters)),
+    // A failover is too rare and too slow to move a client before its changes have spread, so 1 in 3 reads uses a VPN.
+    look: (parameters) => {
+      const read = fc.record(document(parameters))
+      return fc.oneof(read, read, fc.record({ ...document(parameters), via: fc.nat({ max: parameters.regions - 1 }) }))
+    },
   },
   invariants: { ...trafficInvariants, ...dnsInvariants, ...orderInvariants, ...documentInvariants, ...availability },
   leads: leadership,

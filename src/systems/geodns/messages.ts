@@ -84,8 +84,11 @@ export const Site = RpcGroup.make(
   Rpc.make("visit", { success: ServedBy }),
   /** Writes to a slot (an item of a cart or a field of a profile) of a document, or clears the slot if `undo` is set. */
   Rpc.make("change", { payload: { ...document, slot, undo: Schema.Boolean }, success: ServedBy }),
-  /** Reads a document. */
-  Rpc.make("look", { payload: document, success: Schema.Struct({ region: Schema.String, value: DocumentValue }) }),
+  /** Reads a document. With `via`, the client uses a VPN that ends in the city with that index, and so moves to another region. */
+  Rpc.make("look", {
+    payload: { ...document, via: Schema.optionalKey(intBelow("regions")) },
+    success: Schema.Struct({ region: Schema.String, value: DocumentValue }),
+  }),
   /** Places an order. */
   Rpc.make("buy", { success: ServedBy }),
 )

@@ -8,6 +8,7 @@
  *
  * The name server cannot revoke a record. It can only limit how long the record is cached, with the TTL (RFC 1035, section 3.2.1).
  */
+import { assert } from "#kit"
 import { hashText, join } from "#world"
 import type { Parameters, PolicyName } from "./config.ts"
 import { type Recorder, Routed, StatusChanged } from "./facts.ts"
@@ -132,15 +133,13 @@ export const routingPolicies: Readonly<Record<PolicyName, RoutingPolicy>> = {
 
 interface WarmUp {
   readonly since: number
-  /** The number of queries from the region's own users during the warm-up. */
-  queries: number
-  /** How many of those queries were routed to the region. */
-  admitted: number
+  /** The part of a query that the region may receive, but has not received yet. */
+  credit: number
 }
 
 /**
- * Ramps up the traffic of recovered regions. The quota is cumulative: after 25 % of the warm-up time, a region has received at
- * most 25 % of all queries from its users since it recovered.
+ * Ramps up the traffic of recovered regions linearly. After 25 % of the warm-up time, a region gets 25 % of the current queries
+ * from its own users. It gets all of them only when it is warm.
  */
 export class SlowStart {
   /** The warm-up time, in ms. */
@@ -152,7 +151,7 @@ export class SlowStart {
   }
 
   begin(region: string, now: number): void {
-    this.#warmUps.set(region, { since: now, queries: 0, admitted: 0 })
+    this.#warmUps.set(region, { since: now, credit: 0 })
   }
 
   /**
@@ -160,7 +159,8 @@ export class SlowStart {
    * failover traffic from other regions. If all healthy regions are cold, there is no limit.
    */
   choose(healthy: readonly string[], home: string, now: number): string {
-    const [best = ""] = healthy
+    const [best] = healthy
+    assert(best !== undefined, "at least one region is healthy")
     const bestWarm = healthy.find((region) => !this.isCold(region, now))
     if (bestWarm === undefined || bestWarm === best) return best
     return best === home && this.admit(best, now) ? best : bestWarm
@@ -174,11 +174,10 @@ export class SlowStart {
   /** Counts a query from one of a cold region's own users, and returns whether that user may go back. */
   admit(region: string, now: number): boolean {
     const warmUp = this.#warmUps.get(region)
-    if (warmUp === undefined) return true
-    warmUp.queries++
-    const quota = Math.ceil((warmUp.queries * (now - warmUp.since)) / this.#duration)
-    if (warmUp.admitted >= quota) return false
-    warmUp.admitted++
+    assert(warmUp !== undefined, "a cold region has begun to warm up")
+    warmUp.credit += (now - warmUp.since) / this.#duration
+    if (warmUp.credit < 1) return false
+    warmUp.credit--
     return true
   }
 }

@@ -1,10 +1,11 @@
 /** The invariants of the name servers. They compare a name server's decisions with the probe reports that it has received. */
-import { type At, always, Evidence, facts, requests, starts, type Watch } from "#kit"
+import { type At, always, Evidence, facts, requests, responses, starts, type Watch } from "#kit"
 import { type Parameters, type PolicyName, parametersOf } from "../config.ts"
+import { coldSlowdown, slowdownAfter } from "../extensions/admission-control.ts"
 import { PolicyLoaded, Routed, StatusChanged } from "../facts.ts"
 import { cityOf, regionsOf } from "../geography.ts"
 import { detectionTime, extendStreak, holdDownTime, majorityOf } from "../health-check.ts"
-import { NameServerRpcs, type RoundTrips, timedOut } from "../messages.ts"
+import { NameServerRpcs, ResolverRpcs, type RoundTrips, timedOut } from "../messages.ts"
 import { routingPolicies } from "../name-server.ts"
 
 /** The probe reports that reach the name servers. */
@@ -66,6 +67,11 @@ class ProbeHistory {
     return agreement?.isUp === isUp && agreement.until - agreement.from > millis ? agreement.from : undefined
   }
 
+  /** Whether a majority of the probers has reached the threshold with this result. */
+  agrees(server: string, region: string, isUp: boolean): boolean {
+    return this.#probes.get(server)?.get(region)?.agreement?.isUp === isUp
+  }
+
   /** The number of probers whose latest reported probe of a region succeeded. */
   successes(server: string, region: string): number {
     const streaks = this.#probes.get(server)?.get(region)?.streaks.values() ?? []
@@ -76,15 +82,15 @@ class ProbeHistory {
 /** The factor by which the rates of 2 clocks may differ. */
 const clockDrift = 1.2
 
-/** A cold region may exceed its quota by a factor, for clock drift, and by a constant, because the quota is rounded up. */
-const quotaTolerance = { factor: 1.25, constant: 1.5 }
+/** The most work that a cold region may get, as a multiple of its work when it is warm. It includes a margin for clock drift. */
+const maxColdLoad = 1.25
 
-/** A region's latest status change, and the queries from the region's own users since then. */
+/** A region's latest status change. */
 interface StatusChange {
-  readonly at: number
+  readonly at: At
   readonly isUp: boolean
-  queries: number
-  admitted: number
+  /** The work beyond `maxColdLoad` that the region has received and not caught up on, in pages of a warm region. */
+  excess: number
 }
 
 export const dnsInvariants = {
@@ -124,6 +130,20 @@ export const dnsInvariants = {
       })
     },
   ),
+  "status-changes-have-a-quorum": always(
+    "A name server changes a region's status only if a majority of the probers has each reported that result several times in a row.",
+    ({ on, check, parameters: given }) => {
+      const parameters = parametersOf(given)
+      const history = new ProbeHistory(parameters, on)
+      on(facts(StatusChanged), ({ region, status }, { node }) =>
+        check(
+          history.agrees(node, region, status === "healthy"),
+          () =>
+            `${node} marks ${region} as ${status}, although no majority has had that result ${parameters.failures} times in a row`,
+        ),
+      )
+    },
+  ),
   "no-flapping": always(
     "A name server changes a region's health status at most once in each detection period.",
     ({ on, check, parameters }) => {
@@ -146,46 +166,69 @@ export const dnsInvariants = {
     },
   ),
   "failback-is-gradual": always(
-    "A recovered region gets its users back no faster than it warms up, as long as other regions can serve them.",
+    "While another region is warm, a recovered region gets at most 25 % more work than usual, although its pages take up to 3× as long.",
     (watch) => {
       const { on, check } = watch
       const parameters = parametersOf(watch.parameters)
       const regions = regionsOf(parameters)
       const { warm } = parameters
-      /** The keys are the name server, and then the region. */
-      const changes = new Map<string, Map<string, StatusChange>>()
-      const roundTrips = new Map<string, RoundTrips>()
+      /** What each name server has learned since its start: the changes by region, and the reports by city. */
+      const servers = new Map<string, { changes: Map<string, StatusChange>; roundTrips: Map<string, RoundTrips> }>()
       let policy: PolicyName = "nearest"
-      on(starts, (_, { node }) => void changes.set(node, new Map()))
+      on(starts, (_, { node }) => void servers.set(node, { changes: new Map(), roundTrips: new Map() }))
       on(facts(PolicyLoaded), (fact) => {
         policy = fact.policy
       })
-      on(reports, ({ request: report }, { node }) => void roundTrips.set(`${node} ${report.city}`, report.roundTrips))
-      on(facts(StatusChanged), ({ region, status }, { node, time }) => {
-        changes.get(node)?.set(region, { at: time, isUp: status === "healthy", queries: 0, admitted: 0 })
+      on(reports, ({ request }, { node }) => void servers.get(node)?.roundTrips.set(request.city, request.roundTrips))
+      on(facts(StatusChanged), ({ region, status }, at) => {
+        servers.get(at.node)?.changes.set(region, { at, isUp: status === "healthy", excess: 0 })
       })
       on(facts(Routed), ({ subnet, region }, { node, time }) => {
-        const byRegion = changes.get(node)
-        const [home = ""] = routingPolicies[policy](subnet, regions, roundTrips.get(`${node} ${cityOf(subnet)}`))
-        const recovery = byRegion?.get(home)
-        if (recovery === undefined || !recovery.isUp || time - recovery.at > warm) return
-        const hasWarmAlternative = regions.some(({ name }) => {
-          const other = byRegion?.get(name)
-          return (
-            name !== home && (other === undefined || (other.isUp && time - other.at > warm * quotaTolerance.factor))
-          )
-        })
-        if (!hasWarmAlternative) return
-        recovery.queries++
-        if (region === home) recovery.admitted++
-        const progress = (time - recovery.at) / warm
-        const { queries, admitted } = recovery
-        if (queries === 1) return
-        check(
-          admitted <= queries * progress * quotaTolerance.factor + quotaTolerance.constant,
-          () =>
-            `${node} has sent ${admitted} of ${queries} users back to ${home} after only ${Math.round(progress * 100)} % of its warm-up time`,
-        )
+        const server = servers.get(node)
+        for (const [name, recovery] of server?.changes ?? []) {
+          const age = time - recovery.at.time
+          if (!recovery.isUp || age * clockDrift > warm) continue
+          const hasWarmAlternative = regions.some((each) => {
+            const other = server?.changes.get(each.name)
+            // With `empty=nxdomain`, a region is down until its first change.
+            if (other === undefined) return watch.design.empty !== "nxdomain"
+            return other.isUp && time - other.at.time > warm * clockDrift
+          })
+          // A warm region does the work of its own users' queries. Each query that it gets now costs more.
+          const [home] = routingPolicies[policy](subnet, regions, server?.roundTrips.get(cityOf(subnet)))
+          const work = region === name ? slowdownAfter(age, parameters) : 0
+          const excess = recovery.excess + work - (home === name ? maxColdLoad : 0)
+          recovery.excess = hasWarmAlternative ? Math.max(0, excess) : 0
+          if (!hasWarmAlternative || (home !== name && region !== name)) continue
+          // Queries are indivisible, so the excess may reach the cost of one query.
+          check(recovery.excess <= coldSlowdown, () => ({
+            because: `${node} sends more users to ${name} than that region can serve after ${Math.round((100 * age) / warm)} % of its warm-up, when it is ${work.toFixed(1)}× slower`,
+            reason: "a cold region is overloaded",
+            steps: [[recovery.at, `${node} marks ${name} as healthy`]],
+          }))
+        }
+      })
+    },
+  ),
+  "records-expire-in-time": always(
+    "A resolver never returns a longer TTL than remains of the name server's record, apart from its known margin.",
+    (watch) => {
+      const { on, check, design } = watch
+      const { ttl, negative, overstay } = parametersOf(watch.parameters)
+      const margin = design.cache === "known-margin" ? overstay : 0
+      /** When each resolver last got a record from a name server, by the key of its cache. */
+      const fetched = new Map<string, At>()
+      on(responses(ResolverRpcs, "resolve"), (lookup, at) => {
+        if (!lookup.isOk || lookup.response.ttl === 0) return
+        const key = `${at.node} ${design.locate === "client" ? lookup.request.subnet : ""}`
+        // A response from the cache takes no time.
+        if (lookup.arrived.time < at.time) fetched.set(key, at)
+        const since = fetched.get(key) ?? at
+        const left = (lookup.response.region === "" ? negative : ttl) + margin - (at.time - since.time) / clockDrift
+        check(lookup.response.ttl <= Math.ceil(left), () => ({
+          because: `${at.node} returns a TTL of ${lookup.response.ttl} ms, but its record expires in at most ${Math.ceil(left)} ms`,
+          steps: [[since, `${at.node} caches the record`]],
+        }))
       })
     },
   ),

@@ -220,6 +220,39 @@ export const documentInvariants = {
       })
     },
   ),
+  "covered-changes-are-present": always(
+    "If a region's version vector covers a change, its document includes that change, or a later change that replaced it.",
+    ({ on, check }) => {
+      const lineage = new Lineage(on)
+      const values = documentValues(on)
+      /** The changes of each region, in order. */
+      const made = new Map<string, Edit[]>()
+      /** The vector of each region, and for each counter the sum of the likes that the vector covers. */
+      const covered = new Map<string, { versions: VersionVector; readonly likes: Map<string, number> }>()
+      on(starts, (_, { node }) => void covered.set(node, { versions: {}, likes: new Map() }))
+      on(facts(Edit), (edit) => {
+        const edits = made.get(edit.region) ?? []
+        made.set(edit.region, edits)
+        edits[edit.seq - 1] = edit
+      })
+      on(facts(Persisted), ({ versions }, { node }) => {
+        const known = covered.get(node)
+        if (known === undefined) return
+        const added = [...made].flatMap(([region, edits]) => edits.slice(known.versions[region], versions[region] ?? 0))
+        known.versions = versions
+        for (const { key, undo } of added)
+          if (kindOf(key) === "likes") known.likes.set(key, (known.likes.get(key) ?? 0) + (undo ? -1 : 1))
+        for (const { key, op, region, seq } of added) {
+          const value = values.get(node)?.get(key) ?? emptyValue
+          const likes = known.likes.get(key)
+          check(likes === undefined ? lineage.survives(op, visibleIn(value)) : value.count === likes, () => ({
+            because: `the version vector of ${node} covers ${operationName(op)} (change ${seq} of ${region}), but its copy of ${key} does not match`,
+            reason: "a vector covers a missing change",
+          }))
+        }
+      })
+    },
+  ),
   "acknowledged-changes-are-kept": eventually(
     "After faults stop, every region shows each acknowledged change, or a later change that replaced it.",
     changes,

@@ -1,6 +1,6 @@
 /** The invariants of the order log: there is no split brain, and a failover loses no more orders than the design allows. */
 import { operationName } from "#consistency"
-import { type At, agreement, eventually, facts, merge, starts, successes, type Watch } from "#kit"
+import { type At, agreement, always, eventually, facts, merge, starts, successes, type Watch } from "#kit"
 import { Applied, Elected, Followed, Reset } from "#systems/replication"
 import { parametersOf } from "../config.ts"
 import { OrderAccepted, OrdersRestored } from "../facts.ts"
@@ -27,6 +27,16 @@ export const orderInvariants = {
       facts(Followed).map(({ epoch, primary }) => ({ key: epoch, value: primary })),
     ),
     (epoch, region, node) => `${node} sees ${region} as the active region of epoch ${epoch}`,
+  ),
+  "acknowledged-orders-are-committed": always(
+    "An order is acknowledged only after the replicated log has committed it.",
+    ({ on, check }) => {
+      const committed = new Set<string>()
+      on(facts(Applied), ({ request }) => void committed.add(request))
+      on(successes(Site, "buy"), ({ id }, { node }) =>
+        check(committed.has(id), () => `${node} gets an ack for ${operationName(id)}, which no region has committed`),
+      )
+    },
   ),
   "losses-stay-within-the-rpo": eventually(
     "An acknowledged order is lost only in a failover, and only within the recovery point objective (RPO). With quorum acknowledgement, none is lost.",

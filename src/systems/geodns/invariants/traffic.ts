@@ -19,7 +19,7 @@ import {
 import { type Fault, faultShape, Kind, messageDelayOf } from "#world"
 import { noAddress } from "../client.ts"
 import { type Parameters, type PolicyName, parametersOf } from "../config.ts"
-import { capacityOf } from "../extensions/admission-control.ts"
+import { type Capacity, capacityOf } from "../extensions/admission-control.ts"
 import { Admission, Arrived, PolicyLoaded, Visited } from "../facts.ts"
 import { cityOf, distanceOf, localName, namesOf, regionsOf } from "../geography.ts"
 import { detectionTime } from "../health-check.ts"
@@ -73,11 +73,11 @@ class FaultHistory {
 const failoverTime = (parameters: Parameters): number =>
   detectionTime(parameters) + parameters.ttl + parameters.overstay + parameters.pace + 4 * parameters.timeout
 
-const capacityAt = (node: string, parameters: Parameters) =>
-  capacityOf(
-    regionsOf(parameters).findIndex(({ name }) => name === localName(node)),
-    parameters,
-  )
+/** Returns a function that gives the capacity of a region's node. */
+const capacitiesOf = (parameters: Parameters): ((node: string) => Capacity) => {
+  const all = new Map(regionsOf(parameters).map(({ name }, index) => [name, capacityOf(index, parameters)]))
+  return (node) => all.get(localName(node)) as Capacity
+}
 
 /** A clock may run this much faster than real time. */
 const clockDrift = 1.25
@@ -107,6 +107,7 @@ const selectedBy = (
  */
 const checkRejections = (on: Watch["on"], parameters: Parameters, check: Watch["check"]): void => {
   const busyUntil = new Map<string, number>()
+  const capacityAt = capacitiesOf(parameters)
   let [unmatchedRejections, hadFault] = [0, false]
   on(faults, () => {
     hadFault = true
@@ -114,7 +115,7 @@ const checkRejections = (on: Watch["on"], parameters: Parameters, check: Watch["
   on(facts(Admission), ({ decision }, { node, time }) => {
     if (decision === "rejected") unmatchedRejections++
     if (hadFault) return
-    const { queueLimit, serviceTime } = capacityAt(node, parameters)
+    const { queueLimit, serviceTime } = capacityAt(node)
     const backlog = Math.max(0, (busyUntil.get(node) ?? 0) - time)
     // A worker's timer is rounded up to a whole millisecond.
     if (decision === "accepted") busyUntil.set(node, time + backlog + serviceTime + 2)
@@ -198,12 +199,13 @@ export const trafficInvariants = {
     (watch) => {
       const { on, check } = watch
       const parameters = parametersOf(watch.parameters)
+      const capacityAt = capacitiesOf(parameters)
       const queues = new Map<string, Evidence<number>>()
       /** The earliest time at which each region can finish the requests that it has accepted. */
       const busyUntil = new Map<string, number>()
       on(starts, (_, { node }) => void busyUntil.delete(node))
       on(facts(Admission), ({ queued, decision }, at) => {
-        const { queueLimit, serviceTime } = capacityAt(at.node, parameters)
+        const { queueLimit, serviceTime } = capacityAt(at.node)
         const evidence = queues.get(at.node) ?? new Evidence((count, node) => `${count} requests wait at ${node}`)
         queues.set(at.node, evidence)
         evidence.add(queued, at)
@@ -275,8 +277,8 @@ export const availability = {
         if (outcome._tag !== "refused") return false
         // Routers have no route until the first announcement arrives.
         if (outcome.reason === noAddress) return address === "anycast"
-        // With these designs, a user may read in a region other than the one that made the user's last change.
-        if (call._tag === "look") return merge === "home" || policy === "latency"
+        // With a VPN or these designs, a user may read in a region other than the one that made the user's last change.
+        if (call._tag === "look") return call.via !== undefined || merge === "home" || policy === "latency"
         // no-region-is-overrun checks that only the excess is shed.
         return call._tag === "visit"
       },

@@ -16,6 +16,7 @@ import {
   Updated,
   Visited,
 } from "../facts.ts"
+import { cityAt } from "../geography.ts"
 import {
   DocumentRpcs,
   type DocumentValue,
@@ -44,7 +45,7 @@ export const geodnsLabels: readonly Labels[] = [
     Site,
     {
       change: ({ what, nth, undo }) => formatChange(`${what}/${nth}`, undo),
-      look: ({ what, nth }) => `read ${what}/${nth}`,
+      look: ({ what, nth, via }) => `read ${what}/${nth}${via === undefined ? "" : ` via ${cityAt(via)}`}`,
     },
     {
       visit: ({ region }) => `a page from ${region}`,
