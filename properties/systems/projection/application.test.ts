@@ -88,6 +88,18 @@ describe("a command", () => {
     ["gets no response", settle, [loaded({ state: paid }), "timeout"], "unknown"],
     ["never reaches the store", settle, ["timeout", "timeout"], "unknown"],
     [
+      "is invalid after a timeout, and its late append would have a stale version",
+      add,
+      [loaded(), "timeout", loaded({ version: 1, state: { ...paid, closed: true } })],
+      "refused",
+    ],
+    [
+      "is invalid after a timeout, and its late append has no version check",
+      { _tag: "label", product: 0 },
+      [loaded(), "timeout", loaded({ version: 1, state: { ...initialState, closed: true } })],
+      "unknown",
+    ],
+    [
       "gets no response, but is in the log",
       settle,
       [loaded({ state: paid }), "timeout", loaded({ state: { ...paid, closed: true }, duplicateOf: 7 })],

@@ -8,6 +8,7 @@
  *     wait MS
  *     check                          ends the faults, finishes the run, and prints the violated invariants
  */
+import { isStateFact } from "#kit"
 import { defineScenario, entryFormatter, type Input, Run, run } from "#run"
 import { projection } from "#systems/projection"
 import { type Entry, Kind } from "#world"
@@ -64,6 +65,8 @@ goldenScripts(new URL("scripts/", import.meta.url), (print) => {
     const format = entryFormatter({ scenario, input, trace: running.trace, world: { nodes: running.nodeInfos } })
     for (const entry of entries) {
       const { kind, value } = entry
+      // The facts of the nodes already describe their disk writes.
+      if (isStateFact(value)) continue
       const {
         _tag,
         payload = value,

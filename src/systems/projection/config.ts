@@ -10,6 +10,7 @@ export const parameters = {
   views: { description: "Number of projections, each slower than the previous one", min: 0, max: 3, default: 1 },
   work: { description: "Time for the first projection to apply an event, in ms", min: 0, max: 1000, default: 0 },
   snapshot: { description: "Number of events in a stream between snapshots", min: 1, max: 1000, default: 4 },
+  batch: { description: "Maximum number of events in a response", min: 1, max: 1000, default: 50, isInterval: true },
   sink: { description: "Whether there is an analytical store (0 or 1)", min: 0, max: 1, default: 0 },
   report: {
     description: "Duration of a report on the row-oriented operational store, in ms",
@@ -29,6 +30,7 @@ export const parameters = {
     min: 1,
     max: 100,
     default: 3,
+    isInterval: true,
   },
 } as const
 
@@ -44,18 +46,16 @@ export const timing = {
    */
   renewal: 250,
   subscriberExpiry: 1000,
-  /** The maximum number of events in a response. */
-  batch: 50,
   /** The interval of periodic jobs. */
   job: 200,
 } as const
 
-/** Retries after a timeout or a transient error, until the deadline. `Refused` is final. */
+/** Retries after a timeout or a transient error, until the deadline. `Refused` and `Unknown` are final. */
 export const retry = <A, E extends { readonly _tag: string }, R>(attempt: Effect.Effect<A, E, R>) =>
   Effect.flatMap(monotonicClock, (now) => {
     const end = now() + timing.deadline
     return Effect.retry(attempt, {
-      while: ({ _tag }) => _tag !== "Refused" && now() < end,
+      while: ({ _tag }) => _tag !== "Refused" && _tag !== "Unknown" && now() < end,
       schedule: Schedule.spaced(timing.retryDelay),
     })
   })

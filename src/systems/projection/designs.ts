@@ -1,6 +1,8 @@
 /** The design choices. The first value of each choice is the algorithm, and every other value names its variant. */
 import * as variants from "./variants.ts"
 
+const separateWrites = { "checkpoints-match-rows": "The checkpoint and the rows are separate writes." }
+
 export const designs = {
   commit: {
     description: "When does the event store acknowledge a command?",
@@ -10,6 +12,7 @@ export const designs = {
         description: "The store acknowledges from memory, before the event is on disk.",
         variant: variants.bufferedCommit,
         breaks: ["acknowledged-events-survive"],
+        unspecified: { "events-are-durable-first": "The store writes in the background." },
       },
     },
   },
@@ -40,7 +43,10 @@ export const designs = {
       trigger: {
         description: "A trigger updates the view in the command's transaction, so the command waits for it.",
         variant: variants.triggers,
-        unspecified: { "rebuilt-under-load": "The store accepts no event while it rebuilds a view." },
+        unspecified: {
+          "rebuilt-under-load": "The store accepts no event while it rebuilds a view.",
+          "checkpoints-match-rows": "The store keeps the views in memory, and needs no checkpoint.",
+        },
       },
     },
   },
@@ -52,11 +58,13 @@ export const designs = {
         description: "The checkpoint is saved before the view changes, so a crash can skip an event.",
         variant: variants.checkpointFirst,
         breaks: ["each-event-once"],
+        unspecified: separateWrites,
       },
       after: {
         description: "The checkpoint is saved after the view changes, so a crash can repeat an event.",
         variant: variants.checkpointLast,
         breaks: ["each-event-once"],
+        unspecified: separateWrites,
       },
     },
   },
@@ -127,12 +135,14 @@ export const designs = {
         unspecified: {
           "rebuild-equals-live": "No second view exists to compare with the live view.",
           "rebuilt-under-load": "No live view exists during the rebuild.",
+          "queries-show-saved-positions": "The view serves queries while it is refilled.",
         },
       },
       "no-catch-up": {
         description: "A new view replaces the live view without the events that arrived during the rebuild.",
         variant: variants.dropTail,
         breaks: ["rebuild-equals-live", "each-event-once"],
+        unspecified: { "checkpoints-match-rows": "The new view takes over the checkpoint of the old one." },
       },
     },
   },
@@ -144,6 +154,7 @@ export const designs = {
         description: "A view serves reads at once, however far it lags behind.",
         variant: variants.noToken,
         breaks: ["read-your-writes", "monotonic-reads"],
+        unspecified: { "queries-honor-the-token": "Queries have no token." },
       },
     },
   },

@@ -4,9 +4,19 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { client, GroupCommit, notify, Refused, serve } from "#kit"
+import { assert, client, GroupCommit, notify, Refused, serve, Unknown } from "#kit"
 import { type Context, type Host, retry, type Task, timing } from "./config.ts"
-import { type Append, anyVersion, type Batch, Conflict, Feed, type Loaded, type Snapshot, Store } from "./messages.ts"
+import {
+  type Append,
+  type AppendRecord,
+  anyVersion,
+  type Batch,
+  Conflict,
+  Feed,
+  type Loaded,
+  type Snapshot,
+  Store,
+} from "./messages.ts"
 import { type Command, decide, type Event, evolve, initialState, isPayment, isValid, type State } from "./payments.ts"
 
 /** The current state of a stream: its snapshot, with the later events applied. */
@@ -27,14 +37,17 @@ export class CommandHandler {
    */
   execute(stream: string, request: string, command: Command) {
     if (!isValid(command)) return Effect.fail(new Refused({ reason: "that is not a command" }))
-    return Effect.flatMap(Clock.currentTimeMillis, (at) => retry(this.attempt(stream, request, command, at)))
+    return Effect.flatMap(Clock.currentTimeMillis, (at) => {
+      const sent: Append[] = []
+      return retry(this.attempt(stream, request, command, at, sent))
+    })
   }
 
   /**
    * One attempt: load the stream, compute the event from its state, and append the event if the stream has not changed since the
-   * load.
+   * load. `sent` collects the appends of all attempts.
    */
-  attempt(stream: string, request: string, command: Command, at: number) {
+  attempt(stream: string, request: string, command: Command, at: number, sent: Append[]) {
     return Effect.gen({ self: this }, function* () {
       const loaded = yield* this.store.load({ stream, request })
       if (loaded.duplicateOf > 0) return { position: loaded.duplicateOf }
@@ -43,9 +56,14 @@ export class CommandHandler {
         yield* notify(Store, String(this.context.nodes.store[0])).snapshot({ stream, version: loaded.version, state })
       }
       const body = decide(state, command)
-      if (typeof body === "string") return yield* new Refused({ reason: body })
-      const expected = this.expectedVersion(stream, loaded.version)
-      const position = yield* this.store.append({ stream, expected, request, at, body })
+      if (typeof body === "string") {
+        // An append that has timed out may still arrive. Without a version check, the store would accept it after the rejection.
+        const mayArrive = sent.some(({ expected }) => expected === anyVersion)
+        return yield* mayArrive ? new Unknown({ reason: body }) : new Refused({ reason: body })
+      }
+      const append = { stream, expected: this.expectedVersion(stream, loaded.version), request, at, body }
+      sent.push(append)
+      const position = yield* this.store.append(append)
       const event: Event = { position, stream, version: loaded.version + 1, request, at, body }
       return { position, event }
     })
@@ -59,9 +77,6 @@ export class CommandHandler {
     return isPayment(stream) ? loadedVersion : anyVersion
   }
 }
-
-/** The journal holds every append request, including rejected ones. Replaying it rejects the same requests again. */
-export type AppendRecord = { readonly _tag: "append" } & Append
 
 export class EventStore {
   readonly host: Host<AppendRecord>
@@ -156,6 +171,7 @@ export class EventStore {
   load(stream: string, request: string): Loaded {
     const events = this.#eventsOf(stream)
     const { version, state } = this.#snapshots.get(stream) ?? { version: 0, state: initialState }
+    assert(version <= events.length, "a snapshot is not ahead of its stream")
     return {
       version: events.length,
       state,
@@ -183,11 +199,12 @@ export class EventStore {
       this.#subscribers.add(subscriber)
       this.#renewed.add(subscriber)
     }
-    return { events: this.events.slice(after, after + timing.batch), head: this.head }
+    return { events: this.events.slice(after, after + this.host.parameters.batch), head: this.head }
   }
 
   /** Pushes each new event once, without an acknowledgement. A subscriber must detect a lost push and read the event itself. */
   publish(): Task {
+    assert(this.#published <= this.head, "the log only grows")
     const batch: Batch = { events: this.events.slice(this.#published), head: this.head }
     this.#published = this.head
     if (batch.events.length === 0) return Effect.void

@@ -1,9 +1,10 @@
-/** The calls of the application, and the RPCs between application instances, the event store and its subscribers. */
+/** The calls of the application, and the RPCs between application instances, the event store and its subscribers, with their journals. */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
+import { journal } from "#kit"
 import { Body, Event, State } from "./payments.ts"
-import { Row } from "./summaries.ts"
+import { Changes, Row } from "./summaries.ts"
 
 const position = Schema.Int
 const ordinal = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -91,6 +92,11 @@ const Append = Schema.Struct({
 })
 export type Append = typeof Append.Type
 
+/** The store's journal holds every append request, including rejected ones. Replaying it rejects the same requests again. */
+export const AppendRecord = Schema.TaggedStruct("append", Append.fields)
+export type AppendRecord = typeof AppendRecord.Type
+export const StoreJournal = journal("/journal", AppendRecord)
+
 export const Store = RpcGroup.make(
   Rpc.make("load", { payload: { stream: Schema.String, request: Schema.String }, success: Loaded }),
   /** Saves a snapshot. It has no response. */
@@ -104,6 +110,22 @@ export const Store = RpcGroup.make(
 
 /** The store pushes new events to its subscribers. A push has no response. */
 export const Feed = RpcGroup.make(Rpc.make("push", { payload: Batch }))
+
+export const RowsAt = Schema.Struct({ position, rows: Changes })
+
+/** A record in a projector's journal. All its fields become durable together. */
+const ViewRecord = Schema.Struct({
+  /** The checkpoint: the log position after which the projector resumes. Unlike `at` in an event, it is not a time. */
+  at: Schema.optionalKey(position),
+  /** The rows that one event changed. */
+  changes: Schema.optionalKey(RowsAt),
+  /** A view that replaces all earlier rows. */
+  whole: Schema.optionalKey(RowsAt),
+  /** Whether the projector is replaying the log after the loss of its disk. */
+  lost: Schema.optionalKey(Schema.Boolean),
+})
+export type ViewRecord = typeof ViewRecord.Type
+export const ViewJournal = journal("/view", ViewRecord)
 
 /** The read model has not reached the position that the query requires. */
 export class Behind extends Schema.TaggedError<Behind>()("Behind", { position }) {}

@@ -4,10 +4,10 @@
  * monotonic reads (Terry et al. 1994, "Session Guarantees for Weakly Consistent Replicated Data").
  */
 import * as Effect from "effect/Effect"
-import { client, serve } from "#kit"
+import { assert, client, serve } from "#kit"
 import { type Host, retry, type Task, timing } from "./config.ts"
 import type { Past } from "./facts.ts"
-import { Behind, Busy, Store, Views } from "./messages.ts"
+import { Behind, Busy, Store, type ViewRecord, Views } from "./messages.ts"
 import type { Event } from "./payments.ts"
 import type { Consumer, Subscription } from "./subscription.ts"
 import { type Changes, Poison, type Row } from "./summaries.ts"
@@ -33,18 +33,6 @@ export class View {
     if (position < after) return Effect.fail(new Behind({ position }))
     return Effect.succeed({ position, row: rows.get(key) ?? null })
   }
-}
-
-/** A record in a projector's journal. All its fields become durable together. */
-export interface ViewRecord {
-  /** The checkpoint: the log position after which the projector resumes. Unlike `at` in an event, it is not a time. */
-  readonly at?: number
-  /** The rows that one event changed. */
-  readonly changes?: { readonly position: number; readonly rows: Changes }
-  /** A view that replaces all earlier rows. */
-  readonly whole?: { readonly position: number; readonly rows: Changes }
-  /** Whether the projector is replaying the log after the loss of its disk. */
-  readonly lost?: boolean
 }
 
 export class Projector implements Consumer {
@@ -182,6 +170,7 @@ export class Projector implements Consumer {
         const { events } = yield* Effect.orElseSucceed(read, () => ({ events: [] }))
         yield* Effect.sleep(1)
         for (const event of events.filter(({ position }) => position <= end)) {
+          assert(event.position === view.position + 1, "a read of the log has no gaps")
           yield* this.#work()
           view.update(event.position, yield* this.fold(view, event))
         }
@@ -197,6 +186,7 @@ export class Projector implements Consumer {
    */
   switchTo(view: View, tail: readonly Event[]): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
+      assert(tail === this.#tail, "only one rebuild runs at a time")
       yield* this.applyTail(view, tail)
       const whole = { position: view.position, rows: Object.fromEntries(view.rows) }
       yield* this.host.journal.append({ at: this.view.position, whole })

@@ -1,5 +1,5 @@
 /** The scenarios of the `projection` system. */
-import { defineScenario, every, type Scenario, type ScriptCall } from "#run"
+import { defineScenario, every, type Input, type Scenario, type ScriptCall } from "#run"
 import * as cards from "./cards.ts"
 import { projection } from "./index.ts"
 
@@ -266,6 +266,10 @@ const projectionStorm = defineScenario({
   storm: { millis: 3000, operations: 60, parameters: [] },
 })
 
+/** A storm has too few events to fill a response, and too few reads to switch to the catalogue. Half of its inputs lower both limits. */
+const withSmallLimits = (input: Input): Input =>
+  input.seed % 2 === 0 ? input : { ...input, size: { ...input.size, batch: 1 + (input.seed % 3), shadow: 1 } }
+
 export const scenarios: readonly Scenario[] = [
   countsTwice,
   rebuildLive,
@@ -273,5 +277,5 @@ export const scenarios: readonly Scenario[] = [
   cdcToOlap,
   dualWrite,
   nightlySummary,
-  projectionStorm,
+  { ...projectionStorm, inputs: projectionStorm.inputs.map(withSmallLimits) },
 ]

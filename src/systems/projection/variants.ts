@@ -7,11 +7,11 @@ import * as Effect from "effect/Effect"
 import { client, serve, variant } from "#kit"
 import { type AddCommand, Application } from "./client.ts"
 import { retry, type Task, timing, viewsOf } from "./config.ts"
-import { type AppendRecord, CommandHandler, EventStore, stateOf } from "./event-store.ts"
+import { CommandHandler, EventStore, stateOf } from "./event-store.ts"
 import { AnalyticalStore, columnsScanned, revenueOf, saleOf } from "./extensions/analytics.ts"
 import { Catalogue, type CatalogueRecord } from "./extensions/catalogue.ts"
 import type { Past } from "./facts.ts"
-import { type Append, anyVersion, Copies, Reports, Timestamps, Views } from "./messages.ts"
+import { type Append, type AppendRecord, anyVersion, Copies, Reports, Timestamps, Views } from "./messages.ts"
 import { type Event, payerOf, paymentsOf } from "./payments.ts"
 import { Projector, Session, View } from "./projector.ts"
 import { Subscription } from "./subscription.ts"
@@ -322,7 +322,7 @@ export const pollByTimestamp = [
       class extends Base {
         #since(at: number) {
           const events = this.events.filter((event) => event.at > at).sort((a, b) => a.at - b.at)
-          return { events: events.slice(0, timing.batch), head: this.head }
+          return { events: events.slice(0, this.host.parameters.batch), head: this.head }
         }
         override tasks() {
           return [...super.tasks(), serve(Timestamps, { since: ({ at }) => Effect.sync(() => this.#since(at)) })]

@@ -1,7 +1,7 @@
 /** The invariants of the write side: acknowledged events are durable, and concurrent commands lose no update. */
-import { type At, always, calls, returns } from "#kit"
+import { type At, always, calls, facts, returns, stored } from "#kit"
 import { Appended, commands, restarts, withReplays } from "../facts.ts"
-import { Calls } from "../messages.ts"
+import { Calls, StoreJournal } from "../messages.ts"
 import { type Event, upcast } from "../payments.ts"
 import { type Command, streamOf } from "./clients.ts"
 
@@ -74,6 +74,16 @@ export const log = {
         responses.set(id, { position, at: now })
         compare(id, now)
       })
+    },
+  ),
+  "events-are-durable-first": always(
+    "An event is in the log, where clients and subscribers can see it, only after it is on the store's disk.",
+    ({ on, check }) => {
+      const onDisk = new Set<string>()
+      on(stored(StoreJournal), ({ value }) => void onDisk.add(value.request))
+      on(facts(Appended), ({ event: { request, position } }) =>
+        check(onDisk.has(request), () => `${request} is event ${position} of the log, but is not on disk yet`),
+      )
     },
   ),
   "no-lost-update": always(

@@ -1,7 +1,21 @@
 /** Short labels for calls, messages and facts, which traces and reports show. */
+import * as Schema from "effect/Schema"
 import { type Labels, labelFor, labels } from "#kit"
 import { Fact } from "../facts.ts"
-import { Batch, Calls, Copies, Feed, Loaded, Products, Reports, Store, Timestamps, Views } from "../messages.ts"
+import {
+  AppendRecord,
+  Batch,
+  Calls,
+  Copies,
+  Feed,
+  Loaded,
+  Products,
+  Reports,
+  RowsAt,
+  Store,
+  Timestamps,
+  Views,
+} from "../messages.ts"
 import type { Body, Event } from "../payments.ts"
 
 const formatBody = (body: Body): string => {
@@ -103,4 +117,7 @@ export const messageLabels: readonly Labels[] = [
   labelFor(Loaded, ({ version }) => `version ${version}`),
   labelFor(Batch, ({ events, head }) => formatEvents(events, head)),
   labelFor(Fact, formatFact),
+  labelFor(Schema.Struct({ changes: RowsAt }), ({ changes }) => `the rows of event ${changes.position}`),
+  labelFor(Schema.Struct({ whole: RowsAt }), ({ whole }) => `all rows up to event ${whole.position}`),
+  labelFor(AppendRecord, ({ stream, body }) => `${stream}: ${formatBody(body)}`),
 ]
