@@ -5,9 +5,10 @@ import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { topics } from "#scenarios"
 import { isThorough } from "../../thorough/scale.ts"
 import { callsOnBareEffect, rawHeap, ringOnBareEffect, sleepersOnBareEffect } from "./baselines.ts"
-import { groups } from "./groups.ts"
+import { groups, runLimits } from "./groups.ts"
 import {
   Countdown,
   callsOnKernel,
@@ -22,7 +23,7 @@ import { type Effort, median, medianRatio, sideBySide, type Workload } from "./m
 import { formatTable } from "./table.ts"
 
 /** Enough to execute every workload, and too little for meaningful times. */
-const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 2 }
+const minimal: Effort = { rounds: 1, roundMillis: 0, warmMillis: 0, runs: 1, warmPasses: 0 }
 
 /** Workloads that can run any number of operations. Each counts its operations and throws on a mismatch. */
 const exact: readonly Workload[] = [
@@ -97,6 +98,11 @@ it.each(Object.entries(groups))("the group %s runs to its end, with a number in 
   for (const number of rows.flatMap(({ value, ratio }) => [value, ...Object.values(ratio ?? {})])) {
     expect(number).toSatisfy((each: number) => Number.isFinite(each) && each > 0)
   }
+})
+
+it("the group systems has a limit for each main system", () => {
+  const storms = topics[0]?.entries.map(({ system }) => `${system.name}/storm`)
+  expect(Object.keys(runLimits)).toEqual(expect.arrayContaining(storms ?? []))
 })
 
 it("a table has three significant digits, and marks a ratio that is over its limit", () => {

@@ -52,22 +52,26 @@ const shakeRuns = (name: string, runs: number): Workload => {
   }
 }
 
-/** For each main system, the limit on the CPU time of a run, in calls on bare Effect. */
-const runLimits: Readonly<Record<string, number>> = {
-  "replication/storm": 17_500,
-  "ring/storm": 40_000,
-  "dynamo/storm": 22_000,
-  "queue/storm": 38_000,
-  "projection/storm": 31_000,
-  "geodns/storm": 47_000,
+/**
+ * For each main system, the limit on the CPU time of a run, in callbacks on the raw heap. That baseline shares no code with the systems
+ * and allocates nothing, so their runs do not change its speed.
+ */
+export const runLimits: Readonly<Record<string, number>> = {
+  "replication/storm": 420_000,
+  "ring/storm": 800_000,
+  "dynamo/storm": 500_000,
+  "queue/storm": 850_000,
+  "projection/storm": 820_000,
+  "geodns/storm": 1_000_000,
 }
 
 const systems: Group = async (effort) => {
   const limits = Object.entries(runLimits)
   const workloads = limits.map(([name]) => shakeRuns(name, effort.runs))
-  const [baseline = [], ...all] = await sideBySide([callsOnBareEffect, ...workloads], effort)
+  for (const workload of workloads) await workload.run(effort.warmPasses)
+  const [baseline = [], ...all] = await sideBySide([rawHeap, ...workloads], effort)
   return {
-    title: "Runs of shake per CPU second. The ratio is a run's time divided by that of a call on bare Effect.",
+    title: "Runs of shake per CPU second. The ratio is a run's time divided by that of a callback on a heap.",
     unit: "runs/s",
     rows: limits.map(([name, limit], nth) => {
       const rounds = all[nth] ?? []
@@ -78,19 +82,19 @@ const systems: Group = async (effort) => {
 
 export const groups: Readonly<Record<string, Group>> = {
   timers: kernelAgainst("a wake-up", sleepersOnKernel, [
-    [rawHeap, 25],
-    [sleepersOnBareEffect, 1.7],
-    [sleepersOnTestClock, 0.22],
+    [rawHeap, 21],
+    [sleepersOnBareEffect, 1.5],
+    [sleepersOnTestClock, 0.16],
   ]),
   messages: kernelAgainst("a delivery", ringOnKernel, [
-    [rawHeap, 53],
-    [ringOnBareEffect, 4.5],
-    [ringOnTestClock, 0.09],
+    [rawHeap, 47],
+    [ringOnBareEffect, 4.2],
+    [ringOnTestClock, 0.04],
   ]),
   calls: kernelAgainst("a call with a timeout", callsOnKernel, [
-    [rawHeap, 105],
-    [callsOnBareEffect, 3.8],
-    [callsOnTestClock, 0.11],
+    [rawHeap, 110],
+    [callsOnBareEffect, 3.9],
+    [callsOnTestClock, 0.045],
   ]),
   systems,
 }

@@ -24,10 +24,13 @@ const parseFlags = () => {
   }
 }
 
-/** Each group gets its own process, because V8 optimises shared code for the workloads that it has already seen. */
+/**
+ * Each group gets its own process, because V8 optimises shared code for the workloads that it has already seen. V8 compiles and
+ * collects garbage on the main thread, so that this work is counted, and a busy machine does not delay it.
+ */
 const measure = (group: string): Table => {
   const script = fileURLToPath(new URL("group.ts", import.meta.url))
-  const { status, stdout } = spawnSync(process.execPath, [...process.execArgv, script, group], {
+  const { status, stdout } = spawnSync(process.execPath, [...process.execArgv, "--single-threaded", script, group], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   })
@@ -43,6 +46,6 @@ const machine = `Node ${process.version.slice(1)} on ${availableParallelism()} Ã
 if (json) {
   console.log(JSON.stringify({ machine, groups: Object.fromEntries(only.map((name) => [name, measure(name)])) }))
 } else {
-  console.log(`${machine}. Times are medians of the main thread's CPU time.`)
+  console.log(`${machine}. Times are medians of CPU time.`)
   for (const name of only) console.log(`\n${name}: ${formatTable(measure(name))}`)
 }

@@ -19,6 +19,8 @@ export interface Effort {
   readonly warmMillis: number
   /** The number of runs of each system in one pass. */
   readonly runs: number
+  /** The number of passes that warm a system up. Its first runs are 2× to 3× slower than later ones. */
+  readonly warmPasses: number
 }
 
 /** Nanoseconds per operation, for each round. */
