@@ -57,7 +57,9 @@ it("no file in src is used only by tests or tools", () => {
   const lifecycle = [scripts.prepare, scripts.prestart, scripts.package]
   // The entry points are the files that the package exports, and those that the command and the build name.
   const named = [JSON.stringify([exports, lifecycle]), read("src/setup/build.js"), read("src/setup/compile.js")]
-  const entryPoints = [bin.snowglobe, ...(named.join().match(/src\/[\w/-]+\.[jt]s\b/g) ?? [])]
+  const { paths } = JSON.parse(read("src/setup/declarations.json")).compilerOptions
+  const standIns = Object.values<string[]>(paths).flatMap((files) => files.map((file) => posix.join("src/setup", file)))
+  const entryPoints = [bin.snowglobe, ...standIns, ...(named.join().match(/src\/[\w/-]+\.[jt]s\b/g) ?? [])]
   const sources = Object.fromEntries([bin.snowglobe, ...files].map((file) => [file, read(file)]))
   expect(files.length).toBeGreaterThan(60)
   expect(unusedFiles(sources, entryPoints)).toEqual([])
