@@ -22,10 +22,6 @@ export const wrapHard = (text: string, width: number): readonly string[] => {
   return fill(text.match(pieces)?.map((piece) => piece.trim()) ?? [], " ", width)
 }
 
-/** Wraps text after a prefix, and indents the following lines to the end of the prefix. */
-export const hanging = (prefix: string, text: string, width: number): readonly string[] =>
-  wrap(text, width - prefix.length).map((line, nth) => `${nth === 0 ? prefix : " ".repeat(prefix.length)}${line}`)
-
 /** Wraps text beside a heading that is `left` columns wide. An optional limit truncates the number of lines. */
 export const beside = (heading: string, text: string, width: number, left: number, max?: number): string[] => {
   const all = wrap(text, width - left).map((line) => cut(line, width - left))

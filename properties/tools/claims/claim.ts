@@ -27,7 +27,7 @@ export interface Experiment extends RunSpec {
 }
 
 /** A claim is right if all its runs agree with it, imprecise if only the variation disagrees, and otherwise wrong. */
-export type Verdict = "right" | "imprecise" | "wrong"
+type Verdict = "right" | "imprecise" | "wrong"
 
 export interface Claim {
   /** The article and the line, such as `003:53`. */
