@@ -2,10 +2,13 @@
  * Tests that the matrix compares declared with observed verdicts, and flags a wrong declaration in either direction.
  */
 import { describe, expect, it } from "vitest"
+import type { Invariant } from "#consistency"
 import { type Cell, checkVariant, type Variant, variantsOf } from "#explore"
-import type { Choice, Declaration, DesignValue } from "#kit"
+import { type Choice, type Declaration, type DesignValue, declarationOf, isCorrect, spellDesign } from "#kit"
 import { type Input, run, type Scenario, scenarioOf, tokenOfRun } from "#run"
+import { scenarios } from "#scenarios"
 import { oneNode } from "../../demos/register.ts"
+import { formatMatrix } from "../../src/cli/commands/matrix.ts"
 import { runCliInlineJson, runCliJson } from "../cli/run-cli.ts"
 
 const storm = scenarioOf(oneNode)
@@ -69,6 +72,33 @@ describe("the matrix", () => {
     const scenario = declaring({ unspecified: { linearizable: "It is a cache." } })
     expect(cellOf(scenario)).toMatchObject({ declared: "unspecified", reason: "It is a cache.", agrees: true })
     expect(run(scenario, { ...storm.script(1), design: { write: "in-memory" } }).invariants).toEqual([])
+  })
+
+  it("never says that a flawed design keeps an invariant, and shows a violation of it without disagreeing", () => {
+    const [linearizable] = system.invariants as readonly [Invariant]
+    const quiet = { ...linearizable, name: "quiet", checker: () => ({ see: () => undefined, exercised: () => 1 }) }
+    const wider = { ...system, invariants: [linearizable, { ...linearizable, name: "same" }, quiet] }
+    const scenario = { ...storm, parts: { "": { ...part, system: wider } } }
+    const cells = variantsOf(wider).flatMap((variant) => cellsOf(variant, 10, scenario))
+    expect(cells.slice(3)).toMatchObject([
+      { declared: "violated", observed: "violated", agrees: true },
+      { declared: "undeclared", observed: "violated", agrees: true, input: expect.anything() },
+      { declared: "undeclared", observed: "unknown", agrees: true },
+    ])
+    const text = formatMatrix(
+      "register",
+      cells.map((cell) => ({ cell, token: undefined })),
+      { runs: 10, seed: 1 },
+    ).join("\n")
+    expect(text).toMatch(/default +✔ {2}✔ {2}✔\n {2}write=in-memory +✗ {2}! {2}-\n/)
+  })
+
+  it("declares that an invariant holds only for the correct built-in designs", () => {
+    for (const each of new Set(scenarios.flatMap(({ parts }) => parts[""]?.system ?? [])))
+      for (const { design, declared } of variantsOf(each))
+        expect(Object.values(declared).includes("holds"), spellDesign(design)).toBe(
+          isCorrect(declarationOf(each, design)),
+        )
   })
 
   it("needs no further checks of an invariant that was violated", () => {

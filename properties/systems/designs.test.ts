@@ -1,6 +1,6 @@
 /**
  * Every system under random faults: its default design satisfies every invariant, and each other design violates
- * exactly the invariants that it declares.
+ * the invariants that it declares.
  */
 import { describe, expect, it } from "vitest"
 import { checkVariant, replayCounterexample, scriptsOfVariant, shake, variantsOf } from "#explore"
@@ -61,7 +61,7 @@ describe.each(systems)("$name", ({ system, storm }) => {
   })
 
   it.each(sample(others, isLong(storm.name) ? 40 : 14))(
-    "violates exactly the declared invariants with $design",
+    "finds the declared violations and no further one with $design",
     { tags: "slow" },
     (variant) => {
       // A flawed design gets up to 300 runs, because its search stops at the violation. A correct design uses all of
@@ -75,6 +75,8 @@ describe.each(systems)("$name", ({ system, storm }) => {
       })
       expect(defect).toBeUndefined()
       expect(cells.filter(({ agrees }) => !agrees)).toEqual([])
+      // The matrix allows this, but the documentation of a built-in design should list every violation that is known.
+      expect(cells.filter(({ declared, observed }) => declared === "undeclared" && observed === "violated")).toEqual([])
     },
   )
 })

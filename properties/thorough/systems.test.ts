@@ -54,7 +54,7 @@ function* singleFaults(among: readonly Scenario[]): Check {
 
 const outOfTime = new Error("The system's share of the time is over.")
 
-/** Each design violates the invariants that it declares, and no others. */
+/** Each design violates the invariants that it declares, and the search finds no violation that its list lacks. */
 function* designs(storm: Scenario | undefined, isOver: () => boolean): Check {
   const system = storm?.parts[""]?.system
   if (storm === undefined || system === undefined) return
@@ -66,7 +66,9 @@ function* designs(storm: Scenario | undefined, isOver: () => boolean): Check {
     const disagreements = (seed: number) => {
       const { cells, defect } = checkVariant(storm, variant, { ...options, seed })
       expect(defect, `npx snowglobe matrix ${system.name} --seed ${seed}`).toBeUndefined()
-      return cells.filter(({ agrees }) => !agrees)
+      return cells.filter(
+        ({ agrees, declared, observed }) => !agrees || (declared === "undeclared" && observed === "violated"),
+      )
     }
     try {
       const found = disagreements(seed)

@@ -89,7 +89,8 @@ class Collection {
     const spelled = spellDesign(design)
     const { declared } = variantOf(this.#system, design)
     for (const { name, verdict } of invariants) {
-      const isKnown = declared[name] !== "holds" || this.#tokens[spelled]?.[name] !== undefined
+      const isKnown =
+        (declared[name] !== "holds" && declared[name] !== "undeclared") || this.#tokens[spelled]?.[name] !== undefined
       if (verdict !== "violated" || (isKnown && !this.#stale.has(`${spelled} ${name}`))) continue
       const small = shrink(this.#storm, input, name, { maxCandidates, anyReason: true }).input
       const token = this.#tokenOf(small, name)

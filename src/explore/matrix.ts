@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util"
 import * as Result from "effect/Result"
 import type { Verdict } from "#consistency"
-import { type Design, declarationOf, type System } from "#kit"
+import { type Design, declarationOf, isCorrect, type System } from "#kit"
 import { decodeToken, endedInError, firstViolated, type Input, type Scenario, validateDesignAndSize } from "#run"
 import { inBatch, withStackTraces } from "#sim"
 import { executeBatchRun, runOfBatch, withBatchDesign } from "./batch.ts"
@@ -18,9 +18,10 @@ type AnySystem = System<any, any>
 
 /**
  * What a design declares about an invariant. A search must find a violation that is declared as `violated`. For `can-break`, a stored
- * token must show one. An `unspecified` invariant does not apply to the design, and is not checked.
+ * token must show one. An `unspecified` invariant does not apply to the design, and is not checked. The other invariants of a flawed
+ * design are `undeclared`: one flaw often violates several invariants under rare faults, so only a correct design claims that any `holds`.
  */
-type Declared = "holds" | "violated" | "can-break" | "unspecified"
+type Declared = "holds" | "violated" | "can-break" | "unspecified" | "undeclared"
 
 /** A row of the matrix: a design, and what it declares about each invariant. */
 export interface Variant {
@@ -34,6 +35,7 @@ export interface Cell {
   readonly design: Design
   readonly invariant: string
   readonly declared: Declared
+  /** It is never `holds` for an `undeclared` invariant. */
   readonly observed: Verdict
   /** The number of runs, up to and including the first violation. */
   readonly runs: number
@@ -54,10 +56,13 @@ export interface VariantResult {
 
 /** A design with what it declares about each invariant of its system. */
 export const variantOf = (system: AnySystem, design: Design): Variant => {
-  const { breaks, canBreak, unspecified } = declarationOf(system, design)
+  const declaration = declarationOf(system, design)
+  const { breaks, canBreak, unspecified } = declaration
   const declared = (name: string): Declared => {
     if (breaks.includes(name)) return "violated"
-    return Object.hasOwn(canBreak, name) ? "can-break" : Object.hasOwn(unspecified, name) ? "unspecified" : "holds"
+    if (Object.hasOwn(canBreak, name)) return "can-break"
+    if (Object.hasOwn(unspecified, name)) return "unspecified"
+    return isCorrect(declaration) ? "holds" : "undeclared"
   }
   return { design, declared: Object.fromEntries(system.invariants.map(({ name }) => [name, declared(name)])) }
 }
@@ -157,11 +162,13 @@ export const checkVariant = (
   const isFlawed = Object.values(declared).some((each) => each === "violated" || each === "can-break")
   const minRuns = Object.fromEntries(names.map((name) => [name, minExercisedRuns(scenario, name, runs)]))
   const isTested = (name: string) => (exercised.get(name) ?? 0) >= (minRuns[name] ?? 0)
+  const needsRuns = (name: string, done: number): boolean => {
+    if (violations.has(name)) return false
+    if (declared[name] === "undeclared") return !isTested(name) && done < runs
+    return declared[name] === "holds" ? !isTested(name) : declared[name] === "violated"
+  }
   const isSettled = (done: number) =>
-    (done >= runs || (isFlawed && !keepGoing)) &&
-    names.every(
-      (name) => violations.has(name) || (declared[name] === "holds" ? isTested(name) : declared[name] !== "violated"),
-    )
+    (done >= runs || (isFlawed && !keepGoing)) && !names.some((name) => needsRuns(name, done))
   /** Shrinks a cell's counterexample if that is useful. Run 0 is the script, whose token is short already. */
   const shorter = ({ run, input }: ViolatingRun, invariant: string): Input =>
     run === 0 || (declared[invariant] === "violated" && !(shrinksLongInputs && isLong(input)))
@@ -213,14 +220,15 @@ export const checkVariant = (
         }
         const violation = violations.get(invariant)
         const times = exercised.get(invariant) ?? 0
-        const observed = violation !== undefined ? "violated" : isTested(invariant) ? "holds" : "unknown"
+        const isPass = expected !== "undeclared" && isTested(invariant)
+        const observed = violation !== undefined ? "violated" : isPass ? "holds" : "unknown"
         const input = violation && shorter(violation, invariant)
         return {
           ...cell,
           observed,
           runs: violation === undefined ? done : violation.run + 1,
           exercised: violation?.exercised ?? times,
-          agrees: expected === observed,
+          agrees: expected === observed || expected === "undeclared",
           ...(input !== undefined && { input }),
         }
       }),

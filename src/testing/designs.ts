@@ -76,7 +76,8 @@ export interface MatrixOptions {
 }
 
 /**
- * Checks every design of a system against every invariant.
+ * Checks every design of a system. A correct design must keep every invariant, and a flawed design must violate those that it declares.
+ * A pass says nothing about the other invariants of a flawed design. To test one of them, call `holds` with `design` and `invariant`.
  *
  * @returns A promise that the test must await or return. It rejects with one line for each result that differs from what the
  * design declares in `breaks` or the system in `counterexamples`.

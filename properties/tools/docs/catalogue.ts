@@ -59,7 +59,7 @@ const designTable = async (system: System): Promise<string> => {
     .map((pair) => row(pair.values, "These values fail in combination.", pair))
   if (choices.length === 0) return "This system has no design choices of its own."
   return [
-    `The default of each choice is in bold. \`npx snowglobe explain ${system.name} CHOICE=VALUE\` prints the code that a design changes.`,
+    `The default of each choice is in bold. A flawed design may break more than is listed. \`npx snowglobe explain ${system.name} CHOICE=VALUE\` prints the code that a design changes.`,
     table(["Design", "What it does", "What it breaks", "Command"], [...choices, ...pairs]),
   ].join("\n\n")
 }

@@ -6,6 +6,10 @@ export const counterexamples: Counterexamples = {
     available:
       "sg1.jZNNC8IwDIb_Ssi5hXVtnXoTvYgf4EFRRKSdhQ3qNlu3sYP_Xaoi8yaEQMgpT573iLSh6WLGDptqDv20qUbl9hO11ugvp5h7iD0wyYDGt0yCHA6BMqZ9CrTJrHhhO68miViPdDHfTW_LTLTb2T6gFJByCD1Un6AzVemCw5Vy4b9cELzm1uYexwOe8N45un77_P94IogEvXGNcXDRUHvjfNBNFcp29zwN-kQRQVuGAMnB43eHyraq8_g4PQEIzmG",
   },
+  "pool=leaky": {
+    "recovers-after-faults":
+      "sg1.i1YyCjes9PWsrMiMKlZAzm1Fqcn5ZalFxbqJaSWpRbppiaU5JcVKOkrlqUnwMNNNLcktMFbQNUrKrCpSMABBcKBZBubmWxQnx4f7RUSCAtAEEnTIIZZUCkmUeLhwd6YkOYDMLU4tKkstUkhJUigtTi0qBiWXnHxQgrewBGktyM_PAaXv1MTsSkj6LjBUigUArhzk",
+  },
   "pool=no-timeout": {
     "recovers-after-faults":
       "sg1.TZPLCsIwFER_JdytCbQNsaVLt25dCEUkbW-gGHMlL9Gvl7RQhFnPYs6ZAej7uJyu57t1Fft_m8eJMvogtInohdHJxgAc3jjumzWN7CSrZVcwrhn28nnclK8OdasUcAjoM3o2jywF9KHQtlR8VYqDdtp-4jIF6Nt1mxeRhR4cibg8kVLclDV1SvkItx83dTL",
