@@ -2,12 +2,14 @@
  * Tests the built-in scenarios: each is well formed and has its expected verdict, and its metrics respond to its
  * parameters.
  */
+import { readFileSync } from "node:fs"
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
 import { drawValues, Input, inPart, parseFaults, type RunResult, run, type Scenario, validateDesignAndSize } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
 import { isLong, isThorough, sample } from "../thorough/scale.ts"
+import { fingerprintFile } from "../tools/fingerprints.ts"
 
 const named = (name: string): Scenario => {
   const found = scenarios.find((scenario) => scenario.name === `replication/${name}`)
@@ -75,6 +77,13 @@ describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("
       expect(Math.max(...script.operations.map(({ at }) => at))).toBeLessThan(script.calmAt)
     }
   })
+})
+
+it("the script of every storm exercises all invariants, and holds", () => {
+  // fingerprints.test.ts checks that these are the verdicts of the runs.
+  const storms = readFileSync(fingerprintFile, "utf8").match(/^\S+\/storm\t.*/gm) ?? []
+  expect(storms.length).toBeGreaterThan(20)
+  expect(storms.filter((line) => !line.includes("\tholds\t"))).toEqual([])
 })
 
 it("no two scenarios have the same name", () => {

@@ -3,7 +3,6 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { inputOfRun } from "#explore"
 import {
-  withFaults as addFaults,
   applyDesign,
   decodeToken,
   findByName,
@@ -15,6 +14,7 @@ import {
   type Scenario,
   unmetConstraints,
   validateInput,
+  withFaults as withSpelledFaults,
 } from "#run"
 import { scenarios as builtIn } from "#scenarios"
 import { listed } from "#text"
@@ -35,13 +35,13 @@ export const withDesign = Effect.fnUntraced(function* (scenario: Scenario, input
 
 /** Adds the faults of `--faults` to an input. The value `none` removes all faults. */
 export const withFaults = (scenario: Scenario, input: Input, spelled: Option.Option<string>, endIsGiven: boolean) =>
-  Option.isNone(spelled) ? Effect.succeed(input) : accept(addFaults(scenario, input, spelled.value, endIsGiven))
+  Option.isNone(spelled) ? Effect.succeed(input) : accept(withSpelledFaults(scenario, input, spelled.value, endIsGiven))
 
-/** Applies `--until`. The recovery phase then starts no later than the new end. */
+/** Applies `--until`. The run then continues after it has settled, and its recovery phase starts no later than the new end. */
 export const withUntil = Effect.fnUntraced(function* (input: Input, text: Option.Option<string>) {
   if (Option.isNone(text)) return input
   const until = yield* accept(parseDuration("until", text.value, 1))
-  return { ...input, until, calmAt: Math.min(input.calmAt, until) }
+  return { ...input, until, minEnd: until, calmAt: Math.min(input.calmAt, until) }
 })
 
 // A scenario's load and deadlines are tuned for its own parameter values. With other values from `--param`, even the correct design can

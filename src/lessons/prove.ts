@@ -3,7 +3,7 @@
  * the trials separate correct repairs from flawed ones. It also searches for a `par`, so that an author need not find one by hand.
  */
 import * as Result from "effect/Result"
-import { formatFaults, type Input, run } from "#run"
+import { addFaults, formatFaults, type Input, run } from "#run"
 import { type Fault, faultShape } from "#world"
 import { firstFailedTrial, formatTrialMarks } from "./format.ts"
 import { controlOf, correctAnswerIndex, formatScore, gradeAttempt, isPuzzle } from "./grading.ts"
@@ -25,7 +25,7 @@ const goalPredicate = (runner: LessonRunner, lesson: Lesson) => {
   const [measure, min] = challenge.reaches
   const reaches = (on: RunSpec, faults: readonly Fault[]): boolean => {
     const { scenario, input } = runner.input(lesson, on)
-    return measure(run(scenario, { ...input, faults: [...input.faults, ...faults] }, { digest: false })).value >= min
+    return measure(run(scenario, addFaults(input, faults), { digest: false })).value >= min
   }
   return (faults: readonly Fault[]): boolean => reaches(challenge.on, faults) && !reaches(controlOf(challenge), faults)
 }

@@ -91,7 +91,7 @@ export const realServersOf = ({ parts }: Pick<Scenario, "parts">): readonly Real
   Object.values(parts).flatMap(({ system }) => system.nodes({}).flatMap(({ server }) => server ?? []))
 
 /** The valid fault targets for an input. */
-export const targetsOf = (scenario: Scenario, input: Input): Targets => {
+export const targetsOf = (scenario: Pick<Scenario, "parts">, input: Pick<Input, "design" | "size">): Targets => {
   const parts = resolve(scenario, input)
   const nodes = parts.flatMap((part) => part.nodes)
   return {

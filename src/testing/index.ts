@@ -1,3 +1,4 @@
 /** Assertions for any test runner: `holds`, `breaks` and `matrix`. */
 export { type BreaksOptions, breaks, type MatrixOptions, matrix } from "./designs.ts"
 export { type HoldsOptions, holds } from "./holds.ts"
+export { run } from "./run.ts"

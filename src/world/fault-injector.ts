@@ -8,7 +8,7 @@ import type { NodeLifecycle } from "./node/lifecycle.ts"
 
 /** An active fault, with its position in injection order and the function that ends it. */
 interface ActiveEntry {
-  readonly id: string
+  readonly fault: Fault
   readonly rank: number
   readonly end: () => void
 }
@@ -64,7 +64,7 @@ export class FaultInjector {
 
   /** Ends the active faults with this id early, at `at` microseconds. Returns whether there are any. */
   heal(id: string, at: number): boolean {
-    const found = [...this.#active].filter((each) => each.id === id)
+    const found = [...this.#active].filter((each) => each.fault.id === id)
     for (const { rank, end } of found) this.#simulation.ahead(at, endRank + rank, end)
     return found.length > 0
   }
@@ -85,7 +85,7 @@ export class FaultInjector {
       }
       undo()
     }
-    const active = { id: fault.id, rank, end }
+    const active = { fault, rank, end }
     this.#active.add(active)
     if (targetsOneMessage(fault.kind)) {
       // If the target message is being held, the fault applies now. Otherwise it stays active until the message is sent.
@@ -145,9 +145,9 @@ export class FaultInjector {
         return () => this.#lifecycle.resume(node)
       case "lie":
         node.disk.lying = true
-        return () => {
+        return this.#afterLast(fault, () => {
           node.disk.lying = false
-        }
+        })
       case "rot": {
         const spot = node.disk.rot((n) => join(salt, n))
         if (spot === undefined) this.fired.delete(fault)
@@ -161,21 +161,21 @@ export class FaultInjector {
       }
       case "misdirect":
         node.disk.misdirecting = true
-        return () => {
+        return this.#afterLast(fault, () => {
           node.disk.misdirecting = false
-        }
+        })
       case "full":
         node.disk.full = true
-        return () => {
+        return this.#afterLast(fault, () => {
           node.disk.full = false
-        }
+        })
       case "slow":
         return node.disk.slowdown.add(value)
       case "slow-cpu":
         return node.slowdown.add(value)
       case "stall":
         node.disk.stall()
-        return () => node.disk.unstall()
+        return this.#afterLast(fault, () => node.disk.unstall())
       case "skew":
         node.clock.offset += value
         return () => {
@@ -189,6 +189,13 @@ export class FaultInjector {
         return () => node.clock.setDrift(simulation.now, node.clock.drift - value)
       default:
         return nothing
+    }
+  }
+
+  /** The end of a fault that switches something on. If several of them overlap on one node, only the last one switches it off. */
+  #afterLast({ kind, target }: Fault, undo: () => void): () => void {
+    return () => {
+      if (![...this.#active].some(({ fault }) => fault.kind === kind && fault.target === target)) undo()
     }
   }
 

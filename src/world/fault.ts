@@ -134,7 +134,7 @@ export const Fault = Schema.Struct({
   target: Schema.String,
   /** When it begins, in microseconds. */
   at: Micros,
-  /** The duration in microseconds. Without it, the fault lasts until the recovery phase. */
+  /** The duration in microseconds. The recovery phase ends every fault, and a fault without a duration lasts until then. */
   for: Schema.optionalKey(Micros),
   /** The magnitude of the fault, in the `Unit` of its kind. */
   value: Schema.optionalKey(Schema.Int),
@@ -149,6 +149,16 @@ export const endOf = (fault: Fault, calmAt: number): number =>
 
 /** How long a `late` fault delays its message, in microseconds; 0 for other kinds. It has no duration, but has an effect for that long. */
 export const messageDelayOf = ({ kind, value = 0 }: Fault): number => (kind === "late" ? value : 0)
+
+/**
+ * The latest time that a fault's own numbers ask for, in microseconds: its start plus its duration, its schedule or its delay. A recovery
+ * phase that begins earlier cuts the fault short.
+ */
+export const explicitEndOf = (fault: Fault): number =>
+  fault.at + (fault.for ?? (faultShape(fault.kind).optional ? (fault.value ?? 0) : messageDelayOf(fault)))
+
+/** Whether a recovery phase that begins at `calmAt` microseconds prevents a fault, or ends it early. */
+export const isCutShort = (fault: Fault, calmAt: number): boolean => fault.at >= calmAt || explicitEndOf(fault) > calmAt
 
 /**
  * The planned duration of a `swizzle` or `upgrade` fault, over which its steps are spread, in microseconds. Ending the fault early does

@@ -9,6 +9,7 @@ import { listed } from "#text"
 import { codeHash } from "../code-hash.ts"
 import * as flags from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
+import { checkOutputFlag } from "../output/files.ts"
 import { printShakeOutcome } from "../output/shake-result.ts"
 import { shakeInPool } from "../pool/pool.ts"
 import { chunkOf, readShard, runRangeOf, type Shard } from "../pool/shard.ts"
@@ -35,6 +36,7 @@ export const merge = Command.make(
     const startedAt = performance.now()
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
+    yield* checkOutputFlag(typed.save, typed.files)
     const shards = yield* Effect.forEach(typed.files, (file) => accept(readShard(file)))
     const [first] = shards as [Shard, ...Shard[]]
     const { batch, runs, of } = first

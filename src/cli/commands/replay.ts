@@ -10,6 +10,7 @@ import * as Option from "effect/Option"
 import { findDivergence, formatRun } from "#report"
 import {
   describeVersionChange,
+  formatFault,
   formatTime,
   ifTimeAllows,
   inPart,
@@ -19,11 +20,13 @@ import {
   tokenOfRun,
   withoutVerdict,
 } from "#run"
+import { isCutShort } from "#world"
 import * as flags from "../flags.ts"
 import { loadRecorded, withDesign } from "../input.ts"
 import { replayCpuLimit, runWithLimits } from "../limits.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
+import { checkOutputFlag } from "../output/files.ts"
 import { runJson } from "../output/json.ts"
 import { buildPassCard, buildReport, save, styledRun, withTimeLimit } from "../output/report.ts"
 import { exitWithRunError, exitWithVerdict } from "../process/invocation.ts"
@@ -48,12 +51,19 @@ export const replay = Command.make(
   Effect.fnUntraced(function* ({ what, at, design, trace, save: file, tui, json, ...limits }) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
+    yield* checkOutputFlag(file, [what])
     const { scenario, ...recorded } = yield* loadRecorded(what, scenarios)
     const input = yield* withDesign(scenario, recorded.input, design)
     const instant = Option.isNone(at) ? undefined : yield* accept(parseDuration("at", at.value, 0))
     if (tui) {
       const seen = instant === undefined ? {} : { at: instant }
-      return yield* requireTui(scenario, { scenarios, session: { input }, ascii, json, save: file, load, ...seen })
+      if (instant !== undefined && instant > input.until)
+        return yield* refuse(`--at ${formatTime(instant)} is after the end of the run at ${formatTime(input.until)}`)
+      return yield* requireTui(
+        scenario,
+        { json, trace, ...limits },
+        { scenarios, session: { input }, ascii, save: file, load, ...seen },
+      )
     }
     const result = yield* runWithLimits(scenario, input, limits, replayCpuLimit)
     if (instant !== undefined && instant > result.virtualMicros) {
@@ -80,6 +90,9 @@ export const replay = Command.make(
           : `this was recorded on Node ${node}, and Node ${nodeRelease} may resume promises in a different order`)
       yield* note(`${why} (digest ${recorded.digest} then, ${digest} now); the invariants were checked again`)
     } else if (otherVersions !== undefined) yield* note(otherVersions)
+    // A search draws such faults on purpose, but in an input that has changed, the user may have written the duration.
+    for (const fault of changed ? input.faults.filter((each) => isCutShort(each, input.calmAt)) : [])
+      yield* note(`${formatFault(fault)} outlasts calmAt at ${formatTime(input.calmAt)}, when all faults stop`)
     // A run that ended in an error, or under another design, says nothing about the recorded violation.
     const isComparable = sameDesign && !["stopped", "escape", "defect"].includes(result.outcome)
     const isStillViolated = result.invariants.some(

@@ -6,12 +6,14 @@ import * as Console from "effect/Console"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
 import { formatTimeline } from "#report"
 import { asciiOnly, type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { save } from "../flags.ts"
 import { knownScenarios } from "../load/catalogue.ts"
+import { checkOutputFlag } from "../output/files.ts"
 import { openTui, supportsTui } from "../terminal-ui.ts"
-import { accept, find } from "../usage.ts"
+import { accept, find, refuse } from "../usage.ts"
 
 const seed = 1
 const crash = "crash:n1@3s"
@@ -84,8 +86,11 @@ export const root = Command.make("snowglobe", { save }).pipe(
   Command.withHandler(({ ascii, load, save: file }) =>
     Effect.gen(function* () {
       const scenarios = yield* knownScenarios(load)
+      yield* checkOutputFlag(file)
       const scenario = yield* accept(find("scenario", "replication/lost-write", scenarios))
       if (supportsTui()) return yield* openTui(scenario, { scenarios, session: { seed }, ascii, save: file, load })
+      if (Option.isSome(file))
+        return yield* refuse("--save without a command needs an interactive terminal; use run SCENARIO --save FILE")
       const script = scenario.script(seed)
       const faults = yield* accept(parseFaults(crash))
       const crashed: Input = { ...script, faults: [...script.faults, ...faults] }

@@ -11,6 +11,7 @@ import { refuseUntuned, seedOf, withDesign, withFaults, withUntil } from "../inp
 import { runWithLimits } from "../limits.ts"
 import { knownScenarios } from "../load/catalogue.ts"
 import { printLines } from "../output/console.ts"
+import { checkOutputFlag } from "../output/files.ts"
 import { runJson } from "../output/json.ts"
 import { buildPassCard, buildReport, save, styledRun } from "../output/report.ts"
 import { exitWithVerdict } from "../process/invocation.ts"
@@ -42,6 +43,7 @@ export const run = Command.make(
   Effect.fnUntraced(function* (typed) {
     const { ascii, load } = yield* root
     const scenarios = yield* knownScenarios(load)
+    yield* checkOutputFlag(typed.save)
     const original = yield* accept(find("scenario", typed.scenario, scenarios))
     const scenario = yield* accept(parseParameters(original, typed.param))
     const seed = yield* seedOf(typed.seed)
@@ -53,7 +55,7 @@ export const run = Command.make(
       // Without `--until`, the session has no fixed end.
       const { design, faults } = input
       const session = Option.isSome(typed.until) ? { input } : { seed, design, faults }
-      return yield* requireTui(scenario, { scenarios, session, ascii, json: typed.json, save: typed.save, load })
+      return yield* requireTui(scenario, typed, { scenarios, session, ascii, save: typed.save, load })
     }
 
     const result = yield* runWithLimits(scenario, input, typed)

@@ -1,6 +1,6 @@
 /** A learner's answers: grading those that are given as flags, and saving progress to a file. */
 
-import { existsSync, mkdirSync, writeFileSync } from "node:fs"
+import { existsSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -24,6 +24,7 @@ import {
   steps,
 } from "#lessons"
 import { quote } from "#run"
+import { writeState } from "../output/files.ts"
 import { readText, refuse, type UsageError } from "../usage.ts"
 
 /** Finds a lesson by the name or the number that the user typed. */
@@ -85,8 +86,7 @@ const Entry = Schema.Struct({
 const File = Schema.fromJsonString(Schema.Record(Schema.String, Entry))
 
 /** Progress is saved below the working directory. */
-const folder = ".snowglobe"
-const file = `${folder}/lessons.json`
+const file = ".snowglobe/lessons.json"
 
 export interface ProgressStore {
   readonly notesOf: (lesson: Lesson) => LessonProgress
@@ -101,8 +101,7 @@ export const openProgressStore: Effect.Effect<ProgressStore, UsageError> = Effec
     keep: ({ name }, notes) => {
       all = { ...all, [name]: notes }
       try {
-        mkdirSync(folder, { recursive: true })
-        writeFileSync(file, `${JSON.stringify(all, undefined, 2)}\n`)
+        writeState(file, `${JSON.stringify(all, undefined, 2)}\n`)
       } catch {
         // The directory may be read-only. The lesson still works without saving.
       }

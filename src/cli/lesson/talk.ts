@@ -1,6 +1,6 @@
 /**
  * The parser of talk files. Each line is one slide, called a beat: a title, a section, a lesson step or a run. The text
- * after `#` is a speaker note.
+ * after a space and `#` is a speaker note.
  */
 import * as Result from "effect/Result"
 import { type Lesson, type Step, steps } from "#lessons"
@@ -69,18 +69,21 @@ const parseHeading = (_tag: "title" | "section", text: string) => {
     : Result.succeed({ _tag, title: title.trim(), subtitle: rest.join("|").trim() })
 }
 
+/** A `#` inside a word is not a note: it occurs in the target of a fault, such as `n1->n2#w1`, and in titles. */
+const noteMark = /\s#/
+
 const parseBeat = (lessons: readonly Lesson[], scenarios: readonly Scenario[], written: string) =>
   Result.gen(function* () {
-    const [line = "", ...notes] = written.split("#").map((part) => part.trim())
+    const [line = "", ...notes] = written.split(noteMark).map((part) => part.trim())
     const [first = "", ...words] = line.split(/\s+/)
-    if (first === "run") return { line, note: notes.join("#"), ...(yield* parseRun(scenarios, words)) }
+    if (first === "run") return { line, note: notes.join(" #"), ...(yield* parseRun(scenarios, words)) }
     if (first === "title" || first === "section")
-      return { line, note: notes.join("#"), ...(yield* parseHeading(first, words.join(" "))) }
+      return { line, note: notes.join(" #"), ...(yield* parseHeading(first, words.join(" "))) }
     const lesson = yield* findLesson(lessons, first)
     const step = stepOf(words.join(" "))
     if (step === undefined)
       return yield* Result.fail(`${quote(words.join(" "))} is not a lesson step; choose from ${steps.join(", ")}`)
-    const note = notes.join("#") || (lesson.notes?.[steps.indexOf(step)] ?? "")
+    const note = notes.join(" #") || (lesson.notes?.[steps.indexOf(step)] ?? "")
     return { _tag: "step", line, note, lesson, number: lessons.indexOf(lesson) + 1, step } as const
   })
 

@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { Aggregate, type Chunk, SweepResult } from "#explore"
-import { canonicalJson, formatFileError, quote, type Scenario, writeText } from "#run"
+import { canonicalJson, formatFileError, quote, type Scenario, writeOutput } from "#run"
 import { plural } from "#text"
 import { codeHash } from "../code-hash.ts"
 import { exitCodes } from "../output/json.ts"
@@ -57,7 +57,7 @@ export const chunkOf = (shard: Shard): Chunk => ({ ...runRangeOf(shard), swept: 
 
 const writeShard = (path: string, shard: Omit<Shard, "format">): Result.Result<void, string> => {
   const json = canonicalJson(Schema.encodeSync(ShardJson)({ format: shardFormat, ...shard }))
-  return writeText(path, `${json}\n`)
+  return writeOutput(path, `${json}\n`)
 }
 
 /** Runs a shard and writes its result to `path`, without a verdict. After a signal it writes nothing and sets exit code 2. */

@@ -29,7 +29,7 @@ export type Operation = typeof Operation.Type
 
 /**
  * Everything that determines a run, as plain data: the `scenario`, `seed`, `design`, parameters (`size`), `operations`
- * and `faults`. Faults stop at `calmAt`, and the run ends by `until`. All times are in microseconds. The value `Input`
+ * and `faults`. All faults stop at `calmAt`, even those with a longer duration, and the run ends by `until`. All times are in microseconds. The value `Input`
  * is its Schema.
  */
 export const Input = Schema.Struct({
@@ -50,6 +50,8 @@ export const Input = Schema.Struct({
   core: Schema.Array(Schema.String),
   /** The latest end of the run, in microseconds. */
   until: Micros,
+  /** The earliest end of the run, in microseconds. Without it, the run ends as soon as the system has settled. */
+  minEnd: Schema.optionalKey(Micros),
   /**
    * The major version of Node, recorded only if programs awaited promises, whose order may depend on it. It does not
    * affect the run.

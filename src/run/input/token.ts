@@ -10,7 +10,7 @@
  * Tokens are untrusted: decoding has size limits, validates with Schema, and fails with a one-line error.
  */
 
-import { closeSync, constants, fstatSync, openSync, readFileSync, writeFileSync } from "node:fs"
+import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs"
 import { isDeepStrictEqual } from "node:util"
 import { deflateRawSync, inflateRawSync } from "node:zlib"
 import * as Result from "effect/Result"
@@ -21,7 +21,9 @@ import { inPart } from "../resolve.ts"
 import { firstViolated, type RunResult } from "../result.ts"
 import { findByName, type Scenario } from "../scenario/scenario.ts"
 import { formatFault, formatFaults, formatTime, parseFaults, parseTime, quote } from "./fault-syntax.ts"
+import { formatFileError, writeOutput } from "./files.ts"
 import { Input, inputFormat, type Versions, versions } from "./input.ts"
+import { withFaults } from "./validate.ts"
 
 /** An input, with the first 8 hex digits of its run's digest. */
 export interface Recorded {
@@ -190,6 +192,7 @@ const columns = (input: Input, digest: string, scenario?: Scenario, invariant?: 
     input.strategy === "fifo" ? 0 : input.strategy,
     faultIds,
     input.node ?? 0,
+    input.minEnd ?? 0,
   ]
   while (row.at(-1) === 0 || row.at(-1) === "") row.pop()
   return row
@@ -210,6 +213,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     strategy,
     ids,
     node,
+    minEnd,
   ] = row
   const [until, calmAt, ...times] = typeof formatted === "string" ? formatted.split(" ").map(fromShortTime) : []
   const [seedAndDigest = "", snowglobe, effect, ...words] = typeof stamped === "string" ? stamped.split(" ") : []
@@ -239,6 +243,7 @@ const fromColumns = (row: readonly unknown[], scenarios: readonly Scenario[]): R
     calmAt,
     core: fromColumn(core),
     until,
+    ...(minEnd ? { minEnd } : {}),
     ...(node ? { node } : {}),
   })
   return Result.flatMap(input, (whole) => {
@@ -319,30 +324,6 @@ export const decodeToken = (text: string, scenarios: readonly Scenario[] = []): 
 
 const shorten = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text)
 
-const fileErrors: Readonly<Record<string, string>> = {
-  EACCES: "permission denied",
-  EISDIR: "it is a directory",
-  ENOENT: "there is no such file",
-  ENOSPC: "the disk is full",
-  ENOTDIR: "part of its path is not a directory",
-  EROFS: "the file system is read-only",
-}
-/** A short description of a file system error. */
-export const formatFileError = (error: unknown): string => {
-  const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "unknown error"
-  return fileErrors[code] ?? code
-}
-
-/** Writes a text file. Fails with a one-line error. */
-export const writeText = (path: string, text: string): Result.Result<void, string> => {
-  try {
-    writeFileSync(path, text)
-    return Result.succeed(undefined)
-  } catch (error) {
-    return Result.fail(`cannot write ${quote(path)}: ${formatFileError(error)}`)
-  }
-}
-
 /** Saves an input as indented JSON for `readSaved`. Fails with a one-line error. */
 export const saveInput = (
   path: string,
@@ -351,7 +332,10 @@ export const saveInput = (
   invariant?: string,
 ): Result.Result<void, string> => {
   const { format, ...rest } = input
-  return writeText(path, `${canonicalJson({ format, digest: digest.slice(0, 8), versions, invariant, ...rest }, 2)}\n`)
+  return writeOutput(
+    path,
+    `${canonicalJson({ format, digest: digest.slice(0, 8), versions, invariant, ...rest }, 2)}\n`,
+  )
 }
 
 /** Reads an input that `saveInput` wrote. Fails with a one-line error. */
@@ -412,18 +396,14 @@ export const replayCommand = (result: RunResult, invariant?: string): string | u
   const { scenario, input } = result
   const script = scenario.script(input.seed)
   const { node: _, ...given } = input
-  if (isDeepStrictEqual({ ...script, design: input.design, faults: input.faults }, given)) {
+  const added = input.faults.slice(script.faults.length)
+  const spelled = added.length > 0 || input.faults.length < script.faults.length ? formatFaults(added) : undefined
+  // Random draws depend on fault ids, and a long fault postpones the recovery phase, so the flags must give the very same input.
+  const again = spelled === undefined ? script : Result.getOrUndefined(withFaults(scenario, script, spelled))
+  if (isDeepStrictEqual({ ...again, design: input.design }, given)) {
     const design = Object.entries(input.design).map(([choice, value]) => ` --design ${choice}=${value}`)
-    const run = `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}`
-    if (input.faults.length === 0 && script.faults.length > 0) return `${run} --faults none`
-    const added = input.faults.slice(script.faults.length)
-    // Random draws depend on fault ids, so `--faults` reproduces the run only if parsing it gives the same ids.
-    const again =
-      added.length > 0 ? Result.getOrElse(parseFaults(formatFaults(added), script.faults.length + 1), () => []) : []
-    if (isDeepStrictEqual(input.faults, [...script.faults, ...again])) {
-      const faults = added.length > 0 ? ` --faults ${shellQuote(formatFaults(added))}` : ""
-      return `${run}${faults}`
-    }
+    const faults = spelled === undefined ? "" : ` --faults ${shellQuote(spelled)}`
+    return `npx snowglobe run ${scenario.name} --seed ${input.seed}${design.join("")}${parameterFlags(scenario)}${faults}`
   }
   const token = tokenOfRun(result, invariant)
   return token === undefined ? undefined : `npx snowglobe replay ${token}`

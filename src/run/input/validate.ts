@@ -2,9 +2,18 @@
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import { explicitEndOf, type Fault } from "#world"
 import { resolve, targetsOf, validateDesignAndSize } from "../resolve.ts"
 import type { Scenario } from "../scenario/scenario.ts"
-import { checkFault, formatTime, formatUnknownName, nextOrdinal, parseFaults, quote } from "./fault-syntax.ts"
+import {
+  checkFault,
+  formatFault,
+  formatTime,
+  formatUnknownName,
+  nextOrdinal,
+  parseFaults,
+  quote,
+} from "./fault-syntax.ts"
 import { type Input, maxRunMicros } from "./input.ts"
 
 /** The limit on faults. With more, attributing events to faults takes longer than the run. */
@@ -42,9 +51,27 @@ export const validateInput = (scenario: Scenario, input: Input): string | undefi
 /** How long the recovery phase is postponed for a late fault without a duration, in microseconds. */
 const defaultLateFaultDuration = 1_000_000
 
+/** The earliest start of the recovery phase, from `calmAt` on, that cuts none of these faults short. Times are in microseconds. */
+export const calmAfter = (faults: readonly Fault[], calmAt: number): number =>
+  Math.max(
+    calmAt,
+    ...faults.map((fault) =>
+      Math.max(
+        explicitEndOf(fault),
+        fault.at >= calmAt && fault.for === undefined ? fault.at + defaultLateFaultDuration : 0,
+      ),
+    ),
+  )
+
+/** Adds faults to an input. The recovery phase keeps its length, and is postponed until they have ended. */
+export const addFaults = (input: Input, faults: readonly Fault[]): Input => {
+  const calmAt = calmAfter(faults, input.calmAt)
+  return { ...input, faults: [...input.faults, ...faults], calmAt, until: input.until + calmAt - input.calmAt }
+}
+
 /**
- * Adds the faults in a `--faults` value to an input; `none` removes all faults. A fault after `calmAt` postpones the
- * recovery phase, and also the end of the run unless `endIsGiven`. Fails with a one-line error.
+ * Adds the faults in a `--faults` value to an input, as `addFaults` does; `none` removes all faults. If `endIsGiven`, the end of the run
+ * stays, and the faults must end by then. Fails with a one-line error.
  */
 export const withFaults = (
   scenario: Scenario,
@@ -57,22 +84,23 @@ export const withFaults = (
   if (Result.isFailure(parsed)) return Result.fail(parsed.failure)
   const faults = parsed.success
   const targets = targetsOf(scenario, input)
+  const end = formatTime(input.until)
   for (const fault of faults) {
     const error = checkFault(fault, targets)
     if (error !== undefined) return Result.fail(error)
     const { kind, at } = fault
+    const lasts = `${quote(formatFault(fault))} lasts until ${formatTime(explicitEndOf(fault))}`
     if (at > maxRunMicros) return Result.fail(`${kind} at ${formatTime(at)} is too late; a run lasts at most 24 hours`)
-    if (endIsGiven && at >= input.until) {
-      return Result.fail(
-        `${kind} at ${formatTime(at)} would come after the end of the run at ${formatTime(input.until)}`,
-      )
+    if (!endIsGiven) {
+      if (addFaults(input, [fault]).until > maxRunMicros)
+        return Result.fail(`${lasts}, but a run lasts at most 24 hours, including its recovery phase`)
+    } else if (at >= input.until) {
+      return Result.fail(`${kind} at ${formatTime(at)} would come after the end of the run at ${end}`)
+    } else if (explicitEndOf(fault) > input.until) {
+      return Result.fail(`${lasts}, but the run ends at ${end}; shorten the fault, or raise --until`)
     }
   }
-  const late = faults.filter(({ at }) => at >= input.calmAt)
-  const calmAt = Math.max(
-    input.calmAt,
-    ...late.map((fault) => Math.min(fault.at + (fault.for ?? defaultLateFaultDuration), maxRunMicros)),
-  )
-  const until = endIsGiven ? input.until : input.until + calmAt - input.calmAt
-  return Result.succeed({ ...input, faults: [...input.faults, ...faults], calmAt: Math.min(calmAt, until), until })
+  const added = addFaults(input, faults)
+  const until = endIsGiven ? input.until : added.until
+  return Result.succeed({ ...added, calmAt: Math.min(added.calmAt, until), until })
 }

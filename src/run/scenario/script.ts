@@ -1,9 +1,10 @@
 /** Scripts: a compact notation for a workload and its faults, and its conversion to the input of a run. */
 import * as Result from "effect/Result"
-import { toId } from "#world"
-import { parseFaults } from "../input/fault-syntax.ts"
+import { DefinitionError } from "#kit"
+import { isCutShort, toId } from "#world"
+import { checkFault, formatFault, parseFaults } from "../input/fault-syntax.ts"
 import { type Input, inputFormat, type Operation } from "../input/input.ts"
-import { inPart, resolve } from "../resolve.ts"
+import { inPart, resolve, targetsOf } from "../resolve.ts"
 import type { Scenario } from "./scenario.ts"
 
 const microsPerMilli = 1000
@@ -39,7 +40,7 @@ export interface Script<Call = AnyCall> {
    * call }`.
    */
   readonly calls: readonly (ScriptCall<Call> | PeriodicCall<Call>)[]
-  /** The faults, in the syntax of `--faults`. */
+  /** The faults, in the syntax of `--faults`. They must end by `calmAt`. */
   readonly faults?: string
   /** When the faults stop and the recovery phase begins. */
   readonly calmAt: number
@@ -90,11 +91,23 @@ const callsOf = <Call>(script: Script<Call>, heldUntil: number | undefined): rea
   return [...scripted, ...extend(script, heldUntil / microsPerMilli).toSorted(sorted ? byTimeAndClient : byTime)]
 }
 
-const faultsOf = (text: string | undefined): Input["faults"] => {
-  if (text === undefined) return []
-  const parsed = parseFaults(text)
-  if (Result.isFailure(parsed)) throw new Error(`A script's faults are invalid: ${parsed.failure}`)
-  return parsed.success
+/** The faults of a script. Throws a `DefinitionError` if a run would ignore or change a part of the script. */
+const checkedFaults = <Call>(scenario: Pick<Scenario, "name" | "parts">, script: Script<Call>): Input["faults"] => {
+  const invalid = (problem: string) => new DefinitionError(`${scenario.name}: the script is invalid: ${problem}`)
+  const { calmAt, until } = script
+  if (until < calmAt) throw invalid(`until is ${until} ms, which is before calmAt at ${calmAt} ms; raise until`)
+  const late = expand(script).find(({ at }) => at > until)
+  if (late !== undefined) throw invalid(`the call at ${late.at} ms comes after until at ${until} ms; raise until`)
+  if (script.faults === undefined) return []
+  const faults = Result.getOrThrowWith(parseFaults(script.faults), invalid)
+  const targets = targetsOf(scenario, { design: {}, size: {} })
+  for (const fault of faults) {
+    const error = checkFault(fault, targets)
+    if (error !== undefined) throw invalid(error)
+    if (isCutShort(fault, calmAt * microsPerMilli))
+      throw invalid(`${formatFault(fault)} outlasts calmAt at ${calmAt} ms, when all faults stop; raise calmAt`)
+  }
+  return faults
 }
 
 /** The input of a scripted run. With several parts, the calls go to every part that has the same system as the first. */
@@ -125,7 +138,7 @@ export const inputOfScript = <Call extends { readonly _tag: string }>(
         }),
       ),
     ),
-    faults: faultsOf(script.faults).filter(({ at }) => at < calmAt),
+    faults: checkedFaults({ name, parts }, script).filter(({ at }) => at < calmAt),
     calmAt,
     core: resolve({ parts }, { design: {}, size: {} }).flatMap(({ nodes }) => nodes.map(({ id }) => id)),
     until: calmAt + (script.until - script.calmAt) * microsPerMilli,

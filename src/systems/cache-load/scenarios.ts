@@ -62,6 +62,8 @@ const cacheLoadStorm = defineScenario({
   system: cacheLoad,
   name: "cache-load/storm",
   summary: "Caches protect a database from heavy load under random faults.",
+  // Keys can move only if there is a second cache.
+  parameters: { caches: 2 },
   expects: "holds",
   script: {
     calls: [
@@ -70,7 +72,7 @@ const cacheLoadStorm = defineScenario({
       { at: 500, client: 1, call: { _tag: "rush" } },
       every(700, 6, (at, nth) => ({ at, client: 1, call: { _tag: "read", key: nth % 2 } }), 800),
     ],
-    faults: "bounce:cache1@1s,slow-cpu:db=5x@3s+1s",
+    faults: "crash:cache1@1s+500,slow-cpu:db=5x@3s+1s",
     calmAt: 5000,
     until: 30_000,
   },

@@ -210,16 +210,18 @@ const cdnStorm = defineScenario({
   parameters: { crowds: 2, ttl: 1500 },
   script: {
     calls: [
-      every(900, 4, (at) => request(at, "newYork", "publish")),
-      every(900, 4, (at) => request(at, "losAngeles", "purge"), 400),
-      every(300, 12, (at) => request(at, "tokyo", "page"), 100),
-      every(300, 12, (at) => request(at, "tokyo2", "page"), 200),
-      every(700, 5, (at, nth) => request(at, nth % 2 === 0 ? "tokyo" : "london", "account")),
-      every(1, 2, (at) => request(at, "losAngeles", "images", { count: 2, connections: 2, from: "edge" })),
+      every(900, 4, (at) => request(at, "newYork", "publish"), 2000),
+      every(900, 4, (at) => request(at, "losAngeles", "purge"), 2400),
+      every(300, 12, (at) => request(at, "tokyo", "page"), 2100),
+      every(300, 12, (at) => request(at, "tokyo2", "page"), 2200),
+      every(700, 5, (at, nth) => request(at, nth % 2 === 0 ? "tokyo" : "london", "account"), 2000),
+      every(1, 2, (at) => request(at, "losAngeles", "images", { count: 2, connections: 2, from: "edge" }), 2000),
     ],
-    faults: "latency:origin2->edge4=300ms@300+900,crash:edge3@1s+600,slow-cpu:origin1=5x@1500+800,cut:c8->edge4@2s+900",
-    calmAt: 4000,
-    until: 9000,
+    // The background traffic is checked only between its startup, which takes 2 s, and the first fault.
+    faults:
+      "latency:origin2->edge4=300ms@2300+900,crash:edge3@3s+600,slow-cpu:origin1=5x@3500+800,cut:c8->edge4@4s+900",
+    calmAt: 6000,
+    until: 11_000,
   },
   // No invariant needs a long recovery phase.
   storm: { operations: 200, settleMillis: 5000, parameters: ["load"] },

@@ -171,9 +171,12 @@ const fleetStorm = defineScenario({
   topology: slowDisks,
   script: {
     calls: [
+      // The autoscaler acts on its own only while no release is under way.
+      { at: 1000, client: 1, call: { _tag: "demand", percent: 25 } },
       { at: 10_000, client: 1, call: { _tag: "release", failsPercent: 0 } },
       { at: 20_000, client: 2, call: { _tag: "upload", images: 200 } },
       { at: 2 * minute, client: 1, call: { _tag: "demand", percent: 80 } },
+      { at: 170_000, client: 1, call: { _tag: "release", failsPercent: 50 } },
     ],
     faults: "crash:machine1@30s+20s,slow-cpu:database=30x@1m+1m",
     calmAt: 3 * minute,

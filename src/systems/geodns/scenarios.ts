@@ -355,10 +355,11 @@ const geodnsStorm = defineScenario({
       every(60, 16, (at) => buy(at, 4), 60),
       every(900, 4, (at) => visit(at, 2), 300),
     ],
-    // First us-east accepts orders while partitioned. Then us-west is partitioned while us-east, whose clock is fast,
+    // The first calls complete before any fault, which `available` needs.
+    // Then us-east accepts orders while partitioned. Later us-west is partitioned while us-east, whose clock is fast,
     // fails.
     faults:
-      "skew:us-east=+500ms@50+4200,partition:us-east|us-west+eu-west@100+1300,partition:us-west|us-east+eu-west@2000+1000," +
+      "skew:us-east=+500ms@100+4150,partition:us-east|us-west+eu-west@100+1300,partition:us-west|us-east+eu-west@2000+1000," +
       "power:us-east@2200+700,loss:*->*=30%@3400+500,cut:prober1->*@4000+600",
     calmAt: 4800,
     until: 13_600,

@@ -79,6 +79,8 @@ export class FaultActions {
     if (healed !== undefined) {
       this.#controller.session.heal([healed])
       this.#controller.showToast(`${describeFault(request)} ends`)
+    } else if (this.#controller.session.at >= this.#controller.session.run.input.calmAt) {
+      this.#controller.showToast("the recovery phase has no faults; go back in time to inject one", "warn")
     } else {
       this.#controller.session.inject(request)
       const { description, instant } = faultShape(request.kind)

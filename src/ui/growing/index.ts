@@ -1,5 +1,6 @@
 /** The growing-site game, "From one server to many regions". It has its own UI, in which the player scales a site. */
 
+import { addFaults } from "#run"
 import { openScreen, type ShowOptions, type ShowResult } from "../app.tsx"
 import { minSize } from "../layout.ts"
 import { paintTooSmall } from "../screen.ts"
@@ -20,7 +21,7 @@ export const showGrowing = async (
   const { stdin, stdout, process, ascii, scenario, scenarios, session } = options
   const script = scenario.script(session.seed ?? 1)
   const design = { ...script.design, ...session.design }
-  const game = new Game(scenario, { ...script, design, faults: session.faults ?? script.faults })
+  const game = new Game(scenario, addFaults({ ...script, design, faults: [] }, session.faults ?? script.faults))
   const isPlain = ascii || colourLevel(process.env, true, () => stdout.getColorDepth()) === "none"
   for (;;) {
     const player = new Player(game, scenarios)

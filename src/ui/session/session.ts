@@ -9,6 +9,7 @@
 import { type Design, declarationOf } from "#kit"
 import type { Finding } from "#report"
 import {
+  calmAfter,
   endedInError,
   type FormattableRun,
   type Input,
@@ -135,7 +136,8 @@ export class Session {
     this.#hasOtherFaults = this.open && !deepEqual(options.faults ?? plain.faults, plain.faults)
     this.#changed =
       !this.open || this.#hasOtherFaults || !deepEqual({ ...plain.design, ...options.design }, plain.design)
-    const heldUntil = isViolatedOnlyAtEnd(scenario) ? Math.min(lasts, plain.calmAt) : lasts
+    const length = isViolatedOnlyAtEnd(scenario) ? Math.min(lasts, plain.calmAt) : lasts
+    const heldUntil = calmAfter(this.#hasOtherFaults ? (options.faults ?? []) : [], length)
     const script = options.input ?? scenario.script(seed, heldUntil)
     const faults = options.faults ?? script.faults
     this.#origin = {

@@ -1,0 +1,30 @@
+/** Protects the user's files from the options that write one. */
+import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs"
+import { dirname } from "node:path"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { checkOutput, quote } from "#run"
+import { importedFiles } from "../load/imports.ts"
+import { accept, refuse } from "../usage.ts"
+
+/**
+ * Refuses the file of `--save` or `--out` before the command does its work, if writing it would fail or destroy a file. `inputs` are
+ * the files that the command reads. The `--load` files and their imports are added, so call it after they were loaded.
+ */
+export const checkOutputFlag = Effect.fnUntraced(function* (
+  file: Option.Option<string>,
+  inputs: readonly string[] = [],
+) {
+  if (Option.isNone(file)) return
+  const path = file.value
+  yield* accept(checkOutput(path, [...inputs, ...importedFiles()]))
+  if (!existsSync(dirname(path))) return yield* refuse(`cannot write ${quote(path)}: its directory does not exist`)
+})
+
+/** Writes one of Snowglobe's own state files. Renaming replaces a link instead of its target, and readers never see half a file. */
+export const writeState = (path: string, text: string): void => {
+  mkdirSync(dirname(path), { recursive: true })
+  const temporary = `${path}.${crypto.randomUUID()}`
+  writeFileSync(temporary, text)
+  renameSync(temporary, path)
+}
