@@ -307,16 +307,7 @@ describe("a screen ends", () => {
     ["on SIGINT", { by: "signal", signal: "SIGINT" }, ({ process }) => process.emit("SIGINT")],
     ["on SIGTERM", { by: "signal", signal: "SIGTERM" }, ({ process }) => process.emit("SIGTERM")],
     ["on SIGHUP", { by: "signal", signal: "SIGHUP" }, ({ process }) => process.emit("SIGHUP")],
-    [
-      "on an uncaught exception",
-      { by: "error", error: lost },
-      ({ process }) => process.emit("uncaughtException", lost),
-    ],
-    [
-      "on an unhandled rejection",
-      { by: "error", error: lost },
-      ({ process }) => process.emit("unhandledRejection", lost),
-    ],
+    ["on an uncaught error", { by: "error", error: lost }, ({ process }) => process.emit("error", lost)],
     ["for the first of two reasons", { by: "quit" }, ({ screen, process }) => [screen.quit(), process.emit("SIGTERM")]],
   ])("%s", async (_, end, act) => {
     const fake = await openFake()

@@ -8,7 +8,7 @@ process.env.TZ = "UTC"
 // Cached code loads in two thirds of the time. Worker processes inherit the cache through the environment.
 const { directory } = enableCompileCache()
 if (directory !== undefined) process.env.NODE_COMPILE_CACHE ??= directory
-const { installErrorHandlers } = await import("./process/events.ts")
-installErrorHandlers()
+const { exitAfterOutput, ownProcess } = await withCachedResolution(() => import("./process/ownership.ts"))
+ownProcess({ isWorker: false })
 const { main } = await withCachedResolution(() => import("./main.ts"))
-await main(process.argv.slice(2))
+await exitAfterOutput(await main(process.argv.slice(2)))

@@ -1,8 +1,7 @@
-/** Helpers for Node's event loop and process events: signals, macrotasks and uncaught errors. */
+/** Helpers for Node's event loop and process events: signals and macrotasks. */
 import * as Effect from "effect/Effect"
-import { escapeControls } from "#text"
 
-const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
+export const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
 /** Completes on SIGINT, SIGTERM or SIGHUP. While it waits, these signals do not end the process. */
 export const awaitSignal = Effect.callback<void>((resume) => {
@@ -24,17 +23,3 @@ export const awaitSignal = Effect.callback<void>((resume) => {
 export const nextMacrotask: Effect.Effect<void> = Effect.callback((resume) => {
   setImmediate(() => resume(Effect.void))
 })
-
-/** Makes the process exit quietly when its output pipe closes, and with code 4 after an uncaught exception. */
-export const installErrorHandlers = (): void => {
-  process.on("uncaughtException", (error) => {
-    console.error("snowglobe: internal error:", escapeControls(String(error?.stack ?? error)))
-    process.exit(4)
-  })
-  for (const stream of [process.stdout, process.stderr]) {
-    stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "EPIPE") process.exit()
-      throw error
-    })
-  }
-}

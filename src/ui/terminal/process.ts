@@ -79,19 +79,22 @@ export interface ProcessIo {
   readonly process: NodeJS.Process
 }
 
-/** Calls `end` on a signal, an uncaught error, or a closed terminal or input. Returns a function that stops watching. */
+/**
+ * Calls `end` on a signal, on a closed terminal or input, and on an `error` event of the process, which the command emits for an uncaught
+ * error of its own. Returns a function that stops watching.
+ */
 export const watchExits = ({ stdin, stdout, process }: ProcessIo, end: (how: ExitReason) => void): (() => void) => {
   const quit = () => end({ by: "quit" })
   const failed = (error: unknown) => end({ by: "error", error })
   const signalled = signals.map((signal) => [signal, () => end({ by: "signal", signal })] as const)
   for (const [signal, act] of signalled) process.on(signal, act)
-  for (const event of ["uncaughtException", "unhandledRejection"] as const) process.on(event, failed)
+  process.on("error", failed)
   for (const event of ["end", "error"] as const) stdin.on(event, quit)
   // This listener is never removed, because restoring a closed terminal raises another error.
   stdout.on("error", quit)
   return () => {
     for (const [signal, act] of signalled) process.off(signal, act)
-    for (const event of ["uncaughtException", "unhandledRejection"] as const) process.off(event, failed)
+    process.off("error", failed)
     for (const event of ["end", "error"] as const) stdin.off(event, quit)
   }
 }
