@@ -134,17 +134,25 @@ describe("two runs that differ", () => {
     expect(difference.same).toBe(false)
     expect(difference.a.violation).toBeDefined()
     expect(difference.b.violation).toBeUndefined()
-    expect(difference.inputs).toEqual([`design ${design.replace("=", ": ")} → default`])
+    expect(difference.inputs).toEqual([expect.stringMatching(`^design ${design.replace("=", ": ")} → (?!default)`)])
   })
 })
 
 describe("inputs", () => {
+  const differencesOf = (a: Input, b: Input) =>
+    inputDifferences({ scenario: failover, input: a }, { scenario: failover, input: b })
+
+  it("are compared by the values that their runs use, whether or not they name them", () => {
+    expect(differencesOf(script, { ...script, design: { ack: "quorum" } })).toEqual([])
+    expect(differencesOf(script, { ...script, design: { ack: "local" } })).toEqual(["design ack: quorum → local"])
+  })
+
   it("that are equal have no differences", () => {
-    expect(inputDifferences(script, failover.script(1))).toEqual([])
+    expect(differencesOf(script, failover.script(1))).toEqual([])
   })
 
   it.each(planted)("that differ have each difference named: %s", (_, more) => {
-    const differences = inputDifferences(script, { ...script, ...more })
+    const differences = differencesOf(script, { ...script, ...more })
     expect(differences.length).toBeGreaterThan(0)
     expect(differences.length).toBeLessThanOrEqual(2)
     expect(differences[0]).toMatch(

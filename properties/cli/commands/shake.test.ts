@@ -240,10 +240,10 @@ describe("the progress line", () => {
     const goal = { about: ["a", "b"], runs: 1000, millis: undefined }
     const progress = { tally, findings: 0, shrinks: 0 }
     expect(formatProgress(goal, progress, 60_000)).toBe(
-      "120 of 1000 runs · 2/s · 7:20 left · 118 hold, 2 unknown · least checked: b (3 runs)",
+      "120 of 1000 runs · 2/s · 7:20 left · no violation so far · least checked: b (3 runs)",
     )
     expect(formatProgress({ ...goal, about: ["a", "c"], millis: 90_000 }, progress, 60_000)).toBe(
-      "120 of 1000 runs · 2/s · 0:30 left · 118 hold, 2 unknown · not checked yet: c",
+      "120 of 1000 runs · 2/s · 0:30 left · no violation so far · not checked yet: c",
     )
     expect(formatProgress(goal, { tally, findings: 1, shrinks: 7 }, 1000)).toContain(
       "shrinking, at least 7 inputs tried",

@@ -57,13 +57,13 @@ const failure = async (...edits: readonly Edit[]): Promise<string> => {
 export const fix: Edit = [", { sync: false }", ""]
 
 /**
- * Returns the error message after introducing a mistake into the tutorial's corrected system. A report is cut before its
- * first section.
+ * Returns the error message after introducing a mistake into the tutorial's corrected system. A report is cut after its
+ * section WHAT, which names the mistake.
  */
 const mistake =
   (...edits: readonly Edit[]) =>
   async (): Promise<string> => {
-    const [head = ""] = (await failure(fix, ...edits)).split(/\n(?= [A-Z]{3,} |fast-check)/)
+    const [head = ""] = (await failure(fix, ...edits)).split(/\n(?= (?!WHAT)[A-Z]{3,} |fast-check)/)
     return fenced(head.includes("\n") ? head : wrap(head, 120).join("\n"))
   }
 

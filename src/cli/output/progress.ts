@@ -15,12 +15,6 @@ export const formatClock = (millis: number): string => {
     .join(":")
 }
 
-const verdictLabels = [
-  ["holds", "hold"],
-  ["violated", "violated"],
-  ["unknown", "unknown"],
-] as const
-
 /** The invariants that a search must exercise, and its optional limits in runs and in real milliseconds. */
 export interface SearchGoal {
   readonly about: readonly string[]
@@ -38,9 +32,6 @@ export const formatProgress = (
   const of = runs ?? tally.planned
   if (shrinks > 0)
     return `violation found in ${tally.runs} runs; shrinking, at least ${shrinks} inputs tried, ${formatClock(millis)}`
-  const verdicts = verdictLabels.flatMap(([verdict, word]) =>
-    tally.verdicts[verdict] > 0 ? [`${tally.verdicts[verdict]} ${word}`] : [],
-  )
   const required = requiredIn({ about }, tally)
   const untested = required.filter((name) => (tally.exercised[name] ?? 0) === 0)
   const [leastChecked] = [...required].sort((a, b) => (tally.exercised[a] ?? 0) - (tally.exercised[b] ?? 0))
@@ -54,8 +45,7 @@ export const formatProgress = (
     `${tally.runs}${of === undefined ? "" : ` of ${of}`} runs`,
     `${Math.round(((tally.runs - resumedRuns) / Math.max(1, millis)) * 1000)}/s`,
     left === Number.POSITIVE_INFINITY ? formatClock(millis) : `${formatClock(Math.max(0, left))} left`,
-    ...(verdicts.length > 0 ? [verdicts.join(", ")] : []),
-    ...(progress.findings > 0 ? [`${progress.findings} to report`] : []),
+    progress.findings > 0 ? `${progress.findings} to report` : "no violation so far",
     ...(untested.length > 0
       ? [`not checked yet: ${untested.join(", ")}`]
       : leastChecked === undefined

@@ -8,10 +8,10 @@ import {
   firstViolated,
   formatFault,
   formatTime,
-  type Input,
   inPart,
   type Operation,
   type RunResult,
+  resolve,
   tokenOfRun,
 } from "#run"
 import { plural } from "#text"
@@ -92,7 +92,7 @@ const compare = (a: RunResult, b: RunResult): Pick<Difference, "common" | "befor
 
 /** Compares two runs. Both must have kept their full traces. */
 export const diff = (a: RunResult, b: RunResult): Difference => {
-  const inputs = inputDifferences(a.input, b.input)
+  const inputs = inputDifferences(a, b)
   const sides = { a: sideOf(a), b: sideOf(b), inputs }
   const counts = { together: 0, moved: 0, onlyA: 0, onlyB: 0 }
   if (a.digest === b.digest) return { same: true, ...sides, common: a.trace.length, before: [], rows: [], counts }
@@ -170,15 +170,22 @@ export const align = (a: readonly SharedEntry[], b: readonly SharedEntry[]): rea
   return rows
 }
 
-const diffRecords = (
-  noun: string,
-  a: Readonly<Record<string, string | number>>,
-  b: Readonly<Record<string, string | number>>,
-): readonly string[] =>
-  [...new Set([...Object.keys(a), ...Object.keys(b)])]
+type Settings = Readonly<Record<string, string | number>>
+
+/** The design and the parameters of a run, including those that its input leaves to the scenario or the system. */
+const settingsOf = ({ scenario, input }: RunInput, kind: "design" | "parameters"): Settings =>
+  Object.fromEntries(
+    resolve(scenario, input).flatMap((part) =>
+      Object.entries(part[kind]).map(([name, value]) => [inPart(part.as, name), value]),
+    ),
+  )
+
+/** Describes the settings that both runs have, with different values. */
+const diffSettings = (noun: string, a: Settings, b: Settings): readonly string[] =>
+  Object.keys(a)
     .sort()
-    .filter((key) => a[key] !== b[key])
-    .map((key) => `${noun} ${key}: ${a[key] ?? "default"} → ${b[key] ?? "default"}`)
+    .filter((key) => Object.hasOwn(b, key) && a[key] !== b[key])
+    .map((key) => `${noun} ${key}: ${a[key]} → ${b[key]}`)
 
 /** Describes the differences between two lists, matched by id. More than 2 differences of a kind are only counted. */
 const diffLists = <A extends { readonly id: string }>(
@@ -210,17 +217,23 @@ const diffLists = <A extends { readonly id: string }>(
 const formatOperation = ({ id, client, at, call }: Operation): string =>
   `${operationName(id)} (${client} at ${formatTime(at)}: ${JSON.stringify(call).replaceAll('"', "")})`
 
+type RunInput = Pick<RunResult, "scenario" | "input">
+
 /** One phrase for each difference between two inputs; empty if they are equal. */
-export const inputDifferences = (a: Input, b: Input): readonly string[] => [
-  ...(a.scenario === b.scenario ? [] : [`scenario ${a.scenario} → ${b.scenario}`]),
-  ...(a.seed === b.seed ? [] : [`seed ${a.seed} → ${b.seed}`]),
-  ...diffRecords("design", a.design, b.design),
-  ...diffRecords("size", a.size, b.size),
-  ...(a.strategy === b.strategy ? [] : [`strategy ${a.strategy} → ${b.strategy}`]),
-  ...diffLists("operation", a.operations, b.operations, formatOperation),
-  // Use the fault syntax, because the prose format rounds times.
-  ...diffLists("fault", a.faults, b.faults, formatFault),
-  ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
-  ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),
-  ...(a.until === b.until ? [] : [`end ${formatTime(a.until)} → ${formatTime(b.until)}`]),
-]
+export const inputDifferences = (one: RunInput, other: RunInput): readonly string[] => {
+  const [a, b] = [one.input, other.input]
+  return [
+    ...(a.scenario === b.scenario ? [] : [`scenario ${a.scenario} → ${b.scenario}`]),
+    ...(a.seed === b.seed ? [] : [`seed ${a.seed} → ${b.seed}`]),
+    ...diffSettings("design", settingsOf(one, "design"), settingsOf(other, "design")),
+    ...diffSettings("size", settingsOf(one, "parameters"), settingsOf(other, "parameters")),
+    ...(a.strategy === b.strategy ? [] : [`strategy ${a.strategy} → ${b.strategy}`]),
+    ...diffLists("operation", a.operations, b.operations, formatOperation),
+    // Use the fault syntax, because the prose format rounds times.
+    ...diffLists("fault", a.faults, b.faults, formatFault),
+    ...(a.calmAt === b.calmAt ? [] : [`faults stop ${formatTime(a.calmAt)} → ${formatTime(b.calmAt)}`]),
+    ...(a.core.join() === b.core.join() ? [] : [`healed nodes ${a.core.join(" ")} → ${b.core.join(" ")}`]),
+    ...(a.until === b.until ? [] : [`end ${formatTime(a.until)} → ${formatTime(b.until)}`]),
+    ...(a.minEnd === b.minEnd ? [] : [`earliest end ${formatTime(a.minEnd ?? 0)} → ${formatTime(b.minEnd ?? 0)}`]),
+  ]
+}
