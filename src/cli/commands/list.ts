@@ -120,7 +120,7 @@ export const formatSystem = (system: ListedSystem, scenarios: readonly ListedSce
       ),
     ),
     ...section(
-      ["DESIGNS", "Choose one with --design CHOICE=VALUE.", "A flawed design (✗) may violate more than is listed."],
+      ["DESIGNS", "Choose one with --design CHOICE=VALUE.", "A flawed design may violate more than is listed."],
       [
         ...system.designs.flatMap((design) => describeChoice(design, width)),
         ...system.pairs.flatMap(({ values, breaks, canBreak }) => {
