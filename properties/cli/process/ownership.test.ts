@@ -49,7 +49,7 @@ const violating = ["run", "replication/lost-write", "--faults", "crash:n1@3s"]
 
 describe("a loaded module", () => {
   it("changes neither the exit code of a violation nor a long output", async () => {
-    const { code, out, err } = await runWith(hostile(0), [...violating, "--trace", "--until", "30s"])
+    const { code, out, err } = await runWith(hostile(0), [...violating, "--trace", "--until", "60s"])
     expect(code).toBe(1)
     expect(out.length).toBeGreaterThan(300_000)
     expect(out).toMatch(/\nbuild {3}snowglobe .*\n$/)
