@@ -322,7 +322,7 @@ describe("the built binary", () => {
   })
 
   it.concurrent("prints the user's line even if the loop spends half its time in libraries", {
-    tags: "slow",
+    tags: ["slow", "thorough"],
   }, async () => {
     const file = fileURLToPath(new URL("../fixtures/stuck.ts", import.meta.url))
     const { code, errText } = await start(["run", "restless/storm", "--load", file]).ended

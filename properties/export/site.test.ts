@@ -79,7 +79,9 @@ describe.skipIf(chromium === undefined)("the site in Chromium", () => {
     await expectUsable(await open(path))
   })
 
-  it("shows the navigation, the question, the picture and the controls of a lesson together", async () => {
+  it("shows the navigation, the question, the picture and the controls of a lesson together", {
+    tags: "thorough",
+  }, async () => {
     const page = await open(lessonPage)
     await untilLessonShows(page, "idempotent consumer:")
     await press(page, " ")

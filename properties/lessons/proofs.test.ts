@@ -4,6 +4,7 @@ import { expect, it } from "vitest"
 import { type Lesson, LessonRunner, lessons, proveLesson } from "#lessons"
 import { scenarios } from "#scenarios"
 import { withoutStacks } from "../systems/play.ts"
+import { isThorough } from "../thorough/scale.ts"
 
 withoutStacks()
 
@@ -15,16 +16,20 @@ const passingOf = (lesson: Lesson, runner = new LessonRunner(scenarios)): readon
   return known
 }
 
-it.each(lessons)("$name is proved", (lesson) => {
-  const runner = new LessonRunner(scenarios)
-  expect([...proveLesson(runner, lesson)].filter(({ holds }) => !holds)).toEqual([])
-  expect(passingOf(lesson, runner)).toContain(true)
-})
+/** These lessons take as long as all the others together. */
+const isExpensive = ({ name }: Lesson): boolean => ["cold-cache", "health-checks", "wal-archiving"].includes(name)
+
+for (const lesson of lessons)
+  it(`${lesson.name} is proved`, { tags: isExpensive(lesson) ? "thorough" : [] }, () => {
+    const runner = new LessonRunner(scenarios)
+    expect([...proveLesson(runner, lesson)].filter(({ holds }) => !holds)).toEqual([])
+    expect(passingOf(lesson, runner)).toContain(true)
+  })
 
 it.each([
   // The proof checks that the answer without `rightIf` is the right one.
   ["answer", ({ questions: [first] }: Lesson) => first?.answers.map(({ rightIf }) => rightIf === undefined) ?? []],
-  ["fix", (lesson: Lesson) => passingOf(lesson)],
+  ["fix", (lesson: Lesson) => (isThorough || !isExpensive(lesson) ? passingOf(lesson) : [])],
 ])("no position holds the right %s in more than half of the lessons", (_, marksOf) => {
   for (const position of [0, 1, 2, 3, -1]) {
     const right = lessons.filter((lesson) => marksOf(lesson).at(position))

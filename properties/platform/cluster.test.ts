@@ -18,7 +18,9 @@ const runScript = async (scenario: Scenario, fence: string) => {
 }
 
 describe.skipIf(findPostgres() === undefined)("the cluster demo", () => {
-  it("lets a replaced runner write during a takeover, unless both lock the token's row", async () => {
+  it("lets a replaced runner write during a takeover, unless both lock the token's row", {
+    tags: "thorough",
+  }, async () => {
     const flawed = await runScript(slowTakeover, "max-token")
     expect(flawed.violations).toEqual(["runner1 set b to 2 after runner2 had taken it over"])
     expect(flawed.messages).toContainEqual(expect.stringMatching(/^Add .*amount 1/))

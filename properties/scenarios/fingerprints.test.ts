@@ -1,32 +1,28 @@
-/** Tests that runs match the digests in properties/scenarios/fingerprints.tsv, in any process, time zone and locale. */
+/**
+ * Tests that runs match fingerprints.tsv in any process, time zone and locale. catalogue.test.ts compares the scripted run of every
+ * scenario.
+ */
 import { execFileSync } from "node:child_process"
-import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { scenarios } from "#scenarios"
-import { fingerprintFile, scriptedFingerprint } from "../tools/fingerprints.ts"
+import { nodeFlags } from "../support/node-flags.ts"
+import { isThorough } from "../thorough/scale.ts"
+import { committed, hint, linesOf } from "./committed-fingerprints.ts"
 
-const linesOf = (text: string): readonly string[] => text.trimEnd().split("\n")
-const committed = linesOf(readFileSync(fingerprintFile, "utf8"))
-const hint = "A run has changed. If you intended that, run `npm run fingerprints` and give the reason in the commit."
+/** Matches the fingerprints of a storm scenario: those of its script and of its system's designs. */
+const ofStorm = /^\S+\/storm\s/
 
-it.each(scenarios.filter(({ name }) => name.endsWith("/storm")))(
-  "the script of $name has its fingerprint",
-  { tags: "slow" },
-  (storm) => {
-    const line = committed.find((each) => each.startsWith(`${storm.name}\t`))
-    expect(scriptedFingerprint(storm), hint).toBe(line)
-  },
-)
+it("the file has one line for each scenario's script, and otherwise only those of designs", () => {
+  const scripts = committed.map((line) => line.split("\t")[0]).filter((run) => !/^\S+\/storm /.test(run ?? ""))
+  expect(scripts, hint).toEqual(scenarios.map(({ name }) => name))
+})
 
-it("a new process in another time zone and locale computes all fingerprints", { tags: "slow" }, () => {
-  const printed = execFileSync(
-    process.execPath,
-    ["--conditions=snowglobe-source", "--min-semi-space-size=32", "properties/tools/fingerprints.ts", "--print"],
-    {
-      cwd: new URL("../..", import.meta.url),
-      encoding: "utf8",
-      env: { PATH: "", TZ: "Pacific/Kiritimati", LC_ALL: "tr_TR.UTF-8" },
-    },
-  )
-  expect(linesOf(printed), hint).toEqual(committed)
+it("a new process in another time zone and locale computes the fingerprints of all designs", { tags: "slow" }, () => {
+  const tool = ["properties/tools/fingerprints.ts", "--print", ...(isThorough ? [] : ["--storms"])]
+  const printed = execFileSync(process.execPath, [...nodeFlags, ...tool], {
+    cwd: new URL("../..", import.meta.url),
+    encoding: "utf8",
+    env: { PATH: "", TZ: "Pacific/Kiritimati", LC_ALL: "tr_TR.UTF-8" },
+  })
+  expect(linesOf(printed), hint).toEqual(committed.filter((line) => isThorough || ofStorm.test(line)))
 })

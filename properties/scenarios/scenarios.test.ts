@@ -2,14 +2,13 @@
  * Tests the built-in scenarios: each is well formed and has its expected verdict, and its metrics respond to its
  * parameters.
  */
-import { readFileSync } from "node:fs"
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
 import { drawValues, Input, inPart, parseFaults, type RunResult, run, type Scenario, validateDesignAndSize } from "#run"
 import { scenarios } from "#scenarios"
 import type { Fault } from "#world"
-import { isLong, isThorough, sample } from "../thorough/scale.ts"
-import { fingerprintFile } from "../tools/fingerprints.ts"
+import { isThorough } from "../thorough/scale.ts"
+import { committed } from "./committed-fingerprints.ts"
 
 const named = (name: string): Scenario => {
   const found = scenarios.find((scenario) => scenario.name === `replication/${name}`)
@@ -80,8 +79,8 @@ describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))("
 })
 
 it("the script of every storm exercises all invariants, and holds", () => {
-  // fingerprints.test.ts checks that these are the verdicts of the runs.
-  const storms = readFileSync(fingerprintFile, "utf8").match(/^\S+\/storm\t.*/gm) ?? []
+  // catalogue.test.ts checks that these are the verdicts of the runs.
+  const storms = committed.filter((line) => /^\S+\/storm\t/.test(line))
   expect(storms.length).toBeGreaterThan(20)
   expect(storms.filter((line) => !line.includes("\tholds\t"))).toEqual([])
 })
@@ -123,17 +122,6 @@ describe("a script", () => {
 })
 
 describe("random runs", () => {
-  it.each(
-    sample(
-      scenarios.filter(({ name, expects }) => expects === "violated" && (isThorough || !isLong(name))),
-      2,
-    ).map((scenario) => [scenario.name, scenario] as const),
-  )("of %s violate one of its invariants within 60 runs", { tags: "slow" }, (_, scenario) => {
-    const breaks = (input: Input) =>
-      broken(scenario, run(scenario, input, { keep: "nothing", digest: false })).length > 0
-    expect(breaks(scenario.script(1)) || drawValues(scenario.inputs, { seed: 1, numRuns: 59 }).some(breaks)).toBe(true)
-  })
-
   // Each system's own tests cover its storm scenario, with far more runs.
   const correct = scenarios.filter(({ name, expects }) => expects === "holds" && !name.endsWith("/storm"))
   it.each(correct.map((scenario) => [scenario.name, scenario] as const))(

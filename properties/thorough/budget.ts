@@ -6,5 +6,6 @@ const start = performance.now()
 
 beforeEach(({ skip, task }) => {
   if (isPriority(task.file.filepath)) return
-  skip(millisLeft() < 0 || performance.now() - start > millisPerFile, "out of time")
+  const isFileOverBudget = performance.now() - start > millisPerFile && !task.tags?.includes("thorough")
+  skip(millisLeft() < 0 || isFileOverBudget, "out of time")
 })

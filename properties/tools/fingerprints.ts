@@ -4,20 +4,20 @@
  * A fingerprint is one line with 4 tab-separated columns: the run, the digest of its trace, its verdict, and a hash of its metrics.
  * The hash covers only verdicts and numbers, so descriptions, messages and the names of metrics can change freely.
  *
- * `npm run fingerprints` rewrites properties/scenarios/fingerprints.tsv. With `--print` it prints the lines instead.
+ * `npm run fingerprints` rewrites properties/scenarios/fingerprints.tsv. With `--print` it prints the lines instead, and with
+ * `--print --storms` only those of the storm scenarios and their designs.
  */
 import { createHash } from "node:crypto"
 import { writeFileSync } from "node:fs"
 import { inputOfRun, withBatchDesign } from "#explore"
-import { type Input, run, type Scenario } from "#run"
+import { type Input, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { inBatch } from "#sim"
 
 export const fingerprintFile = new URL("../scenarios/fingerprints.tsv", import.meta.url)
 
 /** The last 3 columns of a fingerprint. */
-const columnsOf = (scenario: Scenario, input: Input): string => {
-  const { digest, verdict, invariants, metrics, events, virtualMicros } = run(scenario, input, { keep: "nothing" })
+export const columnsOf = ({ digest, verdict, invariants, metrics, events, virtualMicros }: RunResult): string => {
   const numbers = [
     events,
     virtualMicros,
@@ -32,14 +32,10 @@ const known = new Map<string, string>()
 
 const fingerprint = (name: string, scenario: Scenario, input: Input): string => {
   const key = JSON.stringify(input)
-  const columns = known.get(key) ?? columnsOf(scenario, input)
+  const columns = known.get(key) ?? columnsOf(run(scenario, input, { keep: "nothing" }))
   known.set(key, columns)
   return `${name}\t${columns}`
 }
-
-/** The fingerprint of a scenario's scripted run. */
-export const scriptedFingerprint = (scenario: Scenario): string =>
-  fingerprint(scenario.name, scenario, scenario.script(1))
 
 /** Of 20 random inputs, the one with the most faults, because most designs differ only when something fails. */
 const faultyInput = (storm: Scenario, seed: number): Input =>
@@ -64,13 +60,16 @@ const designFingerprints = (storm: Scenario): readonly string[] => {
 }
 
 if (process.argv[1] === import.meta.filename) {
+  const isPrinted = process.argv.includes("--print")
+  const isStorm = ({ name }: Scenario) => name.endsWith("/storm")
+  const selected = isPrinted && process.argv.includes("--storms") ? scenarios.filter(isStorm) : scenarios
   const lines = inBatch(() =>
-    scenarios.flatMap((scenario) => [
-      scriptedFingerprint(scenario),
-      ...(scenario.name.endsWith("/storm") ? designFingerprints(scenario) : []),
+    selected.flatMap((scenario) => [
+      fingerprint(scenario.name, scenario, scenario.script(1)),
+      ...(isStorm(scenario) ? designFingerprints(scenario) : []),
     ]),
   )
   const text = `${lines.join("\n")}\n`
-  if (process.argv.includes("--print")) process.stdout.write(text)
+  if (isPrinted) process.stdout.write(text)
   else writeFileSync(fingerprintFile, text)
 }

@@ -21,6 +21,7 @@ const keys = {
 }
 
 it("a user traces an order, cuts a link on its path, and switches to a design that holds", {
+  tags: "thorough",
   timeout: 240_000,
 }, async () => {
   const command = [process.execPath, bin, "run", "shop/end-to-end", "--tui", "--design", "page=other-session"]

@@ -32,7 +32,7 @@ const playedBy = (order: readonly Remedy[]): Game => {
 }
 
 describe("the growing site", () => {
-  it("lasts 12 days if each symptom gets its remedy", () => {
+  it("lasts 12 days if each symptom gets its remedy", { tags: "thorough" }, () => {
     const game = playedBy(["index", "servers", "rolling", "cdn", "queue", "cache", "pooler", "shards", "regions"])
     expect(game.step).toBe("end")
     expect(game.wastedRemedies).toBe(0)

@@ -59,7 +59,7 @@ describe("list SYSTEM", () => {
   })
 })
 
-// fingerprints.tsv has the verdict of each scripted run. fingerprints.test.ts checks that it is up to date.
+// fingerprints.tsv has the verdict of each scripted run. catalogue.test.ts checks that it is up to date.
 const fingerprints = readFileSync(new URL("../../scenarios/fingerprints.tsv", import.meta.url), "utf8").split("\n")
 
 it.each(scenarios)("the scripted run of $name ends as its mark says", ({ name, expects, needsFault }) => {

@@ -61,7 +61,7 @@ const seeds = sample(Object.entries(seedsInTests), 2).flatMap(([name, many]) =>
   Array.from({ length: Math.ceil(many / (isThorough ? 8 : 48)) }, (_, nth) => [name, nth + 1] as const),
 )
 
-it("almost every counterexample of the replicated log is as small as the smallest known", () => {
+it("almost every counterexample of the replicated log is as small as the smallest known", { tags: "thorough" }, () => {
   const larger = seeds.filter(([name, seed]) => {
     const violation = shrinkSeed(shrinkCases.find((each) => each.name === name) as (typeof shrinkCases)[number], seed)
     expectMinimal(smallStorm, violation)

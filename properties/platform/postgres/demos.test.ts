@@ -14,6 +14,7 @@ import { writeSkew } from "../../../demos/services/postgres/write-skew/system.ts
 import { raceTwoOperations } from "../../../src/explore/shrink/operations.ts"
 import { Reduction } from "../../../src/explore/shrink/reduction.ts"
 import { findPostgres } from "../../../src/platform/postgres/supervisor.ts"
+import { sample } from "../../thorough/scale.ts"
 
 const stored = (name: string): Input => {
   const file = new URL(`../../../demos/services/postgres/counterexamples/${name}.json`, import.meta.url)
@@ -49,7 +50,7 @@ describe.skipIf(findPostgres() === undefined)("the Postgres demos", () => {
     expect([input.operations.length, smallest.operations.length]).toEqual([3, 2])
   })
 
-  it.each([lostUpdate, writeSkew, outbox, listAppend])(
+  it.each(sample([lostUpdate, writeSkew, outbox, listAppend], 2))(
     "give 5 random inputs of $name the same digests in opposite orders",
     async (scenario) => {
       const inputs = [1, 2, 3, 4, 5].map((nth) => inputOfRun(scenario, 1, nth))

@@ -41,13 +41,15 @@ describe("an autoscaler", () => {
   it.each([
     ["running-only", 19],
     ["count-booting", 1],
-  ])("that needs one more server, with autoscale=%s, starts %i", (autoscale, started) => {
+  ])("that needs one more server, with autoscale=%s, starts %i", { tags: "thorough" }, (autoscale, started) => {
     expect(figure(play("autoscaler-overshoot", { design: { autoscale } }), "servers started by the autoscaler")).toBe(
       started,
     )
   })
 
-  it("that measures the backlog converts 10,000 images while 10 servers convert 20 % of them", () => {
+  it("that measures the backlog converts 10,000 images while 10 servers convert 20 % of them", {
+    tags: "thorough",
+  }, () => {
     const fifteenMinutes = 15 * 60_000_000
     const requestsOnly = play("backlog", { until: fifteenMinutes })
     expect(violated(requestsOnly)).toEqual(scenario("backlog").about)

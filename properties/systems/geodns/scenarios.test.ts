@@ -3,6 +3,9 @@
 import { describe, expect, it } from "vitest"
 import { type Input, parseFaults, type RunResult, run, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
+import { withoutStacks } from "../play.ts"
+
+withoutStacks()
 
 const scenarioNamed = (name: string): Scenario => {
   const found = scenarios.find((scenario) => scenario.name === `geodns/${name}`)

@@ -40,7 +40,7 @@ describe("a flush with LRANGE and LTRIM", () => {
   })
 
   it("loses the events pushed during a flush: 50 ms worth each time, and more if the insert is slower", {
-    tags: "slow",
+    tags: ["slow", "thorough"],
   }, () => {
     const slow = flushed({ insert: 80 })
     const lost = figure(usual, "lost") / flushes

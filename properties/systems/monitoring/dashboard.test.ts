@@ -31,6 +31,9 @@ const dashboardsOf = (name: string, faultText: string): readonly (readonly Serve
   })
 }
 
+/** The fault-free run of each scenario, which its tests share. */
+const baselines = new Map<string, readonly (readonly ServerRow[])[]>()
+
 const urgency = { unreachable: 2, overloaded: 1, healthy: 0 }
 
 /** The most suspicious server: an unreachable one, else an overloaded one, else one that is slower than in the fault-free run. */
@@ -53,6 +56,8 @@ it.each([
   ["shop/end-to-end", "crash:cdn.origin1@3s+60s"],
 ])("the dashboard of %s, compared with a fault-free run, identifies the target of %s", (name, fault) => {
   const target = /:([^=@]+)/.exec(fault)?.[1]
+  const baseline = baselines.get(name) ?? dashboardsOf(name, "")
+  baselines.set(name, baseline)
   // Use the second-to-last query, because the last may come after recovery.
-  expect(suspect(dashboardsOf(name, fault).at(-2) ?? [], dashboardsOf(name, "").at(-2) ?? [])).toBe(target)
+  expect(suspect(dashboardsOf(name, fault).at(-2) ?? [], baseline.at(-2) ?? [])).toBe(target)
 })

@@ -4,9 +4,10 @@ import { describe, expect, it } from "vitest"
 import { type Input, type RunResult, run } from "#run"
 import { scenarios } from "#scenarios"
 import { queue } from "#systems/queue"
-import { faults, figure, playing, violated } from "../play.ts"
+import { faults, figure, playing, violated, withoutStacks } from "../play.ts"
 
 const { named } = playing("queue")
+withoutStacks()
 
 const runScript = (name: string, more: Partial<Input> = {}, seed = 1): RunResult =>
   run(named(name), { ...named(name).script(seed), ...more }, { keep: "nothing", digest: false })
@@ -37,7 +38,9 @@ describe.each(flawed.map((scenario) => [scenario.name.slice(6), scenario] as con
 })
 
 describe("the uploads", () => {
-  it("are buffered: 850 are queued after 1 minute, and the last is done after 6.5 minutes", () => {
+  it("are buffered: 850 are queued after 1 minute, and the last is done after 6.5 minutes", {
+    tags: "thorough",
+  }, () => {
     const result = runScript("uploads")
     expect(result.verdict).toBe("holds")
     expect(Math.abs(figure(result, "max depth") - 850)).toBeLessThan(20)

@@ -15,8 +15,7 @@ export type Edit = readonly [from: string, to: string]
 
 const fenced = (text: string): string => `\`\`\`text\n${text}\n\`\`\``
 
-/** Runs the tutorial's test on an edited copy of its system. Returns the error message, or undefined if the test passes. */
-export const failureAfter = async (...edits: readonly Edit[]): Promise<string | undefined> => {
+const testEditedCopy = async (edits: readonly Edit[]): Promise<string | undefined> => {
   const edited = edits.reduce((code, [from, to]) => {
     if (!code.includes(from)) throw new Error(`The tutorial's system does not contain ${from}.`)
     return code.replace(from, to)
@@ -45,6 +44,16 @@ export const failureAfter = async (...edits: readonly Edit[]): Promise<string | 
     performance.now = now
     rmSync(folder, { recursive: true })
   }
+}
+
+const failures = new Map<string, Promise<string | undefined>>()
+
+/** Runs the tutorial's test on an edited copy of its system, once. Returns the error message, or undefined if the test passes. */
+export const failureAfter = (...edits: readonly Edit[]): Promise<string | undefined> => {
+  const key = JSON.stringify(edits)
+  const message = failures.get(key) ?? testEditedCopy(edits)
+  failures.set(key, message)
+  return message
 }
 
 const failure = async (...edits: readonly Edit[]): Promise<string> => {

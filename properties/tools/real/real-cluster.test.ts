@@ -13,7 +13,7 @@ const runCluster = (seconds: number, ...more: readonly string[]) => {
   return { status, stdout }
 }
 
-it("stays linearizable while its processes are killed", () => {
+it("stays linearizable while its processes are killed", { tags: "thorough" }, () => {
   const { status, stdout } = runCluster(isThorough ? 30 : 1)
   expect(stdout).toMatch(/^[1-9]\d* operations completed, and kill -9 ended [1-9]\d* processes\.$/m)
   expect(stdout).toContain("The history is linearizable.")

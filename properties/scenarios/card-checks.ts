@@ -1,18 +1,13 @@
-/** Tests the card of every scenario that has one, against independent reruns. Each card is computed once, for all checks. */
-import { describe, expect, it } from "vitest"
+/** Checks the card of a scenario against independent reruns. */
+import { expect } from "vitest"
 import { isCorrect, parseDesign } from "#kit"
 import { type Card, type Input, inPart, parseFaults, run, type Scenario, type View } from "#run"
-import { scenarios } from "#scenarios"
 import { cardInSteps, pinsOf } from "../../src/report/card/card.ts"
 import { neededFaults } from "../../src/report/card/cause.ts"
 import { choicesOf, withChange } from "../../src/report/card/fix.ts"
-import { finish, Rerunner } from "../../src/report/card/rerunner.ts"
+import { finish, type Rerunner } from "../../src/report/card/rerunner.ts"
 import { Canvas } from "../../src/ui/terminal/canvas.ts"
 import { paintCard } from "../../src/ui/views/card.ts"
-import { withoutStacks } from "../systems/play.ts"
-import { isThorough } from "../thorough/scale.ts"
-
-withoutStacks()
 
 const verdictsOnly = { keep: "nothing", digest: false, metrics: false } as const
 
@@ -98,39 +93,20 @@ const expectFaultsAreNeeded = (rerunner: Rerunner, input: Input, invariant: stri
   }
 }
 
-it("every scenario has a card, except the storms and the game", () => {
-  const without = scenarios.filter(({ name, card }) => card === undefined && !name.endsWith("/storm"))
-  expect(without.map(({ name }) => name)).toEqual(["site/growing-up"])
-})
-
-/** These 5 cards take almost as long as all the others together, so only `npm run thorough` computes them. */
-const expensive = [
-  "fleet/autoscaler-overshoot",
-  "fleet/self-healing-outage",
-  "fleet/backlog",
-  "queue/uploads",
-  "backup/missing-segment",
-]
-const tested = scenarios.filter(({ name, card }) => card !== undefined && (isThorough || !expensive.includes(name)))
-
-describe("the card", { tags: ["slow"] }, () => {
-  it.each(tested.map((each) => [each.name, each] as const))(
-    "of %s is complete, and has a true cause and a correct fix",
-    (_, scenario) => {
-      const input = inputOf(scenario)
-      // The card reuses the first run. The checks of its fix and its cause make their own.
-      const rerunner = new Rerunner(scenario)
-      const result = finish(rerunner.traced(input)) ?? expect.fail("The run did not finish.")
-      const card = finish(cardInSteps(result, { isStrict: true }, rerunner)) ?? expect.fail("There is no card.")
-      expectWellFormed(card)
-      expectNothingCut(card)
-      if (scenario.expects === "holds") return
-      const violated = result.invariants
-        .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))
-        .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))
-      const { part, name } = violated[0] ?? expect.fail("The script does not violate what the scenario is about.")
-      expectFixPasses(scenario, input, card.fix?.setting ?? "")
-      expectFaultsAreNeeded(rerunner, input, inPart(part, name))
-    },
-  )
-})
+/** Computes the card of the rerunner's scenario, and checks that it is complete, and has a true cause and a correct fix. */
+export const expectTrueCard = (rerunner: Rerunner): void => {
+  const { scenario } = rerunner
+  const input = inputOf(scenario)
+  // The card reuses the rerunner's runs. The checks of its fix and its cause make their own.
+  const result = finish(rerunner.traced(input)) ?? expect.fail("The run did not finish.")
+  const card = finish(cardInSteps(result, { isStrict: true }, rerunner)) ?? expect.fail("There is no card.")
+  expectWellFormed(card)
+  expectNothingCut(card)
+  if (scenario.expects === "holds") return
+  const violated = result.invariants
+    .filter(({ part, name, verdict }) => verdict === "violated" && scenario.about.includes(inPart(part, name)))
+    .sort((a, b) => (a.violation?.entry ?? 0) - (b.violation?.entry ?? 0))
+  const { part, name } = violated[0] ?? expect.fail("The script does not violate what the scenario is about.")
+  expectFixPasses(scenario, input, card.fix?.setting ?? "")
+  expectFaultsAreNeeded(rerunner, input, inPart(part, name))
+}

@@ -1,14 +1,9 @@
-// @module-tag slow
-/**
- * Every scenario opens paused on a question, with no violation and with the question's subject selected. Doing what the opening suggests
- * gives the declared outcome within a minute, and ends on the scenario's own card.
- */
-import { expect, it } from "vitest"
-import { inPart } from "#run"
+/** Checks how a scenario opens in the terminal UI. */
+import { expect } from "vitest"
+import { inPart, type Scenario } from "#run"
 import { scenarios } from "#scenarios"
 import { Controller } from "../../src/ui/controls/controller.ts"
 import { Session } from "../../src/ui/session/session.ts"
-import { isLong, isThorough, sample } from "../thorough/scale.ts"
 import { frameOf } from "../tools/headless.ts"
 import { finishCard } from "./scenes.ts"
 
@@ -16,16 +11,12 @@ import { finishCard } from "./scenes.ts"
 const timeoutMillis = 60_000
 const frame = 33
 
-const shown = sample(
-  scenarios.filter(({ name }) => isThorough || !isLong(name)),
-  3,
-)
-
-/** The scenarios that are also run up to their card. */
-const runToEnd = sample(shown, 8)
-
-it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name, scenario) => {
-  const { opening, expects, about } = scenario
+/**
+ * Checks that a scenario opens paused on a question, with no violation and with the question's subject selected. With `isRunToEnd`, it also
+ * checks that doing what the opening suggests gives the declared outcome within a minute, and ends on the scenario's own card.
+ */
+export const expectOpening = (scenario: Scenario, isRunToEnd: boolean): void => {
+  const { name, opening, expects, about } = scenario
   const session = new Session(scenario)
   const controller = new Controller({ session, scenarios })
   const { mode, question, violations } = controller.scene()
@@ -43,7 +34,7 @@ it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name
     expect(selected.join("->")).toBe(opening.selects)
     for (const id of selected) expect(question).toContain(id)
   }
-  if (!runToEnd.includes(scenario) || (expects === "holds" && scenario.card === undefined)) return
+  if (!isRunToEnd || (expects === "holds" && scenario.card === undefined)) return
 
   controller.press(/Press (.)\./.exec(question)?.[1] ?? "space")
   for (let waited = 0; waited < timeoutMillis && session.playing; waited += frame) controller.frame(frame)
@@ -64,4 +55,4 @@ it.each(shown.map((scenario) => [scenario.name, scenario] as const))("%s", (name
   const { card } = finishCard(controller).scene().card ?? {}
   expect(card?.problem.tone === "bad").toBe(expects === "violated")
   if (scenario.card !== undefined) expect([card?.hook, card?.answer === ""]).toEqual([scenario.card.hook, false])
-})
+}
