@@ -16,6 +16,9 @@ if (folder === undefined || selected.length === 0) {
   process.exit(3)
 }
 
+// Stack traces slow simulations down, and no page shows one.
+Error.stackTraceLimit = 0
+
 try {
   for await (const { path, contents } of siteFiles(selected)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true })

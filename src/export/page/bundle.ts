@@ -18,6 +18,7 @@ const resolveImport = (specifier: string): string => fileURLToPath(import.meta.r
 
 /** The id of the virtual entry module. */
 const entry = "\0page"
+const isEntry = RegExp(`^${entry}$`)
 
 const needsNode = "a browser cannot run plain Node programs; share the replay command instead"
 
@@ -41,11 +42,15 @@ const bundle = async (program: string, page: string): Promise<string> => {
     plugins: [
       {
         name: "page",
-        resolveId: (id) => {
-          if (id === "snowglobe/node" || id === "snowglobe/postgres") throw new Error(needsNode)
-          return id === entry ? entry : id.startsWith("node:") ? node : undefined
+        // Without the filters, the bundler would call into JavaScript for each of thousands of imports.
+        resolveId: {
+          filter: { id: [isEntry, /^node:/, /^snowglobe\/(node|postgres)$/] },
+          handler: (id) => {
+            if (id.startsWith("snowglobe/")) throw new Error(needsNode)
+            return id === entry ? entry : node
+          },
         },
-        load: (id) => (id === entry ? program : undefined),
+        load: { filter: { id: isEntry }, handler: () => program },
       },
     ],
     output: { format: "iife", minify: true },

@@ -94,13 +94,21 @@ const digits = (word: number): string =>
  * Returns an element with the gzipped script, and a script that unpacks and runs it. Base85 encodes 4 bytes as 5 characters, which
  * is 1/16 shorter than base64.
  */
-const embedScript = (script: string): string => {
+const packScript = (script: string): string => {
   const bytes = gzipSync(script, { level: 9 })
   const padded = Buffer.concat([bytes, Buffer.alloc(3)])
   let text = ""
   for (let at = 0; at < bytes.length; at += 4) text += digits(padded.readUInt32BE(at))
   return `<script type="text/plain" id="code" data-size="${bytes.length}">${text.replaceAll(bracket, instead)}</script>
 <script>${start}</script>`
+}
+
+/** The last script that was packed. The pages of a site that share a script come one after another. */
+let packed: { readonly script: string; readonly html: string } | undefined
+
+const embedScript = (script: string): string => {
+  if (packed?.script !== script) packed = { script, html: packScript(script) }
+  return packed.html
 }
 
 const start = `(async()=>{const e=document.getElementById("code"),t=e.textContent,b=new Uint8Array(t.length/5*4);for(let i=0,o=0;i<t.length;){let v=0;for(let n=0;n<5;n++){const c=t.charCodeAt(i++);v=v*85+(c===125?20:c-40)}for(const u of[16777216,65536,256,1])b[o++]=v/u&255}const s=document.createElement("script");s.textContent=await new Response(new Blob([b.subarray(0,e.dataset.size)]).stream().pipeThrough(new DecompressionStream("gzip"))).text();document.head.append(s)})()`
@@ -111,7 +119,10 @@ const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${t
 export const renderRunPage = ({ result, card, load, site, broken }: RunExport, script: string): string => {
   const { scenario, input } = result
   const about = broken === undefined ? scenario.about : [broken.invariant]
-  const film = Film.whole(scenario, input, { about })
+  const film = new Film(scenario, input, { about })
+  // With a card, the page needs only the film's opening, which depends on nothing after the violation.
+  const isEnough = () => card !== undefined && (film.violation !== undefined || result.verdict !== "violated")
+  while (film.result === undefined && !isEnough()) film.make(Number.POSITIVE_INFINITY)
   const headline = card
     ? headlineOf(card)
     : { title: formatVerdict(film) ?? "", subtitle: "", lead: sentence(scenario.summary), answer: "" }

@@ -65,13 +65,6 @@ export class Film {
     )
   }
 
-  /** Simulates a whole run and returns its film. */
-  static whole(scenario: Scenario, input: Input, options: FilmOptions = {}): Film {
-    const film = new Film(scenario, input, options)
-    while (film.result === undefined) film.make(Number.POSITIVE_INFINITY)
-    return film
-  }
-
   /** The run's result, or undefined until the run has ended. */
   get result(): RunResult | undefined {
     return this.#result
